@@ -5,7 +5,7 @@
 /** What the page has words of its own for; of other problems the node's English ones are shown, for the invigilator. */
 const WORDS = {
   "not-open": "waitsOpen", "not-released": "waitsRelease", "no-paper": "waitsPaper", "clock-unconfirmed": "waitsClock", closed: "closed", "open-elsewhere": "openElsewhere",
-  "unlock-needed": "unlockNeeded", withdrawn: "withdrawn", "other-exam-open": "otherExamOpen", busy: "tooMany", "too-many-requests": "tooMany",
+  "unlock-needed": "unlockNeeded", "lock-needed": "lockNeeded", withdrawn: "withdrawn", "other-exam-open": "otherExamOpen", busy: "tooMany", "too-many-requests": "tooMany",
   "not-ready": "serverNotReady", stopping: "serverNotReady", "disk-full": "serverNotReady", "too-slow": "noAnswer", "not-registered": "notRegistered",
 };
 

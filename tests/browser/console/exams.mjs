@@ -215,6 +215,19 @@ async function aCorrection(officer, { candidate }) {
   await officer.look("exam-problem");
 }
 
+/** It is taken off again: the candidate below has an ordinary browser. */
+async function theLock(officer) {
+  await officer.go("Exams", exactly(EXAMS[0].title), "Require locked computers…");
+  await officer.follow("Require locked computers");
+  await officer.sees("Quit password");
+  await officer.look("exam-lock");
+  assert.match(readFileSync(await officer.download("tet-1-pune-1.seb"), "utf8"), /<key>startURL<\/key>/u);
+  assert.ok(readFileSync(await officer.download("All files")).includes("tet-1-nagpur-1.seb"));
+  await officer.go("Exams", "Locked computers only");
+  await officer.follow("Allow any computer");
+  await officer.sees(/^Any computer$/u);
+}
+
 async function thePapersOpen([first, second]) {
   for (const [index, { title }] of EXAMS.entries()) {
     await first.go("Exams", exactly(title), `Paper ${index + 1}v1`);
@@ -407,6 +420,7 @@ test("an application site's export becomes two exams, somebody sits both without
   await theSeats(officers[0]);
   const [who, other] = await theCards(officers[0], codes);
   await aCorrection(officers[0], other);
+  await theLock(officers[0]);
   await thePapersOpen(officers);
   await bothExamsWithoutALine(device, officers[0], who);
   await beforeTheClosing(officers, who);

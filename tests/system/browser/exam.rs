@@ -87,6 +87,16 @@ async fn browser_sits_nine_mediums_and_a_paper_from_word() -> anyhow::Result<()>
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn browser_is_let_in_only_with_a_lock_or_the_invigilators_leave() -> anyhow::Result<()> {
+    if !is_ready() {
+        return Ok(());
+    }
+    let hall = Hall::open_with(THREE_NODES, "pune", "60m").await?;
+    println!("{}", hall.run("invigilator/lock.mjs", &[]).await?);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn browser_loses_nothing_on_a_lan_that_flaps() -> anyhow::Result<()> {
     let usual = if is_full() { "1.5" } else { "0.5" };
     let minutes = std::env::var("PARIKSHA_FLAP_MINUTES").unwrap_or_else(|_| usual.to_owned());

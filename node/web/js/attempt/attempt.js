@@ -4,6 +4,7 @@
 // Events: "change"; "not-kept" (the device's disk failed);
 // "signed-out" (the token has expired). Rows lie in storage that all tabs share: what a tab that lost the right to write did
 // not send, the tab that writes now sends.
+import { sebProof } from "../device/seb.js";
 import { reaction } from "../district/problems.js";
 import { joinBoard } from "./board.js";
 import { randomHex } from "./digest.js";
@@ -156,7 +157,7 @@ export class Attempt extends EventTarget {
 
   /** Asks the node in use for the attempt: a first start, a resumption, or a move. */
   async start({ isMove = false } = {}) {
-    const told = await this.#ask(isMove ? { move: true } : {});
+    const told = await this.#ask({ ...(isMove && { move: true }), ...(await sebProof()) });
     const { record } = this;
     if (isOfAnother(record, told)) await this.#beginAnew();
     const { epoch: before } = record;
@@ -202,7 +203,7 @@ export class Attempt extends EventTarget {
   /**
    * The token of the present stay tells a node that has not heard of it where the attempt stands, and until when it runs. Without,
    * the start is known by what was drawn for it: a page whose answer was lost, or that is loaded anew, asks for the same.
-   * @param {{move?: boolean}} body
+   * @param {{move?: boolean, seb?: {url: string, hash: string}}} body
    */
   async #ask(body) {
     const { record } = this;

@@ -10,6 +10,8 @@ const STUCK_MS = 8_000;
 const RETRY_MS = 5_000;
 /** For so long after stop() it still tries to say that the reported answers are gone. */
 const LINGER_MS = 60_000;
+/** A node takes 16 bits. */
+const LEFT_MAX = 65_535;
 
 export class Heartbeat {
   #attempt;
@@ -60,6 +62,16 @@ export class Heartbeat {
       this.#heardAt = performance.now();
       if (request === "save") this.#waitingSince = Infinity;
     }
+    this.#schedule();
+  }
+
+  /** The page has been out of view for some seconds. Every heartbeat says how often, so one that is lost does no harm. */
+  pageLeft() {
+    const { record } = this.#attempt;
+    record.left = Math.min((record.left ?? 0) + 1, LEFT_MAX);
+    this.#attempt.keep();
+    this.#isOwed = true;
+    this.#retryAt = -Infinity;
     this.#schedule();
   }
 
@@ -125,9 +137,9 @@ export class Heartbeat {
    */
   async #tellAnyNode(unsent) {
     const { client, record } = this.#attempt;
-    const token = tokenOf(record);
+    const [token, body] = [tokenOf(record), { unsent, ...(record.left && { left: record.left }) }];
     for (const node of client.each()) {
-      const isSettled = await node.json("POST", "attempt/heartbeat", { token, body: { unsent } })
+      const isSettled = await node.json("POST", "attempt/heartbeat", { token, body })
         .then(() => true, (problem) => !["retry", "other-node"].includes(reaction(problem)));
       if (isSettled) return true;
     }

@@ -80,6 +80,7 @@ export function reaction(problem) {
     case "not-started":
       return "restart";
     case "unlock-needed":
+    case "lock-needed":
       return "unlock";
     default:
       if (problem.status === 507) return "other-node";
@@ -99,6 +100,6 @@ export function backOff(tries, problem, random = Math.random) {
 
 /** @param {string} [slug] */
 function topFor(slug) {
-  if (slug === "unlock-needed") return UNLOCK_SPREAD;
+  if (slug === "unlock-needed" || slug === "lock-needed") return UNLOCK_SPREAD;
   return slug === "unreachable" || slug === "no-paper" ? SOON_MAX : BACK_OFF_MAX;
 }

@@ -14,6 +14,7 @@ import { SavedLine } from "./saved_line.js";
 import { SectionBar } from "./section_bar.js";
 import { sectionsOf } from "./sections.js";
 import { forgetTaken, keepTaken, takenFrom } from "./undo.js";
+import { watermarked } from "./watermark.js";
 import { draftWords, missingWords } from "./words.js";
 
 /**
@@ -42,7 +43,7 @@ export function showExam(player) {
   const last = giveLast(player.attempt);
   last.written.catch(() => player.notKept());
   const screen = new ExamScreen(player, last);
-  show(screen.element);
+  show(watermarked(screen.element, player));
   screen.show(player.attempt.record.position);
   return {
     changed: () => screen.update(),

@@ -49,6 +49,7 @@
  * @property {Say} say
  * @property {string} language the page's
  * @property {string} [medium] the roster's
+ * @property {number} [watermark] the number that stands behind the questions
  * @property {Paper} paper
  * @property {Place[]} places in the candidate's order
  * @property {Kinds | null} kinds what shows a paper that is not plain

@@ -7,6 +7,7 @@ import { sectionName } from "./palette_view.js";
 import { fieldFor } from "./question_view.js";
 import { sectionsOf } from "./sections.js";
 import { marksWords } from "./words.js";
+import { watermarked } from "./watermark.js";
 
 /**
  * @import {Player, Screen} from "./player.js"
@@ -58,7 +59,7 @@ export function showReading(player) {
   // The way back comes first, so that Tab need not pass a hundred questions.
   show(
     h("h1", {}, say(isPaper ? "wholePaper" : "instructions")), trouble, bottomBar(h("div", { class: "controls" }, back)),
-    h("div", { class: reading, "data-reading": reading }, isPaper ? wholePaper(player, go) : howItWorks(player)),
+    watermarked(h("div", { class: reading, "data-reading": reading }, isPaper ? wholePaper(player, go) : howItWorks(player)), player),
   );
   const changed = () => player.showTrouble(trouble);
   changed();

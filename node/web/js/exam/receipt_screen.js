@@ -1,6 +1,7 @@
 // The end of an exam: what was sealed at this device and no node has answered yet, then the receipt that the candidate keeps. A
 // receipt is shown only once a node gave it.
 import { saveAs } from "../device/save_as.js";
+import { isInSeb } from "../device/seb.js";
 import { button, h, setText, show } from "../dom.js";
 import { fileOffer } from "./file_offer.js";
 
@@ -54,6 +55,7 @@ function showReceived(room) {
   const late = h("p", { class: "sum", role: "status" });
   const uncounted = h("p", { class: "notice", role: "status", hidden: true });
   const file = fileOffer(say, attempt);
+  const quit = button("quit-seb", say("quitSeb"), () => room.quit().catch(room.fault));
   show(
     h("h1", {}, say("receipt")),
     h("p", {}, say(SUBMITTED_BY.get(submitted.receipt?.receipt?.by) ?? "submitted")), uncounted, file,
@@ -63,7 +65,7 @@ function showReceived(room) {
     h("div", { class: "row no-print" },
       button("print", say("print"), () => print(), { class: "main" }),
       button("save-receipt", say("saveReceipt"), () => saveAs(receiptFile(submitted))),
-      button("to-list", say("toList"), () => room.openSittings())),
+      button("to-list", say("toList"), () => room.openSittings()), quit),
   );
   const changed = () => {
     reached.update(attempt.record.submitted.delivered);
@@ -76,6 +78,7 @@ function showReceived(room) {
     setText(uncounted, places && say("notCounted", { places }));
     uncounted.hidden = places === "";
     file.hidden = places === "";
+    quit.hidden = !isInSeb() || attempt.hasUnsent || places !== "";
   };
   changed();
   return { changed };

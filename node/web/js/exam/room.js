@@ -2,12 +2,14 @@
 // writing or sending. The exam's screens are given it (player.js); the candidate's visit (lobby/visit.js)
 // opens one and leaves it.
 import { lastResort } from "../device/page_files.js";
+import { quitSeb } from "../device/seb.js";
 import { Problem } from "../district/problems.js";
 import { announce, h } from "../dom.js";
 import { showPhoto } from "../lobby/photo.js";
 import { showExam } from "./exam_screen.js";
 import { saveAnswersFile } from "./file_offer.js";
 import { askBeforeGoingBack } from "./going_back.js";
+import { watchLeaving } from "./leaving.js";
 import { showPaperComing } from "./paper_coming_screen.js";
 import { showReceipt } from "./receipt_screen.js";
 import { showReview } from "./review_screen.js";
@@ -52,6 +54,11 @@ export class Room {
     return this.visit.session;
   }
 
+  get watermark() {
+    const { isOfExam, candidate } = this.attempt.record;
+    return isOfExam ? candidate : undefined;
+  }
+
   /** Whether it is on the screen, and not handed in. */
   get isSat() {
     return this.visit.room === this && !this.visit.isOver && this.#stageNow === "open";
@@ -83,6 +90,7 @@ export class Room {
     else this.#awaitPaper().catch((problem) => isOpen() && visit.cannotShow(problem));
     this.#toView();
     attempt.run();
+    if (attempt.record.isOfExam) watchLeaving(this);
     // The last resort must be at hand when nothing can be fetched any more.
     lastResort().catch(() => {});
     visit.bringPage().catch(() => {});
@@ -142,6 +150,13 @@ export class Room {
 
   openSittings() {
     this.visit.openSittings();
+  }
+
+  /** Safe Exam Browser keeps its profile, so the candidate signs out first. If something is unsent, they stay in the lobby. */
+  async quit() {
+    const { visit } = this;
+    visit.openSittings();
+    if (await visit.signOut()) quitSeb();
   }
 
   /** Offers every answer of the attempt as an encrypted file, for an invigilator to take to the node. */

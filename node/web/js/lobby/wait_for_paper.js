@@ -4,6 +4,7 @@ import { openPaperOf } from "../attempt/open_paper.js";
 import { findSealed } from "../attempt/paper_source.js";
 import { tokenOf } from "../attempt/stay.js";
 import { bring } from "../device/page_files.js";
+import { sebProof } from "../device/seb.js";
 import { Problem, backOff, reaction } from "../district/problems.js";
 import { isRich, kindsFor } from "../question/fields.js";
 import { wait } from "../waiting.js";
@@ -53,7 +54,7 @@ async function opened(visit, attempt) {
  * @param {Attempt} attempt
  */
 async function askKey({ client, record }) {
-  const { key } = await client.json("POST", `sittings/${record.sitting}/start`, { token: tokenOf(record), body: {} });
+  const { key } = await client.json("POST", `sittings/${record.sitting}/start`, { token: tokenOf(record), body: await sebProof() });
   if (!key) throw new Problem({ slug: "not-released" });
   record.key = key;
 }

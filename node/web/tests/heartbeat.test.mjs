@@ -43,7 +43,7 @@ async function seated(context) {
     const fault = line.fault(node, path);
     if (fault === "cut") throw unreachable();
     if (fault === "hang") await new Promise((_resolve, reject) => setTimeout(() => reject(unreachable(limitMs)), limitMs));
-    if (path === HEARTBEAT) beats.push(`${performance.now() / 1000} s ${node} ${body.unsent}`);
+    if (path === HEARTBEAT) beats.push(`${performance.now() / 1000} s ${node} ${body.unsent}${body.left ? ` left ${body.left}` : ""}`);
     const content = fault || path === HEARTBEAT ? {} : { ...(await district.answer(path, token, body)), server_time: performance.now() };
     return { status: fault || 200, headers: new Map(), content };
   };
@@ -162,4 +162,16 @@ test("a device that has lost the exam to another sends none", async (context) =>
   attempt.isOnlyUpload({ slug: "open-elsewhere" });
   await until(29);
   assert.deepEqual(beats, []);
+});
+
+test("leaving the page is told at once, and every later heartbeat says how often", async (context) => {
+  const { attempt, beats, until } = await seated(context);
+  await until(2);
+  attempt.heartbeat.pageLeft();
+  await until(3);
+  attempt.heartbeat.pageLeft();
+  await until(4);
+  assert.deepEqual(beats.splice(0), ["2 s a 0 left 1", "3 s a 0 left 2"]);
+  await until(120);
+  assert.deepEqual([...new Set(beats.map((beat) => beat.split(" s ")[1]))], ["a 0 left 2"]);
 });

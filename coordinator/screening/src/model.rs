@@ -162,13 +162,13 @@ impl Model {
     fn maximise(&mut self, counts: &[Grid], cells: &[Range<usize>]) {
         for item in cells {
             let (logits, counts) = (&mut self.logits[item.clone()], &counts[item.clone()]);
-            let (totals, mut odds) = (sum_of(counts), logits.iter().map(odds_of).collect::<Vec<_>>());
+            let (totals, mut odds) = (sum_of(counts), logits.iter().copied().map(odds_of).collect::<Vec<_>>());
             for option in (0..logits.len()).cycle().take(3 * logits.len()) {
                 let all = sum_of(&odds);
                 let chances = std::array::from_fn(|at| odds[option][at] / all[at]);
                 let (intercept, slope) = newton_step(&chances, &counts[option], &totals);
                 logits[option] = (logits[option].0 + intercept, logits[option].1 + slope);
-                odds[option] = odds_of(&logits[option]);
+                odds[option] = odds_of(logits[option]);
             }
             let all = sum_of(&odds);
             for (row, odds) in self.log_chances[item.clone()].iter_mut().zip(odds) {
@@ -178,7 +178,7 @@ impl Model {
     }
 }
 
-fn odds_of((intercept, slope): &(f32, f32)) -> Grid {
+fn odds_of((intercept, slope): (f32, f32)) -> Grid {
     std::array::from_fn(|at| (intercept + slope * ability(at)).clamp(-15.0, 15.0).exp())
 }
 

@@ -93,7 +93,7 @@ pub struct Sessions {
     not_ready: Arc<Mutex<BTreeMap<NodeId, NodeReasons>>>,
     /// Also what other coordinators were told.
     health: Arc<Mutex<BTreeMap<NodeId, NodeHealth>>>,
-    /// Likewise.
+    /// Like `health`, it includes what other coordinators were told.
     preparations: Arc<Mutex<BTreeMap<NodeId, NodePreparation>>>,
     /// Sessions from before this coordinator's start, and of the others. They have no links.
     remembered: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
@@ -307,7 +307,7 @@ pub fn latest_health(said: impl IntoIterator<Item = NodeHealth>) -> BTreeMap<Nod
     said.into_iter().map(|one| (one.node, one)).collect()
 }
 
-/// As [`latest_health`].
+/// Of several preparations that a node has reported, the latest.
 pub fn latest_preparations(
     said: impl IntoIterator<Item = NodePreparation>,
 ) -> BTreeMap<NodeId, NodePreparation> {

@@ -53,7 +53,7 @@ pub(super) enum CaseCommand {
     },
     /// Plans a resit for the candidates of these cases, withholds their results, or decides that nothing follows
     ///
-    /// A resit and a withholding take two officers, and so does dismissing a report of unfair means or a lead.
+    /// A resit and a withholding take two officers, and so does dismissing a report of unfair means, a lead, or a start at two places.
     Decide(DecideOptions),
 }
 

@@ -11,7 +11,7 @@ const HEAD: &str = r#"<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0">
 "#;
 
-/// The whole file.
+/// The text of a `.seb` file: an XML property list, neither compressed nor encrypted.
 pub fn file(settings: &Settings) -> String {
     format!("{HEAD}{}</plist>\n", element(settings.value()))
 }

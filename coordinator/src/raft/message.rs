@@ -208,7 +208,7 @@ pub(super) enum PeerResponse {
     Places(Vec<(CoordinatorId, String)>) = 17,
     /// Of each node that it knows it of.
     Health(Vec<NodeHealth>) = 18,
-    /// Likewise.
+    /// How each node has said that it is prepared, for Readiness.
     Preparations(Vec<NodePreparation>) = 19,
 }
 

@@ -81,9 +81,9 @@ pub enum Kind {
     Illness = 3,
     /// A power cut.
     Power = 4,
-    /// See [`HIT_MIN`].
+    /// A fault of the hall's network that hit at least [`HIT_MIN`] candidates.
     Network = 5,
-    /// See [`HIT_MIN`].
+    /// A fault of computers that hit at least [`HIT_MIN`] candidates.
     Computer = 6,
     /// Marked present, and not begun at the close.
     NotBegun = 7,

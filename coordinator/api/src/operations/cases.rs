@@ -33,7 +33,7 @@ operations! {
     Get "/api/v1/cases/{case}", Candidates,
     GetCase { case: String } => Case;
 
-    /// Decides that nothing follows from some cases. It takes two officers if one of them is a report of unfair means or a lead.
+    /// Decides that nothing follows from some cases. It takes two officers for a report of unfair means, a lead, or a start at two places.
     Post "/api/v1/cases/dismissals", Officers,
     DismissCases {} with Dismissal => Decided;
 }

@@ -6,7 +6,7 @@ use numbered::numbered;
 use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
-use super::{CaseId, Kind, LEADS_AT_ONCE_MAX, Lead};
+use super::{CaseId, Kind, LEADS_AT_ONCE_MAX, Lead, Source};
 use crate::{
     bounds::{REASON_BYTES_MAX, count_within, text},
     command::{
@@ -29,7 +29,7 @@ pub const DISMISSED_AT_ONCE_MAX: usize = 200;
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CaseCommand {
-    /// Nothing follows from these cases, for this reason. It takes two officers if one is a report of unfair means or a lead.
+    /// Nothing follows from these cases, for this reason. It takes two officers if one suggests cheating.
     Dismiss(BTreeSet<CaseId>, String) = 0,
     /// Each of these becomes a case, unless it is one.
     OpenForLeads(Vec<Lead>) = 1,
@@ -38,7 +38,8 @@ pub enum CaseCommand {
 impl State {
     /// Whether dismissing these cases takes two officers.
     pub fn has_suspicion_among(&self, ids: &BTreeSet<CaseId>) -> bool {
-        self.kinds_of(ids).any(Kind::is_suspicion)
+        let sat_twice = ids.iter().any(|id| matches!(id.source, Source::SatTwice(_)));
+        sat_twice || self.kinds_of(ids).any(Kind::is_suspicion)
     }
 
     /// Of those that somebody wrote down.

@@ -290,7 +290,9 @@ async fn a_late_move_is_refused_or_becomes_a_case() {
         );
     }
     let dismissal = json!({ "cases": [case["id"]], "reason": "Beta signed in the wrong person" });
-    board.post("asha", "cases/dismissals", dismissal).await.unwrap();
+    let asked = board.post("asha", "cases/dismissals", dismissal).await.unwrap();
+    assert_eq!(asked["done"], false, "one officer must not hide it");
+    board.approve().await;
     assert_eq!(board.get("asha", "cases").await.unwrap()["open"], 0);
     board.stop().await;
 }

@@ -39,7 +39,7 @@ pub(super) fn log_change(stored: &Stored) {
         }
         Document::ExamTitle(..) => tracing::info!(revision, "exam known"),
         Document::Lock(lock) => {
-            tracing::info!(revision, required = lock.is_required, "an exam's lock changed")
+            tracing::info!(revision, required = lock.is_required, "an exam's lock changed");
         }
         Document::Edition(notice) => {
             let (edition, closes) = (notice.edition.number, notice.sittings.len());

@@ -281,7 +281,12 @@ pub enum AlarmKind {
     NodeRunsTwice,
     /// Only in the overview: a district is cut off or lags, and a sitting there is open or opens within 30 minutes.
     DistrictNotKnown,
-    /// Only in the overview: a node cannot serve candidates at such a time.
+    /// Only in the overview: candidates depend on a district's own nodes within a day, and none has joined.
+    NoNode {
+        /// How many cannot begin.
+        expected: u64,
+    },
+    /// Only in the overview: a node cannot serve candidates, and a sitting there is open or opens within 30 minutes.
     NodeNotReady {
         /// In the node's own words.
         reasons: Vec<String>,
@@ -376,6 +381,7 @@ impl AlarmKind {
             | Self::CoordinatorIsCopy { .. }
             | Self::DiskNearlyFull { .. }
             | Self::NoLeader { .. }
+            | Self::NoNode { .. }
             | Self::NobodyBegan { .. }
             | Self::CutBeforeStart { .. }
             | Self::CutWhileSitting { .. }

@@ -162,7 +162,10 @@ impl Model {
     fn maximise(&mut self, counts: &[Grid], cells: &[Range<usize>]) {
         for item in cells {
             let (logits, counts) = (&mut self.logits[item.clone()], &counts[item.clone()]);
-            let (totals, mut odds) = (sum_of(counts), logits.iter().copied().map(odds_of).collect::<Vec<_>>());
+            let (totals, mut odds) = (
+                sum_of(counts),
+                logits.iter().copied().map(odds_of).collect::<Vec<_>>(),
+            );
             for option in (0..logits.len()).cycle().take(3 * logits.len()) {
                 let all = sum_of(&odds);
                 let chances = std::array::from_fn(|at| odds[option][at] / all[at]);

@@ -110,6 +110,10 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
             not_known(alarm.since, now),
             t("problems.count_were_sitting_if").count(open.grouped()),
         ),
+        Kind::NoNode { expected } => (
+            t("problems.no_server_for_count").count(expected.grouped()),
+            t("problems.install_or_seat_elsewhere"),
+        ),
         Kind::DistrictNotKnown => (not_known(alarm.since, now), t("problems.if_only_line_is")),
         Kind::SittingNotDelivered { .. } => (
             t("problems.sitting_has_not_arrived").with("sitting", sitting),

@@ -17,7 +17,7 @@ use protocol::{
 };
 use state::{Milestones, State, Terms};
 
-use super::sites::{SiteStatus, counted_sittings, seconds_before};
+use super::sites::{SiteSitting, SiteStatus, counted_sittings, seconds_before};
 use crate::{
     query::{self, RosterIndex},
     service::{Service, ServiceError},
@@ -33,6 +33,9 @@ const BEGUN_WITHIN_MS: i64 = 10 * 60_000;
 /// So many who sit never all think for so many minutes.
 const QUIET_SITTING_MIN: u64 = 5;
 const QUIET_MINUTES: i64 = 10;
+
+/// Installing nodes takes longer than the half hour in which other things become a problem.
+const NO_NODE_AHEAD_MS: i64 = 24 * 3_600_000;
 
 const MS_PER_MINUTE: i64 = 60_000;
 
@@ -222,6 +225,16 @@ impl Attendance {
 
     pub(super) fn in_district(&self, district: DistrictId) -> CandidateCounts {
         self.districts.get(&district).copied().unwrap_or_default()
+    }
+
+    /// Candidates who will soon depend on a site at which no node has joined.
+    pub(super) fn without_nodes(&self, site: &SiteStatus, now: Instant) -> Option<Alarm> {
+        let is_soon = |sitting: &&SiteSitting| sitting.opens.since_ms(now) < NO_NODE_AHEAD_MS;
+        site.coming(now).filter(is_soon).find_map(|sitting| {
+            let expected = self.at(site.site, sitting.original).not_begun;
+            (site.nodes.is_empty() && expected > 0)
+                .then(|| Alarm::new(AlarmKind::NoNode { expected }, site.place_in(sitting)))
+        })
     }
 
     /// Halls that are too quiet. `last_record` gives a node's [`last_record_at`].

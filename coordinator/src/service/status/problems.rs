@@ -21,6 +21,7 @@ pub(super) fn fill(overview: &mut Overview, state: &State, sites: &[SiteStatus],
     let (mut alarms, infos): (Vec<_>, _) = all.partition(|alarm| alarm.severity > Severity::Info);
     overview.status.alarm_details = infos;
     for site in sites.iter().filter(|site| !site.is_venue()) {
+        alarms.extend(attendance.without_nodes(site, now));
         let is_named = lacks_leader(&alarms)
             || alarms.iter().any(|alarm| {
                 alarm.severity == Severity::Critical
@@ -100,9 +101,9 @@ fn unreleased(state: &State, now: Instant) -> impl Iterator<Item = Alarm> {
 fn urgency(kind: &AlarmKind) -> (u8, Reverse<u64>) {
     match kind {
         AlarmKind::NoLeader { .. } | AlarmKind::PaperNotReleased { .. } => (0, Reverse(0)),
-        AlarmKind::NobodyBegan { expected: count, .. } | AlarmKind::NoAnswers { open: count, .. } => {
-            (1, Reverse(*count))
-        }
+        AlarmKind::NoNode { expected: count }
+        | AlarmKind::NobodyBegan { expected: count, .. }
+        | AlarmKind::NoAnswers { open: count, .. } => (1, Reverse(*count)),
         AlarmKind::CutBeforeStart { expected, .. } => (2, Reverse(*expected)),
         AlarmKind::CutWhileSitting { open, .. } => (3, Reverse(*open)),
         AlarmKind::DistrictNotKnown | AlarmKind::SittingNotDelivered { .. } => (4, Reverse(0)),

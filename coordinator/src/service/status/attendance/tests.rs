@@ -66,3 +66,32 @@ fn a_hall_that_is_too_quiet_is_named() {
     assert_eq!(since((0, 0), &[connected]), Some(NOW.0 - 12 * MS_PER_MINUTE));
     assert_eq!(since((0, 0), &[(Wan::Never, None)]), None);
 }
+
+#[test]
+fn candidates_without_any_node_are_named_a_day_ahead() {
+    let raised = |not_begun, nodes: &[_], hours: i64| {
+        let (id, opens) = (SittingId(4), NOW.plus_ms(hours * 60 * MS_PER_MINUTE));
+        let mut hall = Hall::default();
+        hall.counts.not_begun = not_begun;
+        let attendance = Attendance {
+            halls: [((id, Site::default()), hall)].into(),
+            ..Attendance::default()
+        };
+        let mut site = SiteStatus::sample(nodes);
+        site.sittings.push(SiteSitting {
+            id,
+            original: id,
+            exam: None,
+            title: "Morning".into(),
+            paper: "1v1".parse().unwrap(),
+            opens,
+            closes: opens.plus_ms(MS_PER_MINUTE),
+            ends: opens.plus_ms(MS_PER_MINUTE),
+        });
+        attendance.without_nodes(&site, NOW).map(|alarm| alarm.kind)
+    };
+    assert_eq!(raised(4, &[], 3), Some(AlarmKind::NoNode { expected: 4 }));
+    assert_eq!(raised(0, &[], 3), None, "all sit at venues with nodes");
+    assert_eq!(raised(4, &[(Wan::Never, None)], 3), None);
+    assert_eq!((raised(4, &[], 25), raised(4, &[], -1)), (None, None));
+}

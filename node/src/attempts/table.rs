@@ -306,6 +306,16 @@ impl AttemptTable {
         is_any_open
     }
 
+    /// Whether anybody has signed in at this node or sat here, whose attempt may still be written to.
+    pub fn is_any_open_here(&self, now: Instant) -> bool {
+        let mut is_any_open = false;
+        self.each(|state| {
+            let was_here = state.signed_in_here || state.served_by.values().any(|node| *node == self.own());
+            is_any_open |= was_here && completion(state, now) == Completion::Open;
+        });
+        is_any_open
+    }
+
     /// How many are open now and over at a later time.
     pub fn ending_between(&self, now: Instant, later: Instant) -> usize {
         self.select(|state| {

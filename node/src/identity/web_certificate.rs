@@ -89,7 +89,12 @@ impl WebCertificate {
                 ..
             } = &*tended.deps;
             // Where the halls do not trust its CA, another certificate is another warning, which stops every answer.
-            tended.settle(|| certificate_file.is_some() || !table.is_any_open(time.now()));
+            // But a node that replaces another in mid-exam is of no use until it has its first one.
+            let is_in_use = match tended.status().ends {
+                Some(_) => AttemptTable::is_any_open,
+                None => AttemptTable::is_any_open_here,
+            };
+            tended.settle(|| certificate_file.is_some() || !is_in_use(table, time.now()));
         });
         tasks.spawn_endless("web-request", web.clone().request_loop(uplink));
         web

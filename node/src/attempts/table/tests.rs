@@ -61,3 +61,38 @@ fn what_the_centre_holds_is_counted_for_each_life_of_the_log() {
     assert_eq!(up_to(100, 7), 107);
     assert_eq!(up_to(0, 0), 107, "it never goes back");
 }
+
+#[test]
+fn an_attempt_that_another_node_serves_is_not_open_here() {
+    let log = LogId {
+        node: NodeId(1),
+        incarnation: Incarnation(1),
+    };
+    let record = Record {
+        when: When {
+            at: Instant(1),
+            elapsed_ms: 1,
+            error_ms: 1,
+        },
+        attempt: AttemptKey {
+            sitting: SittingId(1),
+            candidate: CandidateId(1),
+        },
+        event: Event::Started {
+            epoch: Epoch::first(DeviceTag(1)),
+            paper: "1v1".parse().unwrap(),
+            deadline: Instant(60_000),
+        },
+    };
+    let mut builder = FrameBuilder::new(log, Sequence(1), Watermark::default().hash);
+    builder.push(&EncodedRecord::new(&record).unwrap());
+    let frame = builder.finish().unwrap();
+    let (serving, replacement) = (AttemptTable::new(NodeId(1)), AttemptTable::new(NodeId(2)));
+    serving.absorb_own(&frame);
+    replacement.absorb(&frame);
+    let open = |table: &AttemptTable| (table.is_any_open(Instant(2)), table.is_any_open_here(Instant(2)));
+    assert_eq!(
+        (open(&serving), open(&replacement)),
+        ((true, true), (true, false))
+    );
+}

@@ -5,7 +5,10 @@ use std::{path::PathBuf, slice};
 
 use anyhow::{Context, Result, bail};
 use link::{Fingerprint, Identity, Joining, Limits, PeerName, PrivateKey, join_connect};
-use protocol::wire::join::{JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer};
+use protocol::wire::{
+    invitation::Invitation,
+    join::{JoinAnswer, JoinRequest, Joined, Newcomer},
+};
 
 use super::place::Place;
 use crate::{data_dir::members_file::MembersFile, keys::cluster_key::ClusterKey};
@@ -35,7 +38,7 @@ pub(super) async fn run(join: &Join) -> Result<()> {
 pub(super) async fn joined(join: &Join) -> Result<PeerName> {
     let place = &join.place;
     place.refuse_existing()?;
-    let token: JoinToken = join.token.parse()?;
+    let Invitation { token, .. } = join.token.parse()?;
     if !matches!(token.newcomer, Newcomer::Coordinator(_)) {
         bail!("this token is for a node; make one with parikshactl coordinator token");
     }

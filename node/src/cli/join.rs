@@ -19,7 +19,7 @@ pub(super) struct Join {
     /// The data directory to make.
     #[arg(long, value_name = "DIR", env = "PARIKSHA_NODE_DATA")]
     pub(super) data: PathBuf,
-    /// The one-time token.
+    /// The one-time token, or a whole invitation.
     #[arg(long)]
     pub(super) token: String,
     /// A coordinator to join at and to deliver to; may be given several times.

@@ -15,7 +15,10 @@ use link::{Fingerprint, Identity, IdentityError, KeyError, Limits, PeerName, Pri
 use protocol::{
     cluster::Credentials,
     ids::{CoordinatorId, DistrictId, NodeId},
-    wire::join::{BadToken, JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer},
+    wire::{
+        invitation::Invitation,
+        join::{BadToken, JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer},
+    },
 };
 use rustls_pki_types::{CertificateSigningRequestDer, pem::PemObject};
 use tokio::time::timeout;
@@ -38,7 +41,7 @@ pub const CONFIGURATION_FILE: &str = "node.toml";
 pub struct Request {
     /// The data directory.
     pub data: PathBuf,
-    /// The token as it was handed over.
+    /// The token as it was handed over, alone or within an invitation.
     pub token: String,
     /// Coordinators to try in turn, `host:port`.
     pub coordinators: Vec<String>,
@@ -129,7 +132,7 @@ pub async fn join(
     limits: &Limits,
     configuration: impl FnOnce(&Welcome) -> String,
 ) -> Result<Welcome, JoinError> {
-    let token: JoinToken = request.token.parse()?;
+    let Invitation { token, .. } = request.token.parse()?;
     let Newcomer::Node(node) = token.newcomer else {
         return Err(JoinError::NotForANode);
     };

@@ -26,7 +26,7 @@ use state::{
 use super::ca;
 use crate::{
     query::district_name,
-    service::{Caller, Handler, Service, ServiceError, districts},
+    service::{Caller, Handler, Remedy, Service, ServiceError, districts},
 };
 
 /// Long enough for one person to visit a district's venues.
@@ -151,11 +151,17 @@ fn venues_meant<'a>(
             .collect(),
     };
     if venues.is_empty() {
-        let named = name.map(|name| format!(" `{name}`")).unwrap_or_default();
-        return Err(ServiceError::not_found(format!(
-            "{} has no exam centre{named}; import the list of exam centres first",
-            district_name(state, district)
-        )));
+        let place = district_name(state, district);
+        let has_any = state.venues().iter().any(|venue| venue.district == district);
+        return Err(match name.filter(|_| has_any) {
+            Some(name) => ServiceError::not_found(format!(
+                "{place} has no exam centre `{name}`; give its whole name"
+            ))
+            .remedy(Remedy::ListVenues),
+            None => ServiceError::not_found(format!(
+                "{place} has no exam centre; import the list of exam centres first"
+            )),
+        });
     }
     Ok(venues)
 }

@@ -11,10 +11,7 @@ use anyhow::{Context, Result, bail, ensure};
 use daemon::{CancellationToken, Tasks};
 use futures::{StreamExt, TryStreamExt, future::try_join_all, stream};
 use node::uplink::Uplink;
-use protocol::{
-    hash::Hash,
-    wire::{centre::Refusal, invitation::Invitation},
-};
+use protocol::{hash::Hash, wire::centre::Refusal};
 use serde::Deserialize;
 use tokio::{
     process::{Child, Command},
@@ -99,7 +96,7 @@ impl Invited {
     pub(super) async fn join(&self, centre: &Centre) -> Result<RealNodes> {
         let (real, simulated) = self.0.split_at(2 * REAL_VENUES as usize);
         let joins = stream::iter(simulated)
-            .map(async |one| simulated_node::join(&centre.cluster, &one.node, &one.token()?).await);
+            .map(async |one| simulated_node::join(&centre.cluster, &one.node, &one.invitation).await);
         joins.buffer_unordered(JOINS_AT_ONCE).try_collect::<()>().await?;
         let started = (1..).zip(real).map(|(number, one)| one.start(centre, number));
         Ok(RealNodes(try_join_all(started).await?))
@@ -107,10 +104,6 @@ impl Invited {
 }
 
 impl InvitedNode {
-    fn token(&self) -> Result<String> {
-        Ok(self.invitation.parse::<Invitation>()?.token.to_string())
-    }
-
     /// It gets a loopback address of its own, and there the ports of the cluster's first node.
     async fn start(&self, centre: &Centre, number: u8) -> Result<RealNode> {
         let (cluster, data) = (&centre.cluster, centre.path(&self.node));
@@ -124,7 +117,7 @@ impl InvitedNode {
         let [link, https, plain, operator] = [first.link, first.https, first.plain, first.operator].map(own);
         let mut flags = format!(
             "--token {} --link-address {link} --https-address {https} --plain-address {plain} --operator-address {operator}",
-            self.token()?
+            self.invitation
         );
         flags.extend(
             cluster

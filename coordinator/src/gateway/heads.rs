@@ -2,7 +2,12 @@
 //! said of its log outlives every process. Noted when the head moved, at most every [`NOTED_EVERY_MS`]; status pages show
 //! the fresher one of the sessions.
 
-use protocol::{checkpoint::SignedCheckpoint, ids::NodeId, time::Instant};
+use protocol::{
+    checkpoint::SignedCheckpoint,
+    ids::{LogId, NodeId},
+    time::Instant,
+    watermark::Watermark,
+};
 use state::Command;
 use tokio::sync::mpsc;
 
@@ -29,10 +34,7 @@ impl Heads {
         notes: &mpsc::Sender<SignedCheckpoint>,
     ) {
         let said = signed.checkpoint;
-        let held = gateway
-            .inner
-            .centre
-            .read(|state| state.signed_head(&said.log).map(|held| held.checkpoint.head));
+        let held = gateway.noted_head(said.log);
         let now = gateway.now();
         let is_back = held.is_some_and(|held| said.head.sequence < held.sequence);
         let every_ms = NOTED_EVERY_MS.max(gateway.inner.metrics.links.get() * MS_PER_LINK);
@@ -46,6 +48,13 @@ impl Heads {
 }
 
 impl Gateway {
+    /// The latest head of a log whose signature the state holds.
+    pub(super) fn noted_head(&self, log: LogId) -> Option<Watermark> {
+        self.inner
+            .centre
+            .read(|state| state.signed_head(&log).map(|held| held.checkpoint.head))
+    }
+
     /// Proposes what is handed over. One that fails is not tried again: the next head says more.
     pub(super) async fn note_heads(&self, node: NodeId, mut notes: mpsc::Receiver<SignedCheckpoint>) {
         while let Some(signed) = notes.recv().await {

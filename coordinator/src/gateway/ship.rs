@@ -39,7 +39,8 @@ struct Batch {
 
 /// What is made of a report.
 struct CheckedReport {
-    is_genuine: bool,
+    /// Whether its signature was checked and is right. Only such a head may be noted.
+    is_verified: bool,
     time: Down,
 }
 
@@ -72,7 +73,10 @@ impl Gateway {
                 Up::Logs(logs) => Some(self.watermarks(node, logs)),
                 Up::Report(report) => {
                     let answer = self.check_report(node, &report);
-                    if let Some(CheckedReport { is_genuine: true, .. }) = answer {
+                    if let Some(CheckedReport {
+                        is_verified: true, ..
+                    }) = answer
+                    {
                         heads.offer(self, &report.checkpoint, notes);
                     }
                     answer.map(|checked| checked.time)
@@ -148,9 +152,11 @@ impl Gateway {
     /// Takes a report down if it is the node's own word, and tells it the time.
     fn check_report(&self, node: NodeId, report: &Report) -> Option<CheckedReport> {
         let now = self.now();
-        let own = report.checkpoint.checkpoint.log.node == node;
+        let said = &report.checkpoint.checkpoint;
         let key = access::signing_key_of(&self.inner.centre, node)?;
-        let is_genuine = own && report.checkpoint.is_signed_by(&key);
+        // An idle node repeats its head each second. The state has that one's signature, and the link proves who repeats it.
+        let is_repeated = self.noted_head(said.log) == Some(said.head);
+        let is_genuine = said.log.node == node && (is_repeated || report.checkpoint.is_signed_by(&key));
         if is_genuine {
             self.inner.sessions.reported(node, report, now);
         } else {
@@ -160,7 +166,10 @@ impl Gateway {
             asked_ms: report.asked_ms,
             now,
         };
-        Some(CheckedReport { is_genuine, time })
+        Some(CheckedReport {
+            is_verified: is_genuine && !is_repeated,
+            time,
+        })
     }
 
     fn refused(&self, log: LogId, reason: Refusal) -> Down {

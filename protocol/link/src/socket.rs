@@ -10,6 +10,10 @@ use tokio::net::TcpListener;
 /// Connections that wait to be accepted: the number that std and tokio use.
 const BACKLOG: i32 = 128;
 
+/// Room for datagrams that arrive while the process is busy. Linux grants at most `net.core.rmem_max`. With its usual 208 KiB, coordinators
+/// with 568 links each dropped thousands, Raft's among them.
+const RECEIVE_BUFFER_BYTES: usize = 4 << 20;
+
 /// Listens for TCP. To be called within a tokio runtime.
 pub fn listen(address: SocketAddr) -> io::Result<TcpListener> {
     let socket = dual_stack(address, |address| {
@@ -27,6 +31,9 @@ pub fn listen(address: SocketAddr) -> io::Result<TcpListener> {
 pub(crate) fn bind_udp(address: SocketAddr) -> io::Result<UdpSocket> {
     dual_stack(address, |address| {
         let socket = open(address, Type::DGRAM)?;
+        if let Err(error) = socket.set_recv_buffer_size(RECEIVE_BUFFER_BYTES) {
+            tracing::debug!(%error, "the socket keeps the system's receive buffer");
+        }
         socket.bind(&address.into())?;
         Ok(socket.into())
     })
@@ -78,6 +85,14 @@ mod tests {
 
     fn address(text: &str) -> SocketAddr {
         text.parse().unwrap()
+    }
+
+    #[test]
+    fn a_links_socket_has_more_room_than_the_systems_default() {
+        let room = |socket: UdpSocket| Socket::from(socket).recv_buffer_size().unwrap();
+        let own = bind_udp(address("127.0.0.1:0")).unwrap();
+        // Linux doubles what it grants, so this holds also where the maximum is the default.
+        assert!(room(own) > room(UdpSocket::bind("127.0.0.1:0").unwrap()));
     }
 
     #[test]

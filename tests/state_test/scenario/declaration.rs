@@ -8,7 +8,10 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
-use super::{CLOSING, REPLACED, Run};
+use super::{
+    Run,
+    districts::{CLOSING, REPLACED},
+};
 use crate::{
     duckdb,
     generator::Sitting,

@@ -38,6 +38,8 @@ pub(crate) struct Schedule {
     random: SmallRng,
     /// Those who have not handed in, with the number of their actions so far.
     sitting: Vec<(Candidate, u32)>,
+    /// So many of them begin before anybody is drawn.
+    in_order: usize,
 }
 
 /// A simulated node's log, made as it is read.
@@ -60,6 +62,7 @@ impl Schedule {
         Self {
             random: SmallRng::seed_from_u64(model.seed),
             sitting: candidates.map(|index| (model.candidate(index), 0)).collect(),
+            in_order: 0,
         }
     }
 }
@@ -68,7 +71,11 @@ impl Iterator for Schedule {
     type Item = (Candidate, Action);
 
     fn next(&mut self) -> Option<Self::Item> {
-        let drawn = self.random.random_range(0..=self.sitting.len().checked_sub(1)?);
+        let drawn = match self.in_order.checked_sub(1) {
+            Some(next) => next,
+            None => self.random.random_range(0..=self.sitting.len().checked_sub(1)?),
+        };
+        self.in_order = self.in_order.saturating_sub(1);
         let (candidate, done) = self.sitting[drawn];
         self.sitting[drawn].1 += 1;
         let action = if done == 0 {
@@ -97,6 +104,16 @@ impl Generator {
             answers_per_frame: model.answers_per_frame,
             pending: Vec::new(),
         }
+    }
+
+    /// Lets all candidates begin before the first answer. Call it before the first frame.
+    pub(crate) fn begin_all_first(&mut self) {
+        self.schedule.in_order = self.schedule.sitting.len();
+    }
+
+    /// The starts and answers so far.
+    pub(crate) fn actions(&self) -> u64 {
+        u64::from(self.counts.signed_in) + self.counts.acknowledged
     }
 
     /// `None` once everybody has handed in.

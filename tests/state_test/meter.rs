@@ -12,7 +12,8 @@ use crate::{
     report::{COMMAND, Step, Usage},
 };
 
-const SAMPLE_EVERY: Duration = Duration::from_secs(1);
+/// A sample walks the folders of all nodes, which must not take the servers' processor.
+const SAMPLE_EVERY: Duration = Duration::from_secs(5);
 const FREE_BYTES_MIN: u64 = 500_000_000;
 
 /// Many times what the longest step takes.

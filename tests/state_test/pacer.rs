@@ -9,7 +9,7 @@ use tokio::time::Instant;
 const LINGER: Duration = Duration::from_millis(100);
 const LINGER_MAX: Duration = Duration::from_millis(500);
 
-/// A period in which one node's candidates answer.
+/// A period in which one node's candidates answer. A start counts as an answer here.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Live {
     pub from: Instant,
@@ -27,13 +27,14 @@ pub(crate) struct Pacer {
 }
 
 impl Pacer {
-    pub(crate) fn new(live: Live, seed: u64) -> Self {
+    /// It counts on from `done`.
+    pub(crate) fn new(live: Live, seed: u64, done: u64) -> Self {
         let mut pacer = Self {
             live,
             random: SmallRng::seed_from_u64(seed),
             next_answer: live.from,
             batch: None,
-            due: 0,
+            due: done,
         };
         pacer.draw_answer();
         pacer.batch = pacer.draw_batch();
@@ -83,7 +84,7 @@ mod tests {
             until: from + Duration::from_secs(1_000),
             answers_per_second: 12.0,
         };
-        let (mut pacer, mut batches) = (Pacer::new(live, 1), 0);
+        let (mut pacer, mut batches) = (Pacer::new(live, 1, 0), 0);
         while let Some(at) = pacer.wakes() {
             pacer.due(at);
             batches += 1;

@@ -13,7 +13,8 @@ use std::{
 use anyhow::{Context, Result, bail};
 use daemon::{Clock, SystemClock, Tasks};
 use ed25519_dalek::SigningKey;
-use link::{Connection, Endpoint, Guests, Identity, Limits, PeerName};
+use futures::future::OptionFuture;
+use link::{Connection, Endpoint, Guests, Identity, Limits, PeerName, SilenceTimer};
 use node::{
     identity::join::{self, IDENTITY_DIRECTORY},
     uplink::{self, Uplink, coordinators::Coordinators},
@@ -74,7 +75,7 @@ pub(crate) struct Progress {
 pub(crate) enum Pace {
     /// Before it links: all of it is a backlog.
     Backlog,
-    /// During the period that comes on this channel. The candidates do not finish.
+    /// During each period that comes on this channel. All candidates begin first, and none finishes.
     Live(watch::Receiver<Option<Live>>),
 }
 
@@ -177,12 +178,16 @@ impl SimulatedNode {
             limits(),
         )?;
         let coordinators = Coordinators::of(&addresses, Vec::new);
+        let mut generator = Generator::new(model, candidates, sitting, log);
+        if matches!(pace, Pace::Live(_)) {
+            generator.begin_all_first();
+        }
         Ok(Self {
             uplink: uplink::start(&uplink::Settings::default(), coordinators, endpoint, tasks),
             follower: Follower::new(log.node, progress.clone()),
             shipper: Shipper {
                 signing_key: join::load_signing_key(&directory)?,
-                generator: Generator::new(model, candidates, sitting, log),
+                generator,
                 pace,
                 pacer: None,
                 carried: None,
@@ -244,7 +249,8 @@ impl Shipper {
         }
         let mut reports = interval(REPORT_EVERY);
         reports.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let mut heard = time::Instant::now();
+        // Runs while a report is unanswered. As at a real node, the time in which the link moves data does not count.
+        let mut silence: Option<SilenceTimer> = None;
         loop {
             let due = self.due();
             while self.unacknowledged.len() < IN_FLIGHT_MAX
@@ -263,34 +269,34 @@ impl Shipper {
                 // What has arrived counts before any silence.
                 biased;
                 down = recv.recv_message() => {
-                    heard = time::Instant::now();
                     match down?.context("the centre ended the stream")? {
                         Down::Delivered { watermark, .. } => self.acknowledge(watermark.sequence),
                         Down::Refused { reason, .. } => return Ok(reason),
-                        Down::Watermarks(_) | Down::Time { .. } => {}
+                        Down::Time { .. } => silence = None,
+                        Down::Watermarks(_) => {}
                     }
+                    silence = silence.map(|_| connection.progress().timer(SILENCE_MAX));
                 }
+                Some(()) = OptionFuture::from(silence.as_mut().map(SilenceTimer::expired)) => bail!("the centre fell silent"),
                 _ = reports.tick() => {
-                    // A backlog fills the line, and a real node then goes by the link's traffic.
-                    if heard.elapsed() > SILENCE_MAX && matches!(self.pace, Pace::Live(_)) {
-                        bail!("the centre fell silent");
+                    if silence.is_none() {
+                        send.send_message(&self.report()).await?;
+                        silence = Some(connection.progress().timer(SILENCE_MAX));
                     }
-                    send.send_message(&self.report()).await?;
                 }
-                () = sleep_until(wakes.unwrap_or(heard)), if wakes.is_some() => {}
+                Some(()) = OptionFuture::from(wakes.map(sleep_until)) => {}
             }
         }
     }
 
-    /// How many answers the log has by now.
+    /// How many starts and answers the log has by now.
     fn due(&mut self) -> u64 {
-        let Pace::Live(live) = &self.pace else {
+        let Pace::Live(live) = &mut self.pace else {
             return u64::MAX;
         };
-        if self.pacer.is_none() {
-            self.pacer = live
-                .borrow()
-                .map(|live| Pacer::new(live, self.generator.log.node.0.into()));
+        if live.has_changed().unwrap_or(false) {
+            let (seed, done) = (self.generator.log.node.0.into(), self.generator.actions());
+            self.pacer = live.borrow_and_update().map(|live| Pacer::new(live, seed, done));
         }
         self.pacer
             .as_mut()
@@ -301,7 +307,7 @@ impl Shipper {
         let answers_before = self.generator.counts.acknowledged;
         let mut frames = Vec::from_iter(self.carried.take());
         let mut bytes: usize = frames.iter().map(|frame| frame.bytes().len()).sum();
-        while self.generator.counts.acknowledged < due
+        while self.generator.actions() < due
             && let Some(frame) = self.generator.next_frame()?
         {
             bytes += frame.bytes().len();

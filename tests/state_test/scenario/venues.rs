@@ -32,6 +32,12 @@ use crate::{
 const PAGE_LOOKS: usize = 3;
 const PAGE_PAUSE: Duration = Duration::from_millis(1_100);
 
+/// Answers in a second of the real test, on average.
+const REAL_RATE: u32 = 5_500;
+
+/// Enough to see whether answers wait behind a paper.
+const BESIDE_PAPER_RATE: u32 = 500;
+
 /// Time for every node to hear that the answers begin.
 const LIVE_LEAD: Duration = Duration::from_millis(1_500);
 
@@ -60,10 +66,12 @@ impl Run<'_> {
             fleet.until(|progress| progress.released.len()).await
         })
         .await?;
+        // An officer reads the preview before deciding. The command that decides shows it once more.
+        let change = ["sitting", "change", &id, "--more-time", "1m", "--dry-run"];
+        self.plain_step("preview", async { centre.ctl(&change).await.map(drop) })
+            .await?;
         self.plain_step(CHANGE_TO_ALL, async {
-            centre
-                .ctl(&["sitting", "change", &id, "--more-time", "1m"])
-                .await?;
+            centre.ctl(&change[..change.len() - 1]).await?;
             fleet.until(|progress| progress.amended.len()).await
         })
         .await?;
@@ -71,16 +79,12 @@ impl Run<'_> {
 
         let sit = sit_at_real_nodes(centre, layout, &real, sitting.id, &sign_ins);
         self.plain_step("real venues", sit).await?;
-        self.step("live", live(centre, layout, &fleet), async |figures| {
-            Ok(figures.clone())
-        })
-        .await?;
-        self.step(
-            "large paper",
-            large_paper(centre, layout, &fleet),
-            async |figures| Ok(figures.clone()),
-        )
-        .await?;
+        self.measured_step("begin", begin(layout, &fleet)).await?;
+        self.measured_step("live", live(centre, layout, &fleet)).await?;
+        self.measured_step("live at the aim", live_at_the_aim(layout, &fleet))
+            .await?;
+        self.measured_step("large paper", large_paper(centre, layout, &fleet))
+            .await?;
         let acknowledged = fleet.progress().answers + model.answers(layout.real_candidates());
         let has_all =
             async || Ok(centre.logs(2).await?.iter().map(|log| log.answered).sum::<u64>() >= acknowledged);
@@ -92,6 +96,13 @@ impl Run<'_> {
 
     async fn plain_step(&mut self, name: &str, work: impl Future<Output = Result<()>>) -> Result<()> {
         self.step(name, work, async |()| Ok(Metrics::new()))
+            .await
+            .map(drop)
+    }
+
+    /// A step whose work gives its figures.
+    async fn measured_step(&mut self, name: &str, work: impl Future<Output = Result<Metrics>>) -> Result<()> {
+        self.step(name, work, async |figures| Ok(figures.clone()))
             .await
             .map(drop)
     }
@@ -173,34 +184,79 @@ async fn sit_at_real_nodes(
     Ok(())
 }
 
-/// Three periods of answers. The first gives the rate. In the second some venues are cut off, and the board looks. In the third they
-/// deliver what they have kept.
-async fn live(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<Metrics> {
-    let (from, period) = (Instant::now() + LIVE_LEAD, layout.period());
+/// Lets each simulated node's candidates answer at this rate, from a moment on that it returns.
+fn answer(fleet: &Fleet, length: Duration, answers_per_second: f64) -> Instant {
+    let from = Instant::now() + LIVE_LEAD;
     fleet.answer(Live {
         from,
-        until: from + 3 * period,
-        answers_per_second: f64::from(LIVE_RATE_AIM) / f64::from(2 * layout::VENUES),
+        until: from + length,
+        answers_per_second,
     });
+    from
+}
+
+/// The answers that the centre acknowledges in a second, and the longest wait for that, in the last three quarters of a period.
+async fn watch(fleet: &Fleet, from: Instant, period: Duration, name: &str) -> Metrics {
     sleep_until(from + period / 4).await;
     let (before, measured_from) = (fleet.progress().answers, Instant::now());
     fleet.forget_waits();
     sleep_until(from + period).await;
-    let rate = (fleet.progress().answers - before) as f64 / measured_from.elapsed().as_secs_f64();
-    let longest_wait = fleet.progress().longest_wait;
+    let progress = fleet.progress();
+    let rate = (progress.answers - before) as f64 / measured_from.elapsed().as_secs_f64();
+    figures([
+        (name, rate as u64),
+        (
+            "longest_wait_milliseconds",
+            progress.longest_wait.as_millis() as u64,
+        ),
+    ])
+}
 
+/// Nearly all begin within three periods. The rate is a fifth higher than that takes, because their moments are random.
+async fn begin(layout: Layout, fleet: &Fleet) -> Result<Metrics> {
+    let (length, at_one_node) = (3 * layout.period(), layout.candidates(0).len() as f64 / 2.0);
+    let retries = fleet.progress().retries;
+    let from = answer(fleet, length, 1.2 * at_one_node / length.as_secs_f64());
+    sleep_until(from + length).await;
+    fleet.until_delivered().await?;
+    Ok(figures([("retries", fleet.progress().retries - retries)]))
+}
+
+/// Three periods at the real test's mean rate. The first is measured. In the second some venues are cut off, and the board looks. In the
+/// third they deliver what they have kept.
+async fn live(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<Metrics> {
+    let (period, before) = (layout.period(), fleet.progress().answers);
+    let from = answer(
+        fleet,
+        3 * period,
+        f64::from(REAL_RATE) / f64::from(2 * layout::VENUES),
+    );
+    let mut all = watch(fleet, from, period, "usual_answers_per_second").await;
     let cut = fleet.cut();
     let pages = pages(centre, layout).await;
     sleep_until(from + 2 * period).await;
     fleet.heal();
-    fleet.until(|progress| progress.finished.len()).await?;
-    let mut all = figures([
-        (LIVE_RATE, rate as u64),
-        ("longest_wait_milliseconds", longest_wait.as_millis() as u64),
+    sleep_until(from + 3 * period).await;
+    fleet.until_delivered().await?;
+    all.extend(figures([
         ("venues_cut_off", cut),
-        ("acknowledged", fleet.progress().answers),
-    ]);
+        ("acknowledged", fleet.progress().answers - before),
+    ]));
     all.extend(pages?);
+    Ok(all)
+}
+
+/// One period at the rate of the aim. What the centre cannot take meanwhile waits at the nodes.
+async fn live_at_the_aim(layout: Layout, fleet: &Fleet) -> Result<Metrics> {
+    let retries = fleet.progress().retries;
+    let from = answer(
+        fleet,
+        layout.period(),
+        f64::from(LIVE_RATE_AIM) / f64::from(2 * layout::VENUES),
+    );
+    let mut all = watch(fleet, from, layout.period(), LIVE_RATE).await;
+    fleet.until_delivered().await?;
+    all.extend(figures([("retries", fleet.progress().retries - retries)]));
     Ok(all)
 }
 
@@ -241,7 +297,7 @@ async fn pages(centre: &Centre, layout: Layout) -> Result<Metrics> {
     Ok(all)
 }
 
-/// One node of each venue fetches a paper of the greatest size, all at once. Meanwhile it is released.
+/// One node of each venue fetches a paper of the greatest size, all at once. Meanwhile it is released, and some answers are given.
 async fn large_paper(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<Metrics> {
     let paper = crowd::import_paper(&centre.cluster, "large.csv", &layout.large_paper_csv()).await?;
     fleet.forget_releases();
@@ -259,10 +315,20 @@ async fn large_paper(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<M
             .await
             .map(|()| begun.elapsed())
     };
-    let (fetched, released) = tokio::try_join!(fetch, release)?;
-    Ok(figures([
+    let answers = async {
+        let from = answer(
+            fleet,
+            layout.period(),
+            f64::from(BESIDE_PAPER_RATE) / f64::from(2 * layout::VENUES),
+        );
+        Ok(watch(fleet, from, layout.period(), "answers_per_second_meanwhile").await)
+    };
+    let (fetched, released, mut all) = tokio::try_join!(fetch, release, answers)?;
+    fleet.until_delivered().await?;
+    all.extend(figures([
         ("paper_bytes", bytes.into()),
         ("fetched_milliseconds", fetched.as_millis() as u64),
         ("released_meanwhile_milliseconds", released.as_millis() as u64),
-    ]))
+    ]));
+    Ok(all)
 }

@@ -229,6 +229,13 @@ impl Fleet {
         self.live.send_replace(Some(live));
     }
 
+    /// Waits until the centre has all that was answered in a period that has ended.
+    pub(super) async fn until_delivered(&self) -> Result<()> {
+        // Each node says again within a second whether it has finished.
+        self.progress.send_modify(|progress| progress.finished.clear());
+        self.until(|progress| progress.finished.len()).await
+    }
+
     /// Cuts the lines of [`Layout::cut_off`], and says how many venues those are.
     pub(super) fn cut(&self) -> u64 {
         let venues = self.layout.cut_off();

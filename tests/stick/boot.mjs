@@ -1,0 +1,132 @@
+// The image of deploy/stick boots in qemu, and a candidate sits an exam on it by keyboard, through a power cut.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+
+import { WORK, eventually, sh } from "../installed/shell.mjs";
+import { IN_HALL, MOCK, atCentre, connects, inHall, inOrder, listener, logOf, nodes, openHall, start } from "./hall.mjs";
+import { Machine, PATIENCE_SECONDS } from "./machine.mjs";
+
+const COMPUTER = "10.74.0.100";
+const STATE = "/var/lib/pariksha-kiosk";
+const WAV_HEADER_BYTES = 44;
+
+let who, machine, address, number;
+
+const asUser = (command) => `setpriv --reuid=pariksha-kiosk ${command}`;
+const centreHas = (numbers, isHandedIn) => eventually(async () => assert.deepEqual(await atCentre(), { numbers, isHandedIn }), PATIENCE_SECONDS);
+
+async function answer(place, typed) {
+  await machine.shows(`Question ${place}`);
+  await machine.press("tab");
+  await machine.type(typed);
+  await machine.press("tab", "ret");
+}
+
+async function pressFirstButton(title) {
+  await machine.shows(title);
+  await machine.press("tab", "ret");
+}
+
+inOrder("the exam stick in qemu", {
+  async "it boots with Secure Boot and a clock in 2010, and finds the nodes"() {
+    who = await openHall();
+    start("mock", [...IN_HALL, ...listener(MOCK, 443)]);
+    start("dhcp", [...IN_HALL, "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--port=0", "--interface=lan", "--leasefile-ro", "--no-ping",
+      `--dhcp-range=${COMPUTER},${COMPUTER}`, `--dhcp-option=option:dns-server,${nodes.map((node) => node.address)}`]);
+    machine = await Machine.assemble();
+    await machine.switchOn("2010-01-01");
+    await machine.do("dmesg | grep 'Secure boot enabled'");
+    await machine.shows("Sign in");
+    await machine.photograph("sign-in");
+    [address, number] = (await machine.until(`cat ${STATE}/session/address ${STATE}/number`)).split("\n");
+    assert.ok(nodes.some(({ origin }) => origin === address), address);
+    assert.equal(await machine.do("cut -c1-4 /sys/class/rtc/rtc0/date"), "2010");
+  },
+
+  async "it reaches only the nodes, accepts no connection, and sees no other disk"() {
+    for (const node of nodes) await machine.until(asUser(connects(node.address, 443)));
+    for (const command of [connects(MOCK, 443), asUser(connects(MOCK, 443)), asUser(connects(nodes[0].address, 53))]) {
+      assert.notEqual((await machine.run(command)).code, 0, command);
+    }
+    await inHall(connects(MOCK, 443));
+    await eventually(() => assert.equal(logOf("mock"), `${MOCK}\n`));
+    await machine.do("systemd-run --unit listener systemd-socket-activate --listen 23400 --accept true");
+    await machine.until(connects("127.0.0.1", 23400));
+    await assert.rejects(inHall(connects(COMPUTER, 23400)));
+    assert.equal(await machine.do("lsblk --nodeps --noheadings --exclude 7 --output TRAN"), "usb");
+  },
+
+  async "a candidate begins, and no key leads to a console"() {
+    await machine.press("ctrl+alt+f2", "ctrl+alt+backspace", "ctrl+alt+delete", "alt+sysrq+b", "ctrl+t", "f12");
+    await machine.type(who.candidate);
+    await machine.press("tab");
+    await machine.type(who.code);
+    await machine.press("ret");
+    await pressFirstButton("Is this you");
+    await pressFirstButton("Welcome");
+    await machine.shows("Instructions");
+    await machine.press("tab", "spc", "tab", "ret");
+    await answer(1, "7400101");
+    await centreHas(["7400101"], false);
+  },
+
+  async "the power fails with answers that no node has"() {
+    for (const node of nodes) await node.kill();
+    await answer(2, "7400102");
+    await answer(3, "7400103");
+    await machine.shows("Question 4");
+    await machine.until(`grep -rq 7400103 ${STATE}/session/profile/Default/IndexedDB`);
+    await machine.photograph("unsent");
+    await machine.cutPower();
+    assert.deepEqual((await atCentre()).numbers, ["7400101"]);
+  },
+
+  async "it boots with a clock in 2035, opens the same address without its node, and delivers to the other"() {
+    await machine.switchOn("2035-01-01");
+    await machine.shows("Is this you");
+    assert.equal(await machine.do(`cat ${STATE}/session/address ${STATE}/number`), `${address}\n${number}`);
+    nodes.find(({ origin }) => origin !== address).start();
+    await machine.until("test -s /run/pariksha-kiosk/answering");
+    await machine.press("tab", "ret");
+    await centreHas(["7400101", "7400102", "7400103"], false);
+  },
+
+  async "the candidate hands in"() {
+    await answer(4, "7400104");
+    await machine.shows("Review");
+    await machine.press("tab", "tab", "tab", "tab", "tab", "ret", "tab", "ret");
+    await centreHas(["7400101", "7400102", "7400103", "7400104"], true);
+    await machine.shows("Receipt");
+    await machine.photograph("receipt");
+    await machine.press("tab", "tab", "ret");
+    await machine.until("ls /media/pariksha/saved/*.json");
+    await machine.press("tab", "ret");
+    await machine.shows("Welcome");
+    await machine.press("tab", "tab", "tab", "tab", "ret");
+    await machine.shows("Sign in");
+  },
+
+  async "the screen reader speaks"() {
+    const hasSound = () => readFileSync(`${WORK}/sound.wav`).subarray(WAV_HEADER_BYTES).some((byte) => byte !== 0);
+    assert.ok(!hasSound());
+    await machine.press("meta_l+alt+s");
+    await eventually(() => assert.ok(hasSound()), PATIENCE_SECONDS);
+    await machine.press("meta_l+alt+s");
+    await machine.until("! pgrep --exact orca");
+  },
+
+  async "staff clear the stick, which switches off"() {
+    await machine.press("ctrl+shift+delete");
+    await machine.shows("Clear this stick?");
+    await machine.press("ret");
+    await machine.photograph("clear");
+    await machine.isOff();
+    assert.equal(await sh(`mtype -i ${WORK}/stick.img@@1M ::number.txt`), number);
+    const data = `${WORK}/stick.img?offset=$(($(sfdisk --dump ${WORK}/stick.img | sed -n 's/.*start= *\\([0-9]*\\).*pariksha-data.*/\\1/p') * 512))`;
+    assert.deepEqual((await sh(`debugfs -R 'ls -p /session' "${data}" | cut -d/ -f6`)).split("\n"), [".", ".."]);
+    await sh(`cmp --bytes 16M ${WORK}/windows.img /dev/zero`);
+  },
+}, async () => {
+  await machine.photograph("failure");
+  return machine.do("journalctl --boot --no-pager --lines 60");
+});

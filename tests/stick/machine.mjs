@@ -1,0 +1,116 @@
+// A lab's PC in qemu: Secure Boot with Microsoft's keys, a disk of its own, a sound card, and the stick in a USB port.
+// The image is as users get it. The test looks inside through a serial port, whose service systemd takes from qemu's firmware tables.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { existsSync, rmSync } from "node:fs";
+import { connect } from "node:net";
+import { createInterface } from "node:readline";
+import { setTimeout as pause } from "node:timers/promises";
+
+import { WORK, eventually, sh } from "../installed/shell.mjs";
+import { IN_HALL, start } from "./hall.mjs";
+
+/** The bound of every wait. Without KVM, a boot takes minutes. */
+export const PATIENCE_SECONDS = 1200;
+/** The emulated keyboard has room for a few keys only. */
+const KEY_MS = 200;
+
+const CREDENTIALS = {
+  "systemd.unit-dropin.pariksha-kiosk.target": "[Unit]\nWants=test-shell.service\n",
+  "systemd.extra-unit.test-shell.service": `[Service]
+ExecStart=bash -c 'exec <>/dev/ttyS1 >&0 2>&0; stty raw -echo; echo "== 0"; while read -r line; do bash -c "$$line" </dev/null; echo "== $$?"; done'
+Environment=DISPLAY=:0 LANG=C.UTF-8
+`,
+};
+
+async function linesOf(path) {
+  const socket = await eventually(async () => {
+    const opened = connect(path);
+    await once(opened, "connect");
+    return opened;
+  });
+  const lines = createInterface({ input: socket }).on("error", () => {})[Symbol.asyncIterator]();
+  const next = async () => (await lines.next()).value ?? assert.fail("the machine is off");
+  return { next, send: (line) => socket.write(`${line}\n`) };
+}
+
+export class Machine {
+  static async assemble() {
+    await sh(`cd ${WORK}; cp --sparse=always ${process.env.STICK}/stick.img .; cp /usr/share/OVMF/OVMF_VARS_4M.ms.fd variables.fd
+      truncate -s 16M windows.img; ip -n hall tuntap add computer mode tap; ip -n hall link set computer master lan up`);
+    return new Machine();
+  }
+
+  /** Starts it with its hardware clock at that date, and waits until its system is up. */
+  async switchOn(date) {
+    for (const socket of ["qmp", "shell"]) rmSync(`${WORK}/${socket}`, { force: true });
+    const credentials = Object.entries(CREDENTIALS).map(([name, text]) => `-smbios type=11,value=io.systemd.credential.binary:${name}=${btoa(text)}`);
+    const options = `-machine q35,smm=on -accel ${existsSync("/dev/kvm") ? "kvm" : "tcg"} -cpu Nehalem -smp 2 -m 2048 -rtc base=${date}
+      -global driver=cfi.pflash01,property=secure,value=on -drive if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE_4M.secboot.fd
+      -drive if=pflash,format=raw,file=variables.fd -drive if=ide,format=raw,file=windows.img
+      -device qemu-xhci -drive if=none,id=stick,format=raw,file=stick.img -device usb-storage,drive=stick,removable=on,bootindex=0
+      -netdev tap,id=lan,ifname=computer,script=no,downscript=no -device e1000,netdev=lan,romfile=
+      -audiodev wav,id=sound,path=sound.wav -device intel-hda -device hda-output,audiodev=sound
+      -display none -serial file:firmware.log -serial unix:shell,server=on -qmp unix:qmp,server=on,wait=off ${credentials.join(" ")}`;
+    this.cutPower = start("qemu", [...IN_HALL, "qemu-system-x86_64", ...options.split(/\s+/u)]);
+    this.shell = await linesOf(`${WORK}/shell`);
+    this.monitor = await linesOf(`${WORK}/qmp`);
+    await this.#qmp("qmp_capabilities");
+    await this.#output();
+  }
+
+  async #qmp(execute, parameters = {}) {
+    this.monitor.send(JSON.stringify({ execute, arguments: parameters }));
+    for (;;) {
+      const reply = JSON.parse(await this.monitor.next());
+      assert.equal(reply.error, undefined);
+      if (reply.return) return;
+    }
+  }
+
+  async #output() {
+    const silence = setTimeout(this.cutPower, PATIENCE_SECONDS * 1000).unref();
+    for (let out = ""; ;) {
+      const line = await this.shell.next();
+      const [, rest, code] = /^(.*)== (\d+)$/u.exec(line) ?? [];
+      out += `${rest ?? line}\n`;
+      if (code === undefined) continue;
+      clearTimeout(silence);
+      return { code: Number(code), out: out.trim() };
+    }
+  }
+
+  /** Runs one line of shell as root. */
+  run(command) {
+    this.shell.send(command);
+    return this.#output();
+  }
+
+  /** The same for one that must succeed; gives what it printed. */
+  async do(command) {
+    const { code, out } = await this.run(command);
+    assert.equal(code, 0, `${command}: ${out}`);
+    return out;
+  }
+
+  until = (command) => eventually(() => this.do(command), PATIENCE_SECONDS);
+
+  /** Waits for the window with the keyboard to have a title that begins so. The page's title is its heading. */
+  shows = (title) => this.until(`sleep 2; xprop -id "$(xprop -root _NET_ACTIVE_WINDOW | grep -o '0x.*')" WM_NAME _NET_WM_NAME | grep -F '"${title}'`);
+
+  /** Presses keys by qemu's names, such as `ctrl+t`. */
+  async press(...chords) {
+    for (const chord of chords) {
+      const keys = chord.split("+").map((data) => ({ type: "qcode", data }));
+      const events = [...keys.map((key) => ({ key, down: true })), ...keys.toReversed().map((key) => ({ key, down: false }))];
+      await this.#qmp("input-send-event", { events: events.map((data) => ({ type: "key", data })) });
+      await pause(KEY_MS);
+    }
+  }
+
+  type = (text) => this.press(...text.toLowerCase().replaceAll("-", ""));
+
+  photograph = (name) => this.#qmp("screendump", { filename: `${process.env.STICK}/${name}.png`, format: "png" });
+
+  isOff = () => eventually(() => sh("! pgrep qemu-system"), PATIENCE_SECONDS);
+}

@@ -24,10 +24,10 @@ const SHORTCUTS = [
   "alt+d", "alt+e", "alt+f", "alt+Home", "alt+Left", "alt+Right", "alt+F4", "alt+Tab", "alt+space", "alt+shift+i", "alt+shift+t",
   "ctrl+alt+t", "ctrl+alt+Delete", "XF86Back", "XF86HomePage", "XF86Search", "XF86Close", "XF86New",
 ];
-/** The key of each keyboard in the menu, and what the key K then types. */
-const KEYBOARDS = { m: "क", u: "ک", h: "क", b: "ক", g: "ક", s: "ڪ", k: "ಕ", t: "క", e: "k" };
-/** X's codes of those keys: the layout of the moment has no such letters. */
-const KEY_CODES = { m: 58, u: 30, h: 43, b: 56, g: 42, s: 39, k: 45, t: 28, e: 26 };
+/** What the key K types on each keyboard, in the menu's order. */
+const TYPED_BY_K = ["k", "क", "क", "ک", "ক", "ક", "ڪ", "ಕ", "క"];
+/** X's codes of keys whose names the layout of the moment may lack. */
+const KEY_CODES = { 1: 10, k: 45 };
 
 process.env.DISPLAY = ":74";
 const read = (file) => readFileSync(file, "utf8").trim();
@@ -103,7 +103,11 @@ async function staysInThePage(shortcuts) {
   const note = ({ targetInfo }) => targetInfo.type === "page" && !targetInfo.url.includes(".top-chrome") && opened.push(targetInfo.url);
   devtools.on("Target.targetCreated", note);
   await page.evaluate(() => {
-    window.onkeydown = ({ code }) => /^(?:Control|Shift|Alt|Meta|CapsLock|NumLock)/u.test(code) || window.pressed.push(code);
+    window.onkeydown = ({ code }) => {
+      if (!/^(?:Control|Shift|Alt|Meta|CapsLock|NumLock)/u.test(code)) window.pressed.push(code);
+      // The letter would spoil the answer.
+      return code !== "KeyZ";
+    };
   });
   for (const shortcut of shortcuts) {
     await page.evaluate(() => (window.pressed = []));
@@ -174,20 +178,27 @@ inOrder("the exam stick's session", {
   },
 
   async "the keyboard of each medium types its script"() {
-    const input = page.locator("#code");
+    await page.locator("#code").evaluate((input) => {
+      input.onbeforeinput = ({ data }) => void (window.typed = data);
+      input.focus();
+    });
+    const types = (letter) => eventually(async () => {
+      await press(KEY_CODES.k);
+      assert.equal(await page.evaluate(() => window.typed), letter);
+    });
+    // Two neighbours type the same letter, so English comes between them.
+    for (const [index, letter] of TYPED_BY_K.entries()) {
+      await press(`super+${KEY_CODES[1]}`);
+      await types("k");
+      await press(`super+${KEY_CODES[1] + index}`);
+      await types(letter);
+    }
     const visible = () => sh("xdotool search --onlyvisible --maxdepth 1 --name ''");
     const withoutMenu = await visible();
-    for (const [key, letter] of Object.entries(KEYBOARDS)) {
-      await press("super+space");
-      await eventually(async () => assert.notEqual(await visible(), withoutMenu));
-      await press(KEY_CODES[key]);
-      await eventually(async () => {
-        await input.fill("");
-        await press(KEY_CODES.k);
-        await page.waitForFunction(() => document.querySelector("#code").value !== "");
-        assert.equal((await input.inputValue()).toLowerCase(), letter);
-      });
-    }
+    await press("super+space");
+    await eventually(async () => assert.notEqual(await visible(), withoutMenu));
+    await press("Return");
+    await types("k");
   },
 
   async "no shortcut takes the keyboard from an exam"() {
@@ -201,7 +212,7 @@ inOrder("the exam stick's session", {
     await field().waitFor();
     await staysInThePage(SHORTCUTS);
     for (const lock of ["Caps_Lock", "Num_Lock"]) await staysInThePage([`${lock} ctrl+t ${lock}`]);
-    await staysInThePage(["mousemove 500 400 click 3"]);
+    await staysInThePage(["Shift_L mousemove 500 400 click 3 key"]);
   },
 
   async "keys for editing work"() {
@@ -267,4 +278,7 @@ inOrder("the exam stick's session", {
     assert.deepEqual(readdirSync(SAVED), ["pariksha-100001-1.answers"]);
     await eventually(async () => assert.deepEqual(await atCentre(), { numbers: ["101", "102"], isHandedIn: true }));
   },
-}, () => sh(`cd ${WORK}; tail -n 20 find-nodes.log; grep -v dbus session.log | tail -n 20; xwininfo -root -children 2>&1 | grep -v 1x1+`));
+}, async () => [
+  await page?.locator("body").innerText({ timeout: 5000 }).catch(String),
+  await sh(`cd ${WORK}; tail -n 10 find-nodes.log; grep -v dbus session.log | tail -n 10`),
+].join("\n"));

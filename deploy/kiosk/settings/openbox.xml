@@ -27,6 +27,6 @@
     <keybind key="C-S-0x77">
       <action name="Execute"><command>touch /run/pariksha-kiosk/session/clear</command></action>
     </keybind>
-    <!-- taken keys -->
+    <!-- made by package -->
   </keyboard>
 </openbox_config>

@@ -19,6 +19,7 @@ mod renewal;
 mod ship;
 #[cfg(test)]
 mod tests;
+mod throttle;
 mod web;
 mod whereabouts;
 
@@ -66,6 +67,8 @@ pub struct GatewaySettings {
     pub feed_idle_ms: u64,
     /// Batches of frames of one stream that wait for Raft; further ones are refused as "busy". Default 16.
     pub batches_max: usize,
+    /// The most that this coordinator sends of sealed papers, to all nodes together; 0 is no limit. Default 50.
+    pub paper_mbit_per_second: u32,
 }
 
 impl Default for GatewaySettings {
@@ -75,6 +78,7 @@ impl Default for GatewaySettings {
             stream_timeout_ms: 10_000,
             feed_idle_ms: 2_000,
             batches_max: 16,
+            paper_mbit_per_second: 50,
         }
     }
 }
@@ -94,6 +98,7 @@ struct Inner {
     metrics: GatewayMetrics,
     pool: pool::Pool,
     pieces: blob::Pieces,
+    throttle: throttle::Throttle,
     /// Counts each node's questions for [`whereabouts`].
     questions: RateLimiter<NodeId>,
     /// The state's revision. Feeds wait for this, and not for each entry: most entries are frames, which concern no feed.
@@ -128,6 +133,7 @@ impl Gateway {
             sessions,
             cluster_key,
             clock,
+            throttle: throttle::Throttle::new(settings.paper_mbit_per_second),
             settings,
             metrics: GatewayMetrics::register(metrics),
             pool: pool::Pool::new(),

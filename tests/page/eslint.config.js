@@ -55,5 +55,5 @@ export default [
   },
   { files: ["**/*.mjs"], languageOptions: { ecmaVersion, sourceType: "module", globals: globals.node }, linterOptions, rules },
   // Parts of them run in the page.
-  { files: ["tests/browser/**/*.mjs"], languageOptions: { globals: globals.browser } },
+  { files: ["tests/browser/**/*.mjs", "tests/stick/session.mjs"], languageOptions: { globals: globals.browser } },
 ];

@@ -24,9 +24,9 @@ fn most_of_those_who_copy_three_answers_in_five_are_found() {
     for share in shares {
         let mut exam = Exam::honest(1, 40_000, 1);
         let copiers: BTreeSet<_> = (0..400).map(|hall| 3 * hall * HALL_SEATS).collect();
-        copiers
-            .iter()
-            .for_each(|copier| exam.copy(*copier, copier + 1, *share));
+        for copier in &copiers {
+            exam.copy(*copier, copier + 1, *share);
+        }
         let named = named(&findings(exam));
         let found = copiers.intersection(&named).count();
         let is_involved = |one: &&usize| copiers.contains(one) || copiers.contains(&(**one - 1));

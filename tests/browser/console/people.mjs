@@ -20,7 +20,7 @@ const ALLOWED = [
   [/^Post .*objections.*questions/u, "content officer"],
   [/^Get .*objections.*results/u, "officer auditor"],
   [/^Get .*(objections|waiting)/u, "content officer auditor"],
-  [/hall-sheets|hall-code/u, "district officer"],
+  [/hall-sheets|hall-code|^Get .*\/lock/u, "district officer"],
   [/^Get .*(cases|attendance)/u, "district officer auditor"],
   [/machines\/venues$/u, "district engineer"],
   [/claim|bundle/u, "district officer engineer"],

@@ -17,6 +17,7 @@ pub mod checkpoint;
 pub mod choices;
 pub mod cluster;
 pub mod codec;
+pub mod computer;
 pub mod deadline;
 pub mod digest;
 pub mod epoch;

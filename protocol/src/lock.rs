@@ -1,17 +1,13 @@
-//! Locked computers: the exam stick, or Safe Exam Browser with an exam's file. A node has only the computer's word for either, so this
-//! finds mistakes and proves nothing. Decision 49 explains.
+//! Whether an exam needs locked computers: the exam stick, or Safe Exam Browser with the exam's file. [`crate::computer`] has what a
+//! computer says of itself.
 
 pub mod seb;
 
-use std::{fmt, net::IpAddr};
+use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{exam::ExamId, hash::Hash, ids::DeviceTag};
-
-/// Stands before a stick's number in its browser's `User-Agent`.
-const STICK_PRODUCT: &str = "ParikshaStick/";
-const STICK_CHARS_MAX: usize = 32;
+use crate::{exam::ExamId, hash::Hash};
 
 /// What a site's nodes know of an exam's lock. An exam without this document needs none.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,37 +19,6 @@ pub struct ExamLock {
     pub is_required: bool,
     /// Makes the [`seb::Settings`] of this exam and site differ from all others.
     pub secret: Hash,
-}
-
-/// How a computer says that it is locked. The names in its JSON are a stored format.
-#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(tag = "lock", rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum Lock {
-    /// An ordinary browser.
-    None,
-    /// Safe Exam Browser with other settings than those of this exam and site.
-    OtherSeb,
-    /// Safe Exam Browser with the exam's file.
-    Seb,
-    /// The exam stick.
-    Stick {
-        /// Drawn at its first boot.
-        stick: String,
-    },
-}
-
-/// Where a start or a move came from. The names in its JSON are a stored format.
-#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct Computer {
-    /// Its tag within this attempt.
-    pub device: DeviceTag,
-    /// As the node saw it: behind a router, a whole school has one.
-    pub address: IpAddr,
-    /// Its fields stand beside the others.
-    #[serde(flatten)]
-    pub lock: Lock,
 }
 
 impl ExamLock {
@@ -74,121 +39,5 @@ impl fmt::Debug for ExamLock {
             "ExamLock({:?}, {}, secret not shown)",
             self.exam, self.is_required
         )
-    }
-}
-
-impl Lock {
-    /// The stick that a `User-Agent` names, if any.
-    pub fn of_user_agent(agent: &str) -> Option<Self> {
-        let number = agent
-            .split(' ')
-            .find_map(|word| word.strip_prefix(STICK_PRODUCT))?;
-        let is_number = (1..=STICK_CHARS_MAX).contains(&number.len())
-            && number.bytes().all(|byte| byte.is_ascii_alphanumeric());
-        is_number.then(|| Self::Stick { stick: number.into() })
-    }
-
-    /// Whether an exam that needs a lock takes it.
-    pub fn is_locked(&self) -> bool {
-        match self {
-            Self::None | Self::OtherSeb => false,
-            Self::Seb | Self::Stick { .. } => true,
-        }
-    }
-
-    /// The stick's number, if it is one.
-    pub fn stick(&self) -> Option<&str> {
-        match self {
-            Self::Stick { stick } => Some(stick),
-            Self::None | Self::OtherSeb | Self::Seb => None,
-        }
-    }
-}
-
-impl Computer {
-    /// The struct is non-exhaustive, so other crates build it here.
-    pub fn new(device: DeviceTag, address: IpAddr, lock: Lock) -> Self {
-        Self {
-            device,
-            address,
-            lock,
-        }
-    }
-}
-
-/// Such as `10.0.0.7, exam stick 0A1B2C3D4E5F`.
-impl fmt::Display for Computer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}, ", self.address)?;
-        match &self.lock {
-            Lock::None => f.write_str("not locked"),
-            Lock::OtherSeb => f.write_str("Safe Exam Browser without this exam's file"),
-            Lock::Seb => f.write_str("Safe Exam Browser"),
-            Lock::Stick { stick } => write!(f, "exam stick {stick}"),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{
-        hall::{Entry, EntryId, FullEntry},
-        record::Event,
-    };
-
-    #[test]
-    fn a_stick_is_known_by_its_user_agent() {
-        let of = |product: &str| Lock::of_user_agent(&format!("Mozilla/5.0 (X11; Linux x86_64) {product}"));
-        assert_eq!(
-            of("ParikshaStick/0A1B2C3D4E5F").unwrap().stick(),
-            Some("0A1B2C3D4E5F")
-        );
-        let long = format!("ParikshaStick/{}", "A".repeat(STICK_CHARS_MAX + 1));
-        for other in ["Chrome/140", "ParikshaStick/", "ParikshaStick/<b>", &long] {
-            assert_eq!(of(other), None, "{other}");
-        }
-    }
-
-    #[test]
-    fn stored_entries_about_computers_are_read_and_written_alike() {
-        let id = EntryId([1; 6]);
-        for (act, words) in [
-            (
-                r#""computer-used","device":7,"address":"10.0.0.7","lock":"stick","stick":"0A1B""#,
-                "at computer 10.0.0.7, exam stick 0A1B",
-            ),
-            (
-                r#""computer-used","device":7,"address":"fd00::7","lock":"seb""#,
-                "at computer fd00::7, Safe Exam Browser",
-            ),
-            (
-                r#""computer-refused","device":7,"address":"10.0.0.7","lock":"other-seb""#,
-                "not let in at computer 10.0.0.7, Safe Exam Browser without this exam's file",
-            ),
-            (
-                r#""computer-refused","device":7,"address":"10.0.0.7","lock":"none""#,
-                "not let in at computer 10.0.0.7, not locked",
-            ),
-            (
-                r#""lock-waived","device":7,"why":"no stick""#,
-                "computer without a lock allowed (no stick)",
-            ),
-            (r#""page-left""#, "the exam page was out of view for a while"),
-        ] {
-            let note = format!(r#"{{"at":5,"by":"","act":{act}}}"#);
-            assert_eq!(
-                Entry::parse(id.record_id(), &note),
-                None,
-                "older programs only keep it"
-            );
-            let entry = FullEntry::read(&[(id.record_id(), note.clone())].into(), id).unwrap();
-            assert_eq!(entry.to_string(), words);
-            let record = Event::Incident {
-                id: id.record_id(),
-                note,
-            };
-            assert_eq!(entry.events(id), [record]);
-        }
     }
 }

@@ -1,9 +1,9 @@
 //! What an attempt's entries say about its computers, parsed once: the hall page asks every two seconds. Pure.
 
 use protocol::{
+    computer::Computer,
     hall::{Deed, EntryId, FullEntry},
     ids::DeviceTag,
-    lock::Computer,
     time::Instant,
 };
 

@@ -6,10 +6,10 @@ mod answers;
 use std::collections::BTreeMap;
 
 use protocol::{
+    computer::Computer,
     epoch::Epoch,
     hall::{Act, Entry, EntryId, FullEntry},
     ids::{AttemptKey, DeviceTag, ItemNo, NodeId, ResponseSeq},
-    lock::Computer,
     merge::{MergedAttempt, PackedItems},
     record::{Event, Record, SubmissionId},
     time::Instant,

@@ -10,9 +10,9 @@ use axum::{
 use bytes::BytesMut;
 use http_body_util::BodyExt;
 use protocol::{
+    computer::Lock,
     epoch::Epoch,
     ids::AttemptKey,
-    lock::Lock,
     time::Instant,
     token::{AttemptClaim, Claims},
 };

@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{Act, Correction, Day, EntryId, HallId, IncidentKind};
 use crate::{
+    computer::Computer,
     ids::{DeviceTag, GrantId},
     limits::NOTE_CHARS_MAX,
-    lock::Computer,
     record::Event,
     time::Instant,
 };

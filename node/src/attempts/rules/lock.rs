@@ -2,9 +2,9 @@
 //! save, an answers file, or the device that has the attempt already.
 
 use protocol::{
+    computer::{Computer, Lock},
     hall::{Deed, EntryId, FullEntry},
     ids::DeviceTag,
-    lock::{Computer, Lock},
     record::Event,
     time::Instant,
     token::AttemptClaim,

@@ -4,9 +4,9 @@
 use std::{collections::BTreeMap, sync::PoisonError};
 
 use protocol::{
+    computer::{Computer, Lock},
     hall::{Act, Day, Deed, EntryId, FullEntry, HallId},
     ids::{AttemptKey, CandidateId, GrantId, SittingId},
-    lock::{Computer, Lock},
 };
 
 use super::AttemptTable;

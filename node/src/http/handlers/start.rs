@@ -9,10 +9,11 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use protocol::{
     answers_file,
     choices::{self, ElectiveItems, Electives},
+    computer::{Computer, Lock},
     deadline,
     epoch::Epoch,
     ids::{AttemptKey, DeviceTag, GrantId, ResponseSeq, SittingId},
-    lock::{Computer, Lock, seb},
+    lock::seb,
     order,
     outline::Outline,
     roster::Candidate,

@@ -3,8 +3,8 @@
 use std::{collections::HashMap, net::IpAddr};
 
 use protocol::{
+    computer::Computer,
     ids::{CandidateId, DeviceTag},
-    lock::Computer,
     time::Instant,
 };
 use serde::Serialize;
@@ -137,7 +137,7 @@ fn at_stick(table: &AttemptTable, stick: &str, own: CandidateId) -> Option<Sitte
 
 #[cfg(test)]
 mod tests {
-    use protocol::{ids::NodeId, lock::Lock};
+    use protocol::{computer::Lock, ids::NodeId};
 
     use super::*;
 

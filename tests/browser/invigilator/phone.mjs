@@ -144,6 +144,8 @@ async function showsTheWholeRoom(phone) {
   const move = () => other.call(`sittings/${B1.sitting}/start`, { move: true });
   await other.signIn();
   await assert.rejects(move(), /unlock-needed/u);
+  // A device counts as waiting for 20 seconds after it asked, so it asks again and again, as the page does.
+  const asking = setInterval(() => move().then(({ token }) => Object.assign(B1, { token, hasMoved: true }), () => {}), 3_000).unref();
   await phone.sees("1 candidate needs attention.", "Waiting at another computer");
   await phone.hasInView("needs-help", "h1", ".troubles li");
   await phone.tap(/Compare and allow/u);
@@ -151,7 +153,8 @@ async function showsTheWholeRoom(phone) {
   await phone.tap(/^Yes, allow/u);
   await phone.hasInView("allowed", ".actions");
   await phone.tap("Close");
-  B1.token = (await move()).token;
+  await eventually(() => assert.ok(B1.hasMoved));
+  clearInterval(asking);
 }
 
 async function addsTime(phone) {

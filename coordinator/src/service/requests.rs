@@ -6,7 +6,7 @@ use ops_api::operations::{
 };
 use state::{
     APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Command, NewResit, Profile, Rejection, SittingChange,
-    State, closing::ClosingCommand, publications::PublicationCommand,
+    State, closing::ClosingCommand, locks::LockCommand, publications::PublicationCommand,
 };
 
 use super::{
@@ -183,6 +183,9 @@ fn exam_of<'a>(state: &'a State, act: &'a Act) -> Option<&'a str> {
         | Command::WithdrawMarks { sitting, .. }
         | Command::SetTolerance { sitting, .. } => state.sitting(*sitting)?.exam_name(),
         Command::DecideReview { attempt, .. } => state.sitting(attempt.sitting)?.exam_name(),
+        Command::Subject(state::SubjectCommand::Locks(LockCommand::Require(exam, _))) => {
+            Some(&state.exam(*exam)?.name)
+        }
         _ => None,
     }
 }

@@ -1,4 +1,4 @@
-//! The stricter rules that older commands have in an exam, in one place: each is allowed, refused, or takes two officers. One that takes
+//! The stricter rules that commands have in an exam, in one place: each is allowed, refused, or takes two officers. One that takes
 //! two is proposed again inside [`Countersigned`].
 
 use protocol::{
@@ -15,6 +15,7 @@ use crate::{
     act::{Act, Change, Profile},
     command::{Audit::Audited, Command, CommandSpec, NewSitting, Retry::AtMostOnce, Stamped},
     effects::{Changes, Outcome},
+    locks::LockCommand,
     rejection::Rejection,
     rules::{Rules, Values},
     state::State,
@@ -97,6 +98,9 @@ impl State {
                 order.attempt.sitting
             )),
             Command::Subject(SubjectCommand::Exam(command)) => self.check_not_frozen(command).map(|()| None),
+            Command::Subject(SubjectCommand::Locks(LockCommand::Require(exam, false))) => {
+                Ok(self.needs_lock(*exam).then(|| "taking an exam's lock off takes two officers".into()))
+            }
             other => other.plan().map_or(Ok(None), |(new, reserve)| self.plan_rule(new, reserve)),
         }
     }

@@ -25,7 +25,8 @@ tables! {
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LockCommand {
-    /// Says whether an exam needs a lock. Whoever sits already goes on in either case.
+    /// Says whether an exam needs a lock. Whoever sits already goes on in either case. Taking it off is
+    /// [countersigned](crate::countersigned).
     Require(ExamId, bool) = 0,
 }
 

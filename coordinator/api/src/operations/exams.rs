@@ -86,7 +86,8 @@ pub struct ExamChange {
     pub board: Option<String>,
     /// How long before a sitting opens its candidates must be at the venue.
     pub report_before_minutes: Option<u16>,
-    /// Whether candidates can begin only with the exam stick or in Safe Exam Browser. A new exam does not need that.
+    /// Whether candidates can begin only with the exam stick or in Safe Exam Browser. A new exam does not need that. Taking the lock
+    /// off takes two officers.
     pub needs_lock: Option<bool>,
 }
 

@@ -38,7 +38,7 @@ pub(crate) enum ExamCommand {
         /// How long before a sitting opens its candidates must be at the venue, such as 90m
         #[arg(long, group = "change", value_name = "DURATION", value_parser = minutes)]
         report_before: Option<u16>,
-        /// Whether candidates can begin only with the exam stick or in Safe Exam Browser; a new exam has `no`
+        /// Whether candidates can begin only with the exam stick or in Safe Exam Browser; a new exam has `no`, and going back to it takes two officers
         #[arg(long, group = "change", value_name = "yes|no", value_parser = yes_or_no)]
         lock: Option<bool>,
     },

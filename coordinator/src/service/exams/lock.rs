@@ -15,7 +15,7 @@ use state::{Command, State, SubjectCommand, exam::Exam, locks::LockCommand};
 
 use crate::{
     query::district_name,
-    service::{Caller, Handler, Service, ServiceError, blocking, districts, lookup},
+    service::{Caller, Handler, Service, ServiceError, blocking, countersign, districts, lookup},
 };
 
 pub(super) async fn require(
@@ -25,7 +25,7 @@ pub(super) async fn require(
     is_required: bool,
 ) -> Result<(), ServiceError> {
     let command = SubjectCommand::Locks(LockCommand::Require(exam, is_required));
-    service.propose(caller, Command::Subject(command)).await?;
+    countersign::propose(service, caller, Command::Subject(command)).await?;
     service
         .wait_until_applied(|state| (state.needs_lock(exam) == is_required).then_some(()))
         .await

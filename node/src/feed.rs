@@ -38,8 +38,7 @@ use bytes::Bytes;
 use protocol::{
     feed::{DocumentKey, FeedEntry, HeldDocument},
     hash::Hash,
-    ids::{PaperRef, Revision},
-    shares::{self, Share, SharesError},
+    ids::Revision,
     wire::peer::Drill,
 };
 use tokio::sync::watch;
@@ -62,6 +61,7 @@ use logging::log_change;
 use readiness::Readiness;
 use stored::Stored;
 use unlocked::Unlocked;
+pub use unlocked::{UnlockError, Unlocking};
 
 /// The node's knowledge from the centre. Clones are the same.
 #[derive(Debug, Clone)]
@@ -139,39 +139,6 @@ pub enum FeedError {
         /// What the operating system said.
         source: io::Error,
     },
-}
-
-/// What came of officers' shares.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Unlocking {
-    /// The paper is open now.
-    Done,
-    /// It was open before.
-    Already,
-}
-
-/// Why shares did not open a paper; gives nothing of any key away.
-#[derive(Debug, thiserror::Error)]
-pub enum UnlockError {
-    /// No sitting of this district has it.
-    #[error(
-        "this node has no paper {0}; is it the right number, and is it sat here? Without a line, import a bundle first: pariksha-node feed import FILE"
-    )]
-    Unknown(PaperRef),
-    /// Nothing to compare the key with.
-    #[error(
-        "the centre has not sent the check value of paper {0}: these shares cannot be tried here; use another node"
-    )]
-    NoCheck(PaperRef),
-    /// It must not be sat any more.
-    #[error("paper {0} was withdrawn by the centre; it is not opened")]
-    Withdrawn(PaperRef),
-    /// The shares do not yield the paper's key.
-    #[error(transparent)]
-    Shares(#[from] SharesError),
-    /// The key was recovered but could not be written to the disk.
-    #[error("the paper's key cannot be kept: {0}; check the disk's space and permissions")]
-    Disk(#[from] io::Error),
 }
 
 impl Feed {
@@ -430,28 +397,6 @@ impl Feed {
 
     fn disk(&self) -> MutexGuard<'_, Disk> {
         self.shared.disk.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Opens a paper with officers' shares, checked against the centre's check value, and remembers its key. Blocks on the
-    /// disk.
-    pub fn unlock(&self, paper: PaperRef, shares: &[Share]) -> Result<Unlocking, UnlockError> {
-        let mut disk = self.disk();
-        let mut catalogue = Catalogue::clone(&self.catalogue());
-        if catalogue.withdrawn.contains_key(&paper) {
-            return Err(UnlockError::Withdrawn(paper));
-        }
-        if !catalogue.papers.contains_key(&paper) {
-            return Err(UnlockError::Unknown(paper));
-        }
-        let check = catalogue.checks.get(&paper).ok_or(UnlockError::NoCheck(paper))?;
-        let key = shares::combine(shares, paper, check)?;
-        if catalogue.releases.contains_key(&paper) {
-            return Ok(Unlocking::Already);
-        }
-        disk.unlocked.keep(paper, key)?;
-        disk.unlocked.join(&mut catalogue);
-        self.publish(catalogue);
-        Ok(Unlocking::Done)
     }
 
     /// From where the feed is to be followed. A centre that sends gates is asked for everything once: an older program may

@@ -1,5 +1,5 @@
 //! Keys that officers' shares opened at this node: kept beside the feed's documents, readable by the node's user alone, so
-//! that a restart with the WAN cut changes nothing. Used by [`super::Feed`]; a key counts only where it fits the centre's
+//! that a restart with the WAN cut changes nothing. A key counts only where it fits the centre's
 //! check value.
 
 use std::{
@@ -8,10 +8,71 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use protocol::{codec, ids::PaperRef, shares};
+use protocol::{
+    codec,
+    ids::PaperRef,
+    shares::{self, Share, SharesError},
+};
 use store::whole_file;
 
-use super::Catalogue;
+use super::{Catalogue, Feed};
+
+/// The outcome of [`Feed::unlock`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Unlocking {
+    /// The paper is open now.
+    Done,
+    /// It was open before.
+    Already,
+}
+
+/// Why shares did not open a paper; gives nothing of any key away.
+#[derive(Debug, thiserror::Error)]
+pub enum UnlockError {
+    /// No sitting of this district has it.
+    #[error(
+        "this node has no paper {0}; is it the right number, and is it sat here? Without a line, import a bundle first: pariksha-node feed import FILE"
+    )]
+    Unknown(PaperRef),
+    /// Nothing to compare the key with.
+    #[error(
+        "the centre has not sent the check value of paper {0}: these shares cannot be tried here; use another node"
+    )]
+    NoCheck(PaperRef),
+    /// It must not be sat any more.
+    #[error("paper {0} was withdrawn by the centre; it is not opened")]
+    Withdrawn(PaperRef),
+    /// The shares do not yield the paper's key.
+    #[error(transparent)]
+    Shares(#[from] SharesError),
+    /// The key was recovered but could not be written to the disk.
+    #[error("the paper's key cannot be kept: {0}; check the disk's space and permissions")]
+    Disk(#[from] io::Error),
+}
+
+impl Feed {
+    /// Opens a paper with officers' shares, checked against the centre's check value, and remembers its key. Blocks on the
+    /// disk.
+    pub fn unlock(&self, paper: PaperRef, shares: &[Share]) -> Result<Unlocking, UnlockError> {
+        let mut disk = self.disk();
+        let mut catalogue = Catalogue::clone(&self.catalogue());
+        if catalogue.withdrawn.contains_key(&paper) {
+            return Err(UnlockError::Withdrawn(paper));
+        }
+        if !catalogue.papers.contains_key(&paper) {
+            return Err(UnlockError::Unknown(paper));
+        }
+        let check = catalogue.checks.get(&paper).ok_or(UnlockError::NoCheck(paper))?;
+        let key = shares::combine(shares, paper, check)?;
+        if catalogue.releases.contains_key(&paper) {
+            return Ok(Unlocking::Already);
+        }
+        disk.unlocked.keep(paper, key)?;
+        disk.unlocked.join(&mut catalogue);
+        self.publish(catalogue);
+        Ok(Unlocking::Done)
+    }
+}
 
 /// The keys, and the file that they stand in.
 pub(super) struct Unlocked {

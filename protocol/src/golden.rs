@@ -3,6 +3,7 @@
 mod feed;
 mod links;
 mod records;
+mod uplink;
 
 use crate::{
     epoch::Epoch,

@@ -56,15 +56,18 @@ function showReceived(room) {
   const uncounted = h("p", { class: "notice", role: "status", hidden: true });
   const file = fileOffer(say, attempt);
   const quit = button("quit-seb", say("quitSeb"), () => room.quit().catch(room.fault));
+  // A locked computer does not print, and the candidate cannot take a file from the exam stick.
+  const isOnStick = navigator.userAgent.includes("ParikshaStick/");
+  const isLocked = isOnStick || isInSeb();
   show(
     h("h1", {}, say("receipt")),
     h("p", {}, say(SUBMITTED_BY.get(submitted.receipt?.receipt?.by) ?? "submitted")), uncounted, file,
     h("p", {}, say("reference")), h("p", { class: "reference", "data-reference": submitted.reference }, submitted.reference),
     facts(room), reached.element, late,
-    h("p", { class: "hint no-print" }, say("receiptHint")),
+    h("p", { class: "hint no-print" }, say(isLocked ? "noteReference" : "receiptHint")),
     h("div", { class: "row no-print" },
-      button("print", say("print"), () => print(), { class: "main" }),
-      button("save-receipt", say("saveReceipt"), () => saveAs(receiptFile(submitted))),
+      button("print", say("print"), () => print(), { class: "main", hidden: isLocked }),
+      button("save-receipt", say("saveReceipt"), () => saveAs(receiptFile(submitted)), { hidden: isOnStick }),
       button("to-list", say("toList"), () => room.openSittings()), quit),
   );
   const changed = () => {

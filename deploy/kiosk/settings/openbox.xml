@@ -23,6 +23,13 @@
     <keybind key="W-A-0x27">
       <action name="Execute"><command>/usr/lib/pariksha-kiosk/screen-reader</command></action>
     </keybind>
+    <!-- Windows+Up and Windows+Down -->
+    <keybind key="W-0x6f">
+      <action name="Execute"><command>pactl set-sink-volume @DEFAULT_SINK@ +10%</command></action>
+    </keybind>
+    <keybind key="W-0x74">
+      <action name="Execute"><command>pactl set-sink-volume @DEFAULT_SINK@ -10%</command></action>
+    </keybind>
     <!-- Ctrl+Shift+Delete -->
     <keybind key="C-S-0x77">
       <action name="Execute"><command>touch /run/pariksha-kiosk/session/clear</command></action>

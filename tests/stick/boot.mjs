@@ -1,35 +1,31 @@
-// The image of deploy/stick boots in qemu, and a candidate sits an exam on it by keyboard, through a power cut.
+// The image of deploy/stick boots in qemu, and a candidate sits an exam on it through a power cut.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
 import { WORK, eventually, sh } from "../installed/shell.mjs";
-import { IN_HALL, MOCK, atCentre, connects, inHall, inOrder, listener, logOf, nodes, openHall, start } from "./hall.mjs";
+import { IN_HALL, MOCK, WHO, atCentre, connects, inHall, inOrder, isRecorded, listener, logOf, nodes, openHall, start } from "./hall.mjs";
 import { Machine, PATIENCE_SECONDS } from "./machine.mjs";
 
 const COMPUTER = "10.74.0.100";
 const STATE = "/var/lib/pariksha-kiosk";
+const ANSWERS_FILE = "pariksha-100001-1.answers";
 const WAV_HEADER_BYTES = 44;
 
-let who, machine, address, number;
+let machine, address, number;
 
 const asUser = (command) => `setpriv --reuid=pariksha-kiosk ${command}`;
 const centreHas = (numbers, isHandedIn) => eventually(async () => assert.deepEqual(await atCentre(), { numbers, isHandedIn }), PATIENCE_SECONDS);
 
 async function answer(place, typed) {
   await machine.shows(`Question ${place}`);
-  await machine.press("tab");
+  await machine.click("Type a number", "entry");
   await machine.type(typed);
-  await machine.press("tab", "ret");
-}
-
-async function pressFirstButton(title) {
-  await machine.shows(title);
   await machine.press("tab", "ret");
 }
 
 inOrder("the exam stick in qemu", {
   async "it boots with Secure Boot and a clock in 2010, and finds the nodes"() {
-    who = await openHall();
+    await openHall();
     start("mock", [...IN_HALL, ...listener(MOCK, 443)]);
     start("dhcp", [...IN_HALL, "dnsmasq", "--no-daemon", "--conf-file=/dev/null", "--port=0", "--interface=lan", "--leasefile-ro", "--no-ping",
       `--dhcp-range=${COMPUTER},${COMPUTER}`, `--dhcp-option=option:dns-server,${nodes.map((node) => node.address)}`]);
@@ -58,51 +54,54 @@ inOrder("the exam stick in qemu", {
 
   async "a candidate begins, and no key leads to a console"() {
     await machine.press("ctrl+alt+f2", "ctrl+alt+backspace", "ctrl+alt+delete", "alt+sysrq+b", "ctrl+t", "f12");
-    await machine.type(who.candidate);
+    await machine.type(WHO.candidate);
     await machine.press("tab");
-    await machine.type(who.code);
+    await machine.type(WHO.code);
     await machine.press("ret");
-    await pressFirstButton("Is this you");
-    await pressFirstButton("Welcome");
+    await machine.click("This is me");
+    await machine.shows("Welcome");
+    await machine.press("tab", "ret");
     await machine.shows("Instructions");
     await machine.press("tab", "spc", "tab", "ret");
     await answer(1, "7400101");
     await centreHas(["7400101"], false);
+    await isRecorded(number, COMPUTER);
   },
 
   async "the power fails with answers that no node has"() {
     for (const node of nodes) await node.kill();
     await answer(2, "7400102");
+    await machine.click("Save the answers file");
+    await machine.until(`test -s /media/pariksha/saved/${ANSWERS_FILE}`);
     await answer(3, "7400103");
     await machine.shows("Question 4");
-    await machine.until(`grep -rq 7400103 ${STATE}/session/profile/Default/IndexedDB`);
+    await machine.reads("2 on this computer only");
     await machine.photograph("unsent");
     await machine.cutPower();
     assert.deepEqual((await atCentre()).numbers, ["7400101"]);
+    await sh(`mcopy -i ${WORK}/stick.img@@1M ::saved/${ANSWERS_FILE} ${WORK}`);
   },
 
   async "it boots with a clock in 2035, opens the same address without its node, and delivers to the other"() {
     await machine.switchOn("2035-01-01");
     await machine.shows("Is this you");
     assert.equal(await machine.do(`cat ${STATE}/session/address ${STATE}/number`), `${address}\n${number}`);
-    nodes.find(({ origin }) => origin !== address).start();
+    const other = nodes.find(({ origin }) => origin !== address);
+    other.start();
     await machine.until("test -s /run/pariksha-kiosk/answering");
-    await machine.press("tab", "ret");
+    await machine.click("This is me");
     await centreHas(["7400101", "7400102", "7400103"], false);
+    assert.match(await other.do(`answers import ${ANSWERS_FILE}`), /held already/u);
   },
 
   async "the candidate hands in"() {
     await answer(4, "7400104");
-    await machine.shows("Review");
-    await machine.press("tab", "tab", "tab", "tab", "tab", "ret", "tab", "ret");
+    await machine.reads("every question has an answer");
+    for (const button of ["Review and submit", "Submit the exam", "Yes, submit"]) await machine.click(button);
     await centreHas(["7400101", "7400102", "7400103", "7400104"], true);
     await machine.shows("Receipt");
     await machine.photograph("receipt");
-    await machine.press("tab", "tab", "ret");
-    await machine.until("ls /media/pariksha/saved/*.json");
-    await machine.press("tab", "ret");
-    await machine.shows("Welcome");
-    await machine.press("tab", "tab", "tab", "tab", "ret");
+    for (const button of ["Back to your exams", "Sign out"]) await machine.click(button);
     await machine.shows("Sign in");
   },
 
@@ -111,6 +110,8 @@ inOrder("the exam stick in qemu", {
     assert.ok(!hasSound());
     await machine.press("meta_l+alt+s");
     await eventually(() => assert.ok(hasSound()), PATIENCE_SECONDS);
+    await machine.press("meta_l+down");
+    await machine.until(`XDG_RUNTIME_DIR=/run/pariksha-kiosk/session ${asUser("pactl get-sink-volume @DEFAULT_SINK@")} | grep ' 60%'`);
     await machine.press("meta_l+alt+s");
     await machine.until("! pgrep --exact orca");
   },
@@ -118,8 +119,8 @@ inOrder("the exam stick in qemu", {
   async "staff clear the stick, which switches off"() {
     await machine.press("ctrl+shift+delete");
     await machine.shows("Clear this stick?");
-    await machine.press("ret");
     await machine.photograph("clear");
+    await machine.press("ret");
     await machine.isOff();
     assert.equal(await sh(`mtype -i ${WORK}/stick.img@@1M ::number.txt`), number);
     const data = `${WORK}/stick.img?offset=$(($(sfdisk --dump ${WORK}/stick.img | sed -n 's/.*start= *\\([0-9]*\\).*pariksha-data.*/\\1/p') * 512))`;

@@ -16,6 +16,7 @@ export const ROUTER = "10.74.0.1";
 export const MOCK = "10.74.0.66";
 const CENTRE = "127.0.0.1:7400";
 const QUESTIONS = 4;
+export const WHO = { candidate: "100001", code: "7K2M-9QXD-4HTB-6WRC" };
 
 /** Starts a program in a process group of its own, and gives what kills the group. Its output goes to `WORK/name.log`. */
 export function start(name, [program, ...args], env = {}) {
@@ -64,7 +65,7 @@ class Node {
 
 export const nodes = [new Node("pune-1", "10.74.0.11"), new Node("pune-2", "10.74.0.12")];
 
-/** Opens the hall, and gives its one candidate. Every question asks for a number. */
+/** Opens an exam that needs locked computers, for one candidate. Every question asks for a number. */
 export async function openHall() {
   await sh("ip link set lo up; ip netns add hall");
   await inHall(`ip link set lo up; ip link add lan type bridge; ip link set lan up
@@ -79,14 +80,20 @@ export async function openHall() {
 
   const questions = Array.from({ length: QUESTIONS }, (_, index) => `${index + 1},number,1,Type a number.\n`);
   writeFileSync(`${WORK}/paper.csv`, `item,kind,key,stem\n${questions.join("")}`);
-  writeFileSync(`${WORK}/roster.csv`, "number,name,district\n100001,Asha Patil,Pune\n");
-  await ctl("roster import roster.csv --codes codes.csv");
+  writeFileSync(`${WORK}/roster.csv`, `number,name,district,access_code,venue,hall,seat\n${WHO.candidate},Asha Patil,Pune,${WHO.code},Modern College,Hall 1,A1\n`);
+  await ctl("exam create tet --title Exam");
+  await ctl("roster import roster.csv --exam tet");
   const { paper } = JSON.parse(await ctl("paper import paper.csv --title Paper"));
-  await ctl(`sitting create --paper ${paper} --title Exam --opens now --closes +4h --duration 180m --districts all`);
+  await ctl(`sitting create --exam tet --paper ${paper} --title Exam --opens now --closes +4h --duration 180m --districts all`);
+  await eventually(() => ctl("exam set tet --lock yes"));
   await ctl(`paper release ${paper}`);
-  const [header, row] = readFileSync(`${WORK}/codes.csv`, "utf8").trim().split(/\r?\n/u).map((line) => line.split(","));
-  return { candidate: "100001", code: row[header.indexOf("access_code")] };
 }
+
+/** Waits until the board can read at which stick and address the candidate began. */
+export const isRecorded = (number, address) => eventually(async () => {
+  const shown = await inHall(`${PROGRAM} as-ctl --context centre/ops.json candidate show ${WHO.candidate}`);
+  assert.ok(shown.includes(number) && shown.includes(address), shown);
+});
 
 /** What the centre has of the candidate: the numbers that they typed, sorted, and whether they handed in. */
 export async function atCentre() {

@@ -15,6 +15,9 @@ export const PATIENCE_SECONDS = 1200;
 /** The emulated keyboard has room for a few keys only. */
 const KEY_MS = 200;
 
+/** On an Intel processor, Linux guards against Meltdown by changing page tables at each system call. That is very slow to emulate. */
+const PROCESSOR = existsSync("/dev/kvm") ? "-accel kvm -cpu host" : "-accel tcg -cpu Opteron_G3,+ssse3,+sse4.1,+sse4.2,-misalignsse";
+
 const CREDENTIALS = {
   "systemd.unit-dropin.pariksha-kiosk.target": "[Unit]\nWants=test-shell.service\n",
   "systemd.extra-unit.test-shell.service": `[Service]
@@ -22,6 +25,26 @@ ExecStart=bash -c 'exec <>/dev/ttyS1 >&0 2>&0; stty raw -echo; echo "== 0"; whil
 Environment=DISPLAY=:0 LANG=C.UTF-8
 `,
 };
+
+/** Prints what the screen reader is told of the page: each element's role, name and middle, as shares of the window. */
+const READ_PAGE = `
+import gi, json
+gi.require_version("Atspi", "2.0")
+from gi.repository import Atspi
+Atspi.set_timeout(60_000, 60_000)
+def walk(element, window=None):
+    role, box = element.get_role_name(), element.get_extents(Atspi.CoordType.SCREEN)
+    window = box if role == "document web" else window
+    if window:
+        print(json.dumps([role, element.get_name(), (box.x + box.width / 2) / window.width, (box.y + box.height / 2) / window.height]))
+    for index in range(element.get_child_count()):
+        walk(element.get_child_at_index(index), window)
+desktop = Atspi.get_desktop(0)
+for program in (desktop.get_child_at_index(index) for index in range(desktop.get_child_count())):
+    if program.get_name() == "Chromium":
+        walk(program.get_child_at_index(0))
+`;
+const TABLET_MAX = 0x7fff;
 
 async function linesOf(path) {
   const socket = await eventually(async () => {
@@ -45,10 +68,10 @@ export class Machine {
   async switchOn(date) {
     for (const socket of ["qmp", "shell"]) rmSync(`${WORK}/${socket}`, { force: true });
     const credentials = Object.entries(CREDENTIALS).map(([name, text]) => `-smbios type=11,value=io.systemd.credential.binary:${name}=${btoa(text)}`);
-    const options = `-machine q35,smm=on -accel ${existsSync("/dev/kvm") ? "kvm" : "tcg"} -cpu Nehalem -smp 2 -m 2048 -rtc base=${date}
+    const options = `-machine q35,smm=on ${PROCESSOR} -smp 2 -m 2048 -rtc base=${date}
       -global driver=cfi.pflash01,property=secure,value=on -drive if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE_4M.secboot.fd
       -drive if=pflash,format=raw,file=variables.fd -drive if=ide,format=raw,file=windows.img
-      -device qemu-xhci -drive if=none,id=stick,format=raw,file=stick.img -device usb-storage,drive=stick,removable=on,bootindex=0
+      -device qemu-xhci -device usb-tablet -drive if=none,id=stick,format=raw,file=stick.img -device usb-storage,drive=stick,removable=on,bootindex=0
       -netdev tap,id=lan,ifname=computer,script=no,downscript=no -device e1000,netdev=lan,romfile=
       -audiodev wav,id=sound,path=sound.wav -device intel-hda -device hda-output,audiodev=sound
       -display none -serial file:firmware.log -serial unix:shell,server=on -qmp unix:qmp,server=on,wait=off ${credentials.join(" ")}`;
@@ -97,6 +120,23 @@ export class Machine {
 
   /** Waits for the window with the keyboard to have a title that begins so. The page's title is its heading. */
   shows = (title) => this.until(`sleep 2; xprop -id "$(xprop -root _NET_ACTIVE_WINDOW | grep -o '0x.*')" WM_NAME _NET_WM_NAME | grep -F '"${title}'`);
+
+  /** Waits for an element of the page whose name has the text, and whose role has `role`. */
+  reads = (text, role = "") => eventually(async () => {
+    const lines = await this.do(`base64 -d <<<${btoa(READ_PAGE)} | setpriv --reuid=pariksha-kiosk python3 2>/dev/null`);
+    const found = lines.split("\n").map((line) => JSON.parse(line)).find(([is, name]) => is.includes(role) && name.includes(text));
+    return found ?? assert.fail(`no ${role} has "${text}":\n${lines}`);
+  }, PATIENCE_SECONDS);
+
+  /** Clicks with the mouse. */
+  async click(text, role = "button") {
+    const [, , x, y] = await this.reads(text, role);
+    const moves = Object.entries({ x, y }).map(([axis, share]) => ({ type: "abs", data: { axis, value: Math.round(share * TABLET_MAX) } }));
+    for (const events of [moves, ...[true, false].map((down) => [{ type: "btn", data: { button: "left", down } }])]) {
+      await this.#qmp("input-send-event", { events });
+      await pause(KEY_MS);
+    }
+  }
 
   /** Presses keys by qemu's names, such as `ctrl+t`. */
   async press(...chords) {

@@ -7,7 +7,7 @@ import { after } from "node:test";
 
 import { PATIENCE_MS, skips } from "../browser/waiting.mjs";
 import { WORK, eventually, run, sh } from "../installed/shell.mjs";
-import { CA, DOMAIN, IN_HALL, MOCK, atCentre, connects, inHall, inOrder, listener, logOf, nodes, openHall, start } from "./hall.mjs";
+import { CA, DOMAIN, IN_HALL, MOCK, WHO, atCentre, connects, inHall, inOrder, isRecorded, listener, logOf, nodes, openHall, start } from "./hall.mjs";
 
 const { chromium } = createRequire(new URL("../browser/", import.meta.url))("playwright-core");
 
@@ -37,7 +37,7 @@ const windows = async () => (await sh("xprop -root _NET_CLIENT_LIST")).match(/0x
 const showsMessage = (title) => eventually(() => sh(`xdotool getactivewindow getwindowname | grep -Fx '${title}'`));
 const browserId = () => sh("pgrep --oldest --uid pariksha-kiosk --exact chromium");
 
-let who, browser, page, devtools, killFinder, killSession;
+let browser, page, devtools, killFinder, killSession;
 after(() => browser?.close());
 
 /** Installs the package over this machine's files, for these namespaces only, and does what deploy/stick adds. */
@@ -122,7 +122,7 @@ async function staysInThePage(shortcuts) {
 
 inOrder("the exam stick's session", {
   async "the firewall lets nothing in, and the user reaches no server beside the nodes"() {
-    who = await openHall();
+    await openHall();
     await install();
     start("mock", [...IN_HALL, ...listener(MOCK, 443)]);
     start("listener", listener(COMPUTER, 23400));
@@ -162,7 +162,7 @@ inOrder("the exam stick's session", {
     await sh(`nft 'add table ip white; add chain ip white out { type filter hook output priority -1; }
       add rule ip white out meta skuid pariksha-kiosk tcp dport 443 drop'
       echo nameserver ${nodes[0].address} >/etc/resolv.conf`);
-    await eventually(() => assert.match(logOf("session"), /starting the browser again/u));
+    await eventually(() => assert.match(logOf("session"), /starting the browser again/u), 300);
     await sh("nft delete table ip white");
     await attach(1);
     assert.deepEqual(read("/run/pariksha-kiosk/answering").split("\n").sort(), nodes.map(({ origin }) => origin));
@@ -202,14 +202,15 @@ inOrder("the exam stick's session", {
   },
 
   async "no shortcut takes the keyboard from an exam"() {
-    await page.locator("#candidate").fill(who.candidate);
-    await page.locator("#code").fill(who.code);
+    await page.locator("#candidate").fill(WHO.candidate);
+    await page.locator("#code").fill(WHO.code);
     await press("Return");
     await click("confirm");
     await page.locator("button[data-sitting]").click();
     await page.locator("#has-read").check();
     await click("begin");
     await field().waitFor();
+    await isRecorded(read(`${STATE}/number`), COMPUTER);
     await staysInThePage(SHORTCUTS);
     for (const lock of ["Caps_Lock", "Num_Lock"]) await staysInThePage([`${lock} ctrl+t ${lock}`]);
     await staysInThePage(["Shift_L mousemove 500 400 click 3 key"]);
@@ -266,10 +267,15 @@ inOrder("the exam stick's session", {
   },
 
   async "after the hand-in and the sign-out, staff clear the stick"() {
-    for (const does of ["review", "submit", "submit-yes", "save-receipt"]) await click(does);
-    await eventually(() => assert.equal(readdirSync(SAVED).filter((name) => name.endsWith(".json")).length, 1));
+    for (const does of ["review", "submit", "submit-yes"]) await click(does);
+    await page.getByText("Write down the reference.").waitFor();
+    assert.deepEqual(await page.locator("main button:visible").allInnerTexts(), ["Back to your exams"]);
+    const hasLayout = (layout) => eventually(() => sh(`setxkbmap -query | grep 'layout: *${layout}$'`));
+    await press("super+2");
+    await hasLayout("in");
     for (const does of ["to-list", "sign-out"]) await click(does);
     await page.locator("#candidate").waitFor();
+    await hasLayout("us");
     await press("ctrl+shift+Delete");
     await showsMessage("Clear this stick?");
     await press("Return");

@@ -1,9 +1,10 @@
 // The image of deploy/stick boots in qemu, and a candidate sits an exam on it through a power cut.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { after } from "node:test";
 
 import { WORK, eventually, sh } from "../installed/shell.mjs";
-import { IN_HALL, MOCK, WHO, atCentre, connects, inHall, inOrder, isRecorded, listener, logOf, nodes, openHall, start } from "./hall.mjs";
+import { IN_HALL, MOCK, ROUTER, WHO, atCentre, connects, inHall, inOrder, isRecorded, listener, logOf, nodes, openHall, start } from "./hall.mjs";
 import { Machine, PATIENCE_SECONDS } from "./machine.mjs";
 
 const COMPUTER = "10.74.0.100";
@@ -12,6 +13,7 @@ const ANSWERS_FILE = "pariksha-100001-1.answers";
 const WAV_HEADER_BYTES = 44;
 
 let machine, address, number;
+after(() => machine?.cutPower());
 
 const asUser = (command) => `setpriv --reuid=pariksha-kiosk ${command}`;
 const centreHas = (numbers, isHandedIn) => eventually(async () => assert.deepEqual(await atCentre(), { numbers, isHandedIn }), PATIENCE_SECONDS);
@@ -44,8 +46,9 @@ inOrder("the exam stick in qemu", {
     for (const command of [connects(MOCK, 443), asUser(connects(MOCK, 443)), asUser(connects(nodes[0].address, 53))]) {
       assert.notEqual((await machine.run(command)).code, 0, command);
     }
+    // The mock works, and has heard only this caller.
     await inHall(connects(MOCK, 443));
-    await eventually(() => assert.equal(logOf("mock"), `${MOCK}\n`));
+    await eventually(() => assert.equal(logOf("mock"), `${ROUTER}\n`));
     await machine.do("systemd-run --unit listener systemd-socket-activate --listen 23400 --accept true");
     await machine.until(connects("127.0.0.1", 23400));
     await assert.rejects(inHall(connects(COMPUTER, 23400)));

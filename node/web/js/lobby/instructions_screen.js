@@ -139,7 +139,11 @@ class InstructionsScreen {
       this.box.disabled = isStarting;
       if (isStarting) this.tell(this.visit.say("starting"));
     };
-    const tell = (/** @type {string} */ text) => this.tell(text);
+    const tell = (/** @type {string} */ text, needsInvigilator = false) => {
+      this.tell(text);
+      // The line would urge them to begin, which they cannot.
+      this.line.element.hidden = needsInvigilator;
+    };
     await startExam(this.visit, this.sitting, { busy, tell, offerMove: () => this.offerMove(), isGone: () => this.isGone }, how);
     if (this.visit.room) this.visit.agreed.delete(this.sitting.id);
   }

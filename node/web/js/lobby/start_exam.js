@@ -18,7 +18,7 @@ const SPREAD_MS = 1_500;
  * @typedef {object} StartScreen
  * @property {() => boolean} isGone Whether the candidate has left the screen.
  * @property {(isStarting: boolean) => void} busy Called when it begins to try and when it gives up.
- * @property {(text: string) => void} tell Says what it waits for, or what stands against it.
+ * @property {(text: string, needsInvigilator?: boolean) => void} tell Says what it waits for, or what stands against it.
  * @property {() => void} offerMove Says that another device holds the attempt, and offers to go on here.
  */
 
@@ -55,7 +55,7 @@ export async function startExam(visit, sitting, screen, { isMove = false } = {})
         screen.busy(false);
         return screen.tell(visit.say("closed"));
       }
-      screen.tell(waitingWords(visit, problem));
+      screen.tell(waitingWords(visit, problem), problem.slug === "lock-needed" || problem.slug === "unlock-needed");
       visit.client.moveOn(problem);
       await waitUnless(Math.min(backOff(tries, problem), visit.client.patienceLeft()), screen.isGone);
     }

@@ -88,11 +88,15 @@ pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) 
 
 async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let SebOptions { name, out, district } = options;
+    let within = district
+        .as_ref()
+        .map(|name| format!(" in {name}"))
+        .unwrap_or_default();
     let files = client.call(ListSebFiles { exam: name, district }).await?;
     if files.is_empty() {
-        return Err(Failure::Other(
-            "no node has this exam yet; plan a sitting, and let the nodes join".to_owned(),
-        ));
+        return Err(Failure::Other(format!(
+            "no node{within} has this exam yet; plan a sitting{within}, and let the nodes join"
+        )));
     }
     std::fs::create_dir_all(&out).map_err(|error| Failure::file(&out, &error))?;
     for one in &files {

@@ -154,7 +154,7 @@ impl<'a> NewFile<'a> {
             .truncate(true)
             .mode(0o600)
             .open(&beside)
-            .map_err(|error| Failure::file(&beside, &error))?;
+            .map_err(|error| Failure::file(path, &error))?;
         Ok(Self { path, beside, file })
     }
 

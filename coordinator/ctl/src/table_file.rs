@@ -22,6 +22,16 @@ pub(crate) async fn save(response: &mut Response, layout: Layout, path: &Path) -
     create(path, &converter.finish()?)
 }
 
+/// Writes a table in CSV, as a workbook if the name asks for one.
+pub(crate) fn write(path: &Path, csv: &[u8]) -> Result<(), Failure> {
+    if !is_wanted(path) {
+        return files::NewFile::create(path)?.save(csv);
+    }
+    let mut converter = Converter::new(Layout::Table);
+    converter.write(csv)?;
+    create(path, &converter.finish()?)
+}
+
 /// Writes a file that is not there yet: a workbook may hold what somebody typed into it.
 pub(crate) fn create(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     let why_not = ", and a workbook is not written over; name another file";

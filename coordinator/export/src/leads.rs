@@ -1,11 +1,11 @@
 //! The leads of a screening as a table for the committee. A pair takes two rows, so that their seats and answers stand above each other.
 
 use import::spreadsheet;
-use ops_api::operations::screening::{Finding, Lead, Screening, SeatedPerson};
+use ops_api::operations::screening::{Finding, Lead, LeadCase, Screening, SeatedPerson};
 
 use crate::Error;
 
-const COLUMNS: [&str; 20] = [
+const COLUMNS: [&str; 22] = [
     "case",
     "kind",
     "candidates_in_lead",
@@ -25,6 +25,8 @@ const COLUMNS: [&str; 20] = [
     "usual_minutes",
     "p_value",
     "false_leads_expected",
+    "false_leads_this_strong",
+    "decision",
     "answers",
 ];
 
@@ -57,8 +59,13 @@ fn row(
     let [compared, equal, expected, omega] = agreement.unwrap_or_default();
     let [minutes, usual_minutes] = speed.unwrap_or_default();
     let [venue, hall, seat] = person.seat.clone();
+    let case = lead
+        .cases
+        .iter()
+        .find(|case| case.candidates.contains(&person.number));
+    let decided = case.filter(|case| case.outcome.is_some());
     [
-        lead.case.clone(),
+        case.map(|case| case.id.clone()).unwrap_or_default(),
         kind.into(),
         lead.candidates.len().to_string(),
         number.to_string(),
@@ -77,6 +84,8 @@ fn row(
         usual_minutes,
         format!("{:.1e}", finding.p_value),
         format!("{:.2}", screening.false_leads),
+        format!("{:.1e}", finding.false_leads),
+        decided.map(LeadCase::status).unwrap_or_default().into(),
         in_groups(&person.choices),
     ]
 }

@@ -25,6 +25,8 @@ pub struct Cluster {
 pub struct Pair {
     /// First the one whose ability explains the agreement less.
     pub scripts: [usize; 2],
+    /// Otherwise they shared only the venue.
+    pub is_same_hall: bool,
     /// The questions that both answered.
     pub compared: usize,
     /// How many of them have the same answer.
@@ -129,6 +131,7 @@ fn compare(sitting: &Sitting, models: &Models<'_>, group: &[usize], thresholds: 
                 {
                     let pair = Pair {
                         scripts: [group[copier], group[source]],
+                        is_same_hall,
                         compared: trials.len(),
                         equal,
                         expected: trials.iter().sum(),

@@ -40,6 +40,8 @@ pub struct Family {
     pub tests: u64,
     /// The greatest p-value that is a lead.
     pub threshold: f64,
+    /// Its part of the accepted false leads.
+    share: f64,
 }
 
 /// The leads of one sitting.
@@ -54,12 +56,21 @@ pub struct Findings {
 }
 
 impl Family {
-    fn new(tests: u64, false_leads: f64) -> Self {
+    fn new(tests: u64, share: f64, false_leads: f64) -> Self {
         let threshold = match tests {
             0 => 0.0,
-            _ => (false_leads / tests as f64).min(THRESHOLD_MAX),
+            _ => (false_leads * share / tests as f64).min(THRESHOLD_MAX),
         };
-        Self { tests, threshold }
+        Self {
+            tests,
+            threshold,
+            share,
+        }
+    }
+
+    /// The fewest false leads that a caller must accept for this p-value to be a lead.
+    pub fn false_leads_for(&self, p_value: f64) -> f64 {
+        p_value * self.tests as f64 / self.share
     }
 }
 
@@ -85,9 +96,9 @@ pub fn screen(sittings: &[Sitting], false_leads: f64) -> Screening {
             timed += times.tests();
         }
     }
-    let hall = Family::new(pairs.hall, false_leads * HALL_SHARE);
-    let venue = Family::new(pairs.venue, false_leads * VENUE_SHARE);
-    let speed = Family::new(timed, false_leads * SPEED_SHARE);
+    let hall = Family::new(pairs.hall, HALL_SHARE, false_leads);
+    let venue = Family::new(pairs.venue, VENUE_SHARE, false_leads);
+    let speed = Family::new(timed, SPEED_SHARE, false_leads);
     let thresholds = ByDistance {
         hall: hall.threshold,
         venue: venue.threshold,

@@ -28,6 +28,7 @@ impl Named for CaseKind {
             Self::NotBegun => t("cases.not_begun"),
             Self::Agreement => t("cases.agreement"),
             Self::Speed => t("cases.speed"),
+            Self::Unlocked => t("cases.unlocked"),
             Self::Unknown => t("cases.other"),
         }
     }

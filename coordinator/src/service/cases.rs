@@ -273,7 +273,7 @@ fn both_places(state: &State, id: CaseId) -> Option<String> {
     ))
 }
 
-fn decision(decision: Decision<'_>) -> CaseDecision {
+pub(super) fn decision(decision: Decision<'_>) -> CaseDecision {
     let (outcome, resit, made) = match decision {
         Decision::Resit(id) => (CaseOutcome::Resit, Some(id), None),
         Decision::Dismissed(one) => (CaseOutcome::Dismissed, None, Some((&one.value, &one.by, one.at))),
@@ -307,5 +307,6 @@ fn kind(kind: Kind) -> CaseKind {
         Kind::NotBegun => CaseKind::NotBegun,
         Kind::Agreement => CaseKind::Agreement,
         Kind::Speed => CaseKind::Speed,
+        Kind::Unlocked => CaseKind::Unlocked,
     }
 }

@@ -67,7 +67,7 @@ tables! {
     }
 }
 
-/// What a case is about: what the halls report, the gravest first, and then the leads.
+/// What a case is about: what the halls report, the gravest first, then the leads, and last the leaves.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
@@ -91,6 +91,8 @@ pub enum Kind {
     Agreement = 8,
     /// A [`Lead`] on somebody who was implausibly fast.
     Speed = 9,
+    /// An invigilator allowed a computer without the lock that the exam needs.
+    Unlocked = 10,
 }
 
 /// What an invigilator wrote, or the screening.
@@ -296,7 +298,8 @@ impl IncidentRow {
     fn case(&self, id: CaseId) -> Option<Case<'_>> {
         let account = self.account.as_ref()?;
         let is_report = account.kind == Kind::UnfairMeans;
-        let standing = if is_report {
+        // Nobody in the hall can undo a report or a leave.
+        let standing = if is_report || account.kind == Kind::Unlocked {
             self.named.clone()
         } else {
             &self.named - &self.crossed_out

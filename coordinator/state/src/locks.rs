@@ -56,7 +56,11 @@ impl State {
 
 impl Rules for LockCommand {
     fn spec(&self) -> CommandSpec {
-        CommandSpec::new("change exam's lock", 9, Idempotent, Audited)
+        let name = match self {
+            Self::Require(_, true) => "require locked computers",
+            Self::Require(_, false) => "take the lock off",
+        };
+        CommandSpec::new(name, 9, Idempotent, Audited)
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
@@ -94,7 +98,7 @@ impl Rules for LockCommand {
         let computers = if is_required {
             "locked computers only"
         } else {
-            "any computer"
+            "candidates may begin at any computer"
         };
         format!("exam {}: {computers}", state.exam_name(exam))
     }
@@ -106,7 +110,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
         commands: vec![(
             "10 00 fdd3a0a2e1de315a80 01",
             crate::SubjectCommand::Locks(LockCommand::Require(ExamId::of("g"), true)),
-            "level 9|change exam's lock|exam g: locked computers only||",
+            "level 9|require locked computers|exam g: locked computers only||",
         )],
         rows: &["8c805a31dee1a2a0d3, 01 97 01"],
     }

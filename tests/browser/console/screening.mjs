@@ -52,10 +52,14 @@ export async function theScreening([first, second]) {
   await first.follow("Open a case");
   await first.follow("Lead: answers agree");
   await first.sees("never a verdict");
+  await first.sees("at most 1 of 1000 honest exams");
   await first.look("case-of-lead");
   await first.fill({ Nothing: true, Reason: "They sat in different rooms" });
   await first.press("Go on");
   await second.approve(/-s[0-9a-f]{12}/u);
   await first.page.goto(`/exams/${EXAM}/cases`);
   await first.sees("No case is open");
+  await first.page.goto(`/exams/${EXAM}/screening`);
+  await first.sees("nothing follows");
+  await first.look("screening-decided");
 }

@@ -139,6 +139,7 @@ test("SEB's value is present, late, wrong or missing, and an exam goes on at the
     await isRefused(await inSeb(device, WRONG, edited));
     const missing = await Person.at(await device(), MISSING);
     const digits = await isRefused(missing);
+    assert.equal(await missing.page.locator(".standing:visible").count(), 0);
     await picture(missing, "refused");
     for (const who of [STICK, COPY]) await answers(await Person.at(await device({ userAgent: "Mozilla/5.0 Chrome ParikshaStick/0A1B2C3D4E5F" }), who));
 
@@ -180,6 +181,9 @@ test("SEB's value is present, late, wrong or missing, and an exam goes on at the
       "computer without a lock allowed (The stick does not boot), by Meera Kale",
       "at computer here, not locked",
     ]);
+    const { cases } = await board("case", "list", "--exam", "tet");
+    assert.deepEqual(cases.map(({ kind, text, by, candidates }) => [kind, text, by, candidates]),
+      [["unlocked", "The stick does not boot", "Meera Kale", [MISSING.candidate]]]);
     assert.deepEqual((await recorded(PRESENT)).filter((what) => what.includes("computer")).map((what) => what.split(", ")[1]), ["Safe Exam Browser"]);
   });
 });

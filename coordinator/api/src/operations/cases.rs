@@ -86,7 +86,7 @@ pub struct Case {
     pub decision: Option<CaseDecision>,
 }
 
-/// What a case is about: what the halls report, the gravest first, and then the leads.
+/// What a case is about: what the halls report, the gravest first, then the leads, and last the leaves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum CaseKind {
@@ -110,6 +110,8 @@ pub enum CaseKind {
     Agreement,
     /// A lead from screening: a good score in implausibly little time.
     Speed,
+    /// The exam needs locked computers, and an invigilator allowed another. `text` is their reason.
+    Unlocked,
     /// A kind of a newer version.
     #[serde(other)]
     Unknown,
@@ -225,6 +227,7 @@ impl fmt::Display for CaseKind {
             Self::NotBegun => "present, but never began",
             Self::Agreement => "lead: answers agree",
             Self::Speed => "lead: very fast",
+            Self::Unlocked => "computer without a lock",
             Self::Unknown => "other",
         })
     }

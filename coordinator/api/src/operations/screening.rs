@@ -4,7 +4,7 @@ use protocol::ids::{CandidateId, SittingId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::cases::CaseKind;
+use super::cases::{CaseKind, CaseOutcome};
 use crate::operation::operations;
 
 /// The most false leads that a request may accept.
@@ -19,7 +19,7 @@ operations! {
         false_leads: Option<u32>,
     } => Screening;
 
-    /// Screens an exam, and opens a case for each lead that has none.
+    /// Screens an exam, and opens a case for those candidates of each lead who have none.
     Post "/api/v1/exams/{exam}/screening", Manage,
     OpenCasesForLeads { exam: String, false_leads: Option<u32> } => Screening;
 }
@@ -48,10 +48,8 @@ pub struct Screening {
 pub struct Lead {
     /// `agreement` or `speed`.
     pub kind: CaseKind,
-    /// The id that its case has, or would have.
-    pub case: String,
-    /// Whether that case exists, open or decided.
-    pub has_case: bool,
+    /// Each of its candidates is in one of them. There are several where a wider screening has linked further candidates.
+    pub cases: Vec<LeadCase>,
     /// The one that they sat.
     pub sitting: SittingId,
     /// The district's name.
@@ -64,6 +62,19 @@ pub struct Lead {
     pub findings: Vec<Finding>,
 }
 
+/// The case that some candidates of a lead have, or would get.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct LeadCase {
+    /// Such as `7-2-s5e1ca07b33d0`.
+    pub id: String,
+    /// Those of the lead whom it names.
+    pub candidates: Vec<CandidateId>,
+    /// Whether it was opened.
+    pub exists: bool,
+    /// Null until it is decided.
+    pub outcome: Option<CaseOutcome>,
+}
+
 /// One pair, or one working time.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 pub struct Finding {
@@ -71,6 +82,8 @@ pub struct Finding {
     pub people: Vec<SeatedPerson>,
     /// The probability of such a figure for one honest pair or candidate.
     pub p_value: f64,
+    /// How many leads at least this strong an honest exam of this shape gives on average, at most.
+    pub false_leads: f64,
     /// Null for speed.
     pub agreement: Option<Agreement>,
     /// Null for agreement.
@@ -112,10 +125,74 @@ pub struct Speed {
     pub usual_seconds: u32,
 }
 
+impl LeadCase {
+    /// Such as `open` or `withheld`.
+    pub fn status(&self) -> &'static str {
+        match self.outcome {
+            None if self.exists => "open",
+            None => "not opened",
+            Some(CaseOutcome::Withheld) => "withheld",
+            Some(CaseOutcome::Disqualified) => "disqualified",
+            Some(CaseOutcome::Reinstated) => "reinstated",
+            Some(CaseOutcome::Dismissed) => "nothing follows",
+            Some(CaseOutcome::Resit | CaseOutcome::Unknown) => "decided",
+        }
+    }
+}
+
+impl Finding {
+    /// [`Self::false_leads`] as a sentence, rounded in the candidate's favour.
+    pub fn strength(&self) -> String {
+        let (exams, leads) = (
+            (1.0 / self.false_leads).floor().min(1_000.0),
+            self.false_leads.ceil(),
+        );
+        if exams >= 2.0 {
+            format!("Chance gives a lead this strong in at most 1 of {exams} honest exams.")
+        } else if leads >= 2.0 {
+            format!("This may well be chance: an honest exam can give {leads} such leads.")
+        } else {
+            "This may well be chance: an honest exam can give such a lead.".into()
+        }
+    }
+}
+
 impl SeatedPerson {
-    /// Such as `Modern College, Hall 3, 14`.
+    /// Such as `Modern College, Hall 3, seat 14`.
     pub fn place(&self) -> String {
-        let parts = self.seat.iter().filter(|part| !part.is_empty());
-        parts.map(String::as_str).collect::<Vec<_>>().join(", ")
+        let [venue, hall, seat] = self.seat.clone();
+        let seat = if seat.is_empty() {
+            seat
+        } else {
+            format!("seat {seat}")
+        };
+        let parts = [venue, hall, seat].into_iter().filter(|part| !part.is_empty());
+        parts.collect::<Vec<_>>().join(", ")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_strength_of_a_finding_is_never_overstated() {
+        let expected = [
+            (0.0, "at most 1 of 1000 honest"),
+            (1e-20, "at most 1 of 1000 honest"),
+            (0.049, "at most 1 of 20 honest"),
+            (0.6, "can give such a lead"),
+            (11.2, "can give 12 such leads"),
+        ];
+        for (false_leads, words) in expected {
+            let finding = Finding {
+                people: Vec::new(),
+                p_value: 0.0,
+                false_leads,
+                agreement: None,
+                speed: None,
+            };
+            assert!(finding.strength().contains(words), "{}", finding.strength());
+        }
     }
 }

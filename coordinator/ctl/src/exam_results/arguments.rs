@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{ArgGroup, Subcommand};
+use ops_api::operations::screening::FALSE_LEADS_MAX;
 use protocol::ids::CandidateId;
 
 use crate::release::OfficerToken;
@@ -94,11 +95,11 @@ pub(crate) struct ListOptions {
 pub(crate) struct ScreenOptions {
     /// The exam's name, as `exam list` shows it
     pub(super) exam: String,
-    /// The file for the leads, with each pair's seats and answers (CSV, mode 0600)
+    /// The file for the leads, with each pair's seats and answers (mode 0600): CSV, or a workbook where the name ends in .xlsx
     #[arg(long, value_name = "FILE")]
     pub(super) out: Option<PathBuf>,
-    /// Look wider, and accept so many false leads, up to 100 [default: an honest exam names nobody in 19 of 20 cases]
-    #[arg(long, value_name = "NUMBER")]
+    /// Look wider, and accept so many false leads: a whole number up to 100 [default: an honest exam names nobody in 19 of 20 cases]
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..=i64::from(FALSE_LEADS_MAX)))]
     pub(super) false_leads: Option<u32>,
     /// Only show the leads, and open no case
     #[arg(long)]

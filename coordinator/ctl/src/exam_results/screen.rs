@@ -6,8 +6,9 @@ use super::arguments::ScreenOptions;
 use crate::{
     client::Client,
     failure::Failure,
-    files::{self, NewFile},
+    files,
     output::{Output, printable, table},
+    table_file,
 };
 
 pub(super) async fn run(options: ScreenOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -15,16 +16,24 @@ pub(super) async fn run(options: ScreenOptions, client: &Client, output: &Output
     if let Some(path) = &options.out {
         files::check_name(path)?;
     }
-    let screening = async {
-        if options.dry_run {
-            client.call(ScreenExam { exam, false_leads }).await
-        } else {
-            client.call(OpenCasesForLeads { exam, false_leads }).await
-        }
+    let request = ScreenExam {
+        exam: exam.clone(),
+        false_leads,
     };
-    let screening = output.spin("comparing the answer sheets", screening).await?;
+    let mut screening = output
+        .spin("comparing the answer sheets", client.call(request))
+        .await?;
+    // The file comes first, because it takes two officers to undo a case.
     if let Some(path) = &options.out {
-        NewFile::create(path)?.save(&export::leads::csv(&screening)?)?;
+        table_file::write(path, &export::leads::csv(&screening)?)?;
+    }
+    if !options.dry_run {
+        screening = output
+            .spin(
+                "opening the cases",
+                client.call(OpenCasesForLeads { exam, false_leads }),
+            )
+            .await?;
     }
     for warning in &screening.warnings {
         output.warn(warning);
@@ -33,11 +42,12 @@ pub(super) async fn run(options: ScreenOptions, client: &Client, output: &Output
     if let Some(path) = &options.out {
         output.note(&format!("{} is written", path.display()));
     }
-    if !screening.leads.is_empty() {
+    let mut cases = screening.leads.iter().flat_map(|lead| &lead.cases);
+    if cases.any(|case| case.outcome.is_none()) {
         output.note(if options.dry_run {
             "this was a dry run: no case was opened"
         } else {
-            "a lead is no verdict. Each is a case now: decide it with `parikshactl case decide`"
+            "a lead is no verdict. Decide the open cases with `parikshactl case decide`"
         });
     }
     Ok(())
@@ -63,7 +73,17 @@ fn shown(screening: &Screening) -> String {
             .map(SeatedPerson::place)
             .filter(|place| !place.is_empty())
             .collect();
-        let cells = [&lead.case, &lead.district, &seats.join(" and "), &lead.text];
+        let cases: Vec<_> = lead
+            .cases
+            .iter()
+            .map(|case| format!("{} ({})", case.id, case.status()))
+            .collect();
+        let cells = [
+            &cases.join(", "),
+            &lead.district,
+            &seats.join(" and "),
+            &lead.text,
+        ];
         cells.map(|cell| printable(cell)).to_vec()
     };
     let header = ["case", "district", "seats", "what stands out"];

@@ -123,6 +123,7 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
     let to = match (asked.preview, asked.invites, asked.paper) {
         _ if !made.shares.is_empty() => return Reply::fragment(&Shares { made }),
         _ if asked.node.is_some() => "/machines".into(),
+        _ if !asked.cases.is_empty() => "/cases".into(),
         (Some(preview), ..) if preview.named.is_empty() => format!("/sittings/{}", preview.sitting),
         (Some(_), ..) => "/sittings".into(),
         (_, Some(account), _) => format!("/people/accounts/{}", account.percent_encoded()),

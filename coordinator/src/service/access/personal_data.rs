@@ -49,6 +49,8 @@ const READINGS: &[(Spec, &str)] = &[
     (op::results::ExportResults::SPEC, "results"),
     (op::results::ExportTable::SPEC, "table of results"),
     (op::results::ListReviews::SPEC, "answers under review"),
+    (op::screening::OpenCasesForLeads::SPEC, "leads of a screening"),
+    (op::screening::ScreenExam::SPEC, "leads of a screening"),
     (op::sittings::ExportAttempts::SPEC, "attempts"),
 ];
 
@@ -67,10 +69,11 @@ const QUOTING: &[Spec] = &[
 ];
 
 /// The parameters that say whose data was read. No other reaches the log.
-const SUBJECTS: [&str; 11] = [
+const SUBJECTS: [&str; 12] = [
     "candidate",
     "district",
     "exam",
+    "false_leads",
     "file",
     "list",
     "log",

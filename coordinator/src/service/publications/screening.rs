@@ -1,39 +1,27 @@
-//! Screens a closed exam, names the leads' candidates, and opens cases for them.
+//! Screens a closed exam, and opens cases for its leads.
+
+mod namer;
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use ops_api::operations::{
-    cases::CaseKind,
-    screening::{
-        Agreement, FALSE_LEADS_MAX, Finding, Lead, OpenCasesForLeads, ScreenExam, Screening, SeatedPerson,
-        Speed,
-    },
-};
+use ops_api::operations::screening::{FALSE_LEADS_MAX, OpenCasesForLeads, ScreenExam, Screening};
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, SittingId},
     needs::Need,
 };
-use results::leads::{CANDIDATES_MIN, Cluster, FALSE_LEADS_DEFAULT, Fast, GROUP_MAX, Pair, Screened};
+use results::leads::{CANDIDATES_MIN, FALSE_LEADS_DEFAULT, GROUP_MAX, Screened};
 use state::{
     Command, SubjectCommand,
-    cases::{self, CaseCommand, Kind, LEADS_AT_ONCE_MAX},
+    cases::{self, CaseCommand, LEADS_AT_ONCE_MAX},
 };
 
+use self::namer::Namer;
 use super::{handler::on_exam, inputs, sheets::Sheets};
 use crate::service::{Caller, Handler, Service, ServiceError};
 
 /// Of one kind in one sitting. Beyond that, the whole sitting is in doubt.
 const LEADS_MAX: usize = 1_000;
-const FINDINGS_MAX: usize = 50;
-
-/// Turns the indices of one sitting's scripts into people.
-struct Namer<'a> {
-    service: &'a Service,
-    sheets: &'a Sheets,
-    sitting: SittingId,
-    candidates: &'a [CandidateId],
-}
 
 impl Handler for ScreenExam {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -55,14 +43,14 @@ impl Handler for OpenCasesForLeads {
                 .wait_until_applied(|state| state.has_lead(last).then_some(()))
                 .await?;
         }
-        for lead in &mut screening.leads {
-            lead.has_case = true;
+        for case in screening.leads.iter_mut().flat_map(|lead| &mut lead.cases) {
+            case.exists = true;
         }
         Ok(screening)
     }
 }
 
-/// The report, and those of its leads that have no case yet. Blocks.
+/// The report, and the cases that are not opened yet. Blocks.
 fn report(
     service: &Service,
     exam: ExamId,
@@ -82,20 +70,15 @@ fn report(
     };
     let mut new = Vec::new();
     for (own, (sitting, candidates)) in found.sittings.iter().zip(&screened.sittings) {
-        let namer = Namer {
-            service,
-            sheets: &sheets,
-            sitting: *sitting,
-            candidates,
-        };
+        let namer = Namer::new(service, &sheets, found, (*sitting, candidates))?;
         let agreeing = own
             .clusters
             .iter()
             .take(LEADS_MAX)
             .map(|one| namer.agreement(one));
         for lead in agreeing.chain(own.fast.iter().take(LEADS_MAX).map(|one| namer.speed(one))) {
-            let (shown, stored) = lead?;
-            new.extend((!shown.has_case).then_some(stored));
+            let (shown, case) = lead?;
+            new.extend(case);
             report.leads.push(shown);
         }
         report
@@ -150,119 +133,5 @@ fn left_out(sitting: SittingId, sat: usize, count: usize) -> Option<String> {
         _ => Some(format!(
             "the answers of {count} in sitting {sitting} were compared with nobody's: over {GROUP_MAX} have the same hall, or none"
         )),
-    }
-}
-
-impl Namer<'_> {
-    fn agreement(&self, cluster: &Cluster) -> Result<(Lead, cases::Lead), ServiceError> {
-        let finding = |pair: &Pair| {
-            Ok(Finding {
-                people: vec![self.person(pair.scripts[0])?, self.person(pair.scripts[1])?],
-                p_value: pair.p_value,
-                agreement: Some(Agreement {
-                    compared: pair.compared as u32,
-                    equal: pair.equal as u32,
-                    expected: pair.expected,
-                    omega: pair.omega.into(),
-                }),
-                speed: None,
-            })
-        };
-        let findings = cluster.pairs.iter().take(FINDINGS_MAX).map(finding);
-        let findings = findings.collect::<Result<_, ServiceError>>()?;
-        let strongest = &cluster.pairs[0];
-        let [one, other] = strongest.scripts.map(|script| self.candidates[script]);
-        let mut text = format!(
-            "{one} and {other} gave the same answer to {} of {} questions, where {:.0} are expected.",
-            strongest.equal, strongest.compared, strongest.expected
-        );
-        if cluster.scripts.len() > 2 {
-            text = format!(
-                "The answers of {} candidates agree too well. {text}",
-                cluster.scripts.len()
-            );
-        }
-        self.lead(
-            (Kind::Agreement, CaseKind::Agreement),
-            &cluster.scripts,
-            text,
-            findings,
-        )
-    }
-
-    fn speed(&self, fast: &Fast) -> Result<(Lead, cases::Lead), ServiceError> {
-        let Fast {
-            script,
-            seconds,
-            usual_seconds,
-            p_value,
-        } = *fast;
-        let finding = Finding {
-            people: vec![self.person(script)?],
-            p_value,
-            agreement: None,
-            speed: Some(Speed {
-                seconds,
-                usual_seconds,
-            }),
-        };
-        let text = format!(
-            "{} scored in the better half after {} minutes of work, where {} are usual.",
-            self.candidates[script],
-            seconds / 60,
-            usual_seconds / 60
-        );
-        self.lead((Kind::Speed, CaseKind::Speed), &[script], text, vec![finding])
-    }
-
-    fn lead(
-        &self,
-        kinds: (Kind, CaseKind),
-        scripts: &[usize],
-        text: String,
-        findings: Vec<Finding>,
-    ) -> Result<(Lead, cases::Lead), ServiceError> {
-        let centre = &self.service.centre;
-        let candidates: Vec<_> = scripts.iter().map(|script| self.candidates[*script]).collect();
-        let district = self.sheets.table.entries()[self.sheets.place_of(candidates[0])?].district;
-        let stored = cases::Lead {
-            sitting: centre.read(|state| state.original_of(self.sitting).map(|one| one.id))?,
-            district,
-            kind: kinds.0,
-            candidates: candidates.iter().copied().collect(),
-            text: text.clone(),
-        };
-        let (id, names) = (stored.id(), &self.sheets.manifest().districts);
-        let shown = Lead {
-            kind: kinds.1,
-            case: id.to_string(),
-            has_case: centre.read(|state| state.has_lead(&stored)),
-            sitting: self.sitting,
-            district: names.get(&district).cloned().unwrap_or_default(),
-            text,
-            candidates,
-            findings,
-        };
-        Ok((shown, stored))
-    }
-
-    fn person(&self, script: usize) -> Result<SeatedPerson, ServiceError> {
-        let number = self.candidates[script];
-        let stored = self
-            .service
-            .centre
-            .read(|state| self.sheets.stored(state, number));
-        let stored = stored.ok_or_else(|| ServiceError::fault("an answer sheet is missing"))?;
-        let sheet: exams::sheet::Sheet =
-            serde_json::from_slice(stored.lines().0).map_err(ServiceError::fault)?;
-        Ok(SeatedPerson {
-            number,
-            name: self.sheets.names[self.sheets.place_of(number)?].name.to_string(),
-            choices: sheet
-                .attempt(self.sitting)
-                .map(|one| one.choices.clone())
-                .unwrap_or_default(),
-            seat: sheet.seat,
-        })
     }
 }

@@ -71,7 +71,7 @@ impl State {
                 self.raise_hall_code(district, (*hall, *day), *generation, at, changes);
             }
             _ if candidate == CandidateId(0) => {}
-            Deed::Incident { .. } => {
+            Deed::Incident { .. } | Deed::LockWaived { .. } => {
                 let account = account(&entry);
                 let is_report = account.as_ref().is_some_and(|one| one.kind == Kind::UnfairMeans);
                 let max = INCIDENTS_MAX * (1 + usize::from(is_report));
@@ -214,16 +214,20 @@ fn place_in_begun((sitting, candidate): Attempt) -> ((SittingId, Offset), usize,
 }
 
 fn account(entry: &FullEntry) -> Option<Account> {
-    let Deed::Incident { kind, text, report } = entry.deed.clone() else {
-        return None;
-    };
-    let kind = match kind {
-        _ if report.is_some() => Kind::UnfairMeans,
-        IncidentKind::Conduct => Kind::Conduct,
-        IncidentKind::Illness => Kind::Illness,
-        IncidentKind::Power => Kind::Power,
-        IncidentKind::Network => Kind::Network,
-        IncidentKind::Computer => Kind::Computer,
+    let (kind, text, report) = match entry.deed.clone() {
+        Deed::Incident { kind, text, report } => {
+            let kind = match kind {
+                _ if report.is_some() => Kind::UnfairMeans,
+                IncidentKind::Conduct => Kind::Conduct,
+                IncidentKind::Illness => Kind::Illness,
+                IncidentKind::Power => Kind::Power,
+                IncidentKind::Network => Kind::Network,
+                IncidentKind::Computer => Kind::Computer,
+            };
+            (kind, text, report)
+        }
+        Deed::LockWaived { why, .. } => (Kind::Unlocked, why, None),
+        _ => return None,
     };
     let report = report.unwrap_or_default();
     Some(Account {

@@ -35,7 +35,7 @@ pub struct Lead {
     pub kind: Kind,
     /// At least one.
     pub candidates: BTreeSet<CandidateId>,
-    /// The figures, in one sentence.
+    /// The figures, and how strong they are.
     pub text: String,
 }
 

@@ -32,7 +32,7 @@ struct Leads<'a> {
     cx: &'a Context,
     exam: String,
     screening: Screening,
-    /// How many have no case yet.
+    /// How many cases are not opened yet.
     new: usize,
 }
 
@@ -84,10 +84,11 @@ pub(crate) async fn page(cx: Context) -> Outcome {
 
 pub(crate) async fn leads(cx: Context) -> Outcome {
     let screening = screen(&cx).await?;
+    let cases = screening.leads.iter().flat_map(|lead| &lead.cases);
     Reply::fragment(&Leads {
         cx: &cx,
         exam: cx.form.text("exam"),
-        new: screening.leads.iter().filter(|lead| !lead.has_case).count(),
+        new: cases.filter(|case| !case.exists).count(),
         screening,
     })
 }

@@ -2,7 +2,7 @@
 
 use protocol::{
     hall::{Act, Deed, EntryId, FullEntry, IncidentKind, Report},
-    ids::SittingId,
+    ids::{DeviceTag, SittingId},
     record::Event,
     time::Instant,
 };
@@ -227,5 +227,22 @@ async fn a_report_stays_whole_and_open_past_the_closing_until_two_officers_end_i
         assert_eq!(board.cluster.ctl(words).await, 0, "{words:?}");
     }
     assert_eq!(board.get("asha", "cases").await.unwrap()["open"], 0);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leave_for_an_unlocked_computer_is_a_case_that_the_hall_cannot_cross_out() {
+    let board = Board::running(Mode::Exam, PAPER, &[1]).await;
+    let leave = Deed::LockWaived {
+        device: DeviceTag(1),
+        why: "The stick does not boot".into(),
+    };
+    board.record(0, (1, 1), entry(1, leave)).await;
+    board.record(0, (1, 1), crossed_out(1)).await;
+    assert_eq!(listed(&board, "asha", "").await, json!([["unlocked", [1], null]]));
+    assert_eq!(
+        dismiss(&board, "asha", "1-1-010101010101").await.unwrap()["done"],
+        true
+    );
     board.stop().await;
 }

@@ -53,7 +53,11 @@ async fn an_exams_lock_reaches_the_nodes_and_each_district_gets_only_its_own_fil
     refused(set("asha", false).await, "takes two officers");
     assert_eq!(sent_since(before), None);
     board.approve().await;
-    assert!(board.audit().contains("exam tet: any computer"));
+    assert!(
+        board
+            .audit()
+            .contains("exam tet: candidates may begin at any computer")
+    );
     assert!(!sent_since(before).unwrap().is_required);
     set("asha", true).await.unwrap();
     assert_eq!(board.get("asha", "exams/tet/seb").await.unwrap(), files);

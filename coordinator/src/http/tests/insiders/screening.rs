@@ -2,9 +2,17 @@
 
 use std::fmt::Write;
 
-use protocol::{ids::OptionId, record::Event, response::Response};
+use protocol::{
+    ids::{CandidateId, DistrictId, OptionId, SittingId},
+    record::Event,
+    response::Response,
+};
 use rand::{Rng, SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
+use state::{
+    Command, SubjectCommand,
+    cases::{CaseCommand, Kind, Lead},
+};
 
 use super::{
     board::{Board, Mode, refused},
@@ -96,6 +104,11 @@ async fn leads_become_cases_once_and_no_officer_dismisses_one_alone() {
     assert_eq!(pair["agreement"]["equal"], QUESTIONS);
     assert_eq!(pair["people"][0]["choices"], pair["people"][1]["choices"]);
     assert_eq!(fast["speed"]["seconds"], 90);
+    assert!(board.audit().contains("leads of a screening, exam tet"));
+
+    let nowhere = board.cluster.path("no-folder/leads.csv");
+    let words = ["exam", "screen", "tet", "--out", nowhere.to_str().unwrap()];
+    assert_eq!(board.cluster.ctl(&words).await, 1);
     assert_eq!(board.get("asha", "cases").await.unwrap()["open"], 0);
 
     let file = board.cluster.path("leads.csv");
@@ -110,7 +123,7 @@ async fn leads_become_cases_once_and_no_officer_dismisses_one_alone() {
     assert_eq!(std::fs::read_to_string(file).unwrap().lines().count(), 4);
     assert_eq!(board.audit().matches("open cases for leads").count(), 1);
 
-    let dismissal = json!({ "cases": [found["leads"][1]["case"]], "reason": "A known topper" });
+    let dismissal = json!({ "cases": [found["leads"][1]["cases"][0]["id"]], "reason": "A known topper" });
     assert_eq!(
         board.post("asha", "cases/dismissals", dismissal).await.unwrap()["done"],
         false
@@ -118,9 +131,44 @@ async fn leads_become_cases_once_and_no_officer_dismisses_one_alone() {
     let order = json!({ "kind": "withhold", "candidates": COPIERS, "reason": "Inquiry" });
     board.post("asha", "exams/tet/orders", order).await.unwrap();
     board.approve().await;
-    board.send("asha", "exams/tet/screening", "").await.unwrap();
+    let again = board.send("asha", "exams/tet/screening", "").await.unwrap();
+    assert_eq!(again["leads"][1]["cases"][0]["outcome"], "dismissed");
     let cases = board.get("asha", "cases?all=true").await.unwrap();
     let outcomes = [0, 1].map(|place| &cases["cases"][place]["decision"]["outcome"]);
     assert_eq!(outcomes, ["withheld", "dismissed"]);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_lead_that_has_grown_opens_a_case_only_for_those_without_one() {
+    let board = sat().await;
+    board.close().await;
+    let earlier = Lead {
+        sitting: SittingId(1),
+        district: DistrictId(2),
+        kind: Kind::Agreement,
+        candidates: [CandidateId(COPIERS[0])].into(),
+        text: "From a stricter screening".into(),
+    };
+    let earlier_id = earlier.id().to_string();
+    let command = SubjectCommand::Cases(CaseCommand::OpenForLeads(vec![earlier]));
+    board.propose(Command::Subject(command)).await;
+
+    let file = board.cluster.path("leads.xlsx");
+    let words = ["exam", "screen", "tet", "--out", file.to_str().unwrap()];
+    assert_eq!(board.cluster.ctl(&words).await, 0);
+    assert!(std::fs::read(file).unwrap().starts_with(b"PK"));
+    let cases = async |who: u32| {
+        let list = board.get("asha", &format!("cases?candidate={who}")).await;
+        list.unwrap()["cases"].clone()
+    };
+    for who in COPIERS {
+        assert_eq!(brief(&cases(who).await), json!([["agreement", [who]]]));
+    }
+    let text = cases(COPIERS[1]).await[0]["text"].to_string();
+    assert!(
+        text.contains("at most 1 of 1000 honest exams") && text.contains(&earlier_id),
+        "{text}"
+    );
     board.stop().await;
 }

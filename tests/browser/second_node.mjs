@@ -47,7 +47,7 @@ async function followsRemedy(person) {
 
 /** Loaded anew without a node's answer, the lobby knows what this computer has, and promises no time. */
 async function reloadsOffline({ page }) {
-  await page.getByText("Everything that the exam needs").waitFor();
+  await page.getByText("The files for the exam are on this computer.").waitFor();
   await page.route("**/api/**", (route) => route.abort());
   await page.reload();
   await page.getByText("The sealed paper is on this computer.").waitFor();

@@ -8,7 +8,7 @@ use local::plan::CoordinatorPlan;
 use protocol::ids::SittingId;
 use tests::{
     binary::pariksha,
-    cluster::{Cluster, PATIENCE, eventually},
+    cluster::{Cluster, PATIENCE, eventually, until},
     crowd::{self, Memories, Pace, SignIn},
     exam::Exam,
     folder::copy_folder,
@@ -78,16 +78,20 @@ impl Season {
             batch: &name,
             ..crowd::Plan::default()
         };
-        // Coordinators that have just started name their last leader before it leads again.
-        let planned = std::sync::OnceLock::new();
-        eventually(&name, PATIENCE, || async {
-            let opened = plan.open(cluster, &self.paper).await;
-            let sitting = opened.map_err(|error| format!("{error:#}"))?;
-            planned.get_or_init(|| sitting);
-            Ok(())
+        // Coordinators that have just started name their last leader before it leads again. A command may then fail and still take effect.
+        let sitting = until(&name, async || {
+            let listed = cluster.ctl(&["sitting", "list"]).await?;
+            let mut all = listed.as_array().into_iter().flatten();
+            match all.find(|one| one["batch"] == name) {
+                Some(planned) => Ok(serde_json::from_value(planned["id"].clone())?),
+                None => plan.make(cluster, &self.paper).await,
+            }
         })
         .await?;
-        let sitting = *planned.get().context("it is planned")?;
+        until("the release", async || {
+            cluster.ctl(&["paper", "release", &self.paper]).await
+        })
+        .await?;
         let theirs = |one: &&SignIn| one.candidate.0 as usize / 100 == batch;
         let sign_ins: Vec<SignIn> = self.sign_ins.iter().filter(theirs).cloned().collect();
         let sat = sign_ins.iter().map(|sign_in| async {

@@ -216,7 +216,7 @@ async function aCorrection(officer, { candidate }) {
 }
 
 /** It is taken off again: the candidate below has an ordinary browser. */
-async function theLock(officer) {
+async function theLock([officer, second]) {
   await officer.go("Exams", exactly(EXAMS[0].title), "Require locked computers…");
   await officer.follow("Require locked computers");
   await officer.sees("Quit password");
@@ -224,7 +224,9 @@ async function theLock(officer) {
   assert.match(readFileSync(await officer.download("tet-1-pune-1.seb"), "utf8"), /<key>startURL<\/key>/u);
   assert.ok(readFileSync(await officer.download("All files")).includes("tet-1-nagpur-1.seb"));
   await officer.go("Exams", "Locked computers only");
-  await officer.follow("Allow any computer");
+  await officer.press("Allow any computer");
+  await second.approve(/take the lock off/iu);
+  await officer.page.reload();
   await officer.sees(/^Any computer$/u);
 }
 
@@ -420,7 +422,7 @@ test("an application site's export becomes two exams, somebody sits both without
   await theSeats(officers[0]);
   const [who, other] = await theCards(officers[0], codes);
   await aCorrection(officers[0], other);
-  await theLock(officers[0]);
+  await theLock(officers);
   await thePapersOpen(officers);
   await bothExamsWithoutALine(device, officers[0], who);
   await beforeTheClosing(officers, who);

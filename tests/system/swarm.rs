@@ -96,7 +96,7 @@ async fn the_swarm_sits_an_exam_at_a_steady_pace_on_two_load_processes() -> anyh
     let figures = run(&arguments).await?;
     nothing_failed(&figures, 400, 20);
     assert_eq!(operation(&figures, "hall-sign-in")["count"], 20);
-    assert!(operation(&figures, "heartbeat")["count"].as_u64() > Some(0));
+    assert!(operation(&figures, "heartbeat")["count"].as_u64() >= Some(400));
     let gauges = &figures["gauges"];
     assert!(gauges["views_sitting"].as_u64() > Some(0), "{gauges}");
     Ok(())

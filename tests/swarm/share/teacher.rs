@@ -137,6 +137,12 @@ impl Teacher {
             .await
             .map_err(failed(Operation::Start))?;
         self.client.meter().readings().gauges.started += 1;
+        // The page owes one after a start, also when an answer is overdue.
+        if self.common.sends_heartbeats {
+            self.heartbeat(Instant::now())
+                .await
+                .map_err(failed(Operation::Heartbeat))?;
+        }
         self.answers(begins, &answers, &order)
             .await
             .map_err(failed(Operation::Answer))?;

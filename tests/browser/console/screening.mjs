@@ -17,10 +17,10 @@ function answers(n) {
 
 /** Commands hold and close it, so this comes before there are officers. */
 export async function anExamWithCopying() {
-  const rows = Array.from({ length: PEOPLE }, (_, n) => `${FIRST + n},${n === 1 ? `Ravi ${MARKUP}` : `Teacher ${FIRST + n}`},${DISTRICTS[0]}`);
+  const rows = Array.from({ length: PEOPLE }, (_, n) => `${FIRST + n},${n === 1 ? `Ravi ${MARKUP}` : `Teacher ${FIRST + n}`},${DISTRICTS[0]},Old School,Lab,${n + 1}`);
   const questions = Array.from({ length: QUESTIONS }, (_, n) => `A,Sum ${n} and one?,${n + 1},${n + 2},${n + 3},${n + 4}`);
   await ctl("exam", "create", EXAM, "--title", "An earlier test");
-  await ctl("roster", "import", file("copying.csv", ["number,name,district", ...rows]), "--exam", EXAM, "--codes", path("copying-codes.csv"));
+  await ctl("roster", "import", file("copying.csv", ["number,name,district,centre,hall,seat", ...rows]), "--exam", EXAM, "--codes", path("copying-codes.csv"));
   const { paper } = await ctl("paper", "import", file("sums.csv", ["key,stem,a,b,c,d", ...questions]), "--title", "Sums");
   const times = ["--opens", new Date(Date.now() - MINUTE).toISOString(), "--closes", new Date(Date.now() + 60 * MINUTE).toISOString(), "--duration", "30m"];
   const { id } = await ctl("sitting", "create", "--exam", EXAM, "--paper", paper, "--title", "Sums", ...times);
@@ -46,6 +46,8 @@ export async function theScreening([first, second]) {
 
   await first.follow("Their answers side by side");
   await first.sees(`${QUESTIONS} answers are the same, and ${answers(0).filter(({ choice }) => choice !== 1).length} of those are wrong`);
+  for (const seat of [1, 2]) await first.sees(`Old School, Lab, seat ${seat}`);
+  assert.match(await first.page.locator("tbody tr").last().locator("td").nth(3).innerText(), new RegExp(`\\b${QUESTIONS}\\b`, "u"), "the key");
   await first.look("screening-pair");
 
   await first.follow("Screening of");

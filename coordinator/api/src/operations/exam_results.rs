@@ -245,6 +245,9 @@ pub struct Explanation {
     pub result: ExamResult,
     /// Of the attempt that counts.
     pub sitting: Option<SittingId>,
+    /// Exam centre, hall and seat, as the answer sheet has them; each may be empty.
+    #[serde(default)]
+    pub seat: [String; 3],
     /// From the sheet to the status, one sentence each, in English. They have the marks of a withheld result too.
     pub steps: Vec<String>,
     /// Each question that they had, by its number in the paper.

@@ -157,18 +157,16 @@ impl Finding {
     }
 }
 
-impl SeatedPerson {
-    /// Such as `Modern College, Hall 3, seat 14`.
-    pub fn place(&self) -> String {
-        let [venue, hall, seat] = self.seat.clone();
-        let seat = if seat.is_empty() {
-            seat
-        } else {
-            format!("seat {seat}")
-        };
-        let parts = [venue, hall, seat].into_iter().filter(|part| !part.is_empty());
-        parts.collect::<Vec<_>>().join(", ")
-    }
+/// An answer sheet's seat in words, such as `Modern College, Hall 3, seat 14`.
+pub fn place(seat: &[String; 3]) -> String {
+    let [venue, hall, seat] = seat.clone();
+    let seat = if seat.is_empty() {
+        seat
+    } else {
+        format!("seat {seat}")
+    };
+    let parts = [venue, hall, seat].into_iter().filter(|part| !part.is_empty());
+    parts.collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! `parikshactl exam screen`: leads on copying, as a list, as a file and as cases.
 
-use ops_api::operations::screening::{Lead, OpenCasesForLeads, ScreenExam, Screening, SeatedPerson};
+use ops_api::operations::screening::{Lead, OpenCasesForLeads, ScreenExam, Screening, place};
 
 use super::arguments::ScreenOptions;
 use crate::{
@@ -70,7 +70,7 @@ fn shown(screening: &Screening) -> String {
     let row = |lead: &Lead| {
         let people = lead.findings.iter().take(1).flat_map(|finding| &finding.people);
         let seats: Vec<_> = people
-            .map(SeatedPerson::place)
+            .map(|person| place(&person.seat))
             .filter(|place| !place.is_empty())
             .collect();
         let cases: Vec<_> = lead

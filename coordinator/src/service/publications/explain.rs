@@ -19,6 +19,7 @@ impl Handler for ExplainResult {
             Ok(Explanation {
                 result: view.line(place),
                 sitting: attempt.map(|one| one.sitting),
+                seat: view.sheets.sheet(service, self.candidate)?.seat,
                 steps: [
                     sheet_steps(service, &view, entry),
                     mark_steps(&view, entry, row),

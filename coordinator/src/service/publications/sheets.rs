@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use exams::{tlog::Tree, tree::Proof};
+use exams::{sheet::Sheet, tlog::Tree, tree::Proof};
 use protocol::{exam::ExamId, hash::Hash, ids::CandidateId};
 use results::{Inputs, Table, TableBuilder, leads::Screened, publication::Publication};
 use serde::Deserialize;
@@ -142,6 +142,13 @@ impl Sheets {
         let rows: Vec<_> = state.editions(self.exam).take(self.editions.len()).collect();
         let row = rows.into_iter().rfind(|row| row.has(id))?;
         state.sheet_in(self.exam, row.edition.number, id)
+    }
+
+    /// One candidate's whole sheet, of which the table has only what scoring needs.
+    pub(super) fn sheet(&self, service: &Service, id: CandidateId) -> Result<Sheet, ServiceError> {
+        let stored = service.centre.read(|state| self.stored(state, id));
+        let stored = stored.ok_or_else(|| ServiceError::fault("an answer sheet is missing"))?;
+        serde_json::from_slice(stored.lines().0).map_err(ServiceError::fault)
     }
 }
 

@@ -6,7 +6,7 @@ use ops_api::{
     operations::{
         exam_results::{ExplainResult, ExplainedQuestion, Explanation},
         exams::ExamRow,
-        screening::{FALSE_LEADS_MAX, OpenCasesForLeads, ScreenExam, Screening},
+        screening::{FALSE_LEADS_MAX, OpenCasesForLeads, ScreenExam, Screening, place},
     },
 };
 

@@ -202,13 +202,7 @@ impl<'a> Namer<'a> {
 
     fn person(&self, script: usize) -> Result<SeatedPerson, ServiceError> {
         let number = self.candidates[script];
-        let stored = self
-            .service
-            .centre
-            .read(|state| self.sheets.stored(state, number));
-        let stored = stored.ok_or_else(|| ServiceError::fault("an answer sheet is missing"))?;
-        let sheet: exams::sheet::Sheet =
-            serde_json::from_slice(stored.lines().0).map_err(ServiceError::fault)?;
+        let sheet = self.sheets.sheet(self.service, number)?;
         Ok(SeatedPerson {
             number,
             name: self.sheets.names[self.sheets.place_of(number)?].name.to_string(),

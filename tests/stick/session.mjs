@@ -182,16 +182,19 @@ inOrder("the exam stick's session", {
       input.onbeforeinput = ({ data }) => void (window.typed = data);
       input.focus();
     });
-    const types = (letter) => eventually(async () => {
+    const types = (letter, seconds) => eventually(async () => {
       await press(KEY_CODES.k);
       assert.equal(await page.evaluate(() => window.typed), letter);
+    }, seconds);
+    // An earlier choice, or the session's reset at sign-in, may take effect after this one.
+    const chooses = (index, letter) => eventually(async () => {
+      await press(`super+${KEY_CODES[1] + index}`);
+      await types(letter, 20);
     });
     // Two neighbours type the same letter, so English comes between them.
     for (const [index, letter] of TYPED_BY_K.entries()) {
-      await press(`super+${KEY_CODES[1]}`);
-      await types("k");
-      await press(`super+${KEY_CODES[1] + index}`);
-      await types(letter);
+      await chooses(0, "k");
+      await chooses(index, letter);
     }
     const visible = () => sh("xdotool search --onlyvisible --maxdepth 1 --name ''");
     const withoutMenu = await visible();

@@ -241,8 +241,13 @@ async function reportsUnfairMeans(phone) {
   await getsANewCode(phone);
   await bothCopy();
   await local("kill", NAMES[1]);
-  await phone.tap("Send the report");
-  await phone.sees("Print it, and have it signed.");
+  // The one node that is left may stall. A report that is sent again makes no second case.
+  const [sent, failed] = [phone.page.getByText("Print it, and have it signed."), phone.page.locator("dialog[open]")];
+  await eventually(async () => {
+    await phone.tap("Send the report");
+    await sent.or(failed).first().waitFor();
+    if (await failed.count()) await phone.tap("Close").then(() => assert.fail("no node answered"));
+  });
   assert.deepEqual(await phone.page.locator(".written").allTextContents(), Object.values(REPORT).slice(0, 3));
   assert.deepEqual(await phone.page.locator(".signed").allTextContents(),
     ["Invigilator: Meera Kale", `Candidate: ${A4.name}`, ...REPORT.Witnesses.split("\n").map((name) => `Witness: ${name}`)]);

@@ -11,6 +11,7 @@ use std::{
 };
 
 use anyhow::Context;
+use local::teacher::Client;
 use protocol::ids::{CandidateId, SittingId};
 use rand::{SeedableRng, rngs::StdRng};
 use tests::{
@@ -109,7 +110,9 @@ impl Campaign {
             let addresses = crowd::addresses(&self.cluster, &sign_in);
             candidates.spawn(async move {
                 let sat = async {
-                    let client = crowd::client(addresses, &sign_in)?;
+                    // As the page does, it leaves a frozen node after a few seconds.
+                    let client =
+                        Client::new(Client::http(None)?, addresses, sign_in.candidate, &sign_in.code);
                     let candidate = Candidate::start(client, sitting, exam, seed, tally).await?;
                     Ok(candidate.sit(go_on).await?.submit().await?.client.memory)
                 };

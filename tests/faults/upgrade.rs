@@ -268,6 +268,7 @@ async fn roll(
             machines.change(names, program).await?;
             // Two coordinators are new and one is old; afterwards all must read as old ones what is written now.
             if (round, turn) == (0, 1) {
+                cluster.takes_commands().await?;
                 let paper = crowd::import_paper(cluster, "second.csv", &second.csv).await?;
                 let id = Plan {
                     districts: "nashik",

@@ -271,6 +271,17 @@ impl Cluster {
         .await
     }
 
+    /// Waits until a command gets into Raft's log. Coordinators that have just started name their last leader before one leads.
+    pub async fn takes_commands(&self) -> anyhow::Result<()> {
+        until("the centre takes commands", async || {
+            // Only an entry in the log gets this refusal.
+            let refused = format!("{:?}", self.ctl(&["district", "add", "pune"]).await);
+            anyhow::ensure!(refused.contains("exists already"), "{refused}");
+            Ok(())
+        })
+        .await
+    }
+
     /// Runs `parikshactl --json` and gives all that it said.
     pub async fn ctl_output(&self, arguments: &[&str]) -> anyhow::Result<Output> {
         let mut command = tokio::process::Command::new(&self.program);

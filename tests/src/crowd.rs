@@ -233,10 +233,17 @@ pub async fn until_shown(
     eventually(what, limit, look).await
 }
 
-/// A client of these nodes.
+/// An HTTP client that waits out a stall of the machine. It trusts only the CA that is given, in PEM.
+pub fn patient_http(ca: &str) -> anyhow::Result<reqwest::Client> {
+    let trusted = reqwest::Certificate::from_pem_bundle(ca.as_bytes())?;
+    let builder = reqwest::Client::builder().tls_certs_only(trusted).no_proxy();
+    Ok(builder.timeout(PATIENCE).build()?)
+}
+
+/// A client of these nodes. It leaves a node that is gone, and waits for one that is slow.
 pub fn client(nodes: Vec<String>, sign_in: &SignIn) -> anyhow::Result<Client> {
     Ok(Client::new(
-        Client::http(None)?,
+        patient_http("")?,
         nodes,
         sign_in.candidate,
         &sign_in.code,

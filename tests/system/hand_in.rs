@@ -91,7 +91,7 @@ fn choice(item: ItemNo, seq: u32, option: u8) -> Given {
 /// A token of Mumbai saves nothing in Pune, which would bring it to the centre without ever hearing of the hand-in.
 async fn nobody_saves_in_another_district(cluster: &Cluster, client: &Client) -> anyhow::Result<()> {
     let pune = address_of(cluster, "pune");
-    let mut there = Client::new(Client::http(None)?, pune, client.memory.candidate, "");
+    let mut there = Client::new(crowd::patient_http("")?, pune, client.memory.candidate, "");
     there.set_token(client.token());
     let refused = there.save(&[choice(SECOND, 9, RIGHT)]).await.err();
     let slug = refused.as_ref().map(local::teacher::Refused::slug);

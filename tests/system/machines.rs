@@ -202,12 +202,16 @@ async fn nodes_come_and_go(cluster: &mut Cluster, season: &mut Season) -> anyhow
         run("as-node", &said).await.map_err(|error| format!("{error:#}"))
     })
     .await?;
-    let nodes = cluster.ctl(&["node", "list"]).await?;
-    let mut nodes = nodes.as_array().into_iter().flatten();
-    let listed = nodes
-        .find(|node| node["name"] == moved.name)
-        .context("it is listed")?;
-    ensure!(listed["candidate_url"] == url, "{listed}");
+    until("the centre lists the new address", async || {
+        let nodes = cluster.ctl(&["node", "list"]).await?;
+        let mut nodes = nodes.as_array().into_iter().flatten();
+        let listed = nodes
+            .find(|node| node["name"] == moved.name)
+            .context("it is listed")?;
+        ensure!(listed["candidate_url"] == url, "{listed}");
+        Ok(())
+    })
+    .await?;
     season.is_sat(cluster, 3, "a node moved").await
 }
 

@@ -54,12 +54,10 @@ async fn keep_writing(cluster: &Cluster, disk: &Disk) {
 /// A coordinator whose disk filled between its look and its write starts anew, and leaves the outcome of a command unknown meanwhile.
 async fn all_write_again(cluster: &Cluster) -> anyhow::Result<()> {
     eventually("all coordinators write again", PATIENCE, || async {
-        // Only an entry in Raft's log gets this refusal.
-        let refused = cluster.ctl(&["district", "add", "pune"]).await;
-        let refused = format!("{:#}", refused.err().ok_or("pune was added twice")?);
-        if !refused.contains("exists already") {
-            return Err(refused);
-        }
+        cluster
+            .takes_commands()
+            .await
+            .map_err(|error| format!("{error:#}"))?;
         let status = cluster
             .ctl(&["status"])
             .await

@@ -39,6 +39,7 @@ async fn old_nodes_and_the_old_token_work_beside_the_new_centre() -> Result<()> 
     for names in &TURNS[..3] {
         machines.change(names, pariksha()).await?;
     }
+    cluster.takes_commands().await?;
     let (exam, sign_ins) = (Arc::new(Exam::made(3)), crowd::enrol(cluster, 2).await?);
     let sitting = crowd::open_sitting(cluster, &exam, "60m").await?;
     crowd::import_paper(cluster, "second.csv", &Exam::made(4).csv).await?;

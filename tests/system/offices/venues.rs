@@ -113,7 +113,7 @@ impl Scene {
         )
         .await?;
         let context: Value = serde_json::from_slice(&std::fs::read(cluster.plan.ops_context())?)?;
-        let http = Client::http(context["ca"].as_str().map(str::as_bytes))?;
+        let http = crowd::patient_http(context["ca"].as_str().context("a CA")?)?;
         Ok(Self {
             cluster,
             exam,
@@ -189,6 +189,15 @@ fn memories<'a>(clients: impl IntoIterator<Item = &'a Client>) -> Memories {
 }
 
 async fn a_candidate_elsewhere_is_told_where(scene: &Scene, north: &School) -> Result<()> {
+    for node in scene.cluster.nodes_of("mumbai") {
+        until("the district has only the town's candidates", async || {
+            let held = Feed::peek(&node.data)?;
+            let sitting = held.sittings.get(&SITTING).context("no sitting")?;
+            ensure!(held.admitted(sitting).count() == PER_VENUE);
+            Ok(())
+        })
+        .await?;
+    }
     let one = &scene.seated_at(1)[0];
     let body = json!({ "candidate": one.candidate, "access_code": one.code });
     for node in [&north.urls()[0], &scene.district()[0]] {

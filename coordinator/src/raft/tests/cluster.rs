@@ -141,7 +141,7 @@ pub(super) fn settings() -> RaftSettings {
         election_max_ms: 1600,
         snapshot_after_entries: 20,
         entries_kept: 5,
-        propose_timeout_ms: 6000,
+        propose_timeout_ms: 20_000,
         store: store::Settings::default().with_cache_bytes(1 << 20),
         ..RaftSettings::default()
     }

@@ -107,7 +107,7 @@ async fn as_the_leader_with_one_long_entry() {
 fn slow_settings() -> RaftSettings {
     RaftSettings {
         entries_kept: 0,
-        propose_timeout_ms: settings().propose_timeout_ms,
+        propose_timeout_ms: 6000,
         store: settings().store,
         ..RaftSettings::default()
     }

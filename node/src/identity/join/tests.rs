@@ -88,10 +88,7 @@ async fn a_node_that_joined_has_everything_that_it_needs() {
         "127.0.0.1:9".to_owned(),
         endpoint.local_addr().unwrap().to_string(),
     ];
-    let limits = Limits {
-        handshake_timeout_ms: 300,
-        ..Limits::default()
-    };
+    let limits = Limits::default();
     let request = request(directory.path(), &token(&cluster, 7), addresses);
     let joined = join(&request, &limits, |welcome| format!("# {}\n", welcome.name))
         .await

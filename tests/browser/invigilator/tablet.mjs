@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { inTurn } from "../full.mjs";
 import { bringAxe } from "../senses.mjs";
-import { PATIENCE_MS, eventually } from "../waiting.mjs";
+import { PATIENCE_MS } from "../waiting.mjs";
 
 const RULES = { runOnly: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"], rules: { "target-size": { enabled: true } } };
 const PLAIN = ["en", "light"];
@@ -154,11 +154,7 @@ export class Phone extends Tablet {
     for (const look of LOOKS) {
       await this.shows(look);
       await this.picture(`${name}-${look[0]}`);
-      // A stalled node takes some buttons away for a moment.
-      await eventually(`${name} is in view in ${look[0]}`, async () => {
-        assert.deepEqual(await this.page.evaluate(faultsOf, selectors), []);
-        return true;
-      });
+      assert.deepEqual(await this.page.evaluate(faultsOf, selectors), [], `${name} in ${look[0]}`);
     }
     await this.look(name);
   }

@@ -23,10 +23,8 @@ pub use self::{
     placement::corrected,
     time_parts::TimeParts,
 };
-use crate::{hash::Hash, ids::CandidateId, time::Instant};
+use crate::{hash::Hash, ids::CandidateId, india, time::Instant};
 
-/// Asia/Kolkata has been at UTC+05:30, without summer time, since 1945.
-const INDIA_MS: i64 = 19_800_000;
 const DAY_MS: i64 = 86_400_000;
 
 /// A node also accepts the codes of so many generations after the last that it knows, so that a new code can come by telephone.
@@ -88,12 +86,12 @@ impl FromIterator<((HallId, Day), u32)> for HallCodes {
 impl Day {
     /// The day that an instant lies in.
     pub fn of(at: Instant) -> Self {
-        Self(at.0.saturating_add(INDIA_MS).div_euclid(DAY_MS))
+        Self(at.0.saturating_add(india::OFFSET_MS).div_euclid(DAY_MS))
     }
 
     /// Its first instant.
     pub fn begins(self) -> Instant {
-        Instant(self.0.saturating_mul(DAY_MS).saturating_sub(INDIA_MS))
+        Instant(self.0.saturating_mul(DAY_MS).saturating_sub(india::OFFSET_MS))
     }
 
     /// Every day that has an instant of this period.

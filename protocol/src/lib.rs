@@ -29,6 +29,7 @@ pub mod gate;
 pub mod hall;
 pub mod hash;
 pub mod ids;
+pub mod india;
 pub mod language;
 pub mod limits;
 pub mod lock;

@@ -1,6 +1,7 @@
 //! Times as people type and read them: `now`, `+30m`, `11:00`, RFC 3339 in; Indian Standard Time out.
 
 use jiff::{SignedDuration, Timestamp, Zoned, civil::Time, tz::TimeZone};
+use protocol::india;
 
 /// A moment on the command line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -98,7 +99,7 @@ fn in_india(ms: i64) -> Option<Zoned> {
     Some(
         Timestamp::from_millisecond(ms)
             .ok()?
-            .to_zoned(TimeZone::get("Asia/Kolkata").ok()?),
+            .to_zoned(TimeZone::get(india::ZONE).ok()?),
     )
 }
 
@@ -129,5 +130,12 @@ mod tests {
         assert!(duration_ms("-5m").is_err());
         assert_eq!(length(5_400_400), "1h 30m");
         assert_eq!(shown(0), "01 Jan 1970 05:30:00 IST");
+    }
+
+    #[test]
+    fn the_zone_and_the_fixed_offset_agree() {
+        for ms in [1_800_000_000_000, 1_815_000_000_000] {
+            assert_eq!(in_india(ms).unwrap().offset().seconds(), india::OFFSET_SECONDS);
+        }
     }
 }

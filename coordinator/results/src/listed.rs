@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use exams::edition::{Edition, Scope};
-use protocol::time::Instant;
+use protocol::{india, time::Instant};
 
 use crate::{Inputs, keys};
 
@@ -199,8 +199,7 @@ fn of_venues(
 
 /// The date in Indian time, such as `29 December 2026`.
 pub fn day(at: Instant) -> String {
-    const INDIA_SECONDS: i32 = 19_800;
-    let offset = jiff::tz::Offset::from_seconds(INDIA_SECONDS).unwrap_or(jiff::tz::Offset::UTC);
+    let offset = jiff::tz::Offset::from_seconds(india::OFFSET_SECONDS).unwrap_or(jiff::tz::Offset::UTC);
     let at = jiff::Timestamp::from_millisecond(at.0).unwrap_or_default();
     offset.to_datetime(at).strftime("%-d %B %Y").to_string()
 }

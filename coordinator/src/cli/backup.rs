@@ -11,7 +11,7 @@ use anyhow::{Context, Result, bail, ensure};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Authorities, Limits, TrustAnchor};
 use ops_api::{context_file::ContextFile, operations::monitoring::GetBackup};
-use protocol::time::Instant;
+use protocol::{india, time::Instant};
 use store::whole_file;
 use upkeep::{Package, block_on, centre::Reachability};
 
@@ -255,7 +255,7 @@ fn describe(held: &Restored) -> Result<String> {
 
 fn shown(at: Instant, format: &str) -> Result<String> {
     Ok(jiff::Timestamp::from_millisecond(at.0)?
-        .in_tz("Asia/Kolkata")?
+        .in_tz(india::ZONE)?
         .strftime(format)
         .to_string())
 }

@@ -2,17 +2,18 @@
 
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use protocol::india;
 
 use super::{advice, texts::t};
 
-fn india() -> Offset {
-    Offset::from_seconds(19_800).expect("5.5 hours are a valid offset")
+fn offset() -> Offset {
+    Offset::from_seconds(india::OFFSET_SECONDS).expect("5.5 hours are a valid offset")
 }
 
 /// Reads what [`Millis::input`] writes.
 pub(super) fn parse_time(text: &str) -> Option<i64> {
     Some(
-        india()
+        offset()
             .to_timestamp(text.parse::<DateTime>().ok()?)
             .ok()?
             .as_millisecond(),
@@ -41,7 +42,7 @@ pub(super) trait Millis: Copy + TryInto<i64> {
             .try_into()
             .ok()
             .and_then(|ms| Timestamp::from_millisecond(ms).ok());
-        at.map(|at| india().to_datetime(at).strftime(format).to_string())
+        at.map(|at| offset().to_datetime(at).strftime(format).to_string())
             .unwrap_or_default()
     }
 

@@ -1,14 +1,11 @@
 //! Values as the audit log writes them. Every coordinator must write the same entry, so a change of wording takes a new level.
 
 use jiff::{Timestamp, tz::Offset};
-use protocol::time::Instant;
-
-/// India has no daylight saving time, and a time zone database could differ between coordinators.
-const INDIA_SECONDS: i64 = 19_800;
+use protocol::{india, time::Instant};
 
 /// Like `2027-01-31 09:00:00 IST`.
 pub(crate) fn time(at: Instant) -> String {
-    Timestamp::from_millisecond(at.plus_ms(INDIA_SECONDS * 1000).0).map_or_else(
+    Timestamp::from_millisecond(at.plus_ms(india::OFFSET_MS).0).map_or_else(
         |_| at.to_string(),
         |shifted| {
             Offset::UTC

@@ -4,7 +4,7 @@ mod extend;
 mod reopen;
 mod unlock;
 
-use protocol::time::Instant;
+use protocol::{india, time::Instant};
 
 use super::{Failure, operator_port::NodeArgs};
 
@@ -28,6 +28,6 @@ pub(super) fn run(command: &AttemptCommand) -> Result<(), Failure> {
 
 /// A moment as clocks in the hall show it.
 pub(super) fn clock(at: Instant) -> anyhow::Result<String> {
-    let at = jiff::Timestamp::from_millisecond(at.0)?.in_tz("Asia/Kolkata")?;
+    let at = jiff::Timestamp::from_millisecond(at.0)?.in_tz(india::ZONE)?;
     Ok(at.strftime("%H:%M:%S").to_string())
 }

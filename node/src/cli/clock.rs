@@ -7,7 +7,7 @@ use std::{
 
 use anyhow::{Context, bail};
 use daemon::{Clock, SystemClock, stdout};
-use protocol::time::Instant;
+use protocol::{india, time::Instant};
 
 use super::{Failure, attempt, operator_port::NodeArgs};
 use crate::service::{ConfirmClockForm, ConfirmedClock};
@@ -66,7 +66,7 @@ pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Fai
 }
 
 fn ask(shown: Instant, consequence: &str) -> anyhow::Result<()> {
-    let clock = jiff::Timestamp::from_millisecond(shown.0)?.in_tz("Asia/Kolkata")?;
+    let clock = jiff::Timestamp::from_millisecond(shown.0)?.in_tz(india::ZONE)?;
     let clock = clock.strftime("%A, %-d %B %Y, %H:%M");
     if !io::stdin().is_terminal() {
         bail!(

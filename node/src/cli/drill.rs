@@ -11,6 +11,7 @@ use protocol::{
     feed::NodeEntry,
     hash::Hash,
     ids::SittingId,
+    india,
     wire::{
         peer::{Drill, DrillStage},
         preparation::DrillOutcome,
@@ -215,7 +216,7 @@ impl Run<'_> {
 }
 
 fn sheet(diagnostics: &Diagnostics, run: &Run<'_>, passed: bool) -> Result<String> {
-    let day = jiff::Timestamp::from_millisecond(diagnostics.now.0)?.in_tz("Asia/Kolkata")?;
+    let day = jiff::Timestamp::from_millisecond(diagnostics.now.0)?.in_tz(india::ZONE)?;
     let names: Vec<&str> = run.nodes.iter().map(|node| node.name.as_str()).collect();
     let mut sheet = format!(
         "\nPariksha {}: drill at {}, {}\n\n",

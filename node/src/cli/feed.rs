@@ -14,7 +14,7 @@ use bytes::Bytes;
 use daemon::stdout;
 use http_body_util::StreamBody;
 use hyper::body::Frame;
-use protocol::bundle::FILE_BYTES_MAX;
+use protocol::{bundle::FILE_BYTES_MAX, india};
 
 use super::{Failure, operator_port::NodeArgs};
 use crate::{admin::ImportedBundle, feed::bundles::Delivery};
@@ -94,7 +94,7 @@ fn body_of(path: &Path) -> anyhow::Result<reqwest::Body> {
 
 fn words(answer: &ImportedBundle) -> anyhow::Result<String> {
     let imported = &answer.imported;
-    let made = jiff::Timestamp::from_millisecond(imported.made.0)?.in_tz("Asia/Kolkata")?;
+    let made = jiff::Timestamp::from_millisecond(imported.made.0)?.in_tz(india::ZONE)?;
     let made = made.strftime("%-d %B %Y, %H:%M");
     let has_changed = imported.documents_changed + imported.papers_added > 0;
     let outcome = match (imported.older, has_changed) {

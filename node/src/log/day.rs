@@ -2,10 +2,7 @@
 //! removed whole later. Asked when the log is opened and, at night, by the app. Pure.
 
 pub(crate) use protocol::hall::Day;
-use protocol::time::Instant;
-
-/// Asia/Kolkata has been at UTC+05:30, without summer time, since 1945.
-const OFFSET_MS: i64 = (5 * 60 + 30) * 60_000;
+use protocol::{india, time::Instant};
 
 const MINUTE_MS: i64 = 60_000;
 const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
@@ -26,7 +23,7 @@ pub(crate) fn is_of_an_earlier_day(begun: Option<Instant>, now: Instant) -> bool
 
 /// Whether this is the time of the night at which a running node begins its new log.
 pub(crate) fn is_the_nodes_hour(now: Instant, node: u32) -> bool {
-    let of_day = now.0.saturating_add(OFFSET_MS).rem_euclid(DAY_MS);
+    let of_day = now.0.saturating_add(india::OFFSET_MS).rem_euclid(DAY_MS);
     let begins = NIGHT_BEGINS_MS + i64::from(node) % PLACES * APART_MS;
     (begins..NIGHT_ENDS_MS).contains(&of_day)
 }

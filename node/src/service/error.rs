@@ -2,6 +2,7 @@
 
 use protocol::{
     ids::{CandidateId, SittingId},
+    india,
     time::Instant,
 };
 
@@ -106,7 +107,7 @@ pub enum CorrectionRefusal {
 }
 
 fn in_india(at: Instant) -> String {
-    let zoned = jiff::Timestamp::from_millisecond(at.0).and_then(|at| at.in_tz("Asia/Kolkata"));
+    let zoned = jiff::Timestamp::from_millisecond(at.0).and_then(|at| at.in_tz(india::ZONE));
     zoned.map_or_else(
         |_| at.to_string(),
         |at| at.strftime("%A, %-d %B %Y, %H:%M").to_string(),

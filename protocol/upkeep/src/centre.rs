@@ -6,6 +6,7 @@ use daemon::{Clock, SystemClock};
 use futures::{StreamExt, future::join_all, stream::FuturesUnordered};
 use link::{Carrier, Closed, ConnectError, Limits, TrustAnchor};
 use protocol::{
+    india,
     time::Instant,
     wire::{
         join::JoinToken,
@@ -265,7 +266,7 @@ impl Reachability {
             .min_by_key(|ms| ms.abs())
         else {
             let shown = jiff::Timestamp::from_millisecond(SystemClock.wall_ms())
-                .and_then(|now| now.in_tz("Asia/Kolkata"));
+                .and_then(|now| now.in_tz(india::ZONE));
             let shown = shown
                 .map(|now| now.strftime("%-d %B %Y, %H:%M").to_string())
                 .unwrap_or_default();
@@ -290,7 +291,8 @@ impl Reachability {
 /// where no time server can be reached. The machine's own zone is often UTC, and Debian 12's systemd refuses a zone within the time.
 pub fn set_clock(time: &str) -> String {
     format!(
-        "sudo timedatectl set-ntp false; sudo TZ=Asia/Kolkata timedatectl set-time '{time}'; sudo timedatectl set-ntp true"
+        "sudo timedatectl set-ntp false; sudo TZ={} timedatectl set-time '{time}'; sudo timedatectl set-ntp true",
+        india::ZONE
     )
 }
 

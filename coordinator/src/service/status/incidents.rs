@@ -6,16 +6,13 @@ use ops_api::{
     Alarm, AlarmKind, IncidentRow, LogFault, Place,
     operations::monitoring::{AcknowledgeIncidents, ListIncidents},
 };
-use protocol::time::Instant;
+use protocol::{india, time::Instant};
 use state::{Command, Incident, IncidentSource, State, incidents::SEEN_PER_COMMAND_MAX};
 
 use crate::service::{Caller, Handler, Service, ServiceError, districts::place::node_place};
 
 /// The status lists at most this many incidents.
 const LISTED_MAX: usize = 100;
-
-/// The time zone in which nodes date their notes.
-const NOTE_ZONE: &str = "Asia/Kolkata";
 
 impl Handler for ListIncidents {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -154,7 +151,7 @@ fn parse_note_prefix(note: &str) -> Option<(Instant, &str)> {
     let time = time
         .parse::<jiff::civil::DateTime>()
         .ok()?
-        .in_tz(NOTE_ZONE)
+        .in_tz(india::ZONE)
         .ok()?;
     Some((
         Instant(time.timestamp().as_millisecond()),

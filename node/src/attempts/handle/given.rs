@@ -3,6 +3,7 @@
 
 use protocol::{
     ids::{AttemptKey, GrantId, ItemNo},
+    india,
     limits::NOTE_CHARS_MAX,
     record::Event,
     time::Instant,
@@ -10,9 +11,6 @@ use protocol::{
 
 use super::Attempts;
 use crate::log::AppendError;
-
-/// Where people read it.
-const ZONE: &str = "Asia/Kolkata";
 
 impl Attempts {
     /// Notes when late answers were given, as the device says. `random` tells the notes from their repetitions.
@@ -48,7 +46,7 @@ fn notes(late: &[(ItemNo, Instant)]) -> Vec<String> {
 
 /// Date and time of day; what is out of any calendar as it was told.
 pub(super) fn readable(at: Instant) -> String {
-    let time = jiff::Timestamp::from_millisecond(at.0).and_then(|time| time.in_tz(ZONE));
+    let time = jiff::Timestamp::from_millisecond(at.0).and_then(|time| time.in_tz(india::ZONE));
     time.map_or_else(
         |_| at.to_string(),
         |time| time.strftime("%Y-%m-%d %H:%M:%S").to_string(),

@@ -1,0 +1,11 @@
+//! Indian Standard Time, in which days are counted and people read every time.
+
+/// The zone's name in the IANA time zone database.
+pub const ZONE: &str = "Asia/Kolkata";
+
+/// How far [`ZONE`] is ahead of UTC: 05:30, without summer time, since 1945. Use it for whatever machines must agree on, because
+/// their time zone databases could differ.
+pub const OFFSET_SECONDS: i32 = 19_800;
+
+/// [`OFFSET_SECONDS`] in milliseconds, the unit of an instant.
+pub const OFFSET_MS: i64 = OFFSET_SECONDS as i64 * 1000;

@@ -56,6 +56,7 @@ pub mod token;
 pub mod watermark;
 pub mod wire;
 pub mod witness;
+pub mod wording;
 
 #[cfg(test)]
 mod golden;

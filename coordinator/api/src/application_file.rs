@@ -28,6 +28,7 @@ use import::{
     roster::applications::{self, Applications},
     spreadsheet,
 };
+use protocol::wording::and_more;
 
 pub(crate) use self::answers::Glossary;
 use self::interpretation::Interpretation;
@@ -246,7 +247,7 @@ pub fn patch_of(
 fn bounded(errors: &mut Vec<InputError>) {
     if let Some(more) = errors.len().checked_sub(ERRORS_MAX).filter(|more| *more > 1) {
         errors.truncate(ERRORS_MAX);
-        let problem = format!("and {more} more errors; mend these first");
+        let problem = format!("{} errors; mend these first", and_more(more));
         errors.push(InputError {
             line: 0,
             column: String::new(),

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use protocol::ids::CandidateId;
+use protocol::{ids::CandidateId, wording::and_more};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -50,7 +50,7 @@ impl fmt::Display for NamedCandidates {
         match self.count.saturating_sub(self.first.len()) {
             0 if self.count == 1 => write!(f, "candidate {numbers}"),
             0 => write!(f, "candidates {numbers}"),
-            more => write!(f, "candidates {numbers} and {more} more"),
+            more => write!(f, "candidates {numbers} {}", and_more(more)),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! What is wrong with a file that somebody brought, by line.
 
 use import::{ImportErrors, RowError};
+use protocol::wording::and_more;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -24,7 +25,7 @@ pub fn input_errors(errors: ImportErrors) -> Vec<InputError> {
         list.push(InputError {
             line: 0,
             column: String::new(),
-            problem: format!("and {more} more errors; mend these first"),
+            problem: format!("{} errors; mend these first", and_more(more)),
         });
     }
     list

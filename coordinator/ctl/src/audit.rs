@@ -8,7 +8,10 @@ use std::{
 
 use clap::Subcommand;
 use ops_api::operations::audit::{ExportAudit, ListAudit};
-use protocol::audit::{AuditEntry, AuditHead, AuditOutcome, ValueChange};
+use protocol::{
+    audit::{AuditEntry, AuditHead, AuditOutcome, ValueChange},
+    wording::and_more,
+};
 use serde::Serialize;
 
 use super::{
@@ -337,7 +340,7 @@ fn text(entry: &AuditEntry) -> String {
     lines.extend((!entry.reason.is_empty()).then(|| format!("reason: {}", entry.reason)));
     lines.extend(entry.changes.iter().take(CHANGES_SHOWN_MAX).map(change));
     if let more @ 1.. = entry.changes.len().saturating_sub(CHANGES_SHOWN_MAX) {
-        lines.push(format!("and {more} more (--json lists all)"));
+        lines.push(format!("{} (--json lists all)", and_more(more)));
     }
     lines.retain(|line| !line.is_empty());
     lines.join("\n       ")

@@ -14,6 +14,7 @@ use protocol::{
     ids::{CandidateId, SittingId},
     needs,
     record::SubmittedBy,
+    wording::and_more,
 };
 
 use super::{
@@ -151,7 +152,10 @@ fn list(found: &CandidatesFound) -> String {
     );
     match found.total.saturating_sub(found.candidates.len() as u64) {
         0 => table,
-        more => format!("{table}\nand {more} more; add the district, or more of the name"),
+        more => format!(
+            "{table}\n{}; add the district, or more of the name",
+            and_more(more)
+        ),
     }
 }
 

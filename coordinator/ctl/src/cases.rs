@@ -13,7 +13,10 @@ use ops_api::{
         exam_results::{GiveOrder, Hold, NewOrder},
     },
 };
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    wording::and_more,
+};
 
 use super::{
     client::Client,
@@ -255,7 +258,7 @@ fn shown(case: &Case) -> String {
     ];
     lines.extend(case.people.iter().map(|one| format!("candidate {}", person(one))));
     let others = case.candidates.len().saturating_sub(case.people.len());
-    lines.extend((others > 0).then(|| format!("and {others} more, whom --json names")));
+    lines.extend((others > 0).then(|| format!("{}, whom --json names", and_more(others))));
     let mut lines: Vec<_> = lines.iter().map(|line| printable(line)).collect();
     let mut section = |heading: &str, text: &str| {
         if !text.is_empty() {

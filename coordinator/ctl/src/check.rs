@@ -16,6 +16,7 @@ use import::{
         files::{Checked, CheckedFile, Siblings},
     },
 };
+use protocol::wording::and_more;
 
 use super::{
     failure::Failure,
@@ -203,7 +204,7 @@ fn reasons(file: &CheckedFile) -> Option<String> {
     );
     let more = all.len().saturating_sub(REASONS_SHOWN_MAX) + report.more_refused;
     if more > 0 {
-        lines.push(format!("  and {more} more (--json lists them)"));
+        lines.push(format!("  {} (--json lists them)", and_more(more)));
     }
     Some(lines.join("\n"))
 }

@@ -6,6 +6,7 @@ use comfy_table::{Table, presets};
 use daemon::telemetry::say;
 use indicatif::{ProgressBar, ProgressStyle};
 use ops_api::InputError;
+use protocol::wording::and_more;
 use serde::Serialize;
 
 use super::failure::Failure;
@@ -100,8 +101,8 @@ impl Output {
         self.all_input_errors(&errors[..errors.len().min(ERRORS_SHOWN_MAX)]);
         if errors.len() > ERRORS_SHOWN_MAX {
             say(format_args!(
-                "  and {} more (--json lists all)",
-                errors.len() - ERRORS_SHOWN_MAX
+                "  {} (--json lists all)",
+                and_more(errors.len() - ERRORS_SHOWN_MAX)
             ));
         }
     }

@@ -15,7 +15,7 @@ use ops_api::{
     Decide, NameCorrection, Reconciliation, ScoreRequest, Scored, WarningKind,
     operations::results::{ExportMeritList, ExportResults, Reconcile, ScoreSitting},
 };
-use protocol::ids::SittingId;
+use protocol::{ids::SittingId, wording::and_more};
 
 use super::{
     client::Client,
@@ -175,7 +175,11 @@ fn tallied(scored: &Scored) -> String {
         let _ = write!(text, "\n{}", marks_change(change));
     }
     if scored.changed > CHANGES_SHOWN_MAX as u64 {
-        let _ = write!(text, "\n  and {} more", scored.changed - CHANGES_SHOWN_MAX as u64);
+        let _ = write!(
+            text,
+            "\n  {}",
+            and_more(scored.changed - CHANGES_SHOWN_MAX as u64)
+        );
     }
     text
 }

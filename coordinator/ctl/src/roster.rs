@@ -27,7 +27,7 @@ use ops_api::{
     operations::districts::{ImportRoster, ListDistricts, PreviewRoster},
     roster_file::{self, Registrations, RosterFile},
 };
-use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
+use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX, wording::and_more};
 
 pub(super) use self::arguments::RosterCommand;
 use self::{applicants::List, arguments::Import, past::Stage};
@@ -243,7 +243,7 @@ fn described(difference: &Difference, concerned: &[Concerned]) -> String {
     }
     if changed.len() > CHANGES_SHOWN_MAX {
         let more = changed.len() - CHANGES_SHOWN_MAX;
-        lines.push(format!("and {more} more changed (--json lists all)"));
+        lines.push(format!("{} changed (--json lists all)", and_more(more)));
     }
     if !only_codes.is_empty() {
         lines.push(format!(

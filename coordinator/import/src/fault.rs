@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use protocol::wording::and_more;
 use qti::{Refusal, Refusals, Remark};
 use serde::{Deserialize, Serialize};
 
@@ -132,7 +133,7 @@ impl fmt::Display for ImportErrors {
             write!(f, "{line_end}{error}")?;
         }
         if self.more > 0 {
-            write!(f, "\nand {} more", self.more)?;
+            write!(f, "\n{}", and_more(self.more))?;
         }
         Ok(())
     }

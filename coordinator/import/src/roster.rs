@@ -26,6 +26,7 @@ use protocol::{
     hall::Hall,
     ids::{CandidateId, DistrictId},
     needs::Needs,
+    wording::and_more,
 };
 use qti::archive::Archive;
 
@@ -253,8 +254,8 @@ pub fn read_mapped(
     let last = errors.errors.last().map(|error| error.line);
     if let (Some(line), true) = (last, errors.more > 0) {
         let message = format!(
-            "and {} more faults in and after this line; mend these first",
-            errors.more
+            "{} faults in and after this line; mend these first",
+            and_more(errors.more)
         );
         errors.errors.push(RowError::whole(line, message));
     }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use protocol::wording::and_more;
 use serde::{Deserialize, Serialize};
 
 /// Faults that one file lists; more are only counted.
@@ -57,7 +58,7 @@ impl fmt::Display for Faults {
             write!(f, "{line_end}{fault}")?;
         }
         if self.more > 0 {
-            write!(f, "\nand {} more", self.more)?;
+            write!(f, "\n{}", and_more(self.more))?;
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use exams::edition::{Edition, Scope};
-use protocol::{india, time::Instant};
+use protocol::{india, time::Instant, wording::first_few};
 
 use crate::{Inputs, keys};
 
@@ -155,15 +155,10 @@ fn marks(inputs: &Inputs, previous: &Inputs) -> Vec<String> {
 /// `candidate 7`, or `300 candidates (7, 8, … and 280 more)`.
 pub fn some_of(all: impl ExactSizeIterator<Item: Display>) -> String {
     let count = all.len();
-    let named = all
-        .take(NAMED_MAX)
-        .map(|one| one.to_string())
-        .collect::<Vec<_>>()
-        .join(", ");
+    let named = first_few(all, NAMED_MAX);
     match count {
         1 => format!("candidate {named}"),
-        0 | 2..=NAMED_MAX => format!("{count} candidates ({named})"),
-        _ => format!("{count} candidates ({named} and {} more)", count - NAMED_MAX),
+        _ => format!("{count} candidates ({named})"),
     }
 }
 

@@ -8,7 +8,7 @@ use std::{
 
 use anyhow::{Context, anyhow};
 use daemon::stdout;
-use protocol::ids::CandidateId;
+use protocol::{ids::CandidateId, wording::and_more};
 use serde::Serialize;
 
 use super::{Failure, NOT_SOUND, PathArgs};
@@ -118,6 +118,6 @@ fn print_result(done: &Done) -> io::Result<()> {
     }
     match done.left_out.len().saturating_sub(LISTED_MAX) {
         0 => Ok(()),
-        more => stdout::line(format_args!("  and {more} more (--json lists all)")),
+        more => stdout::line(format_args!("  {} (--json lists all)", and_more(more))),
     }
 }

@@ -1,5 +1,6 @@
 //! Trouble at venues that have their own nodes. There may be hundreds at once, so one alarm stands for all of a district with one cause.
 
+use protocol::wording::first_few;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -114,9 +115,5 @@ impl VenueCause {
 
 /// Such as `A, B, C and 11 more`.
 pub fn first_names<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    let names: Vec<_> = names.collect();
-    match names.split_at_checked(NAMED_MAX) {
-        Some((first, more @ [_, ..])) => format!("{} and {} more", first.join(", "), more.len()),
-        _ => names.join(", "),
-    }
+    first_few(names, NAMED_MAX)
 }

@@ -4,7 +4,10 @@
 
 use std::fmt;
 
-use protocol::ids::{CandidateId, SittingId};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    wording::and_more,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -208,7 +211,7 @@ impl Case {
         match cases {
             [] => String::new(),
             [one] => format!("Case {}: {}", one.id, one.kind),
-            [first, rest @ ..] => format!("Case {} and {} more", first.id, rest.len()),
+            [first, rest @ ..] => format!("Case {} {}", first.id, and_more(rest.len())),
         }
     }
 }

@@ -6,6 +6,7 @@ use ops_api::{
         Arrivals, AttemptArrival, ClosingPreview, EditionRow, EditionStage, ExceptionPreview, MissingNode,
     },
 };
+use protocol::wording::and_more;
 
 use super::folder::{Verified, VerifiedEdition};
 use crate::{
@@ -97,8 +98,8 @@ pub(crate) fn exception(preview: &ExceptionPreview) -> String {
     }));
     if is_long {
         lines.push(format!(
-            "  and {} more (--json lists the first 1,000)",
-            preview.changed - SHOWN_MAX as u64
+            "  {} (--json lists the first 1,000)",
+            and_more(preview.changed - SHOWN_MAX as u64)
         ));
     }
     lines.join("\n")

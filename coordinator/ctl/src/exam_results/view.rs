@@ -6,6 +6,7 @@ use ops_api::operations::exam_results::{
     Counts, ExplainedQuestion, Explanation, OrderPreview, OrderRow, OutOf, PaperGroup, PassMark,
     ResultDifference, RulesPreview, RulesRow, StatusChange, Summary,
 };
+use protocol::wording::and_more;
 use results::{listed::some_of, rules::Treatment};
 
 use crate::{
@@ -207,7 +208,7 @@ pub(crate) fn difference(difference: &ResultDifference) -> String {
     let shown = &difference.candidates[..difference.candidates.len().min(SHOWN_MAX)];
     lines.extend(shown.iter().map(status_change));
     if let more @ 1.. = (difference.other_status as usize).saturating_sub(shown.len()) {
-        lines.push(format!("  and {more} more (--json lists the first 1,000)"));
+        lines.push(format!("  {} (--json lists the first 1,000)", and_more(more)));
     }
     lines.join("\n")
 }

@@ -4,6 +4,7 @@ use ops_api::{
     KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain, Upload,
     operations::papers::{CorrectKey, PreviewKey},
 };
+use protocol::wording::and_more;
 
 use crate::{client::Client, failure::Failure, output::Output};
 
@@ -121,7 +122,7 @@ pub(crate) fn key_effect(effect: &KeyEffect) -> String {
     lines.extend(named);
     let changed = gain + lose;
     if changed > NAMED_MAX as u64 {
-        lines.push(format!("  and {} more", changed - NAMED_MAX as u64));
+        lines.push(format!("  {}", and_more(changed - NAMED_MAX as u64)));
     }
     lines.join("\n")
 }

@@ -6,6 +6,7 @@ use ops_api::operations::{
     objections::ObjectionsImported,
     portal::{PortalFileState, PortalRow, ScheduledPublication},
 };
+use protocol::wording::and_more;
 
 use crate::{
     output::{printable, table},
@@ -115,7 +116,10 @@ pub(super) fn collected(exams: &BTreeMap<String, ObjectionsImported>) -> String 
         match done.unreadable.len().checked_sub(NAMED_MAX) {
             _ if named.is_empty() => counts,
             None | Some(0) => format!("{counts}\n  NOT TAKEN: those of candidates {named}"),
-            Some(more) => format!("{counts}\n  NOT TAKEN: those of candidates {named}, and {more} more"),
+            Some(more) => format!(
+                "{counts}\n  NOT TAKEN: those of candidates {named}, {}",
+                and_more(more)
+            ),
         }
     };
     exams.iter().map(line).collect::<Vec<_>>().join("\n")

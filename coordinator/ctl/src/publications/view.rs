@@ -1,6 +1,7 @@
 //! Publications, their previews and the verifier's report as text.
 
 use ops_api::operations::publications::{PublicationPreview, PublicationRow};
+use protocol::wording::and_more;
 use results::verify::{Candidate, Report};
 
 use crate::{exam_results::view as result, output::printable, times};
@@ -88,7 +89,7 @@ pub(super) fn report(report: &Report) -> String {
     {
         0 if report.faults.is_empty() => lines.push("no fault was found".to_owned()),
         0 => {}
-        more => lines.push(format!("and {more} more faults of these kinds")),
+        more => lines.push(format!("{} faults of these kinds", and_more(more))),
     }
     lines.join("\n")
 }

@@ -9,6 +9,7 @@ use ops_api::{
     application_file::{ApplicationFile, ExamSummary, Known, Options, Plan, Summary},
     operations::registrations::FieldChange,
 };
+use protocol::wording::and_more;
 use serde::Serialize;
 
 use super::{input, write_codes_file};
@@ -310,7 +311,7 @@ fn of_exam(summary: &ExamSummary) -> Vec<String> {
         )
     }));
     lines.extend(
-        (*changed > EXAMPLES_SHOWN_MAX).then(|| format!("  and {} more", changed - EXAMPLES_SHOWN_MAX)),
+        (*changed > EXAMPLES_SHOWN_MAX).then(|| format!("  {}", and_more(changed - EXAMPLES_SHOWN_MAX))),
     );
     let kept = &summary.kept_corrections;
     lines.extend(

@@ -9,7 +9,7 @@ use ops_api::{
         sittings::DistrictTerms,
     },
 };
-use protocol::ids::CandidateId;
+use protocol::{ids::CandidateId, wording::and_more};
 
 use crate::{output::table, times};
 
@@ -244,6 +244,6 @@ fn some_of<'a>(candidates: impl IntoIterator<Item = &'a CandidateId>) -> String 
     let first: Vec<String> = rest.by_ref().take(NAMED_MAX).map(ToString::to_string).collect();
     match rest.count() {
         0 => first.join(", "),
-        more => format!("{} and {more} more (--json lists all)", first.join(", ")),
+        more => format!("{} {} (--json lists all)", first.join(", "), and_more(more)),
     }
 }

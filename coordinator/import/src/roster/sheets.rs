@@ -2,6 +2,8 @@
 
 use std::sync::LazyLock;
 
+use protocol::wording::and_more;
+
 use super::{ROSTER_ROWS_MAX, Source, WORKBOOK_ROWS_MAX, headers::COUNTING, source::advise_csv};
 use crate::{
     fault::{ERRORS_MAX, ImportErrors, Problem, RowError, excerpt},
@@ -153,7 +155,7 @@ pub(super) fn joined(sheets: Vec<ImportErrors>) -> Vec<RowError> {
     if let Some(line) = all.last().map(|error| error.line).filter(|_| count > all.len()) {
         all.push(RowError::whole(
             line,
-            format!("and {} more faults; mend these first", count - all.len()),
+            format!("{} faults; mend these first", and_more(count - all.len())),
         ));
     }
     all

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use protocol::wording::and_more;
 use serde::{Deserialize, Serialize};
 
 use crate::fault::{Fault, Faults};
@@ -108,7 +109,7 @@ impl fmt::Display for Refusals {
             write!(f, "{line_end}{refusal}")?;
         }
         if self.more > 0 {
-            write!(f, "\nand {} more", self.more)?;
+            write!(f, "\n{}", and_more(self.more))?;
         }
         Ok(())
     }

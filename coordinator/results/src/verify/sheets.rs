@@ -9,6 +9,7 @@ use exams::{
 use protocol::{
     ids::{CandidateId, ItemNo, SittingId},
     limits::ITEMS_MAX,
+    wording::and_more,
 };
 use serde::Deserialize;
 
@@ -375,9 +376,9 @@ fn differences(before: &Sheet, after: &Sheet) -> String {
         0 => "its seat, its times or its receipt".into(),
         1..=NAMED_MAX => found.join("; "),
         count => format!(
-            "{}; and {} more",
+            "{}; {}",
             found[..NAMED_MAX].join("; "),
-            count - NAMED_MAX
+            and_more(count - NAMED_MAX)
         ),
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use exams::fold;
-use protocol::site::Site;
+use protocol::{site::Site, wording::first_few};
 use state::State;
 
 use crate::{
@@ -67,10 +67,5 @@ pub(super) fn find<'a>(
 
 /// The first few, and how many more there are.
 pub(super) fn some_of(all: impl IntoIterator<Item = String>) -> String {
-    let mut rest = all.into_iter();
-    let first = rest.by_ref().take(NAMED_MAX).collect::<Vec<_>>().join(", ");
-    match rest.count() {
-        0 => first,
-        more => format!("{first} and {more} more"),
-    }
+    first_few(all, NAMED_MAX)
 }

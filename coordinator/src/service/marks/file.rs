@@ -5,7 +5,10 @@ use std::collections::BTreeMap;
 use import::spreadsheet;
 use ops_api::InputError;
 use papers::{Marks, manual::Mark};
-use protocol::ids::{ItemNo, SittingId};
+use protocol::{
+    ids::{ItemNo, SittingId},
+    wording::and_more,
+};
 use qti::marks::NotMarks;
 use serde::Deserialize;
 use state::ScriptId;
@@ -138,7 +141,11 @@ pub(super) fn refuse(mut errors: Vec<InputError>) -> Result<(), ServiceError> {
     let more = errors.len().saturating_sub(ERRORS_MAX);
     errors.truncate(ERRORS_MAX);
     if more > 0 {
-        errors.push(fault(0, "", format!("and {more} more errors; mend these first")));
+        errors.push(fault(
+            0,
+            "",
+            format!("{} errors; mend these first", and_more(more)),
+        ));
     }
     Err(ServiceError::input(errors))
 }

@@ -6,6 +6,7 @@ use protocol::{
     hash::Hash,
     ids::{PaperRef, Revision},
     time::Instant,
+    wording::and_more,
 };
 use serde::{Deserialize, Serialize};
 
@@ -206,7 +207,7 @@ impl Registry {
                 );
                 match venues.len().saturating_sub(VENUES_NAMED_MAX) {
                     0 => format!("{act} at {names}"),
-                    more => format!("{act} at {names} and {more} more"),
+                    more => format!("{act} at {names} {}", and_more(more)),
                 }
             }
             Act::Access(

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use export::cards::{LeftOut, Tally};
 use ops_api::InputError;
-use protocol::ids::CandidateId;
+use protocol::{ids::CandidateId, wording::and_more};
 use serde::Serialize;
 
 use super::{CardsOptions, typesetter::Typeset};
@@ -99,7 +99,7 @@ fn names(people: &LeftOut) -> String {
     let shown = &people.named[..people.named.len().min(NAMES_SHOWN_MAX)];
     match people.numbers.len() - shown.len() {
         0 => shown.join(", "),
-        more => format!("{} and {more} more (--json lists all)", shown.join(", ")),
+        more => format!("{} {} (--json lists all)", shown.join(", "), and_more(more)),
     }
 }
 

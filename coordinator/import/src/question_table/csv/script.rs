@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use protocol::{ids::ItemNo, language::Language};
+use protocol::{ids::ItemNo, language::Language, wording::first_few};
 
 use crate::{
     draft::Passage,
@@ -97,16 +97,11 @@ fn latin_columns(columns: &Columns) -> impl Iterator<Item = usize> {
 }
 
 fn other_lines(found: &[(&Row, usize)]) -> String {
-    let lines: Vec<String> = found
-        .iter()
-        .take(LINES_LISTED_MAX)
-        .map(|(row, _)| row.line.to_string())
-        .collect();
-    match (lines.join(", "), found.len() - lines.len()) {
-        (lines, _) if lines.is_empty() => lines,
-        (lines, 0) => format!(" (also in line {lines})"),
-        (lines, more) => format!(" (also in line {lines} and {more} more)"),
+    if found.is_empty() {
+        return String::new();
     }
+    let lines = first_few(found.iter().map(|(row, _)| row.line), LINES_LISTED_MAX);
+    format!(" (also in line {lines})")
 }
 
 /// Symbols, units and formulas are no words: `NaCl`, `5 km`, `sin x`.

@@ -5,6 +5,7 @@
 //! released, their fields and the order of those stay.
 
 pub mod allot;
+pub mod chain;
 mod corrections;
 pub mod edition;
 mod hold;

@@ -7,7 +7,11 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use exams::{sheet::Identity, tree::Proof};
+use exams::{
+    chain::{Chain, ChainFault},
+    sheet::Identity,
+    tree::Proof,
+};
 use protocol::{hash::Hash, ids::CandidateId};
 use serde::{Deserialize, Serialize};
 
@@ -146,26 +150,24 @@ pub(crate) fn read_proofs(path: &Path) -> Result<Vec<Signed>, Failure> {
 }
 
 fn check_chain(all: &[Signed]) -> Result<(), String> {
-    let mut before: Option<&Proof> = None;
+    let Some(first) = all.first() else { return Ok(()) };
+    let mut chain = Chain::new(&first.proof.manifest.exam, &first.proof.manifest.key);
     for one in all {
-        let (number, manifest) = (one.number(), &one.proof.manifest);
-        if before.is_some_and(|before| before.manifest.key != manifest.key) {
-            return Err(format!(
-                "edition {number} is signed by another key than the one before it"
-            ));
-        }
-        if before.is_some_and(|before| before.manifest.exam != manifest.exam) {
-            return Err(format!(
-                "edition {number} is of another exam, {}; keep a folder for each exam",
-                manifest.exam
-            ));
-        }
-        if manifest.previous != before.map(|before| before.root) {
-            return Err(format!(
-                "edition {number} does not continue the one before it. Keep both, and tell the board's auditor"
-            ));
-        }
-        before = Some(&one.proof);
+        let why = match chain.append(&one.proof).first() {
+            None => continue,
+            Some(ChainFault::OtherKey) => "is signed by another key than the one before it".to_owned(),
+            Some(ChainFault::OtherExam) => format!(
+                "is of another exam, {}; keep a folder for each exam",
+                one.proof.manifest.exam
+            ),
+            Some(ChainFault::NotNext) => {
+                "does not continue the one before it. Keep both, and tell the board's auditor".to_owned()
+            }
+            Some(ChainFault::ClosedAgain(sitting)) => {
+                format!("closes sitting {sitting} again. Keep the folder, and tell the board's auditor")
+            }
+        };
+        return Err(format!("edition {} {why}", one.number()));
     }
     Ok(())
 }

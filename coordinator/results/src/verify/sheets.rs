@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use exams::{
+    chain::{Chain, ChainFault},
     edition::Scope,
     sheet::{Sheet, SheetAttempt},
 };
@@ -79,35 +80,30 @@ pub(super) fn editions<'a>(
 }
 
 fn check_chain(report: &mut Report, manifest: &Manifest, all: &[Edition<'_>]) {
-    let (mut before, mut closed) = (None, BTreeSet::new());
-    for (number, one) in (1..).zip(all) {
-        let own = &one.proof.manifest;
-        if own.key != manifest.key || own.exam != manifest.exam {
-            report.fault(
-                FaultKind::Signature,
-                format!("edition {number} of the sheets is of another exam or key"),
-            );
+    let mut chain = Chain::new(&manifest.exam, &manifest.key);
+    for (number, one) in (1u32..).zip(all) {
+        for fault in chain.append(&one.proof) {
+            let (kind, text) = match fault {
+                ChainFault::OtherKey | ChainFault::OtherExam => (
+                    FaultKind::Signature,
+                    format!("edition {number} of the sheets is of another exam or key"),
+                ),
+                ChainFault::NotNext => (
+                    FaultKind::UnlistedException,
+                    format!(
+                        "edition {} of the sheets does not continue the one listed before it: an exception is left out",
+                        one.number()
+                    ),
+                ),
+                ChainFault::ClosedAgain(sitting) => (
+                    FaultKind::UnlistedException,
+                    format!(
+                        "edition {number} closes sitting {sitting} again, which is an exception that is not listed as one"
+                    ),
+                ),
+            };
+            report.fault(kind, text);
         }
-        if one.number() != number || own.previous != before {
-            let text = format!(
-                "edition {} of the sheets does not continue the one listed before it: an exception is left out",
-                one.number()
-            );
-            report.fault(FaultKind::UnlistedException, text);
-        }
-        for sitting in own
-            .edition
-            .sittings
-            .iter()
-            .filter(|sitting| closed.contains(*sitting))
-        {
-            let text = format!(
-                "edition {number} closes sitting {sitting} again, which is an exception that is not listed as one"
-            );
-            report.fault(FaultKind::UnlistedException, text);
-        }
-        closed.extend(own.sittings.keys().copied());
-        before = Some(one.proof.root);
     }
 }
 

@@ -10,6 +10,7 @@ mod corrections;
 pub mod edition;
 mod hold;
 mod meaning;
+pub mod merkle;
 pub mod portal;
 mod registration;
 pub mod sheet;

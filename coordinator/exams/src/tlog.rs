@@ -4,11 +4,11 @@
 use std::{collections::BTreeSet, fmt};
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use ct_merkle::{InclusionProof, RootHash, mem_backed_tree::MemoryBackedTree};
 use ed25519_dalek::{SignatureError, Signer as _, SigningKey};
 use protocol::hash::Hash;
-use sha2_for_trees::Sha256;
 use signed_note::{Note, NoteError, Signer, StandardSigner, StandardVerifier, Verifier, VerifierList};
+
+use crate::merkle;
 
 const HEADER: &str = "c2sp.org/tlog-proof@v1";
 const BOARD_KEY_NAME: &str = "pariksha";
@@ -31,7 +31,10 @@ pub struct BoardKey(SigningKey);
 
 /// An RFC 6962 tree with its leaves.
 #[derive(Default)]
-pub struct Tree(MemoryBackedTree<Sha256, Vec<u8>>);
+pub struct Tree {
+    leaves: Vec<Vec<u8>>,
+    hashes: Vec<Hash>,
+}
 
 /// What is signed of a tree.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -91,44 +94,46 @@ impl Signer for BoardKey {
 }
 
 impl Tree {
-    /// Adds the next leaf.
-    pub fn push(&mut self, leaf: Vec<u8>) {
-        self.0.push(leaf);
-    }
-
     /// All leaves, in their order.
     pub fn leaves(&self) -> &[Vec<u8>] {
-        self.0.items()
+        &self.leaves
     }
 
-    /// The hash over all leaves so far.
+    /// All hashes, in the layout that [`merkle`] describes.
+    pub fn hashes(&self) -> &[Hash] {
+        &self.hashes
+    }
+
+    /// The hash over all leaves.
     pub fn root(&self) -> Hash {
-        Hash((*self.0.root().as_bytes()).into())
+        self.hashes.last().copied().unwrap_or_else(|| Hash::sha256(b""))
     }
 
-    /// The tree as it is now, under a name.
+    /// The tree's size and root, under a name.
     pub fn checkpoint(&self, origin: String) -> Checkpoint {
         Checkpoint {
             origin,
-            size: self.0.len(),
+            size: self.leaves.len() as u64,
             root: self.root(),
         }
     }
 
     /// The inclusion proof of a leaf. Panics if the tree has no such leaf.
     pub fn path(&self, index: usize) -> Vec<Hash> {
-        let proof = self.0.prove_inclusion(index);
-        proof.as_bytes().as_chunks().0.iter().copied().map(Hash).collect()
+        assert!(index < self.leaves.len(), "the tree has no leaf {index}");
+        let steps = merkle::siblings(self.leaves.len() as u64, index as u64);
+        steps
+            .iter()
+            .map(|step| self.hashes[step.place as usize])
+            .collect()
     }
 }
 
 impl FromIterator<Vec<u8>> for Tree {
     fn from_iter<I: IntoIterator<Item = Vec<u8>>>(leaves: I) -> Self {
-        let mut tree = Self::default();
-        for leaf in leaves {
-            tree.push(leaf);
-        }
-        tree
+        let leaves: Vec<_> = leaves.into_iter().collect();
+        let hashes = merkle::hashes(&leaves);
+        Self { leaves, hashes }
     }
 }
 
@@ -146,12 +151,8 @@ impl Checkpoint {
 
     /// Whether the path shows that the tree has this leaf at this place.
     pub fn includes(&self, leaf: &[u8], index: u64, path: &[Hash]) -> bool {
-        // The library panics on trees of 2^63 leaves and more.
-        let proof = InclusionProof::<Sha256>::from_bytes(path.iter().flat_map(|hash| hash.0).collect());
-        u32::try_from(self.size).is_ok()
-            && RootHash::new(self.root.0.into(), self.size)
-                .verify_inclusion(&leaf, index, &proof)
-                .is_ok()
+        u32::try_from(self.size)
+            .is_ok_and(|size| merkle::proved_root(leaf, size, index, path) == Some(self.root))
     }
 }
 

@@ -64,7 +64,7 @@ pub fn write(
         writer.write(&packer.finish()?)?;
         writer.end_section(&paper_section(&paper.paper.to_string()));
     }
-    tree::write(&mut writer, source.tree.leaves())?;
+    tree::write(&mut writer, source.tree)?;
 
     let (entries, orders) = (source.table.entries(), inputs.decisions.standing_orders());
     let records = entries.iter().enumerate().map(|(place, entry)| {

@@ -44,7 +44,7 @@ fn assert_finds(rows: &BTreeMap<u32, Vec<u8>>) {
 
 fn assert_proves(size: usize, places: impl Iterator<Item = usize>) {
     let whole: Tree = (0..size).map(|leaf| leaf.to_string().into_bytes()).collect();
-    let file = file_with(|writer| tree::write(writer, whole.leaves()).unwrap());
+    let file = file_with(|writer| tree::write(writer, &whole).unwrap());
     assert_eq!(
         tree::root(&file, size as u64).unwrap(),
         Some(whole.root()),

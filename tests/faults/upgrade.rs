@@ -224,6 +224,42 @@ async fn rolling_upgrade_from_the_newest_release() -> anyhow::Result<()> {
     let Some(released) = Release::Newest.unpack(folder.path())? else {
         return Ok(());
     };
+    roll(&released, async |_| Ok(())).await.map(drop)
+}
+
+/// The newest release has today's command level and link version, so only an older one shows what waits for an upgrade.
+#[tokio::test(flavor = "multi_thread")]
+async fn exams_wait_for_the_upgrade_from_format_3() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let Some(released) = Release::Format3.unpack(folder.path())? else {
+        return Ok(());
+    };
+    let mut cluster = Cluster::whole().program(&released).start().await?;
+    let mut machines = Machines {
+        cluster: &cluster,
+        running: BTreeMap::new(),
+    };
+    for names in &TURNS[..3] {
+        machines.change(names, pariksha()).await?;
+    }
+    machines.change(&["mumbai-1"], pariksha()).await?;
+    let running = machines.running;
+    cluster.program.clone_from(pariksha());
+    let cluster = &cluster;
+    cluster.takes_commands().await?;
+    let early = cluster.ctl(&["exam", "create", "tet", "--title", "TET"]).await;
+    ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
+    cluster.ctl_with_retry(&["upgrade", "finish"]).await?;
+    an_old_node_admits_nobody_to_an_exam(Machines { cluster, running }, &released).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: tests/run full"]
+async fn rolling_upgrade_from_format_3() -> anyhow::Result<()> {
+    let folder = tempfile::tempdir()?;
+    let Some(released) = Release::Format3.unpack(folder.path())? else {
+        return Ok(());
+    };
     let Rolled { campaign, running } = roll(&released, async |_| Ok(())).await?;
     let cluster = &campaign.cluster;
     an_old_node_admits_nobody_to_an_exam(Machines { cluster, running }, &released).await

@@ -78,6 +78,8 @@ pub enum Release {
     Format1,
     /// Stores format 2, and knows no accounts.
     Format2,
+    /// Stores format 3, and knows no exams.
+    Format3,
     /// The version that users upgrade from.
     Newest,
 }
@@ -93,6 +95,7 @@ impl Release {
         let name = names[match self {
             Self::Format1 => "format_1",
             Self::Format2 => "format_2",
+            Self::Format3 => "format_3",
             Self::Newest => "newest",
         }];
         let Some(packed) = fixtures::shared(&format!("released/{name}/pariksha.zst")) else {

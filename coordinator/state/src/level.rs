@@ -5,6 +5,8 @@
 use crate::{command::Command, state::State};
 
 /// The level of this program. A cluster that never finished an upgrade may be at level 0.
+///
+/// Level 9 is released with 0.5.0, so the next new command takes level 10.
 pub const LEVEL: u16 = 9;
 
 impl State {

@@ -7,6 +7,7 @@ pub(crate) mod html;
 use papers::{
     ItemKey, Key,
     answer_key::{AnswerKey, FileName, PairLine, words},
+    plural,
 };
 use protocol::{
     ids::OptionId,
@@ -102,7 +103,10 @@ fn summary(paper: &Paper) -> String {
         0 => String::new(),
         _ => format!("Paper {}. ", paper.paper),
     };
-    format!("{number}{} questions; {order}.", paper.items.len())
+    format!(
+        "{number}{}; {order}.",
+        plural::counted(paper.items.len(), "question", "questions")
+    )
 }
 
 fn question(item: &Item, key: Option<&AnswerKey>, writer: &Writer<'_>) -> String {
@@ -316,7 +320,15 @@ fn solutions(paper: &Paper, key: &AnswerKey) -> String {
     }
     for section in key.sections.iter().filter(|section| section.minimum.is_some()) {
         let least = section.minimum.map(|marks| marks.to_string()).unwrap_or_default();
-        row("", "", &format!("{}: at least {least} marks", section.name));
+        row(
+            "",
+            "",
+            &format!(
+                "{}: at least {}",
+                section.name,
+                plural::counted(least, "mark", "marks")
+            ),
+        );
     }
     html + "</table></section>"
 }

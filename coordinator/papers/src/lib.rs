@@ -12,6 +12,9 @@ pub mod difference;
 mod key_set;
 pub mod manual;
 pub mod normalise;
+// Shared by the centre's crates, and no part of what `content` promises.
+#[doc(hidden)]
+pub mod plural;
 pub mod scoring;
 pub mod seal;
 pub mod wrap;

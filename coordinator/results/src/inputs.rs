@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use exams::Hold;
-use papers::KeySet;
+use papers::{KeySet, plural};
 use protocol::{
     hash::Hash,
     ids::{CandidateId, DistrictId, ItemNo, SittingId},
@@ -271,7 +271,9 @@ impl std::fmt::Display for Ruling {
         let answer = self
             .answer
             .map(|place| format!("answer {}", u16::from(place) + 1));
-        let marks = self.marks.map(|marks| format!("{} marks", marks.normalize()));
+        let marks = self
+            .marks
+            .map(|marks| plural::counted(marks.normalize(), "mark", "marks"));
         let both: Vec<_> = answer.into_iter().chain(marks).collect();
         f.write_str(&if both.is_empty() {
             "nothing".into()

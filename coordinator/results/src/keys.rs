@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use papers::{
     AnswerKey, ItemKey, Key, KeySet,
     answer_key::{ItemStatus, stored_json},
+    plural,
 };
 use protocol::{hash::Hash, ids::ItemNo, time::Instant};
 use serde::{Deserialize, Serialize};
@@ -156,7 +157,7 @@ impl Place {
                 let section = key.sections.iter().find(|one| one.name == *name);
                 section
                     .and_then(|one| one.minimum)
-                    .map_or_else(|| "none".into(), |least| format!("{least} marks"))
+                    .map_or_else(|| "none".into(), |least| plural::counted(least, "mark", "marks"))
             }
         }
     }

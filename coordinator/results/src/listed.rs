@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use exams::edition::{Edition, Scope};
+use papers::plural;
 use protocol::{india, time::Instant, wording::first_few};
 
 use crate::{Inputs, keys};
@@ -146,7 +147,8 @@ fn marks(inputs: &Inputs, previous: &Inputs) -> Vec<String> {
     };
     if let new @ 1.. = inputs.marks.iter().filter(is_new).count() {
         lines.push(format!(
-            "people have marked or decided {new} answers; marks.jsonl has each"
+            "people have marked or decided {}; marks.jsonl has each",
+            plural::counted(new, "answer", "answers")
         ));
     }
     lines

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use exams::fold;
+use papers::plural;
 use protocol::ids::DistrictId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -192,7 +193,11 @@ pub fn category_warnings(rules: &Rules, sizes: &BTreeMap<String, u32>) -> Vec<St
     let forgotten = merged.iter().filter(|(name, _)| !mentioned.contains(&fold(name)));
     let forgotten = forgotten.filter_map(|(name, count)| match *name {
         "" if mentioned.is_empty() => None,
-        "" => Some(format!("{count} have no category, and need {pass}")),
+        "" => Some(format!(
+            "{} no category, and {} {pass}",
+            plural::counted(count, "has", "have"),
+            plural::form(count, "needs", "need")
+        )),
         _ => Some(format!(
             "the rules never mention the category {name} ({count} registered), so it needs {pass}"
         )),
@@ -215,8 +220,9 @@ fn other_warnings(table: &Table, results: &Results, rules: &Rules) -> Vec<String
     let removed: Vec<_> = removed.map(|(entry, _)| entry.candidate).collect();
     if !removed.is_empty() {
         found.push(format!(
-            "{} sat the exam but had been taken out of it, and are disqualified unless two officers reinstate them",
-            some_of(removed.iter())
+            "{} sat the exam but had been taken out of it, and {} disqualified unless two officers reinstate them",
+            some_of(removed.iter()),
+            plural::form(removed.len(), "is", "are")
         ));
     }
     let is_by_age = rules
@@ -228,7 +234,9 @@ fn other_warnings(table: &Table, results: &Results, rules: &Rules) -> Vec<String
         .count();
     if is_by_age && ageless > 0 {
         found.push(format!(
-            "{ageless} have no date of birth, and come last in a tie by age"
+            "{} no date of birth, and {} last in a tie by age",
+            plural::counted(ageless, "has", "have"),
+            plural::form(ageless, "comes", "come")
         ));
     }
     let unsat = rules

@@ -10,6 +10,7 @@ use ops_api::{
         DismissCases, GetCase, ListCases, OpenCases,
     },
 };
+use papers::plural;
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, SittingId},
@@ -140,11 +141,9 @@ pub(super) fn warning(state: &State, exam: ExamId, now: Instant) -> Option<Strin
     };
     match kinds.len() {
         0 => None,
-        1 => Some(format!(
-            "the board has not decided 1 open case from the halls{reports}"
-        )),
         count => Some(format!(
-            "the board has not decided {count} open cases from the halls{reports}"
+            "the board has not decided {} from the halls{reports}",
+            plural::counted(count, "open case", "open cases")
         )),
     }
 }

@@ -14,6 +14,7 @@ use ops_api::{
         PreviewClosing,
     },
 };
+use papers::plural;
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, SittingId},
@@ -162,8 +163,8 @@ fn shown(service: &Service, state: &State, row: &closing::EditionRow) -> Edition
     let sittings: Vec<_> = edition.sittings.iter().map(ToString::to_string).collect();
     let closed = || {
         format!(
-            "the closing of sitting{} {}",
-            if sittings.len() == 1 { "" } else { "s" },
+            "the closing of {} {}",
+            plural::form(sittings.len(), "sitting", "sittings"),
             sittings.join(", ")
         )
     };

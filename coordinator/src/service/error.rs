@@ -2,6 +2,7 @@
 
 use import::ImportErrors;
 use ops_api::{BadRequest, InputError, input_errors};
+use papers::plural;
 use protocol::{
     export::ExportError,
     ids::{CoordinatorId, SittingId},
@@ -151,7 +152,10 @@ impl ServiceError {
     }
 
     pub(crate) fn input(errors: Vec<InputError>) -> Self {
-        let message = format!("the input has {} errors; nothing was imported", errors.len());
+        let message = format!(
+            "the input has {}; nothing was imported",
+            plural::counted(errors.len(), "error", "errors")
+        );
         Self {
             errors,
             ..Self::new(ErrorKind::InputHasErrors, message)

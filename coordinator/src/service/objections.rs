@@ -9,6 +9,7 @@ mod questions;
 mod remedy;
 mod round;
 
+use papers::plural;
 use protocol::exam::ExamId;
 use state::{Command, SubjectCommand, portal::PortalCommand};
 
@@ -33,7 +34,8 @@ pub(super) fn warnings(service: &Service, exam: ExamId) -> Result<Vec<String>, S
         let unanswered = round.counts().unanswered;
         if unanswered > 0 {
             found.push(format!(
-                "{unanswered} of the objections to publication {number} have no answer"
+                "{unanswered} of the objections to publication {number} {} no answer",
+                plural::form(unanswered, "has", "have")
             ));
         }
         for paper in round.answered_papers() {

@@ -297,7 +297,7 @@ async function withoutALeader(device, second) {
   const viewer = await Desk.open(device);
   await viewer.fill({ Name: "viewer", Password: PASSWORD });
   await viewer.follow("Sign in");
-  for (const text of ["nobody can approve", "1 of 3 coordinators answer", "Call the engineer first"]) await viewer.sees(text);
+  for (const text of ["nobody can approve", "1 of 3 coordinators answers", "Call the engineer first"]) await viewer.sees(text);
   await viewer.look("no-leader");
 }
 

@@ -152,7 +152,7 @@ async function theCorrections(officers, exam) {
     await first.follow("Correct the key");
     await first.fill(fields);
     await first.press("Show who gains and loses");
-    await decide(officers, exam, { words: [/\d+ gain, \d+ lose/u], name: index === 0 && "key-by-medium" });
+    await decide(officers, exam, { words: [/\d+ gains?, \d+ lose/u], name: index === 0 && "key-by-medium" });
     await second.sees("The key is corrected, and the exam's result has it");
   }
   const inUrdu = [{ item: 5, dropped: true }, { item: 14, dropped: true }, { item: 19, bonus: true }, { item: 12, also }];

@@ -22,7 +22,7 @@ fn languages_stand_side_by_side_and_the_key_apart() {
     assert!(questions.contains(
         "<tr><th>B</th><td lang=\"en\" dir=\"auto\">Godavari</td><td lang=\"mr\" dir=\"auto\">गोदावरी</td></tr>"
     ));
-    assert!(key.contains("<tr><th>1</th><td>B</td><td>Godavari (1 marks)</td></tr>"));
+    assert!(key.contains("<tr><th>1</th><td>B</td><td>Godavari (1 mark)</td></tr>"));
     assert_eq!(questions.matches("Sunita keeps two goats").count(), 2);
     assert!(!page(&imported.paper, Some(&imported.key), false).contains("Answer key"));
 }

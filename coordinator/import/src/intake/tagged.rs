@@ -6,6 +6,7 @@ use std::{
     sync::Arc,
 };
 
+use papers::plural;
 use protocol::ids::ItemNo;
 use qti::{
     archive::{Archive, ArchiveLimits},
@@ -218,7 +219,8 @@ impl Selection {
         let section = draft.category.clone().unwrap_or_default();
         if let Some(minimum) = draft.minimum {
             doubts.push(format!(
-                "the section `{section}` asked for at least {minimum} marks; in the new paper it asks for none, because it has other questions"
+                "the section `{section}` asked for at least {}; in the new paper it asks for none, because it has other questions",
+                plural::counted(minimum, "mark", "marks")
             ));
         }
         let first = self.sections.entry(alike(&section));

@@ -9,6 +9,7 @@ use protocol::{
 use qti::{ProgramKey, value::Scalar};
 
 use super::{FileNames, ItemKey, ItemStatus, Key, Share};
+use crate::plural;
 
 /// Characters of one answer's text.
 const CHARS_MAX: usize = 120;
@@ -28,7 +29,11 @@ pub fn words(item: &Item, key: &ItemKey, languages: &[String]) -> String {
     }
     let keys = std::iter::once(&key.key).chain(&key.also);
     let each: Vec<String> = keys.map(|key| wording.key(&item.kind, key)).collect();
-    format!("{} ({} marks)", each.join(" or "), key.marks)
+    format!(
+        "{} ({})",
+        each.join(" or "),
+        plural::counted(key.marks, "mark", "marks")
+    )
 }
 
 /// The beginning of a question, on one line.

@@ -43,6 +43,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let headline = &match report.venues {
         0 => t("readiness.nothing_yet"),
         all if all == report.ready => t("readiness.all_are_ready").count(all.grouped()),
+        1 => t("readiness.only_one_is_not_ready"),
         all => t("readiness.ready_of_count")
             .with("ready", report.ready.grouped())
             .count(all.grouped()),

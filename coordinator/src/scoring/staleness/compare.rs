@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::{ScoreWarning, WarningKind};
-use papers::{AnswerKey, ItemScore, Key, Verdict, scoring::decode_items};
+use papers::{AnswerKey, ItemScore, Key, Verdict, plural, scoring::decode_items};
 use protocol::ids::{AttemptKey, ItemNo};
 use state::{ScoreInputs, ScoreRow, ScoreSetKey, State};
 
@@ -155,9 +155,10 @@ impl Findings {
         let differing = self.differing.iter().map(|(cause, who)| cause.warning(who));
         let open = match self.open {
             0 => None,
-            1 => Some("1 exam is not handed in yet, and is scored by its answers so far".to_owned()),
             open => Some(format!(
-                "{open} exams are not handed in yet, and are scored by their answers so far"
+                "{} not handed in yet, and {} answers so far",
+                plural::counted(open, "exam is", "exams are"),
+                plural::form(open, "is scored by its", "are scored by their")
             )),
         };
         let unregistered = self.unregistered.any().map(|who| {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use ops_api::operations::closings::Confirmation;
+use papers::plural;
 use protocol::{exam::ExamId, ids::SittingId};
 use state::{Act, State, SubjectCommand, closing::ClosingCommand, publications::PublicationCommand};
 
@@ -64,7 +65,8 @@ async fn require_nodes_after_restore(service: &Service) -> Result<(), ServiceErr
         return Ok(());
     }
     Err(ServiceError::conflict(format!(
-        "this centre was restored, and only its nodes know whether it had closed this exam; {heard} of {nodes} are connected. Wait for half of them or for a day, or take the closing back from the board's copy"
+        "this centre was restored, and only its nodes know whether it had closed this exam; {heard} of {nodes} {} connected. Wait for half of them or for a day, or take the closing back from the board's copy",
+        plural::form(heard, "is", "are")
     )))
 }
 

@@ -11,6 +11,7 @@ use ops_api::operations::closings::{
     self as api, Admit, AdmitException, Arrivals, AttemptArrival, DistrictArrival, ExceptionPreview,
     ListArrivals, NewDetails, PreviewException, SheetChange,
 };
+use papers::plural;
 use protocol::{
     exam::ExamId,
     hash::Hash,
@@ -319,8 +320,8 @@ fn other_attempts(before: Option<&Sheet>, after: &Sheet) -> Vec<String> {
         let (sitting, answers) = (new.sitting, new.answers());
         let Some(old) = before.and_then(|sheet| sheet.attempt(sitting)) else {
             return Some(format!(
-                "sitting {sitting}: was absent, and gets {} answers",
-                answers.len()
+                "sitting {sitting}: was absent, and gets {}",
+                plural::counted(answers.len(), "answer", "answers")
             ));
         };
         let held = old.answers();
@@ -334,8 +335,12 @@ fn other_attempts(before: Option<&Sheet>, after: &Sheet) -> Vec<String> {
         } else {
             "; the hand-in changes"
         };
-        (old != new)
-            .then(|| format!("sitting {sitting}: {added} answers are added, and {replaced} replaced{end}"))
+        (old != new).then(|| {
+            format!(
+                "sitting {sitting}: {} added, and {replaced} replaced{end}",
+                plural::counted(added, "answer is", "answers are")
+            )
+        })
     };
     let facts = |one: &Sheet| {
         [

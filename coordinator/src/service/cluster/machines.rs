@@ -6,6 +6,7 @@ use ops_api::{
     JoinTokenMade,
     operations::machines::{InviteCoordinator, InviteNode, ListNodes, RemoveCoordinator, RemoveNode},
 };
+use papers::plural;
 use protocol::{
     hash::Hash,
     ids::CoordinatorId,
@@ -65,7 +66,9 @@ impl Handler for RemoveNode {
         let lacking = reconciliation::undelivered(&service, node).await;
         if lacking > 0 && !self.undelivered {
             return Err(ServiceError::conflict(format!(
-                "nothing was removed: node {name} has {lacking} records that the centre lacks. Let it deliver them first. If it never will, remove it all the same: should its disk be found, its answers can still be imported"
+                "nothing was removed: node {name} has {} that the centre lacks. Let it deliver {} first. If it never will, remove it all the same: should its disk be found, its answers can still be imported",
+                plural::counted(lacking, "record", "records"),
+                plural::form(lacking, "it", "them")
             )).remedy(Remedy::RemoveUndelivered));
         }
         let (token_key, now) = (Hash(rand::random()), service.now());

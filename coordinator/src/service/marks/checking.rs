@@ -7,6 +7,7 @@ use ops_api::{ChangedMark, InputError};
 use papers::{
     Marks,
     manual::{Mark, is_same_person},
+    plural,
 };
 use protocol::ids::{ItemNo, SittingId};
 use state::{GivenMark, MarkerRole, NewMark, ScriptId, ScriptMarks, State, bounds::NAME_BYTES_MAX};
@@ -230,12 +231,17 @@ impl Import {
             }
         }
         let scaled = scaled.into_iter().map(|(named, count)| {
-            format!("item {item} is worth {max} now; {count} marks of this file are out of {named} and count in proportion")
+            format!(
+                "item {item} is worth {max} now; {} out of {named} and {} in proportion",
+                plural::counted(count, "mark of this file is", "marks of this file are"),
+                plural::form(count, "counts", "count")
+            )
         });
         let assumed = (assumed > 0).then(|| {
             format!(
-                "item {item} is worth {max} now; {assumed} marks were taken as out of {max}, because the column max does not name \
-                 a worth that the item has had. If they are out of an earlier worth, write it there and import the file again"
+                "item {item} is worth {max} now; {} taken as out of {max}, because the column max does not name \
+                 a worth that the item has had. If they are out of an earlier worth, write it there and import the file again",
+                plural::counted(assumed, "mark was", "marks were")
             )
         });
         scaled.chain(assumed).collect()

@@ -4,6 +4,7 @@ use ops_api::{
     CHANGES_NAMED_MAX,
     operations::exam_results::{ResultDifference, StatusChange},
 };
+use papers::plural;
 use protocol::ids::CandidateId;
 use results::{Row, Status};
 
@@ -85,8 +86,9 @@ pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<Str
                 .map(ToString::to_string)
                 .collect();
             found.push(format!(
-                "{} of the objections to publication {number} were accepted, but nothing has changed for the candidate: {}",
+                "{} of the objections to publication {number} {} accepted, but nothing has changed for the candidate: {}",
                 accepted.len(),
+                plural::form(accepted.len(), "was", "were"),
                 named.join(", ")
             ));
         }

@@ -1,7 +1,10 @@
 //! How one result came about, in the words of the candidate's own paper.
 
 use ops_api::operations::exam_results::{ExplainResult, ExplainedQuestion, Explanation};
-use papers::answer_key::{question_words, response_words, words};
+use papers::{
+    answer_key::{question_words, response_words, words},
+    plural,
+};
 use protocol::paper::{Item, Paper};
 use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys, listed::day};
 
@@ -161,8 +164,10 @@ fn mark_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
     let mut steps = vec![format!("The answers bring {}.", score.marks)];
     if score.undecided > 0 {
         steps.push(format!(
-            "{} of them wait for a person, and bring nothing so far.",
-            score.undecided
+            "{} of them {} for a person, and {} nothing so far.",
+            score.undecided,
+            plural::form(score.undecided, "waits", "wait"),
+            plural::form(score.undecided, "brings", "bring")
         ));
     }
     for one in &score.sections {

@@ -5,6 +5,7 @@ mod namer;
 use std::{collections::BTreeSet, sync::Arc};
 
 use ops_api::operations::screening::{FALSE_LEADS_MAX, OpenCasesForLeads, ScreenExam, Screening};
+use papers::plural;
 use protocol::{
     exam::ExamId,
     ids::{CandidateId, SittingId},
@@ -87,7 +88,10 @@ fn report(
         let unlisted =
             own.clusters.len().saturating_sub(LEADS_MAX) + own.fast.len().saturating_sub(LEADS_MAX);
         report.warnings.extend((unlisted > 0).then(|| {
-            format!("sitting {sitting} has {unlisted} weaker leads that are not listed; so many put the whole sitting in doubt")
+            format!(
+                "sitting {sitting} has {} not listed; so many put the whole sitting in doubt",
+                plural::counted(unlisted, "weaker lead that is", "weaker leads that are")
+            )
         }));
     }
     Ok((report, new))

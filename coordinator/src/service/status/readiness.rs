@@ -7,6 +7,7 @@ use ops_api::{
     NodeStatus, Wan,
     operations::readiness::{Contact, DistrictReadiness, Gap, ReadinessReport, SiteReadiness},
 };
+use papers::plural;
 use protocol::{
     ids::{DistrictId, NodeId},
     role::Role,
@@ -191,7 +192,10 @@ fn of_node(
         Some(..0) => gaps.push((Gap::Certificate, "has a certificate that has ended".into())),
         Some(days @ ..=URGENT_DAYS) => gaps.push((
             Gap::Certificate,
-            format!("has a certificate that ends in {days} days"),
+            format!(
+                "has a certificate that ends in {}",
+                plural::counted(days, "day", "days")
+            ),
         )),
         _ if preparation.is_some() && web_days.is_none() && said.is_web_certificate_usual => {
             gaps.push((Gap::Certificate, "has no certificate for browsers".into()));

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ops_api::{
     Alarm, AlarmKind as Kind, NodeStatus, Place, SittingCounts, TroubledVenue, VenueCause as Cause,
 };
+use papers::plural;
 use protocol::{
     ids::{NodeId, SittingId},
     time::Instant,
@@ -102,7 +103,7 @@ fn obstacle(
     } else if site.is_old() {
         let detail = match (site.is_heard(), has_begun) {
             (true, _) => "its answers come late".into(),
-            (false, true) => format!("{} were sitting", counts.open),
+            (false, true) => plural::counted(counts.open, "was sitting", "were sitting"),
             (false, false) => NONE_KNOWN.into(),
         };
         (Cause::NotHeard, site.known_until(now), detail)
@@ -180,10 +181,17 @@ fn single(alarm: &Alarm) -> Option<(Cause, TroubledVenue)> {
         Kind::NoAnswers { open, quiet_minutes } => (
             Cause::NoAnswers,
             *open,
-            format!("no answer for {quiet_minutes} minutes"),
+            format!(
+                "no answer for {}",
+                plural::counted(quiet_minutes, "minute", "minutes")
+            ),
         ),
         Kind::CutBeforeStart { expected, .. } => (Cause::NotHeard, *expected, NONE_KNOWN.into()),
-        Kind::CutWhileSitting { open, .. } => (Cause::NotHeard, *open, format!("{open} were sitting")),
+        Kind::CutWhileSitting { open, .. } => (
+            Cause::NotHeard,
+            *open,
+            plural::counted(open, "was sitting", "were sitting"),
+        ),
         Kind::SittingNotDelivered { .. } => (Cause::NotDelivered, 0, NOT_DELIVERED.into()),
         Kind::NodeSilent { .. } => (Cause::OneDisk, 0, format!("{} is not heard", alarm.place)),
         Kind::Unreplicated { .. } => (

@@ -112,11 +112,11 @@ fn a_package_of_text2qti_has_its_keys_points_picture_and_order() {
         keys(&read),
         [
             "Godavari (2.5 marks)",
-            "True (1 marks)",
-            "2 + 4 (1 marks)",
-            "2\\*x | 2x (1 marks)",
-            "1.4141 to 1.4143 (1 marks)",
-            "1 to 2 (1 marks)",
+            "True (1 mark)",
+            "2 + 4 (1 mark)",
+            "2\\*x | 2x (1 mark)",
+            "1.4141 to 1.4143 (1 mark)",
+            "1 to 2 (1 mark)",
             "marked by people (4 marks)"
         ]
     );

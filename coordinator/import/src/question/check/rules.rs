@@ -3,7 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use papers::answer_key::{AnswerKey, ItemKey, ItemStatus, Key};
+use papers::{
+    answer_key::{AnswerKey, ItemKey, ItemStatus, Key},
+    plural,
+};
 use protocol::paper::{Item, Paper};
 use qti::marks::Marks;
 use rust_decimal::Decimal;
@@ -24,8 +27,9 @@ fn warning(problem: String) -> Finding {
 fn unreachable(section: &str, minimum: Marks, max: Decimal) -> Option<String> {
     (max < minimum.decimal()).then(|| {
         format!(
-            "the section `{section}` asks for at least {minimum} marks, but its questions that count bring only {}, so \
+            "the section `{section}` asks for at least {}, but its questions that count bring only {}, so \
              every candidate would miss the minimum; lower it",
+            plural::counted(minimum, "mark", "marks"),
             max.normalize()
         )
     })
@@ -98,9 +102,12 @@ pub(crate) fn carried_over(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     for (item, key) in with_keys(paper, key) {
         if item.marks.parse::<Marks>().is_ok_and(|shown| shown != key.marks) {
             found.push(warning(format!(
-                "question {} shows candidates {} marks, but a correction made it worth {}; import the paper and correct \
+                "question {} shows candidates {}, but a correction made it worth {}; import the paper and correct \
                  its key with {} in the column `marks`",
-                item.no, item.marks, key.marks, item.marks
+                item.no,
+                plural::counted(&item.marks, "mark", "marks"),
+                key.marks,
+                item.marks
             )));
         }
     }

@@ -127,15 +127,15 @@ fn a_letter_means_the_choice_of_the_boards_own_file() {
     let (key, outline, items) = from_qti();
     let says =
         |key: &AnswerKey| papers::answer_key::words(&items[0], &key.items[&ItemNo(1)], &["en".to_owned()]);
-    assert_eq!(says(&key), "one (1 marks)");
+    assert_eq!(says(&key), "one (1 mark)");
     for (cell, word) in [("B", "two"), ("D", "four"), ("third", "three"), ("3", "three")] {
         let csv = format!("item,key\n1,{cell}\n");
         let made = correct(&key, &outline, csv.as_bytes()).unwrap().key;
-        assert_eq!(says(&made), format!("{word} (1 marks)"), "{cell}");
+        assert_eq!(says(&made), format!("{word} (1 mark)"), "{cell}");
         // Also when it is corrected again, from what was stored.
         let stored = AnswerKey::from_bytes(&made.to_bytes().unwrap()).unwrap();
         let again = correct(&stored, &outline, b"item,key\n1,A\n").unwrap().key;
-        assert_eq!(says(&again), "one (1 marks)");
+        assert_eq!(says(&again), "one (1 mark)");
     }
     let message = correct(&key, &outline, b"item,marks\n1,2\n")
         .unwrap_err()
@@ -161,7 +161,7 @@ fn where_the_order_of_the_file_was_not_kept_a_letter_is_refused_and_the_identifi
     );
     let made = correct(&before, &outline, b"item,key\n1,second\n").unwrap().key;
     let says = papers::answer_key::words(&items[0], &made.items[&ItemNo(1)], &["en".to_owned()]);
-    assert_eq!(says, "two (1 marks)");
+    assert_eq!(says, "two (1 mark)");
 }
 
 #[test]

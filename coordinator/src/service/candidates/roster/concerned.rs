@@ -2,6 +2,7 @@
 //! began while a line was cut is not known here, and their node holds to the same rules.
 
 use ops_api::{Concerned, OnExam};
+use papers::plural;
 use protocol::{
     deadline,
     merge::{MergedAttempt, Submitted},
@@ -69,7 +70,8 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
                 .map(|more_ms| (more_ms + MS_PER_MINUTE / 2).div_euclid(MS_PER_MINUTE));
             match minutes {
                 Some(minutes) if minutes > 0 => {
-                    let what = format!("gets {minutes} minutes more, as soon as the node hears of it");
+                    let length = plural::counted(minutes, "minute", "minutes");
+                    let what = format!("gets {length} more, as soon as the node hears of it");
                     all.push(concerned(sitting, OnExam::MoreTime, what));
                 }
                 Some(_) => {

@@ -6,6 +6,7 @@ use ops_api::operations::{
     cases::{CaseKind, CaseOutcome},
     screening::{Agreement, Finding, Lead, LeadCase, SeatedPerson, Speed},
 };
+use papers::plural;
 use protocol::ids::{CandidateId, SittingId};
 use results::leads::{Cluster, Fast, Pair, Screening};
 use state::cases::{self, CaseId, Kind};
@@ -133,10 +134,10 @@ impl<'a> Namer<'a> {
             }),
         };
         let text = format!(
-            "{} scored in the better half after {} minutes of work, where {} are usual. {}",
+            "{} scored in the better half after {} of work, where {} usual. {}",
             self.candidates[script],
-            seconds / 60,
-            usual_seconds / 60,
+            plural::counted(seconds / 60, "minute", "minutes"),
+            plural::counted(usual_seconds / 60, "is", "are"),
             finding.strength()
         );
         self.lead((Kind::Speed, CaseKind::Speed), &[script], text, vec![finding])

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use ops_api::{CHANGES_NAMED_MAX, InputError, KeyChange, KeyEffect, MarksChange};
-use papers::{AnswerKey, ItemKey, Key, KeySet, answer_key::words, medium_names};
+use papers::{AnswerKey, ItemKey, Key, KeySet, answer_key::words, medium_names, plural};
 use protocol::{
     exam::ExamId,
     ids::{PaperRef, SittingId},
@@ -76,7 +76,7 @@ fn differs(place: &Place, one: &AnswerKey, other: &AnswerKey) -> bool {
 fn minimum(key: &AnswerKey, section: &str) -> String {
     let section = key.sections.iter().find(|one| one.name == section);
     match section.and_then(|one| one.minimum) {
-        Some(minimum) => format!("at least {minimum} marks"),
+        Some(minimum) => format!("at least {}", plural::counted(minimum, "mark", "marks")),
         None => "no minimum".to_owned(),
     }
 }

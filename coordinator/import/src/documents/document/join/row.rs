@@ -1,5 +1,7 @@
 //! One question in all languages: they are compared, their key is found, and they become a draft.
 
+use papers::plural;
+
 use crate::{
     Options,
     documents::blocks::Style,
@@ -84,11 +86,12 @@ impl Row<'_> {
         let shape = |member: &Member<'_>| {
             let question = member.question;
             Ok([
-                format!(
-                    "{} options",
-                    question.parts().map_err(|why| member.note(why))?.options.len()
+                plural::counted(
+                    question.parts().map_err(|why| member.note(why))?.options.len(),
+                    "option",
+                    "options",
                 ),
-                format!("{} marks", question.marks().map_err(|why| member.note(why))?),
+                plural::counted(question.marks().map_err(|why| member.note(why))?, "mark", "marks"),
                 if question.passage.is_some() {
                     "a passage"
                 } else {

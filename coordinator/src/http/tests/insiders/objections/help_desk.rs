@@ -106,7 +106,7 @@ async fn the_preview_warns_where_an_answer_and_the_result_disagree_and_a_later_p
         .await
         .unwrap();
     let unmet =
-        "1 of the objections to publication 2 were accepted, but nothing has changed for the candidate: 2"
+        "1 of the objections to publication 2 was accepted, but nothing has changed for the candidate: 2"
             .to_owned();
     assert!(board.warnings().await.contains(&unmet));
     board

@@ -231,7 +231,7 @@ async fn questions_come_by_frequency_and_medium_beside_their_analysis() {
             "grounds": { "wrong-key": 3, "unclear": 1 }, "proposed": [["Salher", 2], ["Torna", 1]],
         })
     );
-    assert_eq!(peak["key"], "Kalsubai (1 marks)");
+    assert_eq!(peak["key"], "Kalsubai (1 mark)");
     assert_eq!(peak["texts"][0]["options"][1], json!(["B", "Torna"]));
     let analysis = &peak["analysis"][1];
     assert_eq!(

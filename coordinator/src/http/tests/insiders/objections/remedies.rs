@@ -58,7 +58,7 @@ async fn accepted_objections_become_one_correction_and_the_preview_warns_until_t
     let given = board.answer(1, json!({ "key": "A" }), &[]).await.unwrap();
     assert_eq!(
         [&given["new_key"], &given["answer"]["text"]],
-        ["Pune (1 marks)", "PRIVATE answer"]
+        ["Pune (1 mark)", "PRIVATE answer"]
     );
     board.answer(2, json!("drop"), &["Urdu", "kn"]).await.unwrap();
     board.answer(3, json!("bonus"), &[]).await.unwrap();
@@ -83,10 +83,10 @@ async fn accepted_objections_become_one_correction_and_the_preview_warns_until_t
         column(&changes, "what"),
         json!(["item 1", "item 3", "item 2, only in Kannada, Urdu"])
     );
-    assert_eq!(changes[1]["after"], "Kalsubai or Torna (1 marks)");
+    assert_eq!(changes[1]["after"], "Kalsubai or Torna (1 mark)");
     assert_eq!(board.warnings().await, [is_open]);
     let questions = board.questions().await;
-    assert_eq!(questions[0]["key"], "Mumbai (1 marks)", "what they objected to");
+    assert_eq!(questions[0]["key"], "Mumbai (1 mark)", "what they objected to");
     assert_eq!(
         column(&column(&questions, "answer"), "awaits_correction"),
         json!([false, false, false])
@@ -110,7 +110,7 @@ async fn accepted_objections_become_one_correction_and_the_preview_warns_until_t
         .unwrap();
     assert_eq!(
         [&second[0]["key"], &second[0]["answer"]],
-        [&json!("Pune (1 marks)"), &Value::Null]
+        [&json!("Pune (1 mark)"), &Value::Null]
     );
     board.stop().await;
 }
@@ -151,12 +151,12 @@ async fn the_correction_means_the_right_question_where_each_section_is_numbered_
     board.import(vec![board.sealed(1, &[objection(2, "mr")])]).await;
     assert_eq!(
         board.answer(2, json!({ "key": "B" }), &[]).await.unwrap()["new_key"],
-        "f (1 marks)"
+        "f (1 mark)"
     );
     let changes = board.correct_key().await;
     assert_eq!(
         [column(&changes, "before"), column(&changes, "after")],
-        [json!(["e (1 marks)"]), json!(["f (1 marks)"])]
+        [json!(["e (1 mark)"]), json!(["f (1 mark)"])]
     );
     board.stop().await;
 }
@@ -212,7 +212,7 @@ async fn the_name_beside_an_option_of_a_shuffled_qti_item_makes_that_option_righ
         if words == "Tapi" {
             refused(given, "already has that");
         } else {
-            assert_eq!(given.unwrap()["new_key"], format!("{words} (1 marks)"));
+            assert_eq!(given.unwrap()["new_key"], format!("{words} (1 mark)"));
         }
     }
     board.stop().await;

@@ -1,4 +1,4 @@
-// `paper check` is held to the same cases: coordinator/import/src/question/check/spoken.rs.
+// `paper check` is held to the same cases: coordinator/content/import/src/question/check/spoken.rs.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";

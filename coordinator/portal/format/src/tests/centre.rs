@@ -135,7 +135,7 @@ impl Published {
     }
 
     pub(super) fn new(change: impl FnOnce(&mut Heading)) -> Self {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../results/golden/format-1");
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../exam/results/golden/format-1");
         let read = |name: &str| fs::read_to_string(folder.join(name)).unwrap();
         let [proof, decisions, keys, marks] =
             [names::PROOF, names::DECISIONS, names::KEYS, names::MARKS].map(read);

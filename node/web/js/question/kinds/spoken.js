@@ -1,5 +1,5 @@
 // Content as the words that a screen reader says: x² is "x squared". Pure. `paper check` finds options that sound alike by the same
-// rules (coordinator/import/src/question/check/spoken.rs); both are held to tests/spoken.json.
+// rules (coordinator/content/import/src/question/check/spoken.rs); both are held to tests/spoken.json.
 import { LEVEL, LOWERED, RAISED, SMALL_SIGNS } from "../small_signs.js";
 import { SIGNS, wordIn } from "./formula_words.js";
 

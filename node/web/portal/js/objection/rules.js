@@ -1,4 +1,4 @@
-// What an objection needs before it is sent. The bounds are those of coordinator/exams/src/portal.rs. Pure.
+// What an objection needs before it is sent. The bounds are those of coordinator/exam/model/src/portal.rs. Pure.
 import { charsOf, plainText } from "../../../js/question/kinds/responses.js";
 import { canonical, isSame } from "../../../js/question/response.js";
 

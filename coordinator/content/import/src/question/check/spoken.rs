@@ -214,7 +214,7 @@ mod tests {
             en: String,
         }
         let cases: Vec<Case> =
-            serde_json::from_str(include_str!("../../../../../node/web/tests/spoken.json")).unwrap();
+            serde_json::from_str(include_str!("../../../../../../node/web/tests/spoken.json")).unwrap();
         assert!(cases.len() > 20);
         for case in cases {
             assert_eq!(words(&case.content), case.en);

@@ -46,7 +46,7 @@ fn checked(imported: &Imported, item: &Item, name: &str) -> Vec<RightAnswer> {
 
 #[test]
 fn each_kind_of_question_has_a_right_answer_that_brings_all_marks() {
-    let paths = files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/browser/kinds"));
+    let paths = files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/browser/kinds"));
     let contents: Vec<_> = paths.iter().map(|path| fs::read(path).unwrap()).collect();
     let names = paths
         .iter()

@@ -117,7 +117,7 @@ fn images_must_be_there_and_must_be_described() {
 
 #[test]
 fn the_local_systems_sample_paper_has_nothing_that_blocks() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../deploy/local/sample/paper.csv");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../deploy/local/sample/paper.csv");
     let drafts = csv::drafts(&std::fs::read(path).unwrap());
     assert_eq!(drafts.drafts.len(), 30);
     assert_eq!(found(&drafts.drafts), []);

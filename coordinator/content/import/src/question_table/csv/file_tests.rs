@@ -36,7 +36,10 @@ fn real_files_without_a_header_are_imported() {
 
 #[test]
 fn the_local_systems_sample_paper_is_whole_in_three_languages() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/local/sample/paper.csv");
+    let path = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../../deploy/local/sample/paper.csv"
+    );
     let imported = paper(&std::fs::read(path).unwrap(), "Sample").unwrap_or_else(|errors| panic!("{errors}"));
     let Imported { paper, key, warnings } = imported;
     assert_eq!(warnings, []);

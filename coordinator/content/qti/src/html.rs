@@ -201,7 +201,7 @@ mod tests {
     fn the_page_shows_every_element_that_is_kept() {
         let page = concat!(
             env!("CARGO_MANIFEST_DIR"),
-            "/../../node/web/js/question/kinds/content.js"
+            "/../../../node/web/js/question/kinds/content.js"
         );
         let page = std::fs::read_to_string(page).unwrap();
         let list = |name: &str| {

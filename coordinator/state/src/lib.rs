@@ -9,105 +9,71 @@
 //! attempts are never persisted, frames are the truth and a fold rebuilds them. A snapshot is [`State::rows`]; it names the
 //! frames by the watermark rows and the receiver fetches the frames that it lacks.
 //!
-//! Each module uses only those before it: what is asked and answered (`command`, `effects`, `rejection`); `table`, which makes
-//! a row of every change; the tables by subject (`registry`, `ledger`, `marks`, ...); [`State`], which holds them all; and
-//! beside each other `apply`, `restore`, `eviction`, and what others read (`query`, `feed`, `reconcile`, `check`).
+//! Each module uses only those before it: `model` (commands, effects and rejections); `storage`, which makes a row of every change;
+//! `tables`; [`State`], which holds them all; `subjects`; and beside each other `engine`, which applies commands, and `query`.
 //!
 //! A new subject is one module like [`incidents`], with its commands, rules, tables, queries, audit wording and golden bytes. This file
 //! alone names it: see [`SubjectCommand`].
 //!
 //! Memory follows the sittings that are open: `docs/developing/measurements.md` has the figures. The bounds stand in [`bounds`].
 
-pub mod access;
-mod act;
-mod alarm;
-mod apply;
-mod approvals;
-mod attempt;
-mod audit;
-mod blobs;
-pub mod bounds;
-pub mod cases;
-mod check;
-pub mod closing;
-mod cohorts;
-mod command;
-pub mod countersigned;
-mod decisions;
-pub mod departures;
-mod duty;
-mod effects;
-mod eviction;
-mod evidence;
-pub mod exam;
-mod feed;
-mod fill;
-pub mod hall_codes;
-pub mod incidents;
-pub mod irregularities;
-pub mod keys;
-mod ledger;
-mod level;
-pub mod locks;
-mod marks;
-mod pack;
-mod paged_table;
-pub mod plans;
-pub mod portal;
-pub mod publications;
+mod engine;
+mod model;
 mod query;
-mod reconcile;
-mod registry;
-mod rejection;
-mod removals;
-mod restore;
-pub mod retirement;
-mod roster_history;
-mod row;
 mod rules;
-mod scores;
-mod script;
-pub mod shares;
-pub mod sites;
 mod state;
-mod table;
+mod storage;
+mod subjects;
 mod tables;
-pub mod venues;
-mod wording;
 
-pub use act::{AccessChange, Act, Change, Decision, KeyCorrection, NewResit, Profile, SittingChange};
-pub use alarm::{Alarm, AlarmKind};
-pub use attempt::Milestones;
-pub use cohorts::{Cohort, Group};
-pub use command::{
-    Command, CommandSpec, CorrectedName, Credentials, EvidenceKeys, NewDecision, NewMark, NewNewcomer,
-    NewSitting, Ruling, ScoreInputs, ScoreRecord, ScoreRow, Stamped,
+pub use engine::{
+    eviction::{Eviction, ReloadedAttempts, is_resident},
+    level::LEVEL,
+    pack::{PACKED_PREFIX, pack_of, set_of},
 };
-pub use decisions::{ReviewDecision, subject};
-pub use duty::Claim;
-pub use effects::{Delivery, Effects, Outcome, Row};
-pub use eviction::{Eviction, ReloadedAttempts, is_resident};
-pub use fill::Fill;
 pub use incidents::{Incident, IncidentSource};
-pub use ledger::{EvictedPrefix, Fork, RefoldError};
-pub use level::LEVEL;
-pub use marks::{GivenMark, MARKERS, ScriptMarks, Tolerance, WithdrawnMark};
-pub use pack::{PACKED_PREFIX, pack_of, set_of};
-pub use paged_table::{RowSource, StoredRow};
-pub use query::{Entrant, LogCounts, SittingAttempts};
-pub use reconcile::{Difference, DistrictReconciliation, Reconciliation, ReconciliationDraft};
-pub use registry::{
-    APPROVAL_LIFE_MS, Account, AnswerKeyRow, ApprovalRow, AuthorisedRow, ChangePlan, Cluster, CoordinatorRow,
-    DistrictRow, Invitation, JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow, ScheduleRow,
-    SittingRevision, Terms, Token, WebRow, WithdrawalRow,
+pub use model::{
+    act::{AccessChange, Act, Change, Decision, KeyCorrection, NewResit, Profile, SittingChange},
+    alarm::{Alarm, AlarmKind},
+    bounds,
+    command::{
+        Command, CommandSpec, CorrectedName, Credentials, EvidenceKeys, NewDecision, NewMark, NewNewcomer,
+        NewSitting, Ruling, ScoreInputs, ScoreRecord, ScoreRow, Stamped,
+    },
+    effects::{Delivery, Effects, Outcome, Row},
+    rejection::{Rejection, RejectionKind},
+    script::{MarkerRole, ScriptId},
 };
-pub use rejection::{Rejection, RejectionKind};
-pub use removals::Removal;
-pub use roster_history::Person;
-pub use scores::{ScoreSet, ScoreSetKey};
-pub use script::{MarkerRole, ScriptId};
+pub use query::{
+    Entrant, LogCounts, SittingAttempts,
+    fill::Fill,
+    reconcile::{Difference, DistrictReconciliation, Reconciliation, ReconciliationDraft},
+};
 pub use state::State;
-pub use table::RestoreError;
+pub use storage::{
+    paged_table::{RowSource, StoredRow},
+    table::RestoreError,
+};
+pub use subjects::{
+    access, cases, closing, countersigned, departures, exam, hall_codes, incidents, irregularities, keys,
+    locks, plans, portal, publications, retirement, shares, sites, venues,
+};
+pub use tables::{
+    attempt::Milestones,
+    cohorts::{Cohort, Group},
+    decisions::{ReviewDecision, subject},
+    duty::Claim,
+    ledger::{EvictedPrefix, Fork, RefoldError},
+    marks::{GivenMark, MARKERS, ScriptMarks, Tolerance, WithdrawnMark},
+    registry::{
+        APPROVAL_LIFE_MS, Account, AnswerKeyRow, ApprovalRow, AuthorisedRow, ChangePlan, Cluster,
+        CoordinatorRow, DistrictRow, Invitation, JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow,
+        ScheduleRow, SittingRevision, Terms, Token, WebRow, WithdrawalRow,
+    },
+    removals::Removal,
+    roster_history::Person,
+    scores::{ScoreSet, ScoreSetKey},
+};
 
 /// A command of one of the subjects. Each subject numbers its own commands from 0.
 #[numbered::numbered]
@@ -173,7 +139,7 @@ impl SubjectCommand {
     }
 }
 
-tables::tables! {
+storage::any_table::tables! {
     /// The tables of the subjects.
     struct Subjects {
         incidents: incidents::Incidents = incidents::Incidents::new(),

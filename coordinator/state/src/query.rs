@@ -5,10 +5,13 @@ mod access;
 mod attempts;
 mod entrants;
 mod exams;
+pub(crate) mod feed;
+pub(crate) mod fill;
 mod logs;
 mod marks;
 mod papers;
 mod people;
+pub(crate) mod reconcile;
 mod scores;
 mod sittings;
 
@@ -27,11 +30,12 @@ use protocol::{
 
 pub use self::{attempts::SittingAttempts, entrants::Entrant, logs::LogCounts};
 use crate::{
-    alarm::Alarm,
-    cohorts::Cohort,
-    command::EvidenceKeys,
-    registry::{Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeRow, WebRow},
+    model::{alarm::Alarm, command::EvidenceKeys},
     state::State,
+    tables::{
+        cohorts::Cohort,
+        registry::{Cluster, CoordinatorRow, DistrictRow, JoinRow, NodeRow, WebRow},
+    },
 };
 
 impl State {

@@ -6,9 +6,11 @@ use protocol::time::Instant;
 
 use crate::{
     SubjectCommand,
-    command::CommandSpec,
-    effects::{Changes, Outcome},
-    rejection::Rejection,
+    model::{
+        command::CommandSpec,
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
     state::State,
 };
 

@@ -1,22 +1,17 @@
-//! All that the centre knows, in tables. Changed by [`State::apply`](crate::apply) alone; everybody else reads.
+//! All that the centre knows, in tables. Changed by [`State::apply`](crate::engine::apply) alone; everybody else reads.
 
 use crate::{
     Subjects,
-    alarm::Alarm,
-    attempt::Attempts,
-    audit::Audit,
-    blobs::Blobs,
-    decisions::Decisions,
-    duty::Duty,
-    evidence::Evidence,
-    ledger::Ledger,
-    marks::ManualMarks,
-    registry::Registry,
-    removals::Removals,
-    roster_history::RosterHistory,
-    row::Number,
-    scores::Scores,
-    table::{Table, Tag},
+    model::alarm::Alarm,
+    storage::{
+        row::Number,
+        table::{Table, Tag},
+    },
+    tables::{
+        attempt::Attempts, audit::Audit, blobs::Blobs, decisions::Decisions, duty::Duty, evidence::Evidence,
+        ledger::Ledger, marks::ManualMarks, registry::Registry, removals::Removals,
+        roster_history::RosterHistory, scores::Scores,
+    },
 };
 
 /// All that the centre knows.

@@ -1,118 +1,15 @@
-//! Tables of any key and value, as snapshots, restoring and eviction go through them.
+//! The tables that the variants of [`crate::Command`] change directly. A new table belongs to one of the subjects instead.
 
-use std::iter;
-
-use serde::{Serialize, de::DeserializeOwned};
-
-use crate::{
-    paged_table::{Evict, PagedTable, StoredRow},
-    row::RowKey,
-    table::{RestoreError, Table},
-};
-
-/// A [`Table`] or a [`PagedTable`].
-pub(crate) trait AnyTable {
-    /// The first byte of its rows.
-    fn tag(&self) -> u8;
-
-    fn rows(&self) -> Box<dyn Iterator<Item = StoredRow> + Send + '_>;
-
-    /// Takes a stored row (without its tag) in.
-    fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError>;
-
-    fn paged(&self) -> Option<&dyn Evict> {
-        None
-    }
-
-    fn paged_mut(&mut self) -> Option<&mut dyn Evict> {
-        None
-    }
-}
-
-/// A table, or a struct of them that [`tables!`] declared.
-pub(crate) trait Tables {
-    fn tables(&self) -> impl Iterator<Item = &dyn AnyTable>;
-
-    fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn AnyTable>;
-}
-
-/// Declares a struct of tables, each with its empty value. It gets `new` and [`Tables`], so no field can be left out of snapshots,
-/// restoring or eviction.
-macro_rules! tables {
-    ($(#[$doc:meta])* $vis:vis struct $name:ident {
-        $($(#[$field_doc:meta])* $field_vis:vis $field:ident: $type:ty = $empty:expr,)+
-    }) => {
-        $(#[$doc])*
-        #[derive(Debug, Clone, PartialEq)]
-        $vis struct $name {
-            $($(#[$field_doc])* $field_vis $field: $type,)+
-        }
-
-        impl $name {
-            $vis fn new() -> Self {
-                Self { $($field: $empty,)+ }
-            }
-        }
-
-        impl $crate::tables::Tables for $name {
-            fn tables(&self) -> impl Iterator<Item = &dyn $crate::tables::AnyTable> {
-                std::iter::empty()$(.chain($crate::tables::Tables::tables(&self.$field)))+
-            }
-
-            fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn $crate::tables::AnyTable> {
-                std::iter::empty()$(.chain($crate::tables::Tables::tables_mut(&mut self.$field)))+
-            }
-        }
-    };
-}
-pub(crate) use tables;
-
-impl<T: AnyTable> Tables for T {
-    fn tables(&self) -> impl Iterator<Item = &dyn AnyTable> {
-        iter::once(self as &dyn AnyTable)
-    }
-
-    fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn AnyTable> {
-        iter::once(self as &mut dyn AnyTable)
-    }
-}
-
-impl<K: RowKey + Sync, V: Serialize + DeserializeOwned + Sync> AnyTable for Table<K, V> {
-    fn tag(&self) -> u8 {
-        self.tag
-    }
-
-    fn rows(&self) -> Box<dyn Iterator<Item = StoredRow> + Send + '_> {
-        Box::new(Table::rows(self))
-    }
-
-    fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
-        Table::load(self, key, value)
-    }
-}
-
-impl<K, V> AnyTable for PagedTable<K, V>
-where
-    K: RowKey + Send + Sync + 'static,
-    V: Serialize + DeserializeOwned + Send + Sync + 'static,
-{
-    fn tag(&self) -> u8 {
-        self.tag
-    }
-
-    fn rows(&self) -> Box<dyn Iterator<Item = StoredRow> + Send + '_> {
-        Box::new(PagedTable::rows(self))
-    }
-
-    fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
-        PagedTable::load(self, key, value)
-    }
-
-    fn paged(&self) -> Option<&dyn Evict> {
-        Some(self)
-    }
-
-    fn paged_mut(&mut self) -> Option<&mut dyn Evict> {
-        Some(self)
-    }
-}
+pub(crate) mod attempt;
+pub(crate) mod audit;
+pub(crate) mod blobs;
+pub(crate) mod cohorts;
+pub(crate) mod decisions;
+pub(crate) mod duty;
+pub(crate) mod evidence;
+pub(crate) mod ledger;
+pub(crate) mod marks;
+pub(crate) mod registry;
+pub(crate) mod removals;
+pub(crate) mod roster_history;
+pub(crate) mod scores;

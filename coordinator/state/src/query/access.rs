@@ -3,11 +3,13 @@
 use protocol::{audit::AuditEntry, hash::Hash, ids::CoordinatorId, time::Instant};
 
 use crate::{
-    duty::Claim,
-    registry::{Account, Token},
-    rejection::Rejection,
-    row::Number,
+    model::rejection::Rejection,
     state::State,
+    storage::row::Number,
+    tables::{
+        duty::Claim,
+        registry::{Account, Token},
+    },
 };
 
 impl State {

@@ -11,9 +11,11 @@ use protocol::{
 };
 
 use crate::{
-    attempt::{Milestones, OfSitting, PackedAttempt},
-    decisions::{Decisions, ReviewDecision},
     state::State,
+    tables::{
+        attempt::{Milestones, OfSitting, PackedAttempt},
+        decisions::{Decisions, ReviewDecision},
+    },
 };
 
 /// The attempts of one sitting: as its records say, or as its answer sheets do.

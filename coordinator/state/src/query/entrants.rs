@@ -9,7 +9,10 @@ use protocol::{
     needs::Needs,
 };
 
-use crate::{cohorts::Group, roster_history::Person, state::State};
+use crate::{
+    state::State,
+    tables::{cohorts::Group, roster_history::Person},
+};
 
 /// A candidate as one list has them now, or had them until they were removed.
 #[derive(Debug, Clone, Copy)]

@@ -12,7 +12,7 @@ use protocol::{
     time::Instant,
 };
 
-use crate::{cohorts::Group, state::State};
+use crate::{state::State, tables::cohorts::Group};
 
 fn is_over(attempt: &MergedAttempt, now: Instant) -> bool {
     let ended = attempt

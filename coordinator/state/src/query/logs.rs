@@ -8,8 +8,8 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ledger::{Folded, Fork},
     state::State,
+    tables::ledger::{Folded, Fork},
 };
 
 /// What the centre holds of a log.

@@ -3,9 +3,9 @@
 use protocol::ids::{ItemNo, SittingId};
 
 use crate::{
-    marks::{ScriptMarks, WithdrawnMark},
-    script::ScriptId,
+    model::script::ScriptId,
     state::State,
+    tables::marks::{ScriptMarks, WithdrawnMark},
 };
 
 impl State {

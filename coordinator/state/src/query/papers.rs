@@ -6,9 +6,11 @@ use protocol::{
 };
 
 use crate::{
-    registry::{AnswerKeyRow, ApprovalRow, AuthorisedRow, OfficerRow, PaperRow, ScheduleRow, WithdrawalRow},
-    rejection::Rejection,
+    model::rejection::Rejection,
     state::State,
+    tables::registry::{
+        AnswerKeyRow, ApprovalRow, AuthorisedRow, OfficerRow, PaperRow, ScheduleRow, WithdrawalRow,
+    },
 };
 
 impl State {

@@ -9,10 +9,12 @@ use protocol::{
 use roaring::RoaringBitmap;
 
 use crate::{
-    cohorts::{Cohorts, Group},
-    removals::Removal,
-    roster_history::Person,
     state::State,
+    tables::{
+        cohorts::{Cohorts, Group},
+        removals::Removal,
+        roster_history::Person,
+    },
 };
 
 impl State {

@@ -8,10 +8,10 @@ use protocol::{
 };
 
 use crate::{
-    command::{ScoreInputs, ScoreRecord, ScoreRow},
-    row::{RowKey as _, value_bytes},
-    scores::{ScoreSet, ScoreSetKey},
+    model::command::{ScoreInputs, ScoreRecord, ScoreRow},
     state::State,
+    storage::row::{RowKey as _, value_bytes},
+    tables::scores::{ScoreSet, ScoreSetKey},
 };
 
 impl State {

@@ -14,12 +14,16 @@ use protocol::{
 };
 
 use crate::{
-    act::{Act, Change, NewResit, SittingChange},
-    bounds::{CHANGED_VENUES_MAX, count_within},
-    cohorts::Group,
-    registry::{ChangePlan, Clashes, SittingRevision, Terms},
-    rejection::Rejection,
+    model::{
+        act::{Act, Change, NewResit, SittingChange},
+        bounds::{CHANGED_VENUES_MAX, count_within},
+        rejection::Rejection,
+    },
     state::State,
+    tables::{
+        cohorts::Group,
+        registry::{ChangePlan, Clashes, SittingRevision, Terms},
+    },
 };
 
 impl State {

@@ -5,9 +5,11 @@ use protocol::{exam::batch_of, role::Role, wire::join::Newcomer};
 use super::*;
 use crate::{
     AccessChange, Act, Credentials, Decision, Profile, SubjectCommand,
-    departures::{Departure, DepartureCommand},
-    exam::{ExamCommand, ExamSettings},
-    shares::{NewDealing, ShareCommand},
+    subjects::{
+        departures::{Departure, DepartureCommand},
+        exam::{ExamCommand, ExamSettings},
+        shares::{NewDealing, ShareCommand},
+    },
 };
 
 const HOUR: i64 = 3_600_000;

@@ -2,7 +2,7 @@ use proptest::prelude::*;
 use protocol::{merge::MergedAttempt, watermark::Watermark, wire::centre::Refusal};
 
 use super::*;
-use crate::{AlarmKind, Delivery, bounds::FORKS_PER_LOG_MAX};
+use crate::{AlarmKind, Delivery, model::bounds::FORKS_PER_LOG_MAX};
 
 fn result_of(effects: &Effects) -> Result<Watermark, Refusal> {
     match &effects.outcome {

@@ -11,9 +11,11 @@ use protocol::{
 use super::*;
 use crate::{
     Act, NewResit, SubjectCommand,
-    closing::{ClosingCommand, Signature},
-    exam::{ExamCommand, ExamSettings},
-    retirement::{RETIRED_AFTER_MS, RetirementCommand},
+    subjects::{
+        closing::{ClosingCommand, Signature},
+        exam::{ExamCommand, ExamSettings},
+        retirement::{RETIRED_AFTER_MS, RetirementCommand},
+    },
 };
 
 const OF_THE_EXAM: SittingId = SittingId(2);

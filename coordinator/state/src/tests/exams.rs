@@ -11,9 +11,11 @@ use protocol::{
 use super::*;
 use crate::{
     Act, Change, NewResit, SittingChange, SubjectCommand,
-    exam::{Entry, ExamCommand, ExamSettings},
-    plans::{PlanCommand, Replan},
-    venues::VenueCommand,
+    subjects::{
+        exam::{Entry, ExamCommand, ExamSettings},
+        plans::{PlanCommand, Replan},
+        venues::VenueCommand,
+    },
 };
 
 const MINUTE: i64 = 60_000;
@@ -450,7 +452,7 @@ fn a_known_venue_decides_spelling_and_seats_and_keeps_those_that_are_given() {
         .unwrap()
         .registration
         .seat;
-    assert_eq!(crate::exam::seat_in_words(seat), "SCHOOL, LAB, seat 15");
+    assert_eq!(crate::subjects::exam::seat_in_words(seat), "SCHOOL, LAB, seat 15");
     world.refused(register("one", &[(882, on_seat("21"))]));
     world.refused(put(14));
     world.apply(put(15));

@@ -5,7 +5,7 @@ use protocol::ids::{ItemNo, SittingId};
 use super::{SITTING, World};
 use crate::{
     Command, MarkerRole, NewMark, Outcome, Rejection, ScriptId, State,
-    bounds::{MARKS_PER_COMMAND_MAX, MARKS_PER_SCRIPT_MAX, WITHDRAWN_PER_SCRIPT_MAX},
+    model::bounds::{MARKS_PER_COMMAND_MAX, MARKS_PER_SCRIPT_MAX, WITHDRAWN_PER_SCRIPT_MAX},
 };
 
 const ITEM: ItemNo = ItemNo(2);

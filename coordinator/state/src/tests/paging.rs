@@ -11,10 +11,12 @@ use proptest::prelude::*;
 use super::*;
 use crate::{
     Row, RowSource, StoredRow,
-    effects::Changes,
-    paged_table::{Evict, PagedTable, Paging},
-    row::Number,
-    table::Tag,
+    model::effects::Changes,
+    storage::{
+        paged_table::{Evict, PagedTable, Paging},
+        row::Number,
+        table::Tag,
+    },
 };
 
 #[derive(Debug, Default)]

@@ -6,8 +6,10 @@ use protocol::exam::ExamId;
 use super::*;
 use crate::{
     Act, SubjectCommand,
-    exam::{ExamCommand, ExamSettings},
-    publications::{Draft, Publication, PublicationCommand},
+    subjects::{
+        exam::{ExamCommand, ExamSettings},
+        publications::{Draft, Publication, PublicationCommand},
+    },
 };
 
 fn part(after: Draft, part: &'static [u8]) -> Command {

@@ -1,7 +1,7 @@
 use protocol::{feed::NodeEntry, ids::KeyVersion, wire::join::Newcomer};
 
 use super::*;
-use crate::bounds::UPLOADS_MAX;
+use crate::model::bounds::UPLOADS_MAX;
 
 fn join(newcomer: Newcomer, secret: &[u8], key: u8, at: i64) -> Command {
     Command::UseJoin {

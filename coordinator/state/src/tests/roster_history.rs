@@ -85,7 +85,7 @@ fn until_the_upgrade_is_finished_a_roster_writes_no_row_that_an_earlier_coordina
         world
             .state
             .rows()
-            .all(|(key, _)| key[0] <= crate::table::Tag::Web as u8)
+            .all(|(key, _)| key[0] <= crate::storage::table::Tag::Web as u8)
     );
 }
 

@@ -15,9 +15,11 @@ use protocol::{
 use super::*;
 use crate::{
     SubjectCommand,
-    exam::{Entry, ExamCommand, ExamSettings},
-    sites::{InvitedNode, SiteCommand, VenueInvitation},
-    venues::VenueCommand,
+    subjects::{
+        exam::{Entry, ExamCommand, ExamSettings},
+        sites::{InvitedNode, SiteCommand, VenueInvitation},
+        venues::VenueCommand,
+    },
 };
 
 const HOUR: i64 = 3_600_000;

@@ -5,9 +5,9 @@ use protocol::{hash::Hash, time::Instant};
 use super::World;
 use crate::{
     Act, Command, CommandSpec, Decision, Outcome, Rejection, State, SubjectCommand,
-    effects::Changes,
-    incidents::SEEN_PER_COMMAND_MAX,
+    model::effects::Changes,
     rules::{Rules, apply_alone},
+    subjects::incidents::SEEN_PER_COMMAND_MAX,
 };
 
 fn approve(ids: &[u64], officer: &str) -> Command {

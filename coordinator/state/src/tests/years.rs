@@ -3,7 +3,7 @@
 use protocol::ids::{GrantId, Incarnation};
 
 use super::*;
-use crate::{IncidentSource, bounds::LOGS_PER_NODE_MAX};
+use crate::{IncidentSource, model::bounds::LOGS_PER_NODE_MAX};
 
 fn note(id: u64, note: &str) -> Record {
     let event = Event::Incident {

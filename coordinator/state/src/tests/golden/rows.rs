@@ -11,7 +11,7 @@ use super::{
 };
 use crate::{
     Command, GOLDEN, Stamped, State,
-    tables::{AnyTable, Tables},
+    storage::any_table::{AnyTable, Tables},
 };
 
 type Row = (Vec<u8>, Vec<u8>);

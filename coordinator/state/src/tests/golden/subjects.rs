@@ -17,9 +17,11 @@ use super::{
 };
 use crate::{
     Act, Command, GOLDEN, LEVEL, NewSitting, State, SubjectCommand,
-    effects::Changes,
-    exam::{ExamCommand, ExamSettings, GOLDEN_SITTING},
-    incidents::IncidentCommand,
+    model::effects::Changes,
+    subjects::{
+        exam::{ExamCommand, ExamSettings, GOLDEN_SITTING},
+        incidents::IncidentCommand,
+    },
 };
 
 /// What a subject keeps.
@@ -67,7 +69,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             state.note_new_code(ExamId::of("e"), Instant(120), &mut Changes::default());
         }
         if matches!(golden.commands[0].1, SubjectCommand::Cases(_)) {
-            crate::cases::deliver_golden(&mut state);
+            crate::subjects::cases::deliver_golden(&mut state);
         }
         for (_, command, expected) in golden.commands {
             let entry = apply(&mut state, command);
@@ -110,7 +112,7 @@ fn with_an_exam() -> State {
     state
 }
 
-/// [`crate::closing::PAST_SITTING`], on a paper of its own.
+/// [`crate::subjects::closing::PAST_SITTING`], on a paper of its own.
 fn plan_past_sitting(state: &mut State) {
     let paper = state.next_paper(None).unwrap();
     must_apply(state, samples::publication(paper.paper.0));

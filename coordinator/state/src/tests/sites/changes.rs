@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use protocol::amendment::{Amendment, BOARD_TIME_MS_MAX, LostChange, Message, SittingAmendment};
 
 use super::*;
-use crate::{Act, Change, SittingChange, exam::Slot};
+use crate::{Act, Change, SittingChange, subjects::exam::Slot};
 
 const MINUTE: u32 = 60;
 

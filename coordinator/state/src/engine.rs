@@ -1,0 +1,9 @@
+//! Runs the state machine: applies commands, counts approvals, restores and evicts rows, and checks the invariants.
+
+pub(crate) mod apply;
+pub(crate) mod approvals;
+pub(crate) mod check;
+pub(crate) mod eviction;
+pub(crate) mod level;
+pub(crate) mod pack;
+pub(crate) mod restore;

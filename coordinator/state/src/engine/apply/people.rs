@@ -1,0 +1,46 @@
+//! Officers' approvals, signing in and out, and what staff on duty record.
+
+use crate::{
+    model::{
+        command::{Command, Stamped},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    state::State,
+};
+
+impl State {
+    pub(super) fn decide_people(
+        &mut self,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let (registry, at) = (&mut self.registry, stamped.at);
+        match &stamped.command {
+            Command::Decide { act, officer } => self.decide_act(act, officer.as_deref(), at, changes),
+            Command::ApproveRequest { request, officer } => self.approve(request, officer, at, changes),
+            Command::RejectRequest {
+                request,
+                officer,
+                reason,
+            } => self.reject(request, officer, reason, at, changes),
+            Command::SetCredentials {
+                name,
+                generation,
+                credentials,
+            } => registry
+                .access
+                .set_credentials(name, *generation, credentials, changes),
+            Command::SignIn { name, totp_step } => registry.access.sign_in(name, *totp_step, changes),
+            Command::SignOut(name) => registry.access.sign_out(name, changes),
+            Command::NoteRefusal { .. } | Command::NoteHallSheets(_) => Ok(Outcome::Done),
+            Command::ClaimProblem { problem, by } => self.duty.add_claim(problem, by, at, changes),
+            Command::NoteBackup(id, made) => {
+                self.duty.backups.put(changes, *id, *made);
+                Ok(Outcome::Done)
+            }
+            // `decide` lists every command.
+            _ => Err(Rejection::Misrouted),
+        }
+    }
+}

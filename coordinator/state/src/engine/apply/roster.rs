@@ -1,0 +1,149 @@
+//! Roster changes, and what past sittings keep of the roster before them.
+
+use protocol::{ids::CandidateId, roster::Candidate};
+
+use crate::{
+    model::{
+        command::{Command, Stamped},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    state::State,
+    tables::{
+        registry::Clashes,
+        removals::Removal,
+        roster_history::{Overwritten, Person},
+    },
+};
+
+impl State {
+    pub(super) fn decide_roster(
+        &mut self,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        match &stamped.command {
+            Command::ImportCandidates { candidates } => {
+                // The leader proposes this for moves that were due. One that crosses a removal must not undo it.
+                let mut candidates = candidates.clone();
+                candidates.retain(|one| self.removal(one.id).is_none());
+                self.enrol(&candidates, None, stamped, changes)
+            }
+            Command::RemoveCandidate { candidate, reason } => {
+                self.remove(*candidate, reason, stamped, changes)
+            }
+            Command::RestoreCandidate { candidate } => self.undo_removal(*candidate, stamped, changes),
+            Command::Enrol { candidates } => self.enrol(candidates, Some(Clashes::Every), stamped, changes),
+            Command::EnrolPastWithdrawn { candidates } => {
+                self.enrol(candidates, Some(Clashes::NotWithdrawn), stamped, changes)
+            }
+            Command::MoveLater { moves } => self.registry.move_later(moves, changes),
+            Command::SetNeeds { candidates } => self.registry.set_needs(candidates, changes),
+            Command::SetChoices(choices) => self.registry.set_choices(choices, changes),
+            Command::SetSeats(seats) => self.registry.set_seats(seats, changes),
+            // `decide` lists every command.
+            _ => Err(Rejection::Misrouted),
+        }
+    }
+
+    /// Without a `rule`, overlapping sittings are not looked for.
+    fn enrol(
+        &mut self,
+        candidates: &[Candidate],
+        rule: Option<Clashes>,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let overwritten = self.overwritten_by(candidates);
+        self.roster_history.check_room(&overwritten)?;
+        let outcome = match rule {
+            Some(rule) => self.registry.enrol(candidates, rule, changes),
+            None => self.registry.import_candidates(candidates, changes),
+        }?;
+        let past: Vec<_> = self.past_sittings(stamped.at).map(|past| past.id).collect();
+        self.roster_history.save(&past, overwritten, changes);
+        for candidate in candidates {
+            self.removals.end(candidate.id, stamped.at, changes);
+            self.share_code(candidate.id, candidate.code_hash, stamped.at, changes);
+        }
+        Ok(outcome)
+    }
+
+    /// Why enrolling this candidate alone would be rejected now.
+    pub fn check_enrolment(&self, candidate: &Candidate) -> Result<(), Rejection> {
+        // Level 0 lacks `EnrolPastWithdrawn`.
+        let rule = if self.level() == 0 {
+            Clashes::Every
+        } else {
+            Clashes::NotWithdrawn
+        };
+        let alone = std::slice::from_ref(candidate);
+        self.roster_history.check_room(&self.overwritten_by(alone))?;
+        self.registry.check_clash(candidate, rule)?;
+        self.registry.check_import(alone)
+    }
+
+    fn remove(
+        &mut self,
+        id: CandidateId,
+        reason: &str,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if self.removal(id).is_none() {
+            let removal = Removal {
+                candidate: self.candidate(id).ok_or(Rejection::UnknownCandidate(id))?.clone(),
+                needs: self.needs(id).cloned().unwrap_or_default(),
+                moves_to: self.waiting_move(id),
+                at: stamped.at,
+                by: stamped.by.clone(),
+                reason: reason.to_owned(),
+                until: None,
+            };
+            self.removals.begin(removal, changes)?;
+            self.registry.remove_candidate(id, changes);
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn undo_removal(
+        &mut self,
+        id: CandidateId,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if self.candidate(id).is_some() {
+            return Ok(Outcome::Done);
+        }
+        let removal = self.removal(id).ok_or(Rejection::UnknownCandidate(id))?.clone();
+        let (seats, choices) = (self.registry.seats_of(id), self.choices(id).clone());
+        // An exam may have given them another code meanwhile.
+        let code_hash = self.code_hash(id).unwrap_or(removal.candidate.code_hash);
+        self.enrol(
+            &[Candidate {
+                code_hash,
+                ..removal.candidate
+            }],
+            Some(Clashes::NotWithdrawn),
+            stamped,
+            changes,
+        )?;
+        self.registry.set_needs(&[(id, removal.needs)], changes)?;
+        self.registry
+            .move_later(removal.moves_to.map(|to| (id, to)).as_slice(), changes)?;
+        self.registry.set_choices(&[(id, choices)], changes)?;
+        self.registry.set_seats(&seats, changes)
+    }
+
+    fn overwritten_by(&self, candidates: &[Candidate]) -> Vec<Overwritten> {
+        if !self.keeps_result_records() {
+            return Vec::new();
+        }
+        let changed = candidates.iter().filter_map(|candidate| {
+            let before = self.roster_entry(candidate.id);
+            (before.map(Person::from) != Some(candidate.into()))
+                .then(|| (candidate.id, before.map(Into::into)))
+        });
+        changed.collect()
+    }
+}

@@ -1,0 +1,87 @@
+//! Scores and what else makes a result: only of sittings, items and answer keys that there are.
+
+use protocol::{
+    ids::{KeyVersion, SittingId},
+    merge::LatePolicy,
+};
+
+use crate::{
+    model::{
+        command::{Command, Stamped},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    state::State,
+    tables::scores::ScoreSetKey,
+};
+
+impl State {
+    pub(super) fn decide_results(
+        &mut self,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        match &stamped.command {
+            Command::RecordScores {
+                sitting,
+                key_version,
+                policy,
+                scores,
+                last,
+            } => {
+                let set = self.known_set(*sitting, *key_version, *policy)?;
+                self.scores
+                    .record(set, scores, *last, self.registry.items_max(), stamped, changes)
+            }
+            Command::RecordScoreInputs {
+                sitting,
+                key_version,
+                policy,
+                record,
+            } => {
+                let set = self.known_set(*sitting, *key_version, *policy)?;
+                self.scores.records.put(changes, set, *record);
+                Ok(Outcome::Done)
+            }
+            Command::DecideReview {
+                attempt,
+                item,
+                decision,
+            } => {
+                self.known_item(attempt.sitting, *item)?;
+                let item = ((attempt.sitting, attempt.candidate), *item);
+                self.decisions.add(item, decision, stamped, changes)
+            }
+            Command::CorrectNames { sitting, names } => {
+                self.sitting(*sitting)
+                    .ok_or(Rejection::UnknownSitting(*sitting))?;
+                self.roster_history.correct(*sitting, names, changes)
+            }
+            // `decide` lists every command.
+            _ => Err(Rejection::Misrouted),
+        }
+    }
+
+    fn known_set(
+        &self,
+        sitting: SittingId,
+        key_version: KeyVersion,
+        policy: LatePolicy,
+    ) -> Result<ScoreSetKey, Rejection> {
+        let paper = self
+            .sitting(sitting)
+            .ok_or(Rejection::UnknownSitting(sitting))?
+            .paper;
+        if !self.registry.answer_keys.contains(&(paper, key_version)) {
+            return Err(Rejection::UnknownKey {
+                paper,
+                version: key_version,
+            });
+        }
+        Ok(ScoreSetKey {
+            sitting,
+            key_version,
+            policy,
+        })
+    }
+}

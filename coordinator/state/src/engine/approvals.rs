@@ -1,0 +1,156 @@
+//! The rule of two: where there are officers, an [`Act`] is carried out only when two of them have approved it. Without officers one
+//! operator does it alone. The caller has checked who the officers are.
+//!
+//! A first approval is a request with an id, which a second officer approves or rejects without typing the act again.
+
+use protocol::time::Instant;
+
+use crate::{
+    SubjectCommand,
+    model::{
+        act::{AccessChange, Act, Decision},
+        bounds::{APPROVALS_MAX, REASON_BYTES_MAX, room, text},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    rules::Rules as _,
+    state::State,
+    tables::registry::ApprovalRow,
+};
+
+impl State {
+    /// Takes an approval in; carries the act out when it is enough.
+    pub(crate) fn decide_act(
+        &mut self,
+        act: &Act,
+        officer: Option<&str>,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        self.check_act(act, at)?;
+        let what = self.describe(act);
+        if !self.registry.consent.needs_two(act) {
+            self.carry_out(act, &[officer.unwrap_or("ops")], at, changes)?;
+            return Ok(Outcome::Decided(Decision::Done { what }));
+        }
+        let name = officer.ok_or(Rejection::OfficerNeeded)?;
+        self.registry.consent.require_active(name)?;
+        // The other approver would get the whole invitation. That is accepted only where there is no third.
+        if *act == Act::Access(AccessChange::ResetAccount(name.into()))
+            && self.registry.other_officers(name) >= 2
+        {
+            return Err(Rejection::NotPossible(
+                "two other officers must reset your account".into(),
+            ));
+        }
+        let subject = act.subject();
+        let held = self.registry.consent.approvals.get(&subject).cloned();
+        match held.filter(|row| self.registry.consent.counts(row, at)) {
+            Some(first) if first.officer == name => Err(Rejection::SameOfficer(name.into())),
+            Some(first) => {
+                self.carry_out(&first.act, &[&first.officer, name], at, changes)?;
+                self.registry.consent.approvals.remove(changes, &subject);
+                Ok(Outcome::Decided(Decision::Done { what }))
+            }
+            None => {
+                let old = self.registry.old_approvals(at);
+                let waiting = self.registry.consent.approvals.len() - old.len();
+                room("approvals that wait", waiting, APPROVALS_MAX)?;
+                for subject in old {
+                    self.registry.consent.approvals.remove(changes, &subject);
+                }
+                let row = ApprovalRow {
+                    act: act.clone(),
+                    officer: name.into(),
+                    at,
+                };
+                self.registry.consent.approvals.put(changes, subject, row);
+                let first = name.into();
+                Ok(Outcome::Decided(Decision::Waits { what, first }))
+            }
+        }
+    }
+
+    /// The requests that a second officer could approve now: they have not lapsed, and their act is still possible.
+    pub fn pending_requests(&self, at: Instant) -> impl Iterator<Item = &ApprovalRow> {
+        self.registry.consent.approvals.values().filter(move |row| {
+            // Only older versions ask for these, and each lets one officer get round the rule of two: see `Act`.
+            let is_superseded = matches!(
+                row.act,
+                Act::AddOfficer { .. } | Act::RemoveOfficer { .. } | Act::Deal(_)
+            );
+            !is_superseded && self.registry.consent.counts(row, at) && self.check_act(&row.act, at).is_ok()
+        })
+    }
+
+    /// The one of [`Self::pending_requests`] that has this id.
+    pub fn pending_request(&self, id: &str, at: Instant) -> Result<&ApprovalRow, Rejection> {
+        let found = self.pending_requests(at).find(|row| row.id() == id);
+        found.ok_or_else(|| Rejection::UnknownRequest(id.into()))
+    }
+
+    pub(crate) fn approve(
+        &mut self,
+        request: &str,
+        officer: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let act = self.pending_request(request, at)?.act.clone();
+        self.decide_act(&act, Some(officer), at, changes)
+    }
+
+    pub(crate) fn reject(
+        &mut self,
+        request: &str,
+        officer: &str,
+        reason: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        self.registry.consent.require_active(officer)?;
+        text("the reason", reason, REASON_BYTES_MAX)?;
+        let act = self.pending_request(request, at)?.act.clone();
+        self.registry.consent.approvals.remove(changes, &act.subject());
+        let what = format!("the rejection of {} ({reason})", self.describe(&act));
+        Ok(Outcome::Decided(Decision::Done { what }))
+    }
+
+    /// An act in words, with its districts by name.
+    pub fn describe(&self, act: &Act) -> String {
+        match act {
+            Act::Subject(SubjectCommand::Closing(command)) => command.describe(self),
+            Act::Subject(SubjectCommand::Publications(command)) => command.describe(self),
+            Act::Subject(command) => format!("{act}: {}", command.rules().describe(self)),
+            _ => self.registry.describe(act),
+        }
+    }
+
+    fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
+        self.check_open_dealing(act)?;
+        match act {
+            Act::Subject(command) => command.rules().check(self, at),
+            _ => self
+                .check_exam_act(act)
+                .and_then(|()| self.registry.check_act(act, at)),
+        }
+    }
+
+    fn carry_out(
+        &mut self,
+        act: &Act,
+        approvers: &[&str],
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<(), Rejection> {
+        if let Act::Subject(command) = act {
+            return command
+                .rules()
+                .apply(self, &approvers.join(" and "), at, changes)
+                .map(drop);
+        }
+        self.registry.carry_out(act, approvers, at, changes)?;
+        self.update_shares_after(act, changes);
+        Ok(())
+    }
+}

@@ -1,0 +1,203 @@
+//! Eviction of sittings that are over: their merged attempts and frame marks leave memory, and only the frames on disk hold
+//! them. [`State::load_attempts`] brings the attempts of a sitting back.
+//!
+//! Each coordinator evicts what and when it likes: rows, frames and outcomes do not depend on it. To keep that true, the marks
+//! of evicted frames that a command refers to are prefetched before it is applied ([`State::frames_to_prefetch`]).
+
+mod pages;
+mod scores;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::{
+    frame::Frame,
+    ids::{AttemptKey, CandidateId, GrantId, LogId, NodeId, Sequence, SittingId},
+    merge::MergedAttempt,
+    record::{Event, Record},
+    time::{Instant, When},
+};
+
+pub use self::pages::is_resident;
+use crate::{
+    model::command::Command,
+    state::State,
+    tables::{
+        attempt::{Attempts, OfSitting},
+        ledger::{EvictedPrefix, Folded, mark},
+    },
+};
+
+/// What one call of [`State::evict`] removed from memory.
+#[derive(Debug)]
+#[must_use = "what is known of the logs must be stored, or all frames are read at the next start"]
+pub struct Eviction {
+    /// The logs whose frames are now evicted, each with the summary that stays in memory.
+    pub logs: Vec<(LogId, EvictedPrefix)>,
+    /// The sittings whose attempts left memory.
+    pub sittings: Vec<SittingId>,
+    /// Nodes' notes that belong to no candidate. They stay in memory, because a start does not read evicted frames.
+    pub notes: BTreeMap<GrantId, String>,
+    /// Dropping it takes a while: best done where nobody waits.
+    _attempts: Vec<OfSitting>,
+}
+
+/// The attempts of one evicted sitting while they are folded from its frames again.
+#[derive(Debug)]
+pub struct ReloadedAttempts {
+    sitting: SittingId,
+    attempts: Attempts,
+}
+
+impl ReloadedAttempts {
+    /// Starts with no attempts; [`Self::add`] ignores records of other sittings.
+    pub fn new(sitting: SittingId) -> Self {
+        Self {
+            sitting,
+            attempts: Attempts::default(),
+        }
+    }
+
+    /// Folds one of the frames in; in any order, each once.
+    pub fn add(&mut self, frame: &Frame) {
+        self.add_if(frame, |_, _| true);
+    }
+
+    /// The same for some of its records.
+    pub fn add_if(&mut self, frame: &Frame, is_wanted: impl Fn(Sequence, &Record) -> bool) {
+        frame.visit(|sequence, record| {
+            if let Some(record) =
+                record.filter(|record| record.attempt.sitting == self.sitting && is_wanted(sequence, record))
+            {
+                self.attempts.apply(frame.log().node, &record);
+            }
+        });
+    }
+
+    /// One candidate's attempt so far.
+    pub fn get(&self, candidate: CandidateId) -> Option<MergedAttempt> {
+        Some(self.attempts.of(self.sitting)?.get(&candidate)?.unpack())
+    }
+}
+
+impl State {
+    /// Evicts the sittings that closed before `before` and that nobody is reading. An attempt's records may lie in several
+    /// logs, and a log may hold several sittings: a sitting that shares a log with a loaded one stays loaded.
+    pub fn evict(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) -> Eviction {
+        let over = self.sittings().filter(|sitting| self.may_evict(sitting, before));
+        let mut evicting: BTreeSet<SittingId> = over
+            .map(|sitting| sitting.id)
+            .filter(|sitting| self.attempts.of(*sitting).is_some() && !is_wanted(*sitting))
+            .collect();
+        loop {
+            let staying = self
+                .ledger
+                .folded
+                .values()
+                .filter(|folded| !folded.may_evict(&evicting));
+            let tied: Vec<SittingId> = staying
+                .flat_map(Folded::loaded_sittings)
+                .filter(|sitting| evicting.contains(sitting))
+                .collect();
+            if tied.is_empty() {
+                break;
+            }
+            for sitting in tied {
+                evicting.remove(&sitting);
+            }
+        }
+        let mut logs = Vec::new();
+        for (log, folded) in &mut self.ledger.folded {
+            let end = self.ledger.watermarks.get(log).copied().unwrap_or_default();
+            if folded.has_loaded_frames() && folded.ends_with(end) && folded.may_evict(&evicting) {
+                folded.evict(end);
+                logs.push((*log, folded.evicted().clone()));
+            }
+        }
+        let attempts = evicting.iter().map(|sitting| self.attempts.evict(*sitting));
+        Eviction {
+            logs,
+            _attempts: attempts.collect(),
+            sittings: evicting.into_iter().collect(),
+            notes: self.notes().clone(),
+        }
+    }
+
+    /// The logs that hold an evicted sitting, each with the last evicted sequence. Empty for a loaded sitting.
+    pub fn evicted_logs(&self, sitting: SittingId) -> Vec<(LogId, Sequence)> {
+        let logs = self.ledger.folded.iter().filter(|(_, folded)| {
+            self.attempts.is_evicted(sitting) && folded.evicted().answered.contains_key(&sitting)
+        });
+        logs.map(|(log, folded)| (*log, folded.evicted().end.sequence))
+            .collect()
+    }
+
+    /// Puts back the attempts of an evicted sitting, folded from all frames that [`Self::evicted_logs`] names.
+    pub fn load_attempts(&mut self, reloaded: ReloadedAttempts) {
+        let ReloadedAttempts { sitting, attempts } = reloaded;
+        self.attempts.load(sitting, attempts.into_sitting(sitting));
+    }
+
+    /// After [`Self::restore`]: marks a log's prefix as evicted, so that it is not refolded.
+    pub fn resume_after_evicted(&mut self, log: LogId, evicted: EvictedPrefix) {
+        for sitting in evicted.answered.keys() {
+            if *sitting != AttemptKey::OF_NO_CANDIDATE.sitting {
+                self.attempts.mark_evicted(*sitting);
+            }
+        }
+        self.ledger.folded.insert(log, Folded::after(evicted));
+    }
+
+    /// What nodes noted that belongs to no candidate.
+    pub fn notes(&self) -> &BTreeMap<GrantId, String> {
+        const NONE: &BTreeMap<GrantId, String> = &BTreeMap::new();
+        let noted = self.attempts.get(AttemptKey::OF_NO_CANDIDATE);
+        noted.map_or(NONE, |noted| &noted.remainder().incidents)
+    }
+
+    /// Takes back [`Eviction::notes`], after [`Self::restore`].
+    pub fn note(&mut self, notes: BTreeMap<GrantId, String>) {
+        for (id, note) in notes {
+            let record = Record {
+                when: When {
+                    at: Instant(0),
+                    elapsed_ms: 0,
+                    error_ms: 0,
+                },
+                attempt: AttemptKey::OF_NO_CANDIDATE,
+                event: Event::Incident { id, note },
+            };
+            self.attempts.apply(NodeId(0), &record);
+        }
+    }
+
+    /// Whether the frame that ends at `sequence` is evicted.
+    pub fn is_evicted_at(&self, log: &LogId, sequence: Sequence) -> bool {
+        let folded = self.ledger.folded.get(log);
+        folded.is_some_and(|folded| folded.is_evicted_at(sequence))
+    }
+
+    /// The evicted frames that a command refers to, as a range of sequences for each log. [`Self::prefetch`] them before the
+    /// command is applied.
+    pub fn frames_to_prefetch(&self, command: &Command) -> BTreeMap<LogId, (Sequence, Sequence)> {
+        let ends: Vec<(LogId, Sequence)> = match command {
+            Command::Frames { frames } => frames.iter().filter_map(|bytes| Frame::end_of(bytes)).collect(),
+            Command::NoteHead(signed) => vec![(signed.checkpoint.log, signed.checkpoint.head.sequence)],
+            _ => Vec::new(),
+        };
+        let mut wanted: BTreeMap<LogId, (Sequence, Sequence)> = BTreeMap::new();
+        for (log, end) in ends
+            .into_iter()
+            .filter(|(log, end)| self.is_evicted_at(log, *end))
+        {
+            let (from, to) = wanted.entry(log).or_insert((end, end));
+            (*from, *to) = (end.min(*from), end.max(*to));
+        }
+        wanted
+    }
+
+    /// Keeps the mark of an evicted frame for the command that is applied next.
+    pub fn prefetch(&mut self, frame: &Frame) {
+        let marks = self.ledger.prefetched.entry(frame.log()).or_default();
+        marks.insert(frame.last(), mark(frame.hash()));
+    }
+}

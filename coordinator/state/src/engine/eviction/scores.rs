@@ -1,0 +1,62 @@
+//! Eviction of scores: their rows stay on disk, and memory holds only which sets exist and how large they are. They are loaded
+//! before they are read, and before a command adds to them.
+
+use std::collections::BTreeSet;
+
+use protocol::{ids::SittingId, time::Instant};
+
+use crate::{
+    state::State,
+    storage::{
+        row::key_bytes,
+        table::{RestoreError, Tag},
+    },
+};
+
+impl State {
+    /// After [`Self::restore`] without the rows of scores: marks all of them as evicted. `count` gives the number of rows in a
+    /// set, by its [`crate::set_of`].
+    pub fn mark_scores_evicted(&mut self, count: impl Fn(&[u8]) -> u32) {
+        for (set, rows) in &mut self.scores.counts {
+            *rows = count(&key_bytes(Tag::Scores as u8, set));
+            self.scores.evicted.insert(set.sitting);
+        }
+    }
+
+    /// Evicts the scores of sittings that closed before `before` and that nobody is reading.
+    pub fn evict_scores(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) {
+        let is_over = |id| {
+            self.sitting(id)
+                .is_some_and(|sitting| self.last_close(sitting) < before)
+        };
+        let scored = self.scores.counts.keys().map(|set| set.sitting);
+        let due: BTreeSet<SittingId> = scored
+            .filter(|id| !self.scores.evicted.contains(id) && is_over(*id) && !is_wanted(*id))
+            .collect();
+        if !due.is_empty() {
+            self.scores.rows.unload(|(set, _)| due.contains(&set.sitting));
+            self.scores.evicted.extend(due);
+        }
+    }
+
+    /// The key prefix of a sitting's score rows if they are evicted; `None` while they are loaded.
+    pub fn evicted_scores_prefix(&self, sitting: SittingId) -> Option<Vec<u8>> {
+        self.scores
+            .evicted
+            .contains(&sitting)
+            .then(|| key_bytes(Tag::Scores as u8, &sitting))
+    }
+
+    /// Puts back all rows under [`Self::evicted_scores_prefix`].
+    pub fn load_scores(
+        &mut self,
+        sitting: SittingId,
+        rows: Vec<(Vec<u8>, Vec<u8>)>,
+    ) -> Result<(), RestoreError> {
+        for (key, value) in rows {
+            self.scores.rows.load(key.get(1..).unwrap_or_default(), &value)?;
+        }
+        self.scores.evicted.remove(&sitting);
+        Ok(())
+    }
+}

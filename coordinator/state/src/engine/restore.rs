@@ -1,0 +1,178 @@
+//! The state as rows, and back. Merged attempts are not among them: after [`State::restore`] each stored frame goes
+//! through [`State::refold`], log by log in order, and then [`State::unfolded`] must be empty.
+
+use std::sync::Arc;
+
+use protocol::{
+    frame::Frame,
+    ids::{CandidateId, LogId, Sequence},
+    watermark::Watermark,
+};
+
+use crate::{
+    state::State,
+    storage::{
+        any_table::{AnyTable, Tables},
+        paged_table::{RowSource, StoredRow},
+        row::RowKey,
+        table::{RestoreError, Tag},
+    },
+    tables::ledger::RefoldError,
+};
+
+impl State {
+    /// All rows in the order of their keys, but for evicted scores.
+    pub fn rows(&self) -> impl Iterator<Item = StoredRow> {
+        let mut tables: Vec<_> = self.tables().map(|table| (table.tag(), table.rows())).collect();
+        tables.sort_by_key(|(tag, _)| *tag);
+        tables.into_iter().flat_map(|(_, rows)| rows)
+    }
+
+    /// The state from its rows, in any order. It stays wholly in memory.
+    pub fn restore(rows: impl IntoIterator<Item = StoredRow>) -> Result<Self, RestoreError> {
+        Self::new().with_rows(rows)
+    }
+
+    /// The state from the rows that `source` holds, in the order of their keys. Large tables are indexed and left on the disk.
+    pub fn restore_paged(
+        rows: impl IntoIterator<Item = StoredRow>,
+        source: &Arc<dyn RowSource>,
+    ) -> Result<Self, RestoreError> {
+        let mut state = Self::new();
+        for table in state.paged_tables_mut() {
+            table.attach(source.clone());
+        }
+        state.with_rows(rows)
+    }
+
+    fn with_rows(mut self, rows: impl IntoIterator<Item = StoredRow>) -> Result<Self, RestoreError> {
+        for (key, value) in rows {
+            let (&tag, key) = key.split_first().ok_or(RestoreError::Key { table: 0 })?;
+            self.table_mut(tag)
+                .ok_or(RestoreError::Table(tag))?
+                .load(key, &value)?;
+            // Now, while the row is in memory.
+            match CandidateId::read(key) {
+                Some(id) if tag == Tag::Candidates as u8 => self.registry.index(id),
+                Some(id) if tag == Tag::NumberHistories as u8 => self.roster_history.index(id),
+                Some(_) | None => self.index_exam_row(tag, key),
+            }
+        }
+        self.registry.index_empty_pages();
+        for id in self.sittings().map(|sitting| sitting.id).collect::<Vec<_>>() {
+            self.registry.index_sitting(id);
+        }
+        for id in self.registry.nodes.iter().map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.registry.index_node(id);
+        }
+        self.scores.index();
+        Ok(self)
+    }
+
+    /// Folds a stored frame into the merged attempts, after [`Self::restore`].
+    pub fn refold(&mut self, frame: &Frame) -> Result<(), RefoldError> {
+        self.ledger.refold(frame, &mut self.attempts)
+    }
+
+    /// The logs of which frames are missing: how far each is folded, and how far it must be. A snapshot's receiver
+    /// fetches these; a coordinator that serves must have none.
+    pub fn unfolded(&self) -> Vec<(LogId, Sequence, Watermark)> {
+        self.ledger.unfolded().collect()
+    }
+}
+
+/// Lists the tables outside the subjects. A [`Tag`] that is missing here does not compile.
+macro_rules! tagged_tables {
+    ($($tag:ident => $($field:ident).+,)+) => {
+        impl Tables for State {
+            fn tables(&self) -> impl Iterator<Item = &dyn AnyTable> {
+                [$(&self.$($field).+ as &dyn AnyTable),+].into_iter().chain(self.registry.sites.tables()).chain(self.registry.amendments.venues.tables()).chain(self.subjects.tables())
+            }
+
+            fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn AnyTable> {
+                [$(&mut self.$($field).+ as &mut dyn AnyTable),+].into_iter().chain(self.registry.sites.tables_mut()).chain(self.registry.amendments.venues.tables_mut()).chain(self.subjects.tables_mut())
+            }
+        }
+
+        impl State {
+            fn table_mut(&mut self, tag: u8) -> Option<&mut dyn AnyTable> {
+                match [$(Tag::$tag),+].into_iter().find(|known| *known as u8 == tag) {
+                    $(Some(Tag::$tag) => Some(&mut self.$($field).+),)+
+                    None => self.subjects.tables_mut().chain(self.registry.sites.tables_mut()).chain(self.registry.amendments.venues.tables_mut()).find(|table| table.tag() == tag),
+                }
+            }
+        }
+    };
+}
+
+tagged_tables! {
+    Counters => registry.counters,
+    Cluster => registry.cluster,
+    Districts => registry.districts,
+    Nodes => registry.nodes,
+    Coordinators => registry.coordinators,
+    Joins => registry.joins,
+    Candidates => registry.candidates,
+    Pages => registry.pages,
+    BlobHeads => blobs.heads,
+    BlobChunks => blobs.chunks,
+    Papers => registry.papers,
+    AnswerKeys => registry.answer_keys,
+    Sittings => registry.sittings,
+    Releases => registry.releases,
+    Watermarks => ledger.watermarks,
+    Forks => ledger.forks,
+    ScoreSets => scores.sets,
+    Scores => scores.rows,
+    Alarms => alarms,
+    Audit => audit.lines,
+    Evidence => evidence.keys,
+    Heads => evidence.heads,
+    Marks => marks.scripts,
+    Tolerances => marks.tolerances,
+    Officers => registry.consent.officers,
+    Approvals => registry.consent.approvals,
+    Authorised => registry.consent.authorised,
+    Schedules => registry.consent.schedules,
+    Withdrawals => registry.consent.withdrawals,
+    Checks => registry.gates.checks,
+    Gates => registry.gates.of_sittings,
+    Versions => registry.gates.versions,
+    Hosts => registry.hosts,
+    Moves => registry.moves,
+    Level => registry.level,
+    Left => registry.left,
+    FormerKeys => registry.former_keys,
+    Lost => registry.lost,
+    Certificates => registry.certificates,
+    Authorities => registry.authorities,
+    Reopenings => registry.reopenings,
+    OpsUrls => registry.ops_urls,
+    Needs => registry.needs,
+    NeedsPages => registry.needs_pages,
+    Web => registry.web,
+    ScoreRecords => scores.records,
+    Decisions => decisions.items,
+    RosterSnapshots => roster_history.snapshots,
+    NumberHistories => roster_history.numbers,
+    CorrectedNames => roster_history.corrections,
+    WithdrawnMarks => marks.withdrawn,
+    FormerDistrictNames => registry.former_district_names,
+    Removals => removals.numbers,
+    Amendments => registry.amendments.by_district,
+    SittingRevisions => registry.amendments.revisions,
+    Replacements => registry.amendments.replacements,
+    LostAmendments => registry.amendments.lost,
+    TelephoneKeys => registry.amendments.telephone_keys,
+    Accounts => registry.access.accounts,
+    Tokens => registry.access.tokens,
+    Strict => registry.access.strict,
+    AuditChain => audit.chain,
+    Claims => duty.claims,
+    Backups => duty.backups,
+    Seats => registry.seats,
+    SeatsPages => registry.seats_pages,
+    Choices => registry.choices,
+    ChoicesPages => registry.choices_pages,
+    Electives => registry.electives,
+}

@@ -1,0 +1,361 @@
+//! The feed of a site: which documents it must have, each with a revision, so that a node goes on after the last one it stored.
+//!
+//! No two documents of a district's own site share a revision, because the oldest nodes rely on that. A venue gets the sittings and
+//! papers of an exam at the revision of its first candidate there.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::{
+    amendment::SittingAmendment,
+    exam::{EditionNotice, SignedEdition},
+    feed::{
+        Directory, District, Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, PaperNotice,
+        RosterPage, Withdrawal,
+    },
+    ids::{CandidateId, DistrictId, NodeId, PaperRef, Revision},
+    site::Site,
+    sitting::Sitting,
+    time::Instant,
+};
+
+use crate::{
+    state::State,
+    storage::row::Offset,
+    subjects::{closing::Stage, retirement::Audience},
+    tables::registry::{NodeRow, SittingRow},
+};
+
+impl State {
+    /// The documents of a site newer than `after`, oldest first: `max`, and those that share the last one's revision. None for an
+    /// unknown district.
+    pub fn feed(&self, audience: impl Into<Audience>, after: Revision, max: usize) -> Vec<FeedEntry> {
+        let audience = audience.into();
+        // Every node asks after every delivery.
+        if after >= self.revision() {
+            return Vec::new();
+        }
+        let mut index = self.feed_index_for(audience);
+        index.retain(|(revision, _)| *revision > after);
+        index.sort_unstable();
+        let last = index.iter().take(max).next_back().map(|(revision, _)| *revision);
+        index.retain(|(revision, _)| Some(*revision) <= last);
+        index
+            .into_iter()
+            .filter_map(|(revision, key)| {
+                let document = self.document_for(audience, key)?;
+                Some(FeedEntry { revision, document })
+            })
+            .collect()
+    }
+
+    /// The roster pages that a node need not be asked about, because reading those of all years at each connection would take minutes.
+    ///
+    /// After a restore, one revision can stand for two contents. But a node that holds a sitting exactly as it is here, with its random
+    /// secret, had this centre's history then. If that sitting closed before `before`, older pages are compared by their revisions alone.
+    pub fn settled_pages(
+        &self,
+        site: impl Into<Site>,
+        held: &BTreeMap<DocumentKey, HeldDocument>,
+        before: Instant,
+    ) -> BTreeSet<DocumentKey> {
+        let site = site.into();
+        let over = self
+            .sittings_at(site)
+            .filter(|(row, _)| self.last_close(&row.sitting) < before);
+        let shared = over.filter_map(|(row, since)| {
+            let (key, revision) = (DocumentKey::Sitting(row.sitting.id), row.revision.max(since));
+            let entry = FeedEntry {
+                revision,
+                document: self.document(site, key)?,
+            };
+            (*held.get(&key)? == HeldDocument::of(&entry)).then_some(revision)
+        });
+        let shared = shared.max().unwrap_or_default();
+        let is_settled = |(revision, key): &(Revision, DocumentKey)| {
+            matches!(
+                key,
+                DocumentKey::Roster(_)
+                    | DocumentKey::Needs(_)
+                    | DocumentKey::Seats(_)
+                    | DocumentKey::Choices(_)
+                    | DocumentKey::Entrants(..)
+            ) && *revision < shared
+                && held.get(key).is_some_and(|theirs| theirs.revision == *revision)
+        };
+        self.feed_index(site)
+            .into_iter()
+            .filter(is_settled)
+            .map(|(_, key)| key)
+            .collect()
+    }
+
+    /// The feed's latest revision. A node that has every document up to it has all there is.
+    pub fn revision(&self) -> Revision {
+        self.registry.counters().revision
+    }
+
+    /// Which documents a site has, and since when. Building them comes after, only for those that are asked for.
+    pub fn feed_index(&self, site: impl Into<Site>) -> Vec<(Revision, DocumentKey)> {
+        let (registry, site) = (&self.registry, site.into());
+        let (district, own) = (site.district, registry.site_revisions(site));
+        let Some(row) = registry.districts.get(&district) else {
+            return Vec::new();
+        };
+        let mut index = vec![(row.revision.max(own.token_key), DocumentKey::District)];
+        let directory = registry.counters().directory.max(own.directory);
+        let single = [
+            (Some(own.info), DocumentKey::Site),
+            (Some(directory), DocumentKey::Directory),
+            (
+                registry.former_token_keys(site).map(|(revision, _)| revision),
+                DocumentKey::FormerKeys,
+            ),
+            (
+                registry.telephone_key(site).map(|(revision, _)| revision),
+                DocumentKey::TelephoneKey,
+            ),
+            (
+                registry.authorities.get(&()).map(|row| row.revision),
+                DocumentKey::Authorities,
+            ),
+            (
+                registry.reopenings_at(site).map(|row| row.revision),
+                DocumentKey::Reopenings,
+            ),
+            (
+                registry.web_at(site).map(|(_, row)| row.revision).max(),
+                DocumentKey::WebCertificates,
+            ),
+        ];
+        let single = single
+            .into_iter()
+            .filter_map(|(revision, key)| Some((revision?, key)));
+        index.extend(single.filter(|(revision, _)| *revision > Revision(0)));
+        let codes = self.hall_codes_revision(district);
+        index.extend(codes.map(|revision| (revision, DocumentKey::HallCodes)));
+        if site.venue.is_none() {
+            index.extend(self.roster_documents(district));
+        }
+        index.extend(self.exam_documents(site));
+        index.extend(self.lock_documents());
+        index.extend(self.edition_documents());
+        index.extend(self.sitting_documents(site));
+        index
+    }
+
+    fn roster_documents(&self, district: DistrictId) -> impl Iterator<Item = (Revision, DocumentKey)> {
+        let registry = &self.registry;
+        let kinds = [
+            (
+                &registry.needs_pages,
+                DocumentKey::Needs as fn(u32) -> DocumentKey,
+            ),
+            (&registry.seats_pages, DocumentKey::Seats),
+            (&registry.choices_pages, DocumentKey::Choices),
+            (&registry.pages, DocumentKey::Roster),
+        ];
+        kinds.into_iter().flat_map(move |(pages, key)| {
+            let own = pages.range((district, Offset(0))..=(district, Offset(u32::MAX)));
+            own.map(move |((_, page), row)| (row.revision, key(page.0)))
+        })
+    }
+
+    /// A site's sittings with their changes and gates, and each paper with the earliest sitting that needs it.
+    fn sitting_documents(&self, site: Site) -> Vec<(Revision, DocumentKey)> {
+        let (registry, mut index, mut papers) = (&self.registry, Vec::new(), BTreeSet::new());
+        for (row, since) in self.sittings_at(site) {
+            let (id, paper) = (row.sitting.id, row.sitting.paper);
+            let mut add = |key, revision: Option<Revision>, earliest: Revision| {
+                index.extend(revision.map(|revision| (revision.max(earliest).max(since), key)));
+            };
+            let amendment = registry.amendment_row(id, site);
+            add(DocumentKey::Sitting(id), Some(row.revision), since);
+            add(
+                DocumentKey::Amendment(id),
+                amendment.map(|row| row.revision),
+                since,
+            );
+            add(
+                DocumentKey::Gate(id),
+                registry.gate(id, site).map(|row| row.revision),
+                since,
+            );
+            if papers.insert(paper) {
+                let (gates, withdrawal) = (&registry.gates, registry.consent.withdrawals.get(&paper));
+                add(
+                    DocumentKey::Paper(paper),
+                    registry.papers.get(&paper).map(|row| row.revision),
+                    row.paper_revision(),
+                );
+                add(
+                    DocumentKey::Release(paper),
+                    registry.releases.get(&paper).map(|row| row.revision),
+                    row.release_revision(),
+                );
+                add(
+                    DocumentKey::Check(paper),
+                    gates.checks.get(&paper).map(|row| row.revision),
+                    gates.check_revision(row),
+                );
+                add(
+                    DocumentKey::Withdrawal(paper),
+                    withdrawal.map(|row| row.revision),
+                    gates.withdrawal_revision(row),
+                );
+            }
+        }
+        index
+    }
+
+    /// The sittings that a site gets, each with the revision before which it did not.
+    pub(crate) fn sittings_at(&self, site: Site) -> impl Iterator<Item = (&SittingRow, Revision)> {
+        let all = self.registry.sittings_in(site.district);
+        all.filter_map(move |row| Some((row, self.has_sitting_since(site, &row.sitting)?)))
+    }
+
+    /// For a sitting of the site's district. A venue gets only the exams in which it has or had candidates.
+    pub(crate) fn has_sitting_since(&self, site: Site, sitting: &Sitting) -> Option<Revision> {
+        match site.venue {
+            Some(_) => self.has_exam_since(site, sitting.exam()?),
+            None => Some(Revision(0)),
+        }
+    }
+
+    /// Builds one document of [`Self::feed_index`]; `None` if what it tells of does not exist.
+    pub fn document(&self, site: impl Into<Site>, key: DocumentKey) -> Option<Document> {
+        let (registry, site) = (&self.registry, site.into());
+        let district = site.district;
+        Some(match key {
+            DocumentKey::District => Document::District(self.district_document(site)?),
+            DocumentKey::Site => Document::Site(registry.site_info(site)?),
+            DocumentKey::FormerKeys => Document::FormerKeys(registry.former_token_keys(site)?.1),
+            DocumentKey::Authorities => {
+                Document::Authorities(registry.cluster.get(&())?.ca_certificate.clone())
+            }
+            DocumentKey::Reopenings => Document::Reopenings(registry.reopenings_at(site)?.orders.clone()),
+            DocumentKey::WebCertificates => {
+                let chains = registry.web_at(site).map(|(node, row)| (node, row.chain.clone()));
+                Document::WebCertificates(chains.collect())
+            }
+            DocumentKey::Directory => Document::Directory(self.directory_at(site)),
+            DocumentKey::Roster(page) => Document::Roster(self.roster_page(district, page)),
+            DocumentKey::Entrants(exam, page) => Document::Entrants(self.entrants_page(site, exam, page)),
+            DocumentKey::ExamTitle(exam) => {
+                Document::ExamTitle(exam, self.exam(exam)?.settings.title.clone())
+            }
+            DocumentKey::Lock(exam) => Document::Lock(self.exam_lock(site, exam)?),
+            DocumentKey::Edition(named) => Document::Edition(self.edition_notice(district, named)?),
+            // Only `document_for` knows who may get it.
+            DocumentKey::Retired => return None,
+            DocumentKey::HallCodes => Document::HallCodes(self.hall_codes(district)?),
+            DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
+            DocumentKey::Seats(page) => Document::Seats(registry.seats_page(district, page)),
+            DocumentKey::Sitting(id) => match (self.sitting(id)?.clone(), self.replacement(id)) {
+                (sitting, Some(replacement)) => Document::Replacement(sitting, replacement.clone()),
+                (sitting, None) => Document::Sitting(sitting),
+            },
+            DocumentKey::Amendment(sitting) => Document::Amendment(SittingAmendment {
+                sitting,
+                order_secret: self.sitting(sitting)?.order_secret,
+                amendment: registry.amendment_row(sitting, site)?.amendment.clone(),
+            }),
+            DocumentKey::TelephoneKey => Document::TelephoneKey(self.telephone_key(site)?),
+            DocumentKey::Choices(page) => Document::Choices(registry.choices_page(district, page)),
+            DocumentKey::Paper(paper) => match (self.paper_notice(paper)?, self.electives(paper)) {
+                (notice, Some(electives)) => Document::ElectivePaper(notice, electives.clone()),
+                (notice, None) => Document::Paper(notice),
+            },
+            DocumentKey::Release(paper) => Document::Release(registry.release(paper)?),
+            DocumentKey::Gate(sitting) => Document::Gate(registry.gate(sitting, site)?.gate.clone()),
+            DocumentKey::Check(paper) => Document::Check(registry.gates.checks.get(&paper)?.check),
+            DocumentKey::Withdrawal(paper) => Document::Withdrawal(Withdrawal {
+                paper,
+                reason: registry.consent.withdrawals.get(&paper)?.reason.clone(),
+            }),
+        })
+    }
+
+    /// Like an exam's title, they go to every district: any one node can then tell a restored centre of a closing.
+    fn edition_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
+        self.all_editions().filter_map(|(exam, row)| match &row.stage {
+            Stage::Signed(signature, revision) => {
+                let named = SignedEdition::new(exam, row.edition.number, signature.mac);
+                Some((*revision, DocumentKey::Edition(named)))
+            }
+            Stage::Writing | Stage::TakingBack(_) => None,
+        })
+    }
+
+    fn edition_notice(&self, district: DistrictId, named: SignedEdition) -> Option<EditionNotice> {
+        let row = self.edition(named.exam, named.number)?;
+        let closed = row.edition.sittings.iter().filter_map(|id| self.sitting(*id));
+        let theirs = closed.filter(|sitting| sitting.districts.contains(&district));
+        (row.signature()?.mac == named.mac).then(|| EditionNotice::new(named, theirs))
+    }
+
+    fn district_document(&self, site: Site) -> Option<District> {
+        Some(District {
+            id: site.district,
+            name: self.registry.districts.get(&site.district)?.name.clone(),
+            token_key: self.registry.token_key(site),
+            code_key: self.registry.shared_keys().1,
+        })
+    }
+
+    /// All nodes that have joined and not left, and the coordinators that are there.
+    pub fn directory(&self) -> Directory {
+        self.directory_of(self.nodes())
+    }
+
+    /// The same as a site's nodes get it. Until sites have their own keys, older coordinators may send them the whole.
+    fn directory_at(&self, site: Site) -> Directory {
+        if self.has_site_keys() {
+            self.directory_of(self.nodes_at(site))
+        } else {
+            self.directory()
+        }
+    }
+
+    fn directory_of<'a>(&self, nodes: impl Iterator<Item = (NodeId, &'a NodeRow)>) -> Directory {
+        let coordinators = self.registry.coordinators.values();
+        Directory {
+            nodes: nodes.filter_map(|(id, row)| node_entry(id, row)).collect(),
+            coordinators: coordinators
+                .filter(|row| !row.removed)
+                .map(|row| row.entry.clone())
+                .collect(),
+        }
+    }
+
+    fn roster_page(&self, district: DistrictId, page: u32) -> RosterPage {
+        let held = self.registry.page_index.get(&(district, Offset(page)));
+        let candidates = held
+            .into_iter()
+            .flatten()
+            .filter_map(|id| self.candidate(CandidateId(id)).cloned())
+            .collect();
+        RosterPage { page, candidates }
+    }
+
+    fn paper_notice(&self, paper: PaperRef) -> Option<PaperNotice> {
+        let row = self.registry.papers.get(&paper)?;
+        Some(PaperNotice {
+            paper,
+            blob: row.blob,
+            bytes: row.bytes,
+            outline: row.outline.clone(),
+        })
+    }
+}
+
+fn node_entry(id: NodeId, row: &NodeRow) -> Option<NodeEntry> {
+    let contact = row.contact.as_ref()?;
+    Some(NodeEntry {
+        id,
+        name: row.name.clone(),
+        district: row.district,
+        link_address: contact.link_address.clone(),
+        candidate_url: contact.candidate_url.clone(),
+        signing_key: contact.signing_key,
+    })
+}

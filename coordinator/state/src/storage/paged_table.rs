@@ -1,0 +1,356 @@
+//! A table that grows with the years. It is read like [`crate::storage::table::Table`], but only the pages in use are in memory: a page is a range
+//! of keys, and the first access to an evicted one reads it from the [`RowSource`].
+//!
+//! Each coordinator cuts and evicts pages by itself. No result may depend on either.
+
+use std::{
+    collections::BTreeMap,
+    fmt::Debug,
+    hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
+    ops::{Bound, RangeBounds},
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicU32, Ordering::Relaxed},
+    },
+};
+
+use serde::{Serialize, de::DeserializeOwned};
+
+use crate::{
+    model::effects::Changes,
+    storage::{
+        row::{RowKey, key_bytes, value_bytes},
+        table::{RestoreError, decode_row},
+    },
+};
+
+/// A row's key and value as they are stored.
+pub type StoredRow = (Vec<u8>, Vec<u8>);
+
+/// Where evicted pages are read from.
+pub trait RowSource: Debug + Send + Sync {
+    /// The stored rows from `first` to `last`, both included. Blocks.
+    fn read(&self, first: &[u8], last: &[u8]) -> Result<Vec<StoredRow>, String>;
+
+    /// A page cannot be read, or is not what was evicted. The state must not be used any more; the reader panics next.
+    fn fail(&self, why: &str);
+}
+
+/// How large a table's pages are, and how many of them [`Evict::evict`] leaves in memory.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Paging {
+    pub(crate) rows: usize,
+    pub(crate) loaded_max: usize,
+}
+
+impl Paging {
+    /// Room for the largest roster file, so that nothing is read twice while it is worked on.
+    pub(crate) const SMALL_ROWS: Self = Self {
+        rows: 256,
+        loaded_max: 6_000,
+    };
+    /// Pages of 1 MiB.
+    pub(crate) const BLOB_CHUNKS: Self = Self {
+        rows: 16,
+        loaded_max: 256,
+    };
+}
+
+#[derive(Debug)]
+pub(crate) struct PagedTable<K, V> {
+    pub(crate) tag: u8,
+    paging: Paging,
+    /// By their lowest key. Their ranges do not overlap.
+    pages: BTreeMap<K, Page<K, V>>,
+    len: usize,
+    tick: AtomicU32,
+    /// Without one, nothing is evicted.
+    source: Option<Arc<dyn RowSource>>,
+}
+
+/// Each value with the [`checksum`] of its stored row.
+type Rows<K, V> = BTreeMap<K, (V, u64)>;
+
+#[derive(Debug)]
+struct Page<K, V> {
+    /// No key is greater.
+    last: K,
+    rows: OnceLock<Rows<K, V>>,
+    /// The sum of the rows' checksums when they were evicted.
+    sum: u64,
+    used_at_tick: AtomicU32,
+}
+
+/// What the state does to all its paged tables alike.
+pub(crate) trait Evict {
+    fn attach(&mut self, source: Arc<dyn RowSource>);
+
+    /// Advances the table's clock, and says whether [`Self::evict`] has work.
+    fn tick(&self, idle_ticks: u32) -> bool;
+
+    /// Evicts the pages that are idle for so long, and the least recently used beyond the bound. The source must have all their rows.
+    /// Returns the rows, which take a while to drop.
+    fn evict(&mut self, idle_ticks: u32) -> Box<dyn Send>;
+
+    fn loaded_rows(&self) -> usize;
+}
+
+impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
+    pub(crate) fn new(tag: impl Into<u8>) -> Self {
+        Self::with_paging(tag, Paging::SMALL_ROWS)
+    }
+
+    pub(crate) fn with_paging(tag: impl Into<u8>, paging: Paging) -> Self {
+        Self {
+            tag: tag.into(),
+            paging,
+            pages: BTreeMap::new(),
+            len: 0,
+            tick: AtomicU32::new(0),
+            source: None,
+        }
+    }
+
+    pub(crate) fn put(&mut self, changes: &mut Changes, key: K, value: V) {
+        let (stored_key, stored) = (key_bytes(self.tag, &key), value_bytes(&value));
+        self.insert(key, value, checksum(&stored_key[1..], &stored));
+        changes.rows.insert(stored_key, Some(stored));
+    }
+
+    pub(crate) fn remove(&mut self, changes: &mut Changes, key: &K) {
+        if self.contains(key) {
+            let mut rows = self.take_page(key);
+            rows.remove(key);
+            self.add_page(rows);
+            self.len -= 1;
+            changes.rows.insert(key_bytes(self.tag, key), None);
+        }
+    }
+
+    /// Takes a stored row (without its tag) in. Of rows that come in order, only the last page stays in memory.
+    pub(crate) fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
+        let ((decoded_key, decoded), len) = (decode_row(self.tag, key, value)?, self.len);
+        self.insert(decoded_key, decoded, checksum(key, value));
+        if self.len == len {
+            return Err(RestoreError::Key { table: self.tag });
+        }
+        if self.source.is_some()
+            && let Some(full) = self.pages.values_mut().nth_back(1)
+        {
+            full.evict();
+        }
+        Ok(())
+    }
+
+    pub(crate) fn get(&self, key: &K) -> Option<&V> {
+        let page = self
+            .pages
+            .range(..=key)
+            .next_back()
+            .filter(|(_, page)| *key <= page.last)?;
+        self.rows_of(page).get(key).map(|(value, _)| value)
+    }
+
+    pub(crate) fn contains(&self, key: &K) -> bool {
+        self.get(key).is_some()
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.len
+    }
+
+    /// Loads each page when the iterator reaches it.
+    pub(crate) fn range<R: RangeBounds<K>>(&self, range: R) -> impl DoubleEndedIterator<Item = (&K, &V)> {
+        let keys = (range.start_bound().cloned(), range.end_bound().cloned());
+        let around_start = match &keys.0 {
+            Bound::Included(key) | Bound::Excluded(key) => self
+                .pages
+                .range(..=key)
+                .next_back()
+                .filter(|(_, page)| *key <= page.last),
+            Bound::Unbounded => None,
+        };
+        let from = around_start.map_or(keys.0.as_ref(), |(first, _)| Bound::Included(first));
+        let pages = self.pages.range::<K, _>((from, keys.1.as_ref()));
+        pages
+            .flat_map(move |page| self.rows_of(page).range(keys.clone()))
+            .map(|(key, (value, _))| (key, value))
+    }
+
+    /// All rows as they are stored. Loads the whole table.
+    pub(crate) fn rows(&self) -> impl Iterator<Item = StoredRow> {
+        self.range(..)
+            .map(|(key, value)| (key_bytes(self.tag, key), value_bytes(value)))
+    }
+
+    fn insert(&mut self, key: K, value: V, checksum: u64) {
+        let is_appended = self
+            .pages
+            .last_key_value()
+            .is_some_and(|(_, page)| page.last < key);
+        let mut rows = self.take_page(&key);
+        self.len += usize::from(rows.insert(key, (value, checksum)).is_none());
+        if rows.len() > self.paging.rows {
+            // Appending leaves full pages behind.
+            let kept = if is_appended {
+                self.paging.rows
+            } else {
+                rows.len() / 2
+            };
+            if let Some(at) = rows.keys().nth(kept).cloned() {
+                self.add_page(rows.split_off(&at));
+            }
+        }
+        self.add_page(rows);
+    }
+
+    /// Removes the page that has this key or would get it, and returns its rows.
+    fn take_page(&mut self, key: &K) -> Rows<K, V> {
+        let Some(page) = self
+            .pages
+            .range(..=key)
+            .next_back()
+            .or_else(|| self.pages.first_key_value())
+        else {
+            return Rows::new();
+        };
+        self.rows_of(page);
+        let first = page.0.clone();
+        self.pages
+            .remove(&first)
+            .and_then(|page| page.rows.into_inner())
+            .expect("it was loaded just now")
+    }
+
+    fn add_page(&mut self, rows: Rows<K, V>) {
+        if let (Some(first), Some(last)) = (rows.keys().next().cloned(), rows.keys().next_back().cloned()) {
+            let used_at_tick = self.tick.load(Relaxed).into();
+            self.pages.insert(
+                first,
+                Page {
+                    last,
+                    rows: rows.into(),
+                    sum: 0,
+                    used_at_tick,
+                },
+            );
+        }
+    }
+
+    fn rows_of<'a>(&self, (first, page): (&K, &'a Page<K, V>)) -> &'a Rows<K, V> {
+        page.used_at_tick.store(self.tick.load(Relaxed), Relaxed);
+        page.rows.get_or_init(|| {
+            let source = self.source.as_deref().expect("only a table with a source evicts");
+            // To go on without the rows would be a wrong result, or a replica that differs from the others.
+            self.read(source, first, page)
+                .inspect_err(|why| source.fail(why))
+                .expect("the disk keeps what was written")
+        })
+    }
+
+    fn read(&self, source: &dyn RowSource, first: &K, page: &Page<K, V>) -> Result<Rows<K, V>, String> {
+        let tag = self.tag;
+        let decode = |(key, value): StoredRow| {
+            let key = key.get(1..).unwrap_or_default();
+            decode_row(self.tag, key, &value)
+                .map(|(decoded_key, decoded)| (decoded_key, (decoded, checksum(key, &value))))
+        };
+        let stored = source.read(&key_bytes(tag, first), &key_bytes(tag, &page.last))?;
+        let rows = stored
+            .into_iter()
+            .map(decode)
+            .collect::<Result<_, _>>()
+            .map_err(|error| error.to_string())?;
+        if sum(&rows) != page.sum {
+            return Err(format!(
+                "stored rows of table {tag} are missing or altered; restart this coordinator, and it takes them from the others"
+            ));
+        }
+        Ok(rows)
+    }
+
+    /// The first keys of the pages to evict.
+    fn due(&self, idle_ticks: u32) -> Vec<K> {
+        let now = self.tick.load(Relaxed);
+        let loaded = self
+            .pages
+            .iter()
+            .filter(|(_, page)| self.source.is_some() && page.rows.get().is_some());
+        let mut by_age: Vec<_> = loaded
+            .map(|(first, page)| (now.saturating_sub(page.used_at_tick.load(Relaxed)), first))
+            .collect();
+        by_age.sort_unstable_by_key(|(age, _)| *age);
+        let kept = by_age
+            .partition_point(|(age, _)| *age < idle_ticks)
+            .min(self.paging.loaded_max);
+        by_age[kept..].iter().map(|(_, first)| K::clone(first)).collect()
+    }
+}
+
+impl<K: RowKey + Send + 'static, V: Serialize + DeserializeOwned + Send + 'static> Evict
+    for PagedTable<K, V>
+{
+    fn attach(&mut self, source: Arc<dyn RowSource>) {
+        self.source = Some(source);
+    }
+
+    fn tick(&self, idle_ticks: u32) -> bool {
+        self.tick.fetch_add(1, Relaxed);
+        !self.due(idle_ticks).is_empty()
+    }
+
+    fn evict(&mut self, idle_ticks: u32) -> Box<dyn Send> {
+        let due = self.due(idle_ticks);
+        Box::new(
+            due.iter()
+                .filter_map(|first| self.pages.get_mut(first)?.evict())
+                .collect::<Vec<_>>(),
+        )
+    }
+
+    fn loaded_rows(&self) -> usize {
+        self.pages
+            .values()
+            .filter_map(|page| page.rows.get())
+            .map(Rows::len)
+            .sum()
+    }
+}
+
+/// The copy is wholly in memory, because the source follows only the original's changes.
+impl<K: RowKey, V: Serialize + DeserializeOwned + Clone> Clone for PagedTable<K, V> {
+    fn clone(&self) -> Self {
+        let mut copy = Self {
+            len: self.len,
+            ..Self::with_paging(self.tag, self.paging)
+        };
+        for page in &self.pages {
+            copy.add_page(self.rows_of(page).clone());
+        }
+        copy
+    }
+}
+
+impl<K: RowKey, V: Serialize + DeserializeOwned + PartialEq> PartialEq for PagedTable<K, V> {
+    fn eq(&self, other: &Self) -> bool {
+        self.range(..).eq(other.range(..))
+    }
+}
+
+impl<K: RowKey, V: Serialize + DeserializeOwned + Eq> Eq for PagedTable<K, V> {}
+
+impl<K, V> Page<K, V> {
+    fn evict(&mut self) -> Option<Rows<K, V>> {
+        self.rows.take().inspect(|rows| self.sum = sum(rows))
+    }
+}
+
+/// Never stored, so the algorithm may change.
+fn checksum(key: &[u8], value: &[u8]) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one((key, value))
+}
+
+fn sum<K, V>(rows: &Rows<K, V>) -> u64 {
+    rows.values()
+        .fold(0, |sum, (_, checksum)| sum.wrapping_add(*checksum))
+}

@@ -1,0 +1,20 @@
+//! One module for each subject, with its commands, rules, tables, queries, audit wording and golden bytes. [`incidents`] is a short example.
+
+pub mod access;
+pub mod cases;
+pub mod closing;
+pub mod countersigned;
+pub mod departures;
+pub mod exam;
+pub mod hall_codes;
+pub mod incidents;
+pub mod irregularities;
+pub mod keys;
+pub mod locks;
+pub mod plans;
+pub mod portal;
+pub mod publications;
+pub mod retirement;
+pub mod shares;
+pub mod sites;
+pub mod venues;

@@ -1,0 +1,96 @@
+//! A lead from the screening of a closed exam, as a case. It is kept like a hall's incident, under a key that no hall can write.
+
+use std::collections::BTreeSet;
+
+use protocol::{
+    hall::EntryId,
+    hash::Hash,
+    ids::{CandidateId, DistrictId, SittingId},
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{Account, CaseId, IncidentRow, Kind, Source};
+use crate::{
+    model::{
+        bounds::{REASON_BYTES_MAX, count_within, text},
+        effects::Changes,
+        rejection::Rejection,
+    },
+    state::State,
+};
+
+/// The audit entry names each of them.
+pub const LEADS_AT_ONCE_MAX: usize = 20;
+
+/// The largest venue that screening compares.
+const CANDIDATES_MAX: usize = 5_000;
+
+/// Candidates whom a committee should look at.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lead {
+    /// Never a reserve.
+    pub sitting: SittingId,
+    /// Where they sat.
+    pub district: DistrictId,
+    /// [`Kind::Agreement`] or [`Kind::Speed`].
+    pub kind: Kind,
+    /// At least one.
+    pub candidates: BTreeSet<CandidateId>,
+    /// The figures, and how strong they are.
+    pub text: String,
+}
+
+impl State {
+    /// Whether this lead is a case, open or decided.
+    pub fn has_lead(&self, lead: &Lead) -> bool {
+        self.subjects.cases.incidents.contains(&lead.id().key())
+    }
+}
+
+impl Lead {
+    /// It follows from the candidates, so screening again opens no second case about them.
+    pub fn id(&self) -> CaseId {
+        let numbers = self.candidates.iter().flat_map(|id| id.0.to_be_bytes());
+        let Hash(hash) = Hash::sha256(&numbers.collect::<Vec<_>>());
+        CaseId {
+            sitting: self.sitting,
+            district: self.district,
+            source: Source::Lead(EntryId(std::array::from_fn(|at| hash[at]))),
+        }
+    }
+
+    pub(super) fn check(&self, state: &State) -> Result<(), Rejection> {
+        text("a lead's text", &self.text, REASON_BYTES_MAX)?;
+        count_within("candidates of one lead", self.candidates.len(), CANDIDATES_MAX)?;
+        let is_whole = matches!(self.kind, Kind::Agreement | Kind::Speed)
+            && !self.candidates.is_empty()
+            && state.original_of(self.sitting)?.id == self.sitting;
+        is_whole.then_some(()).ok_or_else(|| {
+            Rejection::Invalid(
+                "a lead names candidates of an original sitting, for agreement or speed".into(),
+            )
+        })
+    }
+
+    pub(super) fn open_case(&self, state: &mut State, by: &str, at: Instant, changes: &mut Changes) {
+        if state.has_lead(self) {
+            return;
+        }
+        let account = Account {
+            kind: self.kind,
+            at,
+            by: by.into(),
+            text: self.text.clone(),
+            found: String::new(),
+            statement: String::new(),
+            witnesses: Vec::new(),
+        };
+        let row = IncidentRow {
+            account: Some(account),
+            named: self.candidates.iter().map(|id| id.0).collect(),
+            ..IncidentRow::default()
+        };
+        state.subjects.cases.incidents.put(changes, self.id().key(), row);
+    }
+}

@@ -1,0 +1,135 @@
+//! An exam adopts sittings by batch that are over: their candidates get registrations, and then the sittings name the exam as any of its
+//! own do. So nothing else knows of adopted sittings.
+
+use std::collections::BTreeSet;
+
+use exams::Registration;
+use protocol::{
+    amendment::Replacement,
+    exam::{ExamId, batch_of},
+    ids::{CandidateId, SittingId},
+    sitting::Sitting,
+    time::Instant,
+};
+
+use crate::{
+    model::{effects::Changes, rejection::Rejection},
+    state::State,
+};
+
+impl State {
+    /// The sittings that an exam is adopting.
+    pub fn adopting(&self, exam: ExamId) -> impl Iterator<Item = SittingId> {
+        let all = self.subjects.closings.adopting.iter();
+        all.filter(move |(_, by)| **by == exam)
+            .map(|(sitting, _)| *sitting)
+    }
+
+    /// An exam that is adopting sittings, if any is.
+    pub fn adopting_exam(&self) -> Option<ExamId> {
+        self.subjects.closings.adopting.values().next().copied()
+    }
+
+    /// These sittings with all that must be adopted with them: their reserves and resits, and all sittings of the same papers.
+    pub fn with_related(&self, mut sittings: BTreeSet<SittingId>) -> BTreeSet<SittingId> {
+        loop {
+            let known = || sittings.iter().filter_map(|id| self.sitting(*id));
+            let is_related = |one: &&Sitting| {
+                known().any(|held| held.paper == one.paper || self.first_of(held.id) == self.first_of(one.id))
+            };
+            let more: Vec<_> = self
+                .sittings()
+                .filter(is_related)
+                .map(|one| one.id)
+                .filter(|id| !sittings.contains(id))
+                .collect();
+            if more.is_empty() {
+                return sittings;
+            }
+            sittings.extend(more);
+        }
+    }
+
+    /// The sitting that a reserve or a resit goes back to, or else itself.
+    fn first_of(&self, sitting: SittingId) -> SittingId {
+        match self.replacement(sitting) {
+            Some(Replacement::Reserve { original } | Replacement::Resit { original, .. }) => {
+                self.first_of(*original)
+            }
+            None => sitting,
+        }
+    }
+
+    pub(super) fn check_adoption(
+        &self,
+        exam: ExamId,
+        sittings: &BTreeSet<SittingId>,
+        at: Instant,
+    ) -> Result<(), Rejection> {
+        let name = &self.known_exam(exam)?.name;
+        let refused = |why: String| {
+            Err(Rejection::NotPossible(format!(
+                "exam {name} cannot adopt these sittings: {why}"
+            )))
+        };
+        if self.editions(exam).next().is_some() {
+            return refused("it is closed; create another exam for them".into());
+        }
+        if sittings.is_empty() || self.with_related(sittings.clone()) != *sittings {
+            return refused(
+                "name at least one, with its reserves, resits and all sittings of its paper".into(),
+            );
+        }
+        for id in sittings {
+            let sitting = self.registry.known_sitting(*id)?;
+            if sitting.exam().is_some() || self.subjects.closings.adopting.contains(id) {
+                return refused(format!("sitting {id} is in an exam already"));
+            }
+            if at < self.last_close(sitting) {
+                return refused(format!("sitting {id} has not closed yet"));
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn enlist(&mut self, sitting: SittingId, ids: &[CandidateId], changes: &mut Changes) {
+        let Some(exam) = self.subjects.closings.adopting.get(&sitting).copied() else {
+            return;
+        };
+        let registration = |id: &CandidateId| {
+            let (person, listed) = (self.person(sitting, *id)?, self.roster_entry(*id)?);
+            let one = Registration {
+                name: person.name.into(),
+                roll: person.roll.into(),
+                preferences: vec![person.district],
+                district: Some(person.district),
+                sitting: Some(self.first_of(sitting)),
+                choices: self.choices(*id).clone(),
+                extra_permille: listed.extra_permille,
+                ..Registration::default()
+            };
+            Some((*id, one))
+        };
+        let new = ids.iter().filter_map(registration).collect();
+        self.add_registrations(exam, new, changes);
+        // From now on the registration alone has the name.
+        for id in ids {
+            self.roster_history.corrections.remove(changes, &(sitting, *id));
+        }
+    }
+
+    pub(super) fn finish_adoption(&mut self, exam: ExamId, changes: &mut Changes) {
+        let batch = batch_of(self.exam_name(exam));
+        for id in self.adopting(exam).collect::<Vec<_>>() {
+            self.subjects.closings.adopting.remove(changes, &id);
+            if let Some(held) = self.sitting(id) {
+                let adopted = Sitting {
+                    batch: batch.clone(),
+                    ..held.clone()
+                };
+                let versions = self.versions_of(id).cloned().unwrap_or_default();
+                self.registry.place_planned(adopted, versions, changes);
+            }
+        }
+    }
+}

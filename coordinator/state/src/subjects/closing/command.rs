@@ -1,0 +1,483 @@
+//! The commands that make an edition, and their entries in the audit log.
+
+use std::collections::BTreeSet;
+
+use exams::{
+    Patch,
+    edition::{Edition, Exception, Heads, Scope},
+};
+use numbered::numbered;
+use protocol::{
+    audit::AuditEntry,
+    exam::ExamId,
+    hash::Hash,
+    ids::{CandidateId, SittingId},
+    limits::ROSTER_PAGE_MAX,
+    time::Instant,
+};
+use roaring::RoaringBitmap;
+use serde::{Deserialize, Serialize};
+
+use super::{EditionRow, SHEETS_BYTES_PER_COMMAND_MAX, SheetPart, Stage};
+use crate::{
+    model::{
+        bounds::{REASON_BYTES_MAX, RESIT_CANDIDATES_MAX, count_within, room, size, text},
+        command::{
+            Audit::{Audited, Unaudited},
+            CommandSpec,
+            Retry::{AtMostOnce, Idempotent},
+        },
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording::{list, time},
+    },
+    rules::{Rules, Values},
+    state::State,
+    storage::row::Offset,
+};
+
+/// Of one exam.
+const EDITIONS_MAX: usize = 1000;
+
+/// What closes an exam and changes its sheets.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ClosingCommand {
+    /// Two officers close all of an exam's sittings that are not closed yet. The proposer has checked that nobody can still answer.
+    Close(ExamId, BTreeSet<SittingId>) = 0,
+    /// Two officers admit an exception.
+    Except(ExamId, NewException) = 1,
+    /// Stores sheets of the unsigned edition with this number.
+    Write(ExamId, u32, Vec<SheetPart>) = 2,
+    /// Ends that edition.
+    Sign {
+        /// Whose edition it is.
+        exam: ExamId,
+        /// The edition's number.
+        number: u32,
+        /// [`EditionRow::writes`] from before the signer read the sheets.
+        writes: u64,
+        /// What the signer made of them.
+        signature: Signature,
+        /// The sittings in which they have an attempt.
+        sat: BTreeSet<SittingId>,
+    } = 3,
+    /// Begins, or begins again, to take back an edition with its observer's file. The proposer has checked the file's signature.
+    TakeBack(ExamId, Edition, String) = 4,
+    /// Makes registrations say what the sheets say that are being taken back.
+    Reinstate(ExamId, u32, Vec<(CandidateId, Patch)>) = 5,
+    /// A node has proved that the edition with this number was signed.
+    NoteLost(ExamId, u32) = 6,
+    /// Two officers make sittings by batch an exam's.
+    Adopt(ExamId, BTreeSet<SittingId>) = 7,
+    /// Registers candidates of a sitting that is being adopted.
+    Enlist(SittingId, Vec<CandidateId>) = 8,
+    /// All are registered, so the adopted sittings become the exam's.
+    FinishAdoption(ExamId) = 9,
+    /// The centre was just restored or recovered.
+    NoteRestored = 10,
+}
+
+/// An exception as the first officer asks for it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewException {
+    /// What is admitted, and why.
+    pub exception: Exception,
+    /// The logs as that officer saw them: what arrives later is not approved with it.
+    pub heads: Heads,
+    /// For [`Scope::Details`], one for each of its candidates.
+    pub patches: Vec<(CandidateId, Patch)>,
+}
+
+/// What ends an edition.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Signature {
+    /// The observer's file.
+    pub proof: String,
+    /// The root that it signs.
+    pub root: Hash,
+    /// By this a node proves to a restored centre that the edition exists.
+    pub mac: Hash,
+}
+
+impl Rules for ClosingCommand {
+    fn spec(&self) -> CommandSpec {
+        let (name, retry, audit) = match self {
+            Self::Close(..) => ("close exam", AtMostOnce, Audited),
+            Self::Except(..) => ("admit exception", AtMostOnce, Audited),
+            Self::Write(..) => ("write answer sheets", Idempotent, Unaudited),
+            Self::Sign { .. } => ("sign answer sheets", AtMostOnce, Audited),
+            Self::TakeBack(..) => ("take closing back", AtMostOnce, Audited),
+            Self::Reinstate(..) => ("reinstate registrations", Idempotent, Audited),
+            Self::NoteLost(..) => ("note lost closing", Idempotent, Audited),
+            Self::Adopt(..) => ("adopt sittings", AtMostOnce, Audited),
+            Self::Enlist(..) => ("register candidates of adopted sitting", Idempotent, Unaudited),
+            Self::FinishAdoption(_) => ("finish adoption", Idempotent, Unaudited),
+            Self::NoteRestored => ("note restore", Idempotent, Unaudited),
+        };
+        CommandSpec::new(name, 9, retry, audit)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        matches!(self, Self::Close(..) | Self::Except(..) | Self::Adopt(..))
+    }
+
+    fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
+        match self {
+            Self::Close(exam, sittings) => state.check_close(*exam, sittings, at),
+            Self::Except(exam, new) => state.check_exception(*exam, new),
+            Self::Write(exam, number, parts) => {
+                unsigned(state, *exam, *number)?;
+                size(
+                    "one command's sheets",
+                    parts.iter().map(SheetPart::size).sum(),
+                    SHEETS_BYTES_PER_COMMAND_MAX,
+                )
+            }
+            Self::Sign {
+                exam, number, writes, ..
+            } if unsigned(state, *exam, *number)?.writes != *writes => Err(Rejection::NotPossible(
+                "sheets were written while they were being checked; try again".into(),
+            )),
+            Self::TakeBack(exam, edition, _) => check_take_back(state, *exam, edition),
+            Self::Reinstate(exam, number, patches) => match unsigned(state, *exam, *number)?.stage {
+                Stage::TakingBack(_) => state.check_personal_patches(*exam, patches),
+                Stage::Writing | Stage::Signed(..) => {
+                    Err(Rejection::NotPossible("no closing is being taken back".into()))
+                }
+            },
+            Self::Adopt(exam, sittings) => state.check_adoption(*exam, sittings, at),
+            Self::Enlist(_, ids) => count_within("candidates at once", ids.len(), ROSTER_PAGE_MAX),
+            Self::Sign { exam, number, .. }
+                if unsigned(state, *exam, *number)?.stage == Stage::Writing
+                    && state.lost_edition(*exam).is_some() =>
+            {
+                Err(Rejection::NotPossible(format!(
+                    "edition {number} was signed before this centre was restored; take it back"
+                )))
+            }
+            Self::Sign { .. } | Self::NoteLost(..) | Self::FinishAdoption(_) | Self::NoteRestored => Ok(()),
+        }
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        by: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let next = |state: &State, exam, heads| next_edition(state, exam, (by, at), heads);
+        match self {
+            Self::Close(exam, sittings) => {
+                let edition = Edition {
+                    sittings: sittings.clone(),
+                    ..next(state, *exam, state.heads_of(|one| sittings.contains(&one)))
+                };
+                begin(state, *exam, edition, Stage::Writing, changes);
+            }
+            Self::Except(exam, new) => {
+                let edition = Edition {
+                    exception: Some(new.exception.clone()),
+                    ..next(state, *exam, new.heads.clone())
+                };
+                state.patch_persons(*exam, &new.patches, changes);
+                begin(state, *exam, edition, Stage::Writing, changes);
+            }
+            Self::Write(exam, number, parts) => write(state, (*exam, *number), parts, changes)?,
+            Self::Sign {
+                exam,
+                number,
+                signature,
+                sat,
+                ..
+            } => {
+                let mut row = unsigned(state, *exam, *number)?.clone();
+                row.stage = Stage::Signed(signature.clone(), state.registry.bump(changes));
+                let since = row.edition.at;
+                state
+                    .subjects
+                    .closings
+                    .editions
+                    .put(changes, (*exam, Offset(*number)), row);
+                state.open_keys_of(*exam, sat, since, changes);
+            }
+            Self::TakeBack(exam, edition, proof) => {
+                begin(
+                    state,
+                    *exam,
+                    edition.clone(),
+                    Stage::TakingBack(proof.clone()),
+                    changes,
+                );
+            }
+            Self::Reinstate(exam, number, patches) => {
+                write(state, (*exam, *number), &[], changes)?;
+                state.patch_persons(*exam, patches, changes);
+            }
+            Self::NoteLost(exam, number) => {
+                let lost = &mut state.subjects.closings.lost;
+                lost.put(
+                    changes,
+                    *exam,
+                    lost.get(exam).copied().unwrap_or_default().max(*number),
+                );
+            }
+            Self::Adopt(exam, sittings) => {
+                for sitting in sittings {
+                    state.subjects.closings.adopting.put(changes, *sitting, *exam);
+                }
+            }
+            Self::NoteRestored => state.subjects.closings.restored.put(changes, (), at),
+            Self::Enlist(sitting, ids) => state.enlist(*sitting, ids, changes),
+            Self::FinishAdoption(exam) => state.finish_adoption(*exam, changes),
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, state: &State) -> String {
+        let (exam, what) = match self {
+            Self::Close(exam, sittings) => {
+                return format!(
+                    "the closing of exam {}, with {}",
+                    state.exam_name(*exam),
+                    numbered_sittings(sittings)
+                );
+            }
+            Self::Adopt(exam, sittings) => {
+                return format!(
+                    "the adoption of {} by exam {}",
+                    numbered_sittings(sittings),
+                    state.exam_name(*exam)
+                );
+            }
+            Self::Except(exam, new) => {
+                let scope = state.describe_scope(&new.exception.scope);
+                return format!("an exception in exam {} for {scope}", state.exam_name(*exam));
+            }
+            Self::Sign {
+                exam,
+                number,
+                signature,
+                ..
+            } => (exam, format!("edition {number} has the root {}", signature.root)),
+            Self::TakeBack(exam, Edition { number, .. }, _)
+            | Self::Write(exam, number, _)
+            | Self::Reinstate(exam, number, _)
+            | Self::NoteLost(exam, number) => (exam, format!("edition {number}")),
+            Self::FinishAdoption(exam) => (exam, "adopted sittings".into()),
+            Self::NoteRestored => return String::new(),
+            Self::Enlist(sitting, _) => return format!("sitting {sitting}"),
+        };
+        format!("exam {}: {what}", state.exam_name(*exam))
+    }
+
+    fn reason(&self) -> Option<&str> {
+        let Self::Except(_, new) = self else { return None };
+        Some(&new.exception.reason)
+    }
+
+    fn values(&self, state: &State) -> Values {
+        let (Self::Except(exam, NewException { patches, .. }) | Self::Reinstate(exam, _, patches)) = self
+        else {
+            return Values::new();
+        };
+        patches
+            .iter()
+            .filter_map(|(id, _)| state.registration_values(*exam, *id))
+            .collect()
+    }
+}
+
+impl State {
+    /// What an exception admits, in words.
+    pub fn describe_scope(&self, scope: &Scope) -> String {
+        match scope {
+            Scope::Logs(district) => format!("the logs of {}", self.registry.district_names([district])),
+            Scope::Attempts(all) => format!("the attempts of {}", list(all)),
+            Scope::LateAnswers(all) => format!("the late answers of {}", list(all)),
+            Scope::Details(all) => format!("other personal details of {}", list(all)),
+        }
+    }
+
+    /// Why these sittings cannot be closed, as far as the state alone can tell.
+    pub fn check_close(
+        &self,
+        exam: ExamId,
+        sittings: &BTreeSet<SittingId>,
+        at: Instant,
+    ) -> Result<(), Rejection> {
+        let name = self.check_next_edition(exam)?;
+        let refused = |why: String| {
+            Err(Rejection::NotPossible(format!(
+                "exam {name} cannot be closed: {why}"
+            )))
+        };
+        if sittings.is_empty() && self.editions(exam).next().is_some() {
+            return Err(Rejection::NotPossible(format!("exam {name} is closed already")));
+        }
+        if self.adopting(exam).next().is_some() {
+            return refused("it is still adopting sittings; try again in a minute".into());
+        }
+        if !self.unclosed_sittings(exam).map(|one| &one.id).eq(sittings) {
+            return refused("its sittings have changed; ask again".into());
+        }
+        if sittings.is_empty() {
+            return refused("it has no sitting".into());
+        }
+        let mut all = self.unclosed_sittings(exam).flat_map(|one| self.all_terms(one));
+        match all.find(|terms| terms.takes_place() && at < terms.opens()) {
+            Some(terms) => refused(format!(
+                "sitting {} opens on {}; wait until it is over, or cancel it",
+                terms.planned.id,
+                time(terms.opens())
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// Why an exception cannot be admitted.
+    pub fn check_exception(&self, exam: ExamId, new: &NewException) -> Result<(), Rejection> {
+        let name = self.check_next_edition(exam)?;
+        if self.editions(exam).next().is_none() {
+            return Err(Rejection::NotPossible(format!(
+                "exam {name} is open, so nothing needs an exception: answers count as they arrive, and registrations can be corrected"
+            )));
+        }
+        text("the reason", &new.exception.reason, REASON_BYTES_MAX)?;
+        match &new.exception.scope {
+            Scope::Logs(district) => self.registry.known_district(*district).map(drop)?,
+            Scope::Attempts(all) | Scope::LateAnswers(all) | Scope::Details(all) => {
+                count_within("candidates of one exception", all.len(), RESIT_CANDIDATES_MAX)?;
+            }
+        }
+        let patched: Vec<_> = new.patches.iter().map(|(id, _)| id).collect();
+        match &new.exception.scope {
+            Scope::Details(all) if all.iter().eq(patched.iter().copied()) => {
+                self.check_personal_patches(exam, &new.patches)
+            }
+            Scope::Logs(_) | Scope::Attempts(_) | Scope::LateAnswers(_) if patched.is_empty() => Ok(()),
+            _ => Err(Rejection::Invalid(
+                "name each candidate once, with their new details".into(),
+            )),
+        }
+    }
+
+    /// Returns the exam's name.
+    fn check_next_edition(&self, exam: ExamId) -> Result<&str, Rejection> {
+        let name = &self.known_exam(exam)?.name;
+        room(
+            "closings and exceptions of an exam",
+            self.editions(exam).count(),
+            EDITIONS_MAX,
+        )?;
+        let why = match self.editions(exam).next_back().map(|row| &row.stage) {
+            Some(Stage::Writing) => "is still getting its answer sheets; try again in a minute".to_owned(),
+            Some(Stage::TakingBack(_)) => "is taking its closing back; finish that first".to_owned(),
+            Some(Stage::Signed(..)) | None => match self.lost_edition(exam) {
+                Some(lost) => format!(
+                    "had edition {lost} of its answer sheets before this centre was restored; take the closing back from the board's copy"
+                ),
+                None => return Ok(name),
+            },
+        };
+        Err(Rejection::NotPossible(format!("exam {name} {why}")))
+    }
+}
+
+fn numbered_sittings(all: &BTreeSet<SittingId>) -> String {
+    format!("sitting{} {}", if all.len() == 1 { "" } else { "s" }, list(all))
+}
+
+fn unsigned(state: &State, exam: ExamId, number: u32) -> Result<&EditionRow, Rejection> {
+    let row = state
+        .edition(exam, number)
+        .filter(|row| row.signature().is_none());
+    row.ok_or_else(|| Rejection::NotPossible(format!("edition {number} is signed, or was never begun")))
+}
+
+fn check_take_back(state: &State, exam: ExamId, edition: &Edition) -> Result<(), Rejection> {
+    let name = &state.known_exam(exam)?.name;
+    let next = state
+        .editions(exam)
+        .filter(|row| row.signature().is_some())
+        .count()
+        + 1;
+    if edition.number as usize != next {
+        return Err(Rejection::NotPossible(format!(
+            "exam {name} takes edition {next} next, and this is edition {}",
+            edition.number
+        )));
+    }
+    let is_missing = |id: &&SittingId| state.sitting(**id).is_none_or(|one| one.exam() != Some(exam));
+    edition.sittings.iter().find(is_missing).map_or(Ok(()), |id| {
+        Err(Rejection::NotPossible(format!(
+            "exam {name} lacks sitting {id}; take that sitting back first"
+        )))
+    })
+}
+
+/// Still without its sittings or its exception.
+fn next_edition(state: &State, exam: ExamId, (by, at): (&str, Instant), heads: Heads) -> Edition {
+    let audit = state
+        .audit_from(1)
+        .next_back()
+        .map(AuditEntry::head)
+        .unwrap_or_default();
+    Edition {
+        number: state.editions(exam).count() as u32 + 1,
+        at,
+        by: by.into(),
+        sittings: BTreeSet::new(),
+        exception: None,
+        heads,
+        audit_entries: audit.entries,
+        audit_hash: audit.hash,
+    }
+}
+
+/// Replaces an unsigned edition of the same number. Its rows stay, but the edition no longer lists them.
+fn begin(state: &mut State, exam: ExamId, edition: Edition, stage: Stage, changes: &mut Changes) {
+    let (closings, key) = (&mut state.subjects.closings, (exam, Offset(edition.number)));
+    for sitting in closings
+        .editions
+        .get(&key)
+        .into_iter()
+        .flat_map(|held| &held.edition.sittings)
+    {
+        closings.sittings.remove(changes, sitting);
+    }
+    for sitting in &edition.sittings {
+        closings.sittings.put(changes, *sitting, (exam, edition.number));
+    }
+    let row = EditionRow {
+        edition,
+        stage,
+        writes: closings.editions.get(&key).map_or(0, |held| held.writes + 1),
+        candidates: RoaringBitmap::new(),
+    };
+    closings.editions.put(changes, key, row);
+    // Cached views go by the revision.
+    state.registry.bump(changes);
+}
+
+fn write(
+    state: &mut State,
+    (exam, number): (ExamId, u32),
+    parts: &[SheetPart],
+    changes: &mut Changes,
+) -> Result<(), Rejection> {
+    let mut row = unsigned(state, exam, number)?.clone();
+    let (closings, key) = (&mut state.subjects.closings, (exam, Offset(number)));
+    for part in parts {
+        // A copy, so that a loaded page does not keep the whole command in memory.
+        let value = (part.bytes.to_vec().into(), part.is_last);
+        closings
+            .parts
+            .put(changes, (key, (part.candidate, Offset(part.index))), value);
+        row.candidates.insert(part.candidate.0);
+    }
+    row.writes += 1;
+    closings.editions.put(changes, key, row);
+    Ok(())
+}

@@ -1,0 +1,88 @@
+//! Which admit cards are still right. The centre keeps a fingerprint of what each card said, so any later change shows, whichever
+//! command made it.
+
+use exams::Registration;
+use protocol::{codec, exam::ExamId, hash::Hash, ids::CandidateId, site::Site};
+
+use super::{Timetable, seated_at};
+use crate::{model::effects::Changes, state::State};
+
+impl State {
+    /// Stands for all that a card says of one registration, but for titles. It is stored: never change what goes into it.
+    pub fn card_fingerprint(
+        &self,
+        timetable: &Timetable,
+        (exam, id): (ExamId, CandidateId),
+        one: &Registration,
+        code_hash: Hash,
+    ) -> u64 {
+        let times = timetable
+            .slot(exam, one)
+            .shift()
+            .map(|shift| (shift.opens, shift.ends, shift.duration_ms));
+        let venue = one
+            .district
+            .and_then(|district| self.venue(district, &one.seat.hall.centre));
+        let facts = (
+            (
+                &one.name,
+                one.shown_roll(),
+                code_hash,
+                one.extra_permille,
+                &one.choices,
+            ),
+            (one.district, &one.seat, venue.map_or("", |venue| &venue.address)),
+            (
+                times,
+                self.exam(exam).map(|exam| exam.settings.report_before_minutes),
+            ),
+        );
+        let (mut bytes, mut first) = (codec::encode(&facts).unwrap_or_default(), [0; 8]);
+        if let Some(site) = seated_at(one).filter(|site| self.has_own_nodes(*site)) {
+            bytes.push(0);
+            bytes.extend(self.address_at(site, id).unwrap_or_default().bytes());
+        }
+        first.copy_from_slice(&Hash::blake3(&bytes).as_bytes()[..8]);
+        u64::from_be_bytes(first)
+    }
+
+    /// Where somebody signs in at a site, whose candidates are spread over the nodes that have joined. A replacement under the old
+    /// address changes nobody's.
+    pub fn address_at(&self, site: Site, id: CandidateId) -> Option<&str> {
+        let joined = self.nodes_at(site).filter_map(|(_, row)| row.contact.as_ref());
+        let mut all: Vec<_> = joined.map(|contact| contact.candidate_url.as_str()).collect();
+        all.sort_unstable();
+        all.get(id.0 as usize % all.len().max(1)).copied()
+    }
+
+    /// The fingerprint of the newest card that was made of a registration.
+    pub fn card(&self, exam: ExamId, id: CandidateId) -> Option<u64> {
+        self.subjects.exams.cards.get(&(exam, id)).copied()
+    }
+
+    /// Whether the newest card says what holds now; `None` if none was made.
+    pub fn is_card_right(&self, timetable: &Timetable, exam: ExamId, id: CandidateId) -> Option<bool> {
+        let (made, row) = (self.card(exam, id)?, self.registered(exam, id)?);
+        Some(
+            row.removed.is_none()
+                && made
+                    == self.card_fingerprint(timetable, (exam, id), &row.registration, self.code_hash(id)?),
+        )
+    }
+
+    /// Skips those who are not in the exam.
+    pub(super) fn note_cards(&mut self, exam: ExamId, cards: &[(CandidateId, u64)], changes: &mut Changes) {
+        let mut new = 0;
+        for (id, fingerprint) in cards {
+            let made = self.card(exam, *id);
+            if made != Some(*fingerprint) && self.registered(exam, *id).is_some() {
+                new += u32::from(made.is_none());
+                self.subjects.exams.cards.put(changes, (exam, *id), *fingerprint);
+            }
+        }
+        if let Some(mut row) = self.exam(exam).cloned() {
+            row.cards += new;
+            self.subjects.exams.all.put(changes, exam, row);
+        }
+    }
+}

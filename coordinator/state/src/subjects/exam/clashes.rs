@@ -1,0 +1,276 @@
+//! Nobody sits two exams at once, and no seat has two people at once. Extra time counts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use exams::{Registration, Stay, fold};
+use protocol::{
+    exam::{self, ExamId},
+    hall::{Hall, Seat},
+    ids::{CandidateId, DistrictId, SittingId},
+    time::Instant,
+};
+
+use super::{Slot, Timetable, pages::Touched, seated_at};
+use crate::{
+    model::{command::NewSitting, effects::Changes, rejection::Rejection, wording::time},
+    state::State,
+    tables::{
+        cohorts::Group,
+        registry::{Terms, named},
+    },
+};
+
+/// Those who must stay in the only sitting that their exam had so far.
+pub(crate) struct Staying {
+    exam: ExamId,
+    sittings: Vec<(CandidateId, SittingId)>,
+}
+
+/// Such as `Modern College, Hall 3, seat 7`.
+pub fn seat_in_words(seat: &Seat) -> String {
+    let comma = if seat.hall == Hall::default() { "" } else { ", " };
+    format!("{}{comma}seat {}", seat.hall, seat.label)
+}
+
+impl Timetable {
+    /// Before an exam has a sitting, its candidates are taken to sit together.
+    fn at_once(
+        &self,
+        (exam, one): (ExamId, &Registration),
+        (other_exam, other): (ExamId, &Registration),
+    ) -> bool {
+        match (self.slot(exam, one), self.slot(other_exam, other)) {
+            (Slot::In(own), Slot::In(theirs)) => own
+                .stay(one.extra_permille)
+                .overlaps(theirs.stay(other.extra_permille)),
+            (Slot::Unplanned, Slot::Unplanned) => exam == other_exam,
+            _ => false,
+        }
+    }
+}
+
+impl State {
+    /// Who else has the seat of this registration while it sits.
+    pub fn seat_holders(
+        &self,
+        timetable: &Timetable,
+        key: (ExamId, CandidateId),
+        one: &Registration,
+    ) -> Vec<(ExamId, CandidateId)> {
+        let (exam, label) = (key.0, fold(&one.seat.label));
+        let Some(district) = one.district.filter(|_| one.is_seated()) else {
+            return Vec::new();
+        };
+        let during = timetable
+            .stay(exam, one)
+            .into_iter()
+            .flat_map(|stay| timetable.exams_during(stay));
+        let (exams, hall) = (
+            during.filter(|other| *other != exam).chain([exam]),
+            one.seat.hall.id(),
+        );
+        let on_seat = exams.flat_map(|exam| {
+            self.subjects
+                .exams
+                .index
+                .on_seat((exam, district, hall), &label)
+                .map(move |id| (exam, id))
+        });
+        let holds = |&(other_exam, id): &(ExamId, CandidateId)| {
+            self.registered(other_exam, id).is_some_and(|row| {
+                timetable.at_once((exam, one), (other_exam, &row.registration))
+                    && fold(&row.registration.seat.label) == label
+            })
+        };
+        on_seat.filter(|holder| holder.1 != key.1).filter(holds).collect()
+    }
+
+    /// The times of somebody's sittings outside this exam that overlap `within`, each with its registration if it is of an exam.
+    pub fn other_stays(
+        &self,
+        timetable: &Timetable,
+        (exam, id): (ExamId, CandidateId),
+        within: Stay,
+    ) -> Vec<(SittingId, Stay, Option<&Registration>)> {
+        let others = timetable
+            .exams_during(within)
+            .filter(|other| *other != exam)
+            .filter_map(|other| {
+                let one = &self
+                    .registered(other, id)
+                    .filter(|row| row.removed.is_none())?
+                    .registration;
+                let shift = timetable.slot(other, one).shift()?;
+                Some((shift.sitting, shift.stay(one.extra_permille), Some(one)))
+            });
+        let by_batch = self.candidate(id).into_iter().flat_map(|one| {
+            let theirs = self
+                .terms_in(one.district)
+                .filter(|terms| terms.takes_place() && terms.includes(id, Group::Batch(&one.batch)));
+            theirs.map(|terms| (terms.original, terms.shift().stay(one.extra_permille), None))
+        });
+        others
+            .chain(by_batch)
+            .filter(|(_, stay, _)| stay.overlaps(within))
+            .collect()
+    }
+
+    /// Refuses a registration that would sit two exams at once.
+    pub fn check_time(
+        &self,
+        timetable: &Timetable,
+        key: (ExamId, CandidateId),
+        one: &Registration,
+    ) -> Result<(), Rejection> {
+        let Some(shift) = timetable.slot(key.0, one).shift() else {
+            return Ok(());
+        };
+        let own = shift.stay(one.extra_permille);
+        let Some((sitting, other, _)) = self.other_stays(timetable, key, own).into_iter().next() else {
+            return Ok(());
+        };
+        let mut both = [(shift.sitting, own), (sitting, other)];
+        both.sort_by_key(|(_, stay)| stay.from);
+        let [first, second] =
+            both.map(|(id, _)| self.sitting(id).map_or_else(|| "the new sitting".into(), named));
+        Err(Rejection::NotPossible(format!(
+            "with any extra time, candidate {} may write in {first} until {}, but {second} opens at {}; leave more time between the two",
+            key.1,
+            time(both[0].1.until),
+            time(both[1].1.from),
+        )))
+    }
+
+    /// Checks registrations of one exam that replace the stored ones together, so that two may swap their seats.
+    pub(super) fn check_clashes(
+        &self,
+        timetable: &Timetable,
+        exam: ExamId,
+        all: &[(CandidateId, &Registration)],
+    ) -> Result<(), Rejection> {
+        let replaced: BTreeSet<CandidateId> = all.iter().map(|(id, _)| *id).collect();
+        let mut claimed = BTreeMap::<_, Vec<(CandidateId, &Registration)>>::new();
+        for &(id, one) in all {
+            self.check_time(timetable, (exam, id), one)?;
+            if !one.is_seated() {
+                continue;
+            }
+            let stored = self.seat_holders(timetable, (exam, id), one).into_iter();
+            let stored = stored.filter(|(of, holder)| *of != exam || !replaced.contains(holder));
+            let earlier = claimed
+                .entry((one.district, &one.seat.hall, fold(&one.seat.label)))
+                .or_default();
+            let new = earlier
+                .iter()
+                .filter(|(_, other)| timetable.at_once((exam, one), (exam, other)));
+            if let Some((of, holder)) = stored.chain(new.map(|(holder, _)| (exam, *holder))).next() {
+                return Err(Rejection::NotPossible(format!(
+                    "candidate {id} of exam {} and candidate {holder} of exam {} would both have {} at one time, extra time counted; give one of them another seat or time",
+                    self.exam_name(exam),
+                    self.exam_name(of),
+                    seat_in_words(&one.seat),
+                )));
+            }
+            earlier.push((id, one));
+        }
+        Ok(())
+    }
+
+    /// Checks the times that a sitting would have at some sites. Does nothing for a sitting by batch.
+    pub(crate) fn check_exam_times(&self, terms: &[Terms<'_>]) -> Result<(), Rejection> {
+        let Some(exam) = terms
+            .first()
+            .filter(|first| first.named.is_none())
+            .and_then(|first| first.exam)
+        else {
+            return Ok(());
+        };
+        let mut timetable = self.timetable();
+        for terms in terms {
+            timetable.put(terms);
+        }
+        terms.iter().try_for_each(|terms| {
+            let ids = self.registry.members(terms).into_iter().map(CandidateId);
+            let all: Vec<_> = ids
+                .filter_map(|id| Some((id, &self.registered(exam, id)?.registration)))
+                .collect();
+            self.check_clashes(&timetable, exam, &all)
+        })
+    }
+
+    /// Checks a new sitting of an exam. Where it is the second, those who have a seat in the first, or may have sat it, stay there.
+    pub(crate) fn check_exam_plan(
+        &self,
+        new: &NewSitting,
+        now: Instant,
+    ) -> Result<Option<Staying>, Rejection> {
+        let Some(name) = exam::name_in(&new.batch).filter(|_| self.has_exams()) else {
+            return Ok(None);
+        };
+        let (exam, timetable) = (self.exam_named(name)?.id(), self.timetable());
+        self.registry.check_sitting(new)?;
+        let sitting = new.clone().numbered(SittingId(0));
+        self.check_exam_times(&self.all_terms(&sitting).collect::<Vec<_>>())?;
+        let without = self.registry.cohorts.select(|cohort| {
+            cohort.group == Group::Exam(exam, None) && new.districts.contains(&cohort.district)
+        });
+        let sittings = without.into_iter().map(CandidateId).filter_map(|id| {
+            let one = &self.registered(exam, id)?.registration;
+            let shift = timetable.slot(exam, one).shift()?;
+            let paper = self
+                .selected(self.sitting(shift.sitting)?, seated_at(one)?)
+                .planned
+                .paper;
+            let may_have_sat =
+                shift.opens <= now && (self.is_released(paper) || self.authorised(paper).is_some());
+            (one.is_seated() || may_have_sat).then_some((id, shift.sitting))
+        });
+        Ok(Some(Staying {
+            exam,
+            sittings: sittings.collect(),
+        }))
+    }
+
+    pub(crate) fn keep_in_sittings(&mut self, Staying { exam, sittings }: Staying, changes: &mut Changes) {
+        let mut touched = Touched::default();
+        for (id, sitting) in sittings {
+            if let Some(row) = self.registered(exam, id) {
+                let one = Registration {
+                    sitting: Some(sitting),
+                    ..row.registration.clone()
+                };
+                self.put_registration((exam, id), one, None, (&mut touched, changes));
+            }
+        }
+        self.send_entrants(touched, changes);
+    }
+
+    /// Who has a seat in this hall for a sitting that has not ended, or is not planned yet: the exam's name, the number and the seat.
+    pub(crate) fn seated_in(
+        &self,
+        district: DistrictId,
+        hall: &Hall,
+        now: Instant,
+    ) -> Vec<(&str, CandidateId, &Seat)> {
+        let (timetable, mut all) = (self.timetable(), Vec::new());
+        for exam in self
+            .exams()
+            .into_iter()
+            .filter(|exam| timetable.span(exam.id()).is_none_or(|span| now < span.until))
+        {
+            for id in self.in_hall(exam.id(), district, hall) {
+                let Some(one) = self.registered(exam.id(), id).map(|row| &row.registration) else {
+                    continue;
+                };
+                if timetable.slot(exam.id(), one) == Slot::Unplanned
+                    || timetable
+                        .stay(exam.id(), one)
+                        .is_some_and(|stay| now < stay.until)
+                {
+                    all.push((exam.name.as_str(), id, &one.seat));
+                }
+            }
+        }
+        all
+    }
+}

@@ -1,0 +1,248 @@
+//! What is derived from the registrations and never stored: who travels in which document, who sits in which hall, and who has extra time.
+//! It takes about 15 bytes a registration, so a seat can be checked without loading anybody else's row.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    hash::{BuildHasher, BuildHasherDefault, DefaultHasher},
+    iter,
+};
+
+use exams::fold;
+use protocol::{
+    exam::{ENTRANTS_PAGE_MAX, ExamId},
+    hall::{Hall, HallId},
+    ids::{CandidateId, DistrictId},
+    site::Site,
+};
+use roaring::{MultiOps, RoaringBitmap};
+
+use super::{REGISTRATIONS_TAG, RegistrationRow};
+use crate::{
+    state::State,
+    storage::{
+        any_table::{AnyTable, Tables},
+        row::RowKey,
+    },
+    tables::cohorts::{Cohorts, Group},
+};
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Index {
+    /// No entry is empty.
+    pages: BTreeMap<(Site, ExamId, u32), RoaringBitmap>,
+    /// Those who have a seat, each after the hash of its label. No entry is empty.
+    halls: BTreeMap<(ExamId, DistrictId, HallId), BTreeSet<(u32, CandidateId)>>,
+    removed: BTreeSet<(CandidateId, ExamId)>,
+    /// In thousandths of the duration, of those who have any and are not removed.
+    extra_times: BTreeMap<(ExamId, CandidateId), u16>,
+}
+
+/// It has no rows.
+impl Tables for Index {
+    fn tables(&self) -> impl Iterator<Item = &dyn AnyTable> {
+        iter::empty()
+    }
+
+    fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn AnyTable> {
+        iter::empty()
+    }
+}
+
+/// Never stored, so the algorithm may change.
+fn label_hash(label: &str) -> u32 {
+    BuildHasherDefault::<DefaultHasher>::new().hash_one(fold(label)) as u32
+}
+
+impl Index {
+    pub(super) fn insert(
+        &mut self,
+        cohorts: &mut Cohorts,
+        (exam, id): (ExamId, CandidateId),
+        row: &RegistrationRow,
+    ) {
+        let one = &row.registration;
+        if row.removed.is_some() {
+            self.removed.insert((id, exam));
+            return;
+        }
+        if one.extra_permille > 0 {
+            self.extra_times.insert((exam, id), one.extra_permille);
+        }
+        cohorts.insert(
+            id,
+            one.district.unwrap_or_default(),
+            Group::Exam(exam, one.sitting),
+        );
+        let Some((site, venue)) = row.site().zip(row.seated_at()) else {
+            return;
+        };
+        let district = site.district;
+        cohorts.seat(id, venue, exam);
+        self.pages.entry((site, exam, row.page)).or_default().insert(id.0);
+        if one.is_seated() {
+            let hall = self
+                .halls
+                .entry((exam, district, one.seat.hall.id()))
+                .or_default();
+            hall.insert((label_hash(&one.seat.label), id));
+        }
+    }
+
+    pub(super) fn remove(
+        &mut self,
+        cohorts: &mut Cohorts,
+        (exam, id): (ExamId, CandidateId),
+        row: &RegistrationRow,
+    ) {
+        let one = &row.registration;
+        self.removed.remove(&(id, exam));
+        self.extra_times.remove(&(exam, id));
+        cohorts.remove(
+            id,
+            one.district.unwrap_or_default(),
+            Group::Exam(exam, one.sitting),
+        );
+        let Some((site, venue)) = row.site().zip(row.seated_at()) else {
+            return;
+        };
+        cohorts.unseat(id, venue, exam);
+        let (district, page) = (site.district, (site, exam, row.page));
+        if self
+            .pages
+            .get_mut(&page)
+            .is_some_and(|ids| ids.remove(id.0) && ids.is_empty())
+        {
+            self.pages.remove(&page);
+        }
+        if one.is_seated() {
+            let (hall, seat) = (
+                (exam, district, one.seat.hall.id()),
+                (label_hash(&one.seat.label), id),
+            );
+            if self
+                .halls
+                .get_mut(&hall)
+                .is_some_and(|seats| seats.remove(&seat) && seats.is_empty())
+            {
+                self.halls.remove(&hall);
+            }
+        }
+    }
+
+    /// The last page, or the next when that is full.
+    pub(super) fn page_with_room(&self, site: Site, exam: ExamId) -> u32 {
+        let last = self
+            .pages
+            .range((site, exam, 0)..=(site, exam, u32::MAX))
+            .next_back();
+        last.map_or(0, |((_, _, page), ids)| {
+            page + u32::from(ids.len() >= ENTRANTS_PAGE_MAX as u64)
+        })
+    }
+
+    /// Everybody of an exam whom a site serves.
+    pub(super) fn served_by(&self, site: Site, exam: ExamId) -> RoaringBitmap {
+        let pages = self.pages.range((site, exam, 0)..=(site, exam, u32::MAX));
+        pages.map(|(_, ids)| ids).union()
+    }
+
+    pub(super) fn on_page(&self, site: Site, exam: ExamId, page: u32) -> impl Iterator<Item = CandidateId> {
+        self.pages
+            .get(&(site, exam, page))
+            .into_iter()
+            .flatten()
+            .map(CandidateId)
+    }
+
+    /// Those who may have this seat: another label can have the same hash.
+    pub(super) fn on_seat(
+        &self,
+        hall: (ExamId, DistrictId, HallId),
+        label: &str,
+    ) -> impl Iterator<Item = CandidateId> {
+        let hash = label_hash(label);
+        let seats = self.halls.get(&hall).into_iter();
+        seats
+            .flat_map(move |seats| seats.range((hash, CandidateId(0))..=(hash, CandidateId(u32::MAX))))
+            .map(|(_, id)| *id)
+    }
+}
+
+impl State {
+    /// Indexes a row that was just restored, if it is a registration.
+    pub(crate) fn index_exam_row(&mut self, tag: u8, key: &[u8]) {
+        let exams = &mut self.subjects.exams;
+        if tag == REGISTRATIONS_TAG
+            && let Some(key) = RowKey::read(key)
+            && let Some(row) = exams.registrations.get(&key)
+        {
+            exams.index.insert(&mut self.registry.cohorts, key, row);
+        }
+    }
+
+    /// The extra time of somebody who is in this exam, without loading their row. The leader asks for everybody's after each change,
+    /// which took a fifth of a draw's processor time when it read the rows.
+    pub(crate) fn extra_permille_in(&self, exam: ExamId, id: CandidateId) -> u16 {
+        let extra_times = &self.subjects.exams.index.extra_times;
+        extra_times.get(&(exam, id)).copied().unwrap_or_default()
+    }
+
+    /// Those of an exam who have a seat in this hall, in any sitting, by number.
+    pub fn in_hall(&self, exam: ExamId, district: DistrictId, hall: &Hall) -> Vec<CandidateId> {
+        let seats = self.subjects.exams.index.halls.get(&(exam, district, hall.id()));
+        let mut ids: Vec<_> = seats.into_iter().flatten().map(|(_, id)| *id).collect();
+        ids.sort_unstable();
+        ids
+    }
+
+    /// How many of an exam have a seat.
+    pub fn seated_count(&self, exam: ExamId) -> u64 {
+        let halls = self
+            .subjects
+            .exams
+            .index
+            .halls
+            .iter()
+            .filter(|((of, ..), _)| *of == exam);
+        halls.map(|(_, seats)| seats.len() as u64).sum()
+    }
+
+    pub(crate) fn removed_from_exams(&self) -> RoaringBitmap {
+        self.subjects
+            .exams
+            .index
+            .removed
+            .iter()
+            .map(|(id, _)| id.0)
+            .collect()
+    }
+
+    /// Adds the registrations to `cohorts`, and what is wrong with the exams' tables to `broken`.
+    pub(crate) fn check_exams(&self, cohorts: &mut Cohorts, broken: &mut Vec<String>) {
+        let (exams, mut index) = (&self.subjects.exams, Index::default());
+        for (&(exam, id), row) in exams.registrations.range(..) {
+            index.insert(cohorts, (exam, id), row);
+            if row.removed.is_none()
+                && row.site() != row.seated_at().map(|venue| self.registry.serving(venue))
+            {
+                broken.push(format!(
+                    "candidate {id} is sent to a site that does not serve their seat"
+                ));
+            }
+            if self.exam(exam).is_none() || !self.exams_of(id).contains(&exam) {
+                broken.push(format!(
+                    "candidate {id} has a registration without an exam or a person"
+                ));
+            }
+            if self
+                .candidate(id)
+                .is_some_and(|one| Some(one.code_hash) != self.code_hash(id))
+            {
+                broken.push(format!("candidate {id} has two access codes"));
+            }
+        }
+        if index != exams.index {
+            broken.push("the index of the exams differs from their registrations".into());
+        }
+    }
+}

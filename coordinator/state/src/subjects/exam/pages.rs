@@ -1,0 +1,204 @@
+//! Writes registrations, and sends them to their sites. A registration keeps its page while it stays at the site, so a change of
+//! one sends one page again.
+
+use std::collections::BTreeSet;
+
+use exams::Registration;
+use protocol::{
+    exam::{Entrant, EntrantsPage, ExamId},
+    feed::DocumentKey,
+    hash::Hash,
+    ids::{CandidateId, Revision},
+    roster::Candidate,
+    site::{Site, rehash},
+    time::Instant,
+};
+use roaring::RoaringBitmap;
+use serde::{Deserialize, Serialize};
+
+use super::{RegistrationRow, Removed, seated_at};
+use crate::{model::effects::Changes, state::State, storage::row::Offset};
+
+/// The places of one page in the feed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct EntrantsRow {
+    revision: Revision,
+    /// The first that it had.
+    since: Revision,
+}
+
+/// The pages that a command has changed so far.
+#[derive(Default)]
+pub(super) struct Touched(BTreeSet<((Site, ExamId), Offset)>);
+
+impl Touched {
+    fn add(&mut self, exam: ExamId, row: &RegistrationRow) {
+        let site = row.site().filter(|_| row.removed.is_none());
+        self.0.extend(site.map(|site| ((site, exam), Offset(row.page))));
+    }
+}
+
+impl State {
+    /// The one place where a registration is written. Call [`Self::send_entrants`] afterwards.
+    pub(super) fn put_registration(
+        &mut self,
+        key @ (exam, _): (ExamId, CandidateId),
+        registration: Registration,
+        removed: Option<Box<Removed>>,
+        (touched, changes): (&mut Touched, &mut Changes),
+    ) {
+        let site = seated_at(&registration).map(|venue| self.registry.serving(venue));
+        let (exams, cohorts) = (&mut self.subjects.exams, &mut self.registry.cohorts);
+        let held = exams.registrations.get(&key);
+        let page = match (held, site) {
+            (Some(held), site) if held.removed.is_none() && held.site() == site => held.page,
+            (_, Some(site)) => exams.index.page_with_room(site, exam),
+            (_, None) => 0,
+        };
+        if let Some(held) = held {
+            touched.add(exam, held);
+            exams.index.remove(cohorts, key, held);
+        }
+        let row = RegistrationRow {
+            registration,
+            removed,
+            page,
+            venue: site.and_then(|site| site.venue),
+        };
+        touched.add(exam, &row);
+        exams.index.insert(cohorts, key, &row);
+        exams.registrations.put(changes, key, row);
+    }
+
+    pub(super) fn send_entrants(&mut self, touched: Touched, changes: &mut Changes) {
+        // Cached views go by the revision, also of people who have no district.
+        self.registry.bump(changes);
+        for page in touched.0 {
+            let revision = self.registry.bump(changes);
+            let pages = &mut self.subjects.exams.pages;
+            let since = pages.get(&page).map_or(revision, |row| row.since);
+            pages.put(changes, page, EntrantsRow { revision, since });
+        }
+    }
+
+    /// Sends those who are seated at a venue to the site that serves it now. Call it when the venue may have got or lost its nodes.
+    pub(crate) fn reroute(&mut self, venue: Site, changes: &mut Changes) {
+        let (serving, mut touched) = (self.registry.serving(venue), Touched::default());
+        let seated = self.registry.cohorts.exams_at(venue);
+        let elsewhere: Vec<_> = seated
+            .map(|(exam, ids)| (exam, ids - self.served_by(serving, exam)))
+            .collect();
+        for (exam, ids) in elsewhere {
+            for id in ids.into_iter().map(CandidateId) {
+                if let Some(one) = self.registered(exam, id).map(|row| row.registration.clone()) {
+                    self.put_registration((exam, id), one, None, (&mut touched, changes));
+                }
+            }
+        }
+        if !touched.0.is_empty() {
+            self.send_entrants(touched, changes);
+        }
+    }
+
+    /// Sends every page again, because the hashes in it have changed.
+    pub(crate) fn resend_entrants(&mut self, changes: &mut Changes) {
+        let all = self.subjects.exams.pages.iter().map(|(page, _)| *page);
+        self.send_entrants(Touched(all.collect()), changes);
+    }
+
+    /// Everybody of an exam whom a site serves.
+    pub(crate) fn served_by(&self, site: Site, exam: ExamId) -> RoaringBitmap {
+        self.subjects.exams.index.served_by(site, exam)
+    }
+
+    /// The revision at which a site first got any of an exam's registrations.
+    pub(crate) fn has_exam_since(&self, site: Site, exam: ExamId) -> Option<Revision> {
+        Some(self.subjects.exams.pages.get(&((site, exam), Offset(0)))?.since)
+    }
+
+    /// Gives somebody another access code in all their exams. Does nothing for those who are in none.
+    pub(super) fn set_code(
+        &mut self,
+        (id, code_hash): (CandidateId, Hash),
+        at: Instant,
+        touched: &mut Touched,
+        changes: &mut Changes,
+    ) {
+        let exams = &mut self.subjects.exams;
+        let Some(mut person) = exams
+            .people
+            .get(&id)
+            .filter(|person| person.code_hash != code_hash)
+            .cloned()
+        else {
+            return;
+        };
+        for exam in &person.exams {
+            exams
+                .registrations
+                .get(&(*exam, id))
+                .into_iter()
+                .for_each(|row| touched.add(*exam, row));
+        }
+        person.code_hash = code_hash;
+        exams.people.put(changes, id, person.clone());
+        for exam in person.exams {
+            self.note_new_code(exam, at, changes);
+        }
+    }
+
+    /// The roster has given a candidate this code, which is then also that of their exams.
+    pub(crate) fn share_code(
+        &mut self,
+        id: CandidateId,
+        code_hash: Hash,
+        at: Instant,
+        changes: &mut Changes,
+    ) {
+        let mut touched = Touched::default();
+        self.set_code((id, code_hash), at, &mut touched, changes);
+        if !touched.0.is_empty() {
+            self.send_entrants(touched, changes);
+        }
+    }
+
+    /// A site's part of the feed's index.
+    pub(crate) fn exam_documents(&self, site: Site) -> impl Iterator<Item = (Revision, DocumentKey)> {
+        let all = ((site, ExamId(0)), Offset(0))..=((site, ExamId(u64::MAX)), Offset(u32::MAX));
+        let pages = self.subjects.exams.pages.range(all);
+        let titles = self
+            .subjects
+            .exams
+            .all
+            .iter()
+            .map(|(id, exam)| (exam.revision, DocumentKey::ExamTitle(*id)));
+        titles
+            .chain(pages.map(|(((_, exam), page), row)| (row.revision, DocumentKey::Entrants(*exam, page.0))))
+    }
+
+    /// Nothing of [`Registration::details`] may stand here.
+    pub(crate) fn entrants_page(&self, site: Site, exam: ExamId, page: u32) -> EntrantsPage {
+        let code_key = self.registry.code_key(site);
+        let entrant = |id| {
+            let (one, code_hash) = (&self.registered(exam, id)?.registration, self.code_hash(id)?);
+            let candidate = Candidate {
+                id,
+                district: site.district,
+                name: one.name.clone(),
+                roll: one.shown_roll().to_owned(),
+                batch: String::new(),
+                extra_permille: one.extra_permille,
+                code_hash: code_key.map_or(code_hash, |key| rehash(&key, id, code_hash)),
+            };
+            Some(Entrant::new(
+                candidate,
+                one.sitting,
+                one.seat.clone(),
+                one.choices.clone(),
+                one.needs.clone(),
+            ))
+        };
+        let ids = self.subjects.exams.index.on_page(site, exam, page);
+        EntrantsPage::new(exam, page, ids.filter_map(entrant).collect())
+    }
+}

@@ -1,0 +1,156 @@
+//! When the exams' sittings take place in each district. It is made once for many registrations, and can be given a plan that is not in
+//! the state yet.
+
+use std::collections::BTreeMap;
+
+use exams::{Registration, Shift, Stay};
+use protocol::{
+    exam::{ExamId, default_sitting},
+    ids::SittingId,
+    site::Site,
+};
+
+use super::seated_at;
+use crate::{state::State, tables::registry::Terms};
+
+/// Extra time is at most the duration again.
+const EXTRA_PERMILLE_MAX: u16 = 1000;
+
+/// The sittings of all exams, without reserves and resits.
+#[derive(Debug, Clone, Default)]
+pub struct Timetable {
+    /// Each with whether it is stopped. A venue stands here only if it may differ from its district.
+    shifts: BTreeMap<(ExamId, Site), Vec<(Shift, bool)>>,
+    /// From the first opening of each exam to the latest that anybody can write.
+    spans: BTreeMap<ExamId, Stay>,
+}
+
+/// When a registration sits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Slot {
+    /// The exam has no sitting in their district yet, or they have no district.
+    Unplanned,
+    /// It has several there, and they were given none.
+    Unassigned,
+    /// Their sitting is cancelled there, or its paper withdrawn.
+    Stopped(SittingId),
+    /// They sit in this shift, which takes place.
+    In(Shift),
+}
+
+impl Slot {
+    /// `None` unless they sit.
+    pub fn shift(self) -> Option<Shift> {
+        match self {
+            Self::In(shift) => Some(shift),
+            Self::Unplanned | Self::Unassigned | Self::Stopped(_) => None,
+        }
+    }
+}
+
+impl State {
+    /// The exams' sittings as they stand.
+    pub fn timetable(&self) -> Timetable {
+        let mut timetable = Timetable::default();
+        let ids = self.registry.shifts.values().flatten();
+        for sitting in ids.filter_map(|id| self.sitting(*id)) {
+            for terms in self.all_terms(sitting) {
+                timetable.put(&self.selected(sitting, terms.site));
+            }
+        }
+        timetable
+    }
+}
+
+impl Timetable {
+    /// Adds a sitting at one site, or replaces it. Does nothing for a sitting by batch.
+    pub(super) fn put(&mut self, terms: &Terms<'_>) {
+        let (Some(exam), shift) = (terms.exam, terms.shift()) else {
+            return;
+        };
+        let held = self.at(exam, terms.site).cloned().unwrap_or_default();
+        let shifts = self.shifts.entry((exam, terms.site)).or_insert(held);
+        shifts.retain(|(other, _)| other.sitting != shift.sitting);
+        shifts.push((shift, terms.is_cancelled() || terms.is_withdrawn));
+        let longest = shift.stay(EXTRA_PERMILLE_MAX);
+        let span = self.spans.entry(exam).or_insert(longest);
+        (span.from, span.until) = (span.from.min(longest.from), span.until.max(longest.until));
+    }
+
+    fn at(&self, exam: ExamId, site: Site) -> Option<&Vec<(Shift, bool)>> {
+        let own = self.shifts.get(&(exam, site));
+        own.or_else(|| self.shifts.get(&(exam, site.of_district())))
+    }
+
+    /// A draw asks millions of times, so the venue's name is hashed only in a district where that can matter.
+    fn site_of(&self, exam: ExamId, registration: &Registration) -> Option<Site> {
+        let district = Site::from(registration.district?);
+        match self.shifts.range((exam, district)..).nth(1) {
+            Some(((of, next), _)) if (*of, next.district) == (exam, district.district) => {
+                seated_at(registration)
+            }
+            _ => Some(district),
+        }
+    }
+
+    /// Whether a sitting is cancelled at a venue, or its paper there withdrawn.
+    pub fn is_stopped_at(&self, exam: ExamId, venue: Site, sitting: SittingId) -> bool {
+        let mut all = self.at(exam, venue).into_iter().flatten();
+        all.any(|(shift, is_stopped)| *is_stopped && shift.sitting == sitting)
+    }
+
+    /// When a registration sits. A sitting that is not held in its district counts as none.
+    pub fn slot(&self, exam: ExamId, registration: &Registration) -> Slot {
+        let Some(shifts) = self
+            .site_of(exam, registration)
+            .and_then(|site| self.at(exam, site))
+        else {
+            return Slot::Unplanned;
+        };
+        let sitting = registration.sitting.or_else(|| {
+            default_sitting(
+                shifts
+                    .iter()
+                    .map(|(shift, is_stopped)| (shift.sitting, *is_stopped)),
+            )
+        });
+        match shifts.iter().find(|(shift, _)| Some(shift.sitting) == sitting) {
+            Some((shift, false)) => Slot::In(*shift),
+            Some((shift, true)) => Slot::Stopped(shift.sitting),
+            None => Slot::Unassigned,
+        }
+    }
+
+    /// The time in which a registration needs its seat.
+    pub fn stay(&self, exam: ExamId, registration: &Registration) -> Option<Stay> {
+        Some(
+            self.slot(exam, registration)
+                .shift()?
+                .stay(registration.extra_permille),
+        )
+    }
+
+    /// An exam's sittings that take place, by district.
+    pub fn shifts(&self, exam: ExamId) -> impl Iterator<Item = Shift> {
+        let own = self
+            .shifts
+            .iter()
+            .filter(move |((of, site), _)| *of == exam && site.venue.is_none());
+        own.flat_map(|(_, shifts)| shifts)
+            .filter(|(_, is_stopped)| !is_stopped)
+            .map(|(shift, _)| *shift)
+    }
+
+    /// From an exam's first opening to the latest that anybody can write.
+    pub fn span(&self, exam: ExamId) -> Option<Stay> {
+        self.spans.get(&exam).copied()
+    }
+
+    /// The exams of which somebody may be sitting at that time. No other exam's registrations need to be loaded.
+    pub fn exams_during(&self, stay: Stay) -> impl Iterator<Item = ExamId> {
+        self.spans
+            .iter()
+            .filter(move |(_, span)| span.overlaps(stay))
+            .map(|(exam, _)| *exam)
+    }
+}

@@ -1,0 +1,208 @@
+//! How often each hall's code of a day was replaced. The codes themselves are derived, and stored nowhere.
+//!
+//! A generation only grows: by the board's command, or by a node's entry that names a later one, as after a restore.
+
+use std::collections::BTreeMap;
+
+use numbered::numbered;
+use protocol::{
+    hall::{Day, Hall, HallCodes, HallId},
+    ids::{DistrictId, Revision},
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        bounds::{REASON_BYTES_MAX, room, text},
+        command::{Audit::Audited, CommandSpec, Retry::AtMostOnce},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording,
+    },
+    rules::Rules,
+    state::State,
+    storage::{any_table::tables, table::Table},
+};
+
+/// Halls and days with a replaced code in one district. Their document stays far below a message's size.
+const REPLACED_MAX: usize = 2_000;
+const DAYS_AHEAD_MAX: i64 = 366;
+
+type Generations = BTreeMap<(HallId, Day), u32>;
+
+tables! {
+    pub(crate) struct ReplacedCodes {
+        by_district: Table<DistrictId, (Revision, Generations)> = Table::new(119_u8),
+    }
+}
+
+/// What changes a hall's code.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum HallCodeCommand {
+    /// Ends the code that the hall has for a day.
+    Replace {
+        /// Halls of two districts may have one name.
+        district: DistrictId,
+        /// The proposer has checked that somebody sits there.
+        hall: Hall,
+        /// From yesterday on, because an evening's code holds past midnight.
+        day: Day,
+        /// One more than the present one, so that two people who ask at once cannot both read out a code.
+        generation: u32,
+        /// For the audit log.
+        reason: String,
+    } = 0,
+}
+
+impl State {
+    /// The generation of the code that holds.
+    pub fn hall_code_generation(&self, district: DistrictId, hall: HallId, day: Day) -> u32 {
+        let row = self.subjects.hall_codes.by_district.get(&district);
+        row.and_then(|(_, all)| all.get(&(hall, day)).copied())
+            .unwrap_or_default()
+    }
+
+    pub(crate) fn hall_codes_revision(&self, district: DistrictId) -> Option<Revision> {
+        Some(self.subjects.hall_codes.by_district.get(&district)?.0)
+    }
+
+    pub(crate) fn hall_codes(&self, district: DistrictId) -> Option<HallCodes> {
+        let (_, all) = self.subjects.hall_codes.by_district.get(&district)?;
+        Some(all.clone().into_iter().collect())
+    }
+
+    /// Does nothing for a generation that is not higher, for a day that is over, or at the bound.
+    pub(crate) fn raise_hall_code(
+        &mut self,
+        district: DistrictId,
+        key: (HallId, Day),
+        generation: u32,
+        at: Instant,
+        changes: &mut Changes,
+    ) {
+        if generation <= self.hall_code_generation(district, key.0, key.1) {
+            return;
+        }
+        if let Ok(mut all) = self.generations_with_room(district, key, at) {
+            all.insert(key, generation);
+            let row = (self.registry.bump(changes), all);
+            self.subjects.hall_codes.by_district.put(changes, district, row);
+        }
+    }
+
+    /// A district's generations without the days that are over, if they may get this key.
+    fn generations_with_room(
+        &self,
+        district: DistrictId,
+        key: (HallId, Day),
+        at: Instant,
+    ) -> Result<Generations, Rejection> {
+        let days = Day(Day::of(at).0 - 1)..=Day(Day::of(at).0 + DAYS_AHEAD_MAX);
+        if !days.contains(&key.1) {
+            return Err(Rejection::Invalid(
+                "a code can be replaced for yesterday, today or a day of the next year; name such a day"
+                    .into(),
+            ));
+        }
+        let mut all = self.hall_codes(district).unwrap_or_default().generations;
+        all.retain(|held, _| days.contains(&held.1) && *held != key);
+        room("replaced codes in a district", all.len(), REPLACED_MAX)?;
+        Ok(all)
+    }
+}
+
+impl Rules for HallCodeCommand {
+    fn spec(&self) -> CommandSpec {
+        CommandSpec::new("replace hall code", 9, AtMostOnce, Audited)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        false
+    }
+
+    fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
+        let Self::Replace {
+            district,
+            hall,
+            day,
+            generation,
+            reason,
+        } = self;
+        state.registry.known_district(*district)?;
+        text("the reason", reason, REASON_BYTES_MAX)?;
+        state.generations_with_room(*district, (hall.id(), *day), at)?;
+        if state
+            .hall_code_generation(*district, hall.id(), *day)
+            .checked_add(1)
+            != Some(*generation)
+        {
+            return Err(Rejection::NotPossible(
+                "somebody has just replaced this code; the hall's sheet shows the new one".into(),
+            ));
+        }
+        Ok(())
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        _: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let Self::Replace {
+            district,
+            hall,
+            day,
+            generation,
+            ..
+        } = self;
+        state.raise_hall_code(*district, (hall.id(), *day), *generation, at, changes);
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, state: &State) -> String {
+        let Self::Replace {
+            district,
+            hall,
+            day,
+            generation,
+            ..
+        } = self;
+        let (district, begins) = (
+            state.district(*district).map_or("", |row| &row.name),
+            wording::time(day.begins()),
+        );
+        let day = begins.split(' ').next().unwrap_or_default();
+        format!("hall `{hall}` of {district} on {day}, replacement {generation}")
+    }
+
+    fn reason(&self) -> Option<&str> {
+        let Self::Replace { reason, .. } = self;
+        Some(reason)
+    }
+}
+
+#[cfg(test)]
+pub(crate) fn golden() -> crate::tests::Golden {
+    let command = HallCodeCommand::Replace {
+        district: DistrictId(1),
+        hall: Hall {
+            centre: "c".into(),
+            name: "h".into(),
+        },
+        day: Day(0),
+        generation: 1,
+        reason: "r".into(),
+    };
+    crate::tests::Golden {
+        commands: vec![(
+            "0d 00 01 0163 0168 00 01 0172",
+            crate::SubjectCommand::HallCodes(command),
+            "level 9|replace hall code|hall `c, h` of Poona on 1970-01-01, replacement 1|r|",
+        )],
+        rows: &["77 0001, 01 83 01 0c 386532666334316537666334 00 01"],
+    }
+}

@@ -1,0 +1,275 @@
+//! When an answer key is open. In an exam, the closing opens it. Outside one it opens when somebody first uses it after its sittings, and
+//! that moment is recorded: whatever changes a result afterwards is irregular.
+
+use std::collections::BTreeSet;
+
+use numbered::numbered;
+use protocol::{
+    exam::ExamId,
+    ids::{AttemptKey, CandidateId, PaperRef, SittingId},
+    sitting::Sitting,
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        command::{
+            Audit::Audited,
+            CommandSpec,
+            Retry::{AtMostOnce, Idempotent},
+        },
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording::time,
+    },
+    rules::Rules,
+    state::State,
+    storage::{any_table::tables, table::Table},
+};
+
+/// Each comparison tells whether one guess at the whole key is right.
+const COMPARISONS_PER_DAY_MAX: usize = 10;
+const DAY_MS: i64 = 24 * 3_600_000;
+
+/// What is recorded about the use of an answer key.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum KeyCommand {
+    /// The key of a paper outside any exam is used for the first time after its sittings.
+    Open(PaperRef) = 0,
+    /// A file is compared with a paper and its key.
+    Compare(PaperRef) = 1,
+}
+
+tables! {
+    pub(crate) struct Keys {
+        opened: Table<PaperRef, Instant> = Table::new(87_u8),
+        /// The times of the last day's comparisons with a key that is not open.
+        comparisons: Table<PaperRef, Vec<Instant>> = Table::new(88_u8),
+        /// Who was taken out of a sitting by batch before its close.
+        pub(crate) taken_out: Table<SittingId, roaring::RoaringBitmap> = Table::new(89_u8),
+    }
+}
+
+impl State {
+    /// Whether there is anybody who could be a second officer. Without officers, the operators' token does everything alone.
+    pub fn has_officers(&self) -> bool {
+        self.registry.consent.active().next().is_some()
+    }
+
+    /// Since when a paper's answer key has been open.
+    pub fn key_opened(&self, paper: PaperRef) -> Option<Instant> {
+        self.subjects.keys.opened.get(&paper).copied()
+    }
+
+    /// Whether a paper has left the centre and had its sitting. Until then, no sitting that is past opens its key: one officer can plan that.
+    pub fn was_sat(&self, paper: PaperRef, now: Instant) -> bool {
+        let has_answers = |one: &Sitting| self.ledger.folded.values().any(|log| log.answers_of(one.id) > 0);
+        let took_place = |one: &Sitting| {
+            self.all_terms(one)
+                .any(|terms| terms.is_selected() && !terms.is_cancelled() && terms.opens() <= now)
+        };
+        let mut sittings = self.sittings().filter(|one| one.paper == paper);
+        sittings.any(|one| has_answers(one) || (self.is_released(paper) && took_place(one)))
+    }
+
+    /// Whether somebody was taken out of a sitting, and has not handed its paper in anywhere. One officer could put them back.
+    pub fn may_be_refilled(&self, sitting: &Sitting) -> bool {
+        let same_paper: Vec<_> = self
+            .sittings()
+            .filter(|one| one.paper == sitting.paper)
+            .map(|one| one.id)
+            .collect();
+        let has_handed_in = |candidate| {
+            let attempts = same_paper.iter().map(|sitting| AttemptKey {
+                sitting: *sitting,
+                candidate,
+            });
+            attempts
+                .map(|key| self.milestones(key))
+                .any(|one| one.handed_in.is_some())
+        };
+        let taken_out = self
+            .subjects
+            .keys
+            .taken_out
+            .get(&sitting.id)
+            .into_iter()
+            .flatten();
+        !taken_out.map(CandidateId).all(has_handed_in)
+    }
+
+    /// The exam that has this version of a paper, or that is not closed and has another version: versions share most of their key.
+    pub fn exam_of_paper(&self, paper: PaperRef) -> Option<&str> {
+        let own = || {
+            self.sittings()
+                .filter(|one| one.paper == paper)
+                .find_map(Sitting::exam_name)
+        };
+        self.open_sittings_of(paper)
+            .find_map(Sitting::exam_name)
+            .or_else(own)
+    }
+
+    /// Why a paper's key is sealed for everybody, if an exam keeps it so.
+    pub fn sealed_by_exam(&self, paper: PaperRef) -> Option<String> {
+        let exam = self.exam_of_paper(paper)?;
+        if self.open_sittings_of(paper).next().is_some() {
+            return Some(format!(
+                "the answer key of paper {paper} stays sealed until two officers have closed exam {exam}; scoring, marking and corrections begin then"
+            ));
+        }
+        let unused = || format!("nobody sat paper {paper} in exam {exam}, so its answer key stays sealed");
+        self.key_opened(paper).is_none().then(unused)
+    }
+
+    /// The sittings in exams that have any version of a paper and are not closed.
+    fn open_sittings_of(&self, paper: PaperRef) -> impl Iterator<Item = &Sitting> {
+        self.sittings().filter(move |one| {
+            one.paper.paper == paper.paper && one.exam_name().is_some() && !self.is_closed(one.id)
+        })
+    }
+
+    /// Why a paper cannot be sat in this exam or, with `None`, by batch.
+    pub(crate) fn check_paper_for(&self, exam: Option<ExamId>, paper: PaperRef) -> Result<(), Rejection> {
+        let refused = |why: String| Err(Rejection::NotPossible(format!("paper {paper} {why}")));
+        if let Some(other) = self.open_sittings_of(paper).find(|one| one.exam() != exam) {
+            let name = other.exam_name().unwrap_or_default();
+            return refused(format!(
+                "belongs to exam {name}, which is not closed; take another paper"
+            ));
+        }
+        if exam.is_none() {
+            return match self.sealed_by_exam(paper) {
+                Some(_) => refused("is an exam's unused reserve, and can be sat only in an exam".into()),
+                None => Ok(()),
+            };
+        }
+        if let Some(since) = self.key_opened(paper) {
+            return refused(format!(
+                "has had an open answer key since {}; take another paper",
+                time(since)
+            ));
+        }
+        let counts = |one: &Sitting| {
+            self.scores.has_any(one.id) || self.all_terms(one).any(|terms| !terms.is_cancelled())
+        };
+        match self
+            .sittings()
+            .find(|one| one.paper == paper && one.exam_name().is_none() && counts(one))
+        {
+            Some(other) => refused(format!(
+                "is planned outside any exam, in sitting {}; take another paper, or cancel or adopt that sitting",
+                other.id
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// Opens the keys of an exam's closed sittings that took place. Unused reserves stay sealed.
+    pub(crate) fn open_keys_of(
+        &mut self,
+        exam: ExamId,
+        sat: &BTreeSet<SittingId>,
+        at: Instant,
+        changes: &mut Changes,
+    ) {
+        let took_place = |one: &Sitting| {
+            sat.contains(&one.id)
+                || (self.is_released(one.paper) && self.all_terms(one).any(|terms| terms.takes_place()))
+        };
+        let closed = self
+            .sittings()
+            .filter(|one| one.exam() == Some(exam) && self.is_closed(one.id) && took_place(one));
+        for paper in closed.map(|one| one.paper).collect::<Vec<_>>() {
+            self.open_key(paper, at, changes);
+        }
+    }
+
+    fn open_key(&mut self, paper: PaperRef, at: Instant, changes: &mut Changes) {
+        if self.key_opened(paper).is_none() {
+            self.subjects.keys.opened.put(changes, paper, at);
+        }
+    }
+
+    fn recent_comparisons(&self, paper: PaperRef, at: Instant) -> Vec<Instant> {
+        let all = self.subjects.keys.comparisons.get(&paper).into_iter().flatten();
+        all.copied().filter(|then| at.since_ms(*then) < DAY_MS).collect()
+    }
+}
+
+impl Rules for KeyCommand {
+    fn spec(&self) -> CommandSpec {
+        match self {
+            Self::Open(_) => CommandSpec::new("open answer key", 9, Idempotent, Audited),
+            Self::Compare(_) => CommandSpec::new("compare paper", 9, AtMostOnce, Audited),
+        }
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        false
+    }
+
+    fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
+        match *self {
+            Self::Open(paper) => state
+                .sealed_by_exam(paper)
+                .map_or(Ok(()), |why| Err(Rejection::NotPossible(why))),
+            Self::Compare(paper) => {
+                state.registry.known_paper(paper)?;
+                let recent = state.recent_comparisons(paper, at);
+                if recent.len() < COMPARISONS_PER_DAY_MAX || state.key_opened(paper).is_some() {
+                    return Ok(());
+                }
+                Err(Rejection::NotPossible(format!(
+                    "paper {paper} was compared {COMPARISONS_PER_DAY_MAX} times within a day, and more tries could guess its key; compare it again from {}",
+                    time(recent[0].plus_ms(DAY_MS))
+                )))
+            }
+        }
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        _: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        match *self {
+            Self::Open(paper) => state.open_key(paper, at, changes),
+            Self::Compare(paper) if state.key_opened(paper).is_none() => {
+                let recent = [state.recent_comparisons(paper, at), vec![at]].concat();
+                state.subjects.keys.comparisons.put(changes, paper, recent);
+            }
+            Self::Compare(_) => {}
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, _: &State) -> String {
+        let (Self::Open(paper) | Self::Compare(paper)) = self;
+        format!("paper {paper}")
+    }
+}
+
+#[cfg(test)]
+pub(crate) fn golden() -> crate::tests::Golden {
+    let paper = crate::tests::PAPER;
+    crate::tests::Golden {
+        commands: vec![
+            (
+                "05 01 0101",
+                crate::SubjectCommand::Keys(KeyCommand::Compare(paper)),
+                "level 9|compare paper|paper 1v1||",
+            ),
+            (
+                "05 00 0101",
+                crate::SubjectCommand::Keys(KeyCommand::Open(paper)),
+                "level 9|open answer key|paper 1v1||",
+            ),
+        ],
+        rows: &["57 00000001 0001, 01 c8", "58 00000001 0001, 01 01 c8"],
+    }
+}

@@ -1,0 +1,118 @@
+//! Which exams need locked computers. The nodes enforce it; [`protocol::lock`] says what a lock is.
+
+use numbered::numbered;
+use protocol::{exam::ExamId, feed::DocumentKey, ids::Revision, lock::ExamLock, site::Site, time::Instant};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        command::{Audit::Audited, CommandSpec, Retry::Idempotent},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    rules::Rules,
+    state::State,
+    storage::{any_table::tables, table::Table},
+};
+
+tables! {
+    pub(crate) struct Locks {
+        /// Only exams that have needed a lock at some time.
+        required: Table<ExamId, (Revision, bool)> = Table::new(140_u8),
+    }
+}
+
+/// What changes an exam's lock.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LockCommand {
+    /// Says whether an exam needs a lock. Whoever sits already goes on in either case. Taking it off is
+    /// [countersigned](crate::subjects::countersigned).
+    Require(ExamId, bool) = 0,
+}
+
+impl State {
+    /// Whether an exam can be begun only at a locked computer.
+    pub fn needs_lock(&self, exam: ExamId) -> bool {
+        let row = self.subjects.locks.required.get(&exam);
+        row.is_some_and(|(_, is_required)| *is_required)
+    }
+
+    /// An exam's lock as a site gets it; `None` if it has never needed one. The secret stays when the lock is taken off and put on again.
+    pub fn exam_lock(&self, site: Site, exam: ExamId) -> Option<ExamLock> {
+        let (_, is_required) = self.subjects.locks.required.get(&exam)?;
+        Some(ExamLock::new(
+            exam,
+            *is_required,
+            self.registry.lock_secret(site, exam)?,
+        ))
+    }
+
+    /// They go to every site, like the exams' titles, so that they are there before the first candidate is.
+    pub(crate) fn lock_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
+        let all = self.subjects.locks.required.iter();
+        all.map(|(exam, (revision, _))| (*revision, DocumentKey::Lock(*exam)))
+    }
+}
+
+impl Rules for LockCommand {
+    fn spec(&self) -> CommandSpec {
+        let name = match self {
+            Self::Require(_, true) => "require locked computers",
+            Self::Require(_, false) => "take the lock off",
+        };
+        CommandSpec::new(name, 9, Idempotent, Audited)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        false
+    }
+
+    fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
+        let Self::Require(exam, _) = self;
+        state.known_exam(*exam)?;
+        if state.has_site_keys() {
+            return Ok(());
+        }
+        Err(Rejection::NotPossible(
+            "the centre is still giving the nodes their own keys; try again in a minute".into(),
+        ))
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        _: &str,
+        _: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let Self::Require(exam, is_required) = *self;
+        if state.needs_lock(exam) != is_required {
+            let row = (state.registry.bump(changes), is_required);
+            state.subjects.locks.required.put(changes, exam, row);
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, state: &State) -> String {
+        let Self::Require(exam, is_required) = *self;
+        let computers = if is_required {
+            "locked computers only"
+        } else {
+            "candidates may begin at any computer"
+        };
+        format!("exam {}: {computers}", state.exam_name(exam))
+    }
+}
+
+#[cfg(test)]
+pub(crate) fn golden() -> crate::tests::Golden {
+    crate::tests::Golden {
+        commands: vec![(
+            "10 00 fdd3a0a2e1de315a80 01",
+            crate::SubjectCommand::Locks(LockCommand::Require(ExamId::of("g"), true)),
+            "level 9|require locked computers|exam g: locked computers only||",
+        )],
+        rows: &["8c805a31dee1a2a0d3, 01 97 01"],
+    }
+}

@@ -1,0 +1,183 @@
+//! Mends a slip in a sitting's plan. The sitting keeps its number, so its candidates, seats and reserves stay with it, and nodes replace
+//! their copy. That is safe only while nobody can have begun it, and no two officers have decided anything by its times.
+
+use numbered::numbered;
+use protocol::{amendment::Amendment, ids::SittingId, sitting::Sitting, time::Instant};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        bounds::{DURATION_MS, TITLE_BYTES_MAX, text},
+        command::{Audit::Audited, CommandSpec, Retry::Idempotent},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording::{length, time},
+    },
+    rules::{Rules, Values},
+    state::State,
+    tables::registry::Clashes,
+};
+
+/// What one officer does to a plan.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PlanCommand {
+    /// Replaces the title and times of a sitting and its reserves.
+    Replan(Replan) = 0,
+}
+
+/// The part of a [`Sitting`] that can be planned anew.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Replan {
+    /// Never a reserve or a resit.
+    pub sitting: SittingId,
+    /// What people call it.
+    pub title: String,
+    /// From when an attempt may be started.
+    pub opens: Instant,
+    /// The end of the sitting's window.
+    pub closes: Instant,
+    /// How long an attempt lasts, before extra time.
+    pub duration_ms: u32,
+}
+
+impl Replan {
+    fn of(&self, held: &Sitting) -> Sitting {
+        Sitting {
+            title: self.title.clone(),
+            opens: self.opens,
+            closes: self.closes,
+            duration_ms: self.duration_ms,
+            ..held.clone()
+        }
+    }
+}
+
+impl State {
+    /// The sitting as it would be, or why it cannot be planned anew.
+    pub fn check_replan(&self, plan: &Replan) -> Result<Sitting, Rejection> {
+        let (id, registry) = (plan.sitting, &self.registry);
+        let held = registry.known_sitting(id)?;
+        let refused = |why: String| {
+            Err(Rejection::NotPossible(format!(
+                "sitting {id} cannot be planned anew: {why}"
+            )))
+        };
+        if self.replacement(id).is_some() {
+            return refused(
+                "it is a reserve or a resit; change the sitting that it stands in for, or move it".into(),
+            );
+        }
+        for paper in registry.reserves_of(id).chain([held]).map(|one| one.paper) {
+            // Shares and bundles bring a key to the nodes without a release.
+            if self.is_released(paper) || self.authorised(paper).is_some() || self.withdrawal(paper).is_some()
+            {
+                return refused(format!(
+                    "the key of paper {paper} has left the centre; two officers can move or cancel it"
+                ));
+            }
+            if self.schedule(paper).is_some() {
+                return refused(format!(
+                    "the release of paper {paper} is scheduled; take that back first, or let two officers move the sitting"
+                ));
+            }
+        }
+        if registry
+            .all_terms(held)
+            .any(|terms| terms.amendment != Amendment::NONE)
+        {
+            return refused("two officers have changed it; they can move or cancel it".into());
+        }
+        text("the sitting's title", &plan.title, TITLE_BYTES_MAX)?;
+        if plan.closes <= plan.opens {
+            return Err(Rejection::SittingWindow);
+        }
+        if !DURATION_MS.contains(&plan.duration_ms) {
+            return Err(Rejection::SittingDuration(plan.duration_ms));
+        }
+        let new = plan.of(held);
+        let terms: Vec<_> = registry.all_terms(&new).collect();
+        registry.check_overlap(&terms, Clashes::NotWithdrawn)?;
+        self.check_exam_times(&terms)?;
+        Ok(new)
+    }
+}
+
+impl Rules for PlanCommand {
+    fn spec(&self) -> CommandSpec {
+        CommandSpec::new("plan sitting anew", 9, Idempotent, Audited)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        false
+    }
+
+    fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
+        let Self::Replan(plan) = self;
+        state.check_replan(plan).map(drop)
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        _: &str,
+        _: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let (Self::Replan(plan), registry) = (self, &mut state.registry);
+        let held =
+            std::iter::once(registry.known_sitting(plan.sitting)?).chain(registry.reserves_of(plan.sitting));
+        for sitting in held.map(|held| plan.of(held)).collect::<Vec<_>>() {
+            let versions = registry
+                .gates
+                .versions
+                .get(&sitting.id)
+                .cloned()
+                .unwrap_or_default();
+            registry.place_planned(sitting, versions, changes);
+        }
+        // Results of a sitting that was past by mistake must not keep the roster of that time.
+        state.roster_history.snapshots.remove(changes, &plan.sitting);
+        Ok(Outcome::Sitting(plan.sitting))
+    }
+
+    fn describe(&self, _: &State) -> String {
+        let Self::Replan(plan) = self;
+        format!("sitting {}, {}", plan.sitting, plan.title)
+    }
+
+    fn values(&self, state: &State) -> Values {
+        let Self::Replan(plan) = self;
+        let fields = |one: &Sitting| {
+            let fields = [
+                ("title", one.title.clone()),
+                ("opens", time(one.opens)),
+                ("closes", time(one.closes)),
+                ("duration", length(one.duration_ms / 1000)),
+            ];
+            (format!("sitting {}", one.id), fields.into())
+        };
+        state.sitting(plan.sitting).map(fields).into_iter().collect()
+    }
+}
+
+#[cfg(test)]
+pub(crate) fn golden() -> crate::tests::Golden {
+    let plan = Replan {
+        sitting: crate::subjects::exam::GOLDEN_SITTING,
+        title: "t".into(),
+        opens: Instant(1 << 40),
+        closes: Instant((1 << 40) + 1000),
+        duration_ms: 1000,
+    };
+    crate::tests::Golden {
+        commands: vec![(
+            "03 00 fbe803 0174 fd0000000000020000 fdd007000000020000 fbe803",
+            crate::SubjectCommand::Plans(PlanCommand::Replan(plan)),
+            "level 9|plan sitting anew|sitting 1000, t||sitting 1000: closes 1987-06-04 03:26:54 IST 2004-11-04 01:23:48 IST|\
+             sitting 1000: duration 1m 1s|sitting 1000: opens 1987-06-04 03:26:53 IST 2004-11-04 01:23:47 IST|\
+             sitting 1000: title Morning t",
+        )],
+        rows: &[],
+    }
+}

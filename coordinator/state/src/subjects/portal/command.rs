@@ -1,0 +1,393 @@
+//! The commands about portals, notices and objections, and their entries in the audit log. None changes a result, so each takes one person.
+
+use std::{collections::BTreeMap, ops::Bound};
+
+use exams::portal::{KeyRemedy, Notice, Objection, QuestionAnswer, ResultAnswer, Timing, text_refusal};
+use numbered::numbered;
+use protocol::{
+    exam::ExamId,
+    hash::Hash,
+    ids::{CandidateId, ItemNo, PaperRef},
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{Answered, Portal, after};
+use crate::{
+    model::{
+        bounds::{REASON_BYTES_MAX, count_within, optional_text, room, size, text},
+        command::{
+            Audit::{Audited, Unaudited},
+            CommandSpec,
+            Retry::{AtMostOnce, Idempotent},
+        },
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording::list,
+    },
+    rules::Rules,
+    state::State,
+    storage::row::Offset,
+};
+
+/// In one [`PortalCommand::Collect`].
+pub const OBJECTIONS_PER_COMMAND_MAX: usize = 50;
+
+const PORTALS_MAX: usize = 16;
+/// Every visitor loads all of them.
+const NOTICES_MAX: usize = 20;
+const LANGUAGES_MAX: usize = 16;
+const URL_BYTES_MAX: usize = 200;
+const CA_BYTES_MAX: usize = 16 * 1024;
+const CURSOR_BYTES_MAX: usize = 100;
+/// Over all years.
+const OBJECTIONS_MAX: usize = 10_000_000;
+const QUESTION_ANSWERS_MAX: usize = 100_000;
+
+/// What the board does with its portals.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PortalCommand {
+    /// Adds a portal, or changes the one with this address. If it takes objections, no other does any more.
+    SetPortal(Portal) = 0,
+    /// The centre stops calling the portal with this address.
+    RemovePortal(String) = 1,
+    /// Posts a text, by language.
+    PostNotice(BTreeMap<String, String>) = 2,
+    /// Removes the notice that was posted at this time.
+    RemoveNotice(Instant) = 3,
+    /// Says when the publication with this number goes live. Once it is live, only its closing time can move, and only to a later one.
+    Schedule(ExamId, u32, Timing) = 4,
+    /// Stores those of these objections that are newer than what is held.
+    Collect(ExamId, Vec<(CandidateId, Objection)>) = 5,
+    /// All objections that the portal with this address had at this cursor are here.
+    NoteCursor(String, ExamId, String) = 6,
+    /// Answers all objections to a question of the publication with this number. The proposer has checked the remedy against the key.
+    AnswerQuestion(ExamId, u32, (PaperRef, ItemNo), QuestionAnswer) = 7,
+    /// Answers a candidate's objection to their result in the publication with this number.
+    AnswerResult(ExamId, u32, CandidateId, ResultAnswer) = 8,
+}
+
+impl Rules for PortalCommand {
+    fn spec(&self) -> CommandSpec {
+        let (name, retry, audit) = match self {
+            Self::SetPortal(_) => ("invite portal", AtMostOnce, Audited),
+            Self::RemovePortal(_) => ("remove portal", AtMostOnce, Audited),
+            Self::PostNotice(_) => ("post notice", AtMostOnce, Audited),
+            Self::RemoveNotice(_) => ("remove notice", AtMostOnce, Audited),
+            Self::Schedule(..) => ("schedule publication", AtMostOnce, Audited),
+            Self::Collect(..) => ("collect objections", Idempotent, Unaudited),
+            Self::NoteCursor(..) => ("note cursor of portal", Idempotent, Unaudited),
+            Self::AnswerQuestion(..) | Self::AnswerResult(..) => ("answer objection", AtMostOnce, Audited),
+        };
+        CommandSpec::new(name, 9, retry, audit)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        false
+    }
+
+    fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
+        let known_portal = |url: &String| {
+            let is_known = state.portal_board().portals.iter().any(|one| one.url == *url);
+            is_known
+                .then_some(())
+                .ok_or_else(|| Rejection::NotFound(format!("there is no portal {}", url.escape_debug())))
+        };
+        match self {
+            Self::SetPortal(new) => {
+                text("a portal's address", &new.url, URL_BYTES_MAX)?;
+                size(
+                    "a portal's CA certificate",
+                    new.ca_certificate.len(),
+                    CA_BYTES_MAX,
+                )?;
+                let others = state
+                    .portal_board()
+                    .portals
+                    .into_iter()
+                    .filter(|one| one.url != new.url);
+                room("portals", others.count(), PORTALS_MAX)
+            }
+            Self::RemovePortal(url) => known_portal(url),
+            Self::PostNotice(texts) => check_notice(state, texts),
+            Self::RemoveNotice(id) => {
+                let is_known = state.portal_board().notices.iter().any(|one| one.at == *id);
+                is_known
+                    .then_some(())
+                    .ok_or_else(|| Rejection::NotFound(format!("there is no notice {}", id.0)))
+            }
+            Self::Schedule(exam, number, new) => check_timing(state, (*exam, *number), *new, at),
+            Self::Collect(exam, all) => {
+                state.known_exam(*exam)?;
+                count_within("objections at once", all.len(), OBJECTIONS_PER_COMMAND_MAX)?;
+                count_within(
+                    "objections",
+                    state.subjects.portal.objections.len() + all.len(),
+                    OBJECTIONS_MAX,
+                )?;
+                invalid(all.iter().find_map(|(_, one)| one.refusal()))
+            }
+            Self::NoteCursor(url, exam, cursor) => {
+                state.known_exam(*exam)?;
+                known_portal(url)?;
+                optional_text("a portal's cursor", cursor, CURSOR_BYTES_MAX)
+            }
+            Self::AnswerQuestion(exam, number, _, answer) => {
+                check_scheduled(state, *exam, *number)?;
+                room(
+                    "answers to objections",
+                    state.subjects.portal.question_answers.len(),
+                    QUESTION_ANSWERS_MAX,
+                )?;
+                check_question_answer(answer)
+            }
+            Self::AnswerResult(exam, number, id, answer) => {
+                check_scheduled(state, *exam, *number)?;
+                let next = state
+                    .objections((*exam, *number), Bound::Included((*id, ItemNo(0))))
+                    .next();
+                if !next.is_some_and(|(of, one)| of == *id && one.question.is_none()) {
+                    return Err(Rejection::NotFound(format!(
+                        "candidate {id} has not objected to their result in publication {number}"
+                    )));
+                }
+                check_text("the answer", &answer.text)
+            }
+        }
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        by: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        fn answered<T: Clone>(answer: &T, by: &str, at: Instant) -> Answered<T> {
+            Answered {
+                answer: answer.clone(),
+                by: by.into(),
+                at,
+            }
+        }
+        let tables = &mut state.subjects.portal;
+        match self {
+            Self::SetPortal(new) => change_board(state, at, changes, |board| board.set_portal(new)),
+            Self::RemovePortal(url) => change_board(state, at, changes, |board| {
+                board.portals.retain(|one| one.url != *url);
+            }),
+            Self::PostNotice(text) => change_board(state, at, changes, |board| {
+                let (at, text) = (board.revision, text.clone());
+                board.notices.insert(0, Notice { at, text });
+            }),
+            Self::RemoveNotice(id) => change_board(state, at, changes, |board| {
+                board.notices.retain(|one| one.at != *id);
+            }),
+            Self::Schedule(exam, number, timing) => {
+                tables.timings.put(changes, (*exam, Offset(*number)), *timing);
+                revise_schedule(state, *exam, at, changes);
+                let name = state.exam(*exam).map(|one| one.settings.board.clone());
+                if let Some(name) = name.filter(|name| *name != state.portal_board().name) {
+                    change_board(state, at, changes, |board| board.name = name);
+                }
+            }
+            Self::Collect(exam, all) => collect(state, *exam, all, changes),
+            Self::NoteCursor(url, exam, cursor) => {
+                let key = (Hash::blake3(url.as_bytes()), *exam);
+                tables.cursors.put(changes, key, cursor.clone());
+            }
+            Self::AnswerQuestion(exam, number, question, answer) => {
+                let (key, row) = (((*exam, Offset(*number)), *question), answered(answer, by, at));
+                tables.question_answers.put(changes, key, row);
+                revise_schedule(state, *exam, at, changes);
+            }
+            Self::AnswerResult(exam, number, id, answer) => {
+                let (key, row) = (((*exam, Offset(*number)), *id), answered(answer, by, at));
+                tables.result_answers.put(changes, key, row);
+                revise_schedule(state, *exam, at, changes);
+            }
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, state: &State) -> String {
+        let round =
+            |exam: &ExamId, number| format!("publication {number} of exam {}", state.exam_name(*exam));
+        let verdict = |is_accepted| if is_accepted { "accepted" } else { "rejected" };
+        match self {
+            Self::SetPortal(Portal {
+                url,
+                takes_objections: true,
+                ..
+            }) => format!("{url}, which takes objections"),
+            Self::SetPortal(Portal { url, .. }) | Self::RemovePortal(url) | Self::NoteCursor(url, ..) => {
+                url.clone()
+            }
+            Self::PostNotice(texts) => {
+                let first = texts.get("en").or_else(|| texts.values().next());
+                let words: Vec<_> = first
+                    .into_iter()
+                    .flat_map(|text| text.split_whitespace())
+                    .collect();
+                format!("in {}: {:.100}", list(texts.keys()), words.join(" "))
+            }
+            Self::RemoveNotice(id) => format!("the notice of {}", utc(*id)),
+            Self::Schedule(exam, number, timing) => {
+                let until = timing
+                    .objections_until
+                    .map(|until| format!(", with objections until {}", utc(until)));
+                format!(
+                    "{} goes live at {}{}",
+                    round(exam, number),
+                    utc(timing.live_at),
+                    until.unwrap_or_default()
+                )
+            }
+            Self::Collect(exam, _) => format!("exam {}", state.exam_name(*exam)),
+            Self::AnswerQuestion(exam, number, (paper, item), answer) => {
+                format!(
+                    "question {item} of paper {paper} in {}: {}",
+                    round(exam, number),
+                    verdict(answer.remedy.is_some())
+                )
+            }
+            Self::AnswerResult(exam, number, id, answer) => {
+                format!(
+                    "candidate {id} in {}: {}",
+                    round(exam, number),
+                    verdict(answer.is_accepted)
+                )
+            }
+        }
+    }
+}
+
+/// In UTC, because every coordinator must word it alike whatever its time zone data.
+fn utc(time: Instant) -> String {
+    jiff::Timestamp::from_millisecond(time.0).map_or_else(|_| time.0.to_string(), |time| format!("{time:.0}"))
+}
+
+fn invalid(why: Option<String>) -> Result<(), Rejection> {
+    why.map_or(Ok(()), |why| Err(Rejection::Invalid(why)))
+}
+
+fn check_text(what: &str, text: &str) -> Result<(), Rejection> {
+    if text.trim().is_empty() {
+        return Err(Rejection::Empty { what: what.into() });
+    }
+    invalid(text_refusal(text))
+}
+
+fn check_notice(state: &State, texts: &BTreeMap<String, String>) -> Result<(), Rejection> {
+    if texts.is_empty() {
+        return Err(Rejection::Empty {
+            what: "the notice".into(),
+        });
+    }
+    if state.portal_board().notices.len() >= NOTICES_MAX {
+        return Err(Rejection::NotPossible(format!(
+            "the portal shows {NOTICES_MAX} notices at most; remove an old one first"
+        )));
+    }
+    count_within("languages of a notice", texts.len(), LANGUAGES_MAX)?;
+    texts.iter().try_for_each(|(language, words)| {
+        text("the code of a language", language, 3)?;
+        check_text("the notice", words)
+    })
+}
+
+fn check_question_answer(answer: &QuestionAnswer) -> Result<(), Rejection> {
+    if let Some(KeyRemedy::Key(key) | KeyRemedy::Also(key)) = &answer.remedy {
+        text("the right answer", key, REASON_BYTES_MAX)?;
+    }
+    count_within("mediums", answer.mediums.len(), LANGUAGES_MAX)?;
+    answer
+        .mediums
+        .iter()
+        .try_for_each(|one| text("the code of a medium", one, 3))?;
+    check_text("the answer", &answer.text)
+}
+
+fn check_scheduled(state: &State, exam: ExamId, number: u32) -> Result<(), Rejection> {
+    if state.timings(exam).any(|(of, _)| of == number) {
+        return Ok(());
+    }
+    Err(Rejection::NotPossible(format!(
+        "publication {number} is not scheduled for the portal; schedule it first"
+    )))
+}
+
+fn check_timing(
+    state: &State,
+    (exam, number): (ExamId, u32),
+    new: Timing,
+    at: Instant,
+) -> Result<(), Rejection> {
+    let name = &state.known_exam(exam)?.name;
+    if !(1..state.next_publication(exam)).contains(&number) {
+        return Err(Rejection::NotFound(format!(
+            "exam {name} has no publication {number}"
+        )));
+    }
+    if new.objections_until.is_some_and(|until| until <= new.live_at) {
+        return Err(Rejection::Invalid(
+            "the closing time for objections must be after the publication goes live".into(),
+        ));
+    }
+    let is_replaced = state
+        .timings(exam)
+        .any(|(other, one)| other > number && one.live_at <= at);
+    let held_until = state
+        .timings(exam)
+        .find(|(of, _)| *of == number)
+        .and_then(|(_, held)| held.objections_until);
+    if is_replaced && new.objections_until > held_until.max(Some(at)) {
+        return Err(Rejection::NotPossible(format!(
+            "a later publication is live, so publication {number} takes no more objections"
+        )));
+    }
+    let live = state
+        .timings(exam)
+        .find(|(of, held)| *of == number && held.live_at <= at);
+    match live {
+        Some((_, held)) if new.live_at != held.live_at => Err(Rejection::NotPossible(format!(
+            "publication {number} is live, and cannot be taken down; publish another to correct it"
+        ))),
+        Some((_, held)) if new.objections_until < held.objections_until => Err(Rejection::NotPossible(
+            "candidates have read the closing time for objections, so it can only move to a later one".into(),
+        )),
+        Some(_) | None => Ok(()),
+    }
+}
+
+fn change_board(
+    state: &mut State,
+    at: Instant,
+    changes: &mut Changes,
+    change: impl FnOnce(&mut super::Board),
+) {
+    let mut board = state.portal_board();
+    board.revision = after(Some(board.revision), at);
+    change(&mut board);
+    state.subjects.portal.board.put(changes, (), board);
+}
+
+fn collect(state: &mut State, exam: ExamId, all: &[(CandidateId, Objection)], changes: &mut Changes) {
+    for (id, one) in all {
+        if state.lacks_objection(exam, *id, one) {
+            let (number, item) = one.place();
+            let key = ((exam, Offset(number)), (*id, item));
+            state.subjects.portal.objections.put(changes, key, one.clone());
+        }
+    }
+}
+
+fn revise_schedule(state: &mut State, exam: ExamId, at: Instant, changes: &mut Changes) {
+    let revision = after(state.schedule_revision(exam), at);
+    state
+        .subjects
+        .portal
+        .schedule_revisions
+        .put(changes, exam, revision);
+}

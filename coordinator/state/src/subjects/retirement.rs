@@ -1,0 +1,312 @@
+//! Takes past sittings out of the feed, with their papers and candidates, and brings back what is needed again. The centre itself keeps
+//! everything, and so do nodes that are too old to read [`Retired`].
+//!
+//! Whatever leaves or comes back gets a new revision, so a node that follows the feed needs no comparison to learn of it.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use numbered::numbered;
+use protocol::{
+    exam::{EntrantsPage, ExamId},
+    feed::{Document, DocumentKey, EXAMS_SINCE, Retired, RosterPage},
+    ids::{CandidateId, DistrictId, PaperRef, Revision, SittingId},
+    site::Site,
+    time::Instant,
+};
+use roaring::{MultiOps, RoaringBitmap};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        command::{Audit::Audited, CommandSpec, Retry::Idempotent},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    rules::Rules,
+    state::State,
+    storage::{any_table::tables, row::Offset, table::Table},
+    tables::registry::Terms,
+};
+
+/// So long after its end, a sitting is retired. Nodes keep their logs for 30 days by default, and take late answers for 7.
+pub const RETIRED_AFTER_MS: i64 = 90 * 86_400_000;
+
+tables! {
+    pub(crate) struct Retirements {
+        by_district: Table<DistrictId, RetirementRow> = Table::new(125_u8),
+    }
+}
+
+/// What the leader does about past sittings.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RetirementCommand {
+    /// Retires what is long over in a district, and brings back what a sitting needs.
+    Review(DistrictId) = 0,
+}
+
+/// Who reads a feed. A site or a district alone stands for nodes of this version.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Audience {
+    /// Whose documents they get.
+    pub site: Site,
+    /// Older nodes would take a retirement for a restored centre, so they get everything.
+    pub knows_retirement: bool,
+}
+
+/// What a district's nodes do without.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+struct Past {
+    listed: Retired,
+    /// Their pages of entrants are empty.
+    exams: BTreeSet<ExamId>,
+    /// Those of the roster. One page can have people of two years.
+    people: RoaringBitmap,
+}
+
+/// The revisions say when each thing last left or came back.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+struct RetirementRow {
+    past: Past,
+    /// That of [`Past::listed`].
+    revision: Revision,
+    sittings: BTreeMap<SittingId, Revision>,
+    papers: BTreeMap<PaperRef, Revision>,
+    exams: BTreeMap<ExamId, Revision>,
+    pages: BTreeMap<u32, Revision>,
+}
+
+impl Audience {
+    /// A node whose link has this version.
+    pub fn on_link(site: Site, version: u16) -> Self {
+        Self {
+            site,
+            knows_retirement: version >= EXAMS_SINCE,
+        }
+    }
+}
+
+impl From<Site> for Audience {
+    fn from(site: Site) -> Self {
+        Self::on_link(site, EXAMS_SINCE)
+    }
+}
+
+impl From<DistrictId> for Audience {
+    fn from(district: DistrictId) -> Self {
+        Site::from(district).into()
+    }
+}
+
+impl RetirementRow {
+    fn changed_at(&self, key: DocumentKey) -> Option<&Revision> {
+        match key {
+            DocumentKey::Entrants(exam, _) => self.exams.get(&exam),
+            DocumentKey::Roster(page)
+            | DocumentKey::Needs(page)
+            | DocumentKey::Seats(page)
+            | DocumentKey::Choices(page) => self.pages.get(&page),
+            _ => {
+                let of_sitting = key.sitting().and_then(|id| self.sittings.get(&id));
+                of_sitting.or_else(|| self.papers.get(&key.paper()?))
+            }
+        }
+    }
+}
+
+impl State {
+    /// [`Self::feed_index`] without what is retired for this audience.
+    pub fn feed_index_for(&self, audience: Audience) -> Vec<(Revision, DocumentKey)> {
+        let mut index = self.feed_index(audience.site);
+        if let Some(row) = self.retirement(audience) {
+            index.retain(|(_, key)| !row.past.listed.covers(*key));
+            for (revision, key) in &mut index {
+                *revision = row
+                    .changed_at(*key)
+                    .map_or(*revision, |changed| *changed.max(revision));
+            }
+            index.push((row.revision, DocumentKey::Retired));
+        }
+        index
+    }
+
+    /// Builds one document of [`Self::feed_index_for`].
+    pub fn document_for(&self, audience: Audience, key: DocumentKey) -> Option<Document> {
+        let Some(RetirementRow { past, .. }) = self.retirement(audience) else {
+            return self.document(audience.site, key);
+        };
+        // Such a page is not read: a node that links asks for those of all years.
+        let is_empty = |page| {
+            let people = self
+                .registry
+                .page_index
+                .get(&(audience.site.district, Offset(page)));
+            people.is_some_and(|people| people.is_subset(&past.people))
+        };
+        let mut document = match key {
+            DocumentKey::Retired => Document::Retired(past.listed.clone()),
+            DocumentKey::Entrants(exam, page) if past.exams.contains(&exam) => {
+                Document::Entrants(EntrantsPage::new(exam, page, Vec::new()))
+            }
+            DocumentKey::Roster(page) if is_empty(page) => Document::Roster(RosterPage {
+                page,
+                candidates: Vec::new(),
+            }),
+            _ => self.document(audience.site, key)?,
+        };
+        let stays = |id: CandidateId| !past.people.contains(id.0);
+        match &mut document {
+            Document::Roster(page) => page.candidates.retain(|one| stays(one.id)),
+            Document::Needs(page) => page.candidates.retain(|(id, _)| stays(*id)),
+            Document::Seats(page) => page.candidates.retain(|(id, _)| stays(*id)),
+            Document::Choices(page) => page.candidates.retain(|(id, _)| stays(*id)),
+            _ => {}
+        }
+        Some(document)
+    }
+
+    /// Whether a review of the district would change anything.
+    pub fn is_retirement_due(&self, district: DistrictId, at: Instant) -> bool {
+        let (before, now) = self.review(district, at);
+        before != now
+    }
+
+    /// Whether something is retired in the district that a sitting needs again.
+    pub fn lacks_retired(&self, district: DistrictId, at: Instant) -> bool {
+        self.retirement(district.into()).is_some() && {
+            let (before, now) = self.review(district, at);
+            !(before.listed.sittings.is_subset(&now.listed.sittings)
+                && before.listed.papers.is_subset(&now.listed.papers)
+                && before.exams.is_subset(&now.exams)
+                && before.people.is_subset(&now.people))
+        }
+    }
+
+    fn retirement(&self, audience: Audience) -> Option<&RetirementRow> {
+        let row = self.subjects.retirements.by_district.get(&audience.site.district);
+        row.filter(|_| audience.knows_retirement)
+    }
+
+    /// What is retired, and what should be. A sitting goes together with its reserves.
+    fn review(&self, district: DistrictId, at: Instant) -> (Past, Past) {
+        let before = self
+            .retirement(district.into())
+            .map(|row| row.past.clone())
+            .unwrap_or_default();
+        let all: Vec<Terms<'_>> = self.registry.terms_in(district).collect();
+        let is_live = |terms: &&Terms<'_>| {
+            let is_open = terms.exam.is_some() && !self.is_closed(terms.planned.id);
+            is_open || at.since_ms(terms.ends()) < RETIRED_AFTER_MS
+        };
+        let live: BTreeSet<SittingId> = all.iter().filter(is_live).map(|terms| terms.original).collect();
+        let (live, over): (Vec<&Terms<'_>>, Vec<_>) =
+            all.iter().partition(|terms| live.contains(&terms.original));
+        let mut now = Past::default();
+        for terms in &over {
+            now.listed.sittings.insert(terms.planned.id);
+            now.listed.papers.insert(terms.planned.paper);
+            now.exams.extend(terms.exam);
+        }
+        for terms in &live {
+            now.listed.papers.remove(&terms.planned.paper);
+            now.exams.retain(|exam| Some(*exam) != terms.exam);
+        }
+        let rostered = |terms: &Terms<'_>| terms.exam.is_none().then(|| self.registry.admitted(terms));
+        // Who joins a batch after its sitting was retired waits for another, and stays.
+        let newly = over
+            .into_iter()
+            .filter(|terms| !before.listed.sittings.contains(&terms.planned.id));
+        now.people = (newly.filter_map(rostered).union() | &before.people)
+            - live.into_iter().filter_map(rostered).union();
+        (before, now)
+    }
+
+    fn retire(&mut self, district: DistrictId, at: Instant, changes: &mut Changes) {
+        let (before, now) = self.review(district, at);
+        if before == now {
+            return;
+        }
+        let mut row = self.retirement(district.into()).cloned().unwrap_or_default();
+        let revision = self.registry.bump(changes);
+        mark(
+            &mut row.sittings,
+            &before.listed.sittings,
+            &now.listed.sittings,
+            revision,
+        );
+        mark(
+            &mut row.papers,
+            &before.listed.papers,
+            &now.listed.papers,
+            revision,
+        );
+        mark(&mut row.exams, &before.exams, &now.exams, revision);
+        let moved = &before.people ^ &now.people;
+        let pages = self
+            .registry
+            .page_index
+            .range((district, Offset(0))..=(district, Offset(u32::MAX)));
+        let changed = pages.filter(|(_, people)| !people.is_disjoint(&moved));
+        row.pages.extend(changed.map(|((_, page), _)| (page.0, revision)));
+        if before.listed != now.listed {
+            row.revision = revision;
+        }
+        row.past = now;
+        self.subjects.retirements.by_district.put(changes, district, row);
+    }
+}
+
+/// Gives the revision to all that is in only one of the sets.
+fn mark<K: Ord + Copy>(
+    marks: &mut BTreeMap<K, Revision>,
+    before: &BTreeSet<K>,
+    now: &BTreeSet<K>,
+    revision: Revision,
+) {
+    marks.extend(before.symmetric_difference(now).map(|key| (*key, revision)));
+}
+
+impl Rules for RetirementCommand {
+    fn spec(&self) -> CommandSpec {
+        CommandSpec::new("review what nodes keep", 9, Idempotent, Audited)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        false
+    }
+
+    fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
+        let Self::Review(district) = self;
+        state.registry.known_district(*district).map(drop)
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        _: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let Self::Review(district) = self;
+        state.retire(*district, at, changes);
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, state: &State) -> String {
+        let Self::Review(district) = self;
+        state.registry.district_names([district])
+    }
+}
+
+/// The golden commands run too early to retire anything, so the row's bytes are in [`tests`].
+#[cfg(test)]
+pub(crate) fn golden() -> crate::tests::Golden {
+    let review = crate::SubjectCommand::Retirement(RetirementCommand::Review(DistrictId(1)));
+    crate::tests::Golden {
+        commands: vec![("0f 00 01", review, "level 9|review what nodes keep|Poona||")],
+        rows: &[],
+    }
+}

@@ -1,0 +1,416 @@
+//! Who holds the shares of a paper's key. Two officers name an account for each share, and only that account can fetch it.
+//!
+//! No share is stored: the service derives them from the cluster key and the [`Dealing`]. The older way, [`Act::DealShares`], gives all
+//! shares to the second officer, so the state remembers it and refuses it for the papers of an exam.
+
+use std::collections::BTreeSet;
+
+use numbered::numbered;
+use protocol::{
+    audit::AuditOutcome,
+    ids::PaperRef,
+    shares::{NEED_MIN, OFFICERS_MAX, SharesError},
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    SubjectCommand,
+    model::{
+        act::Act,
+        command::{
+            Audit::Audited,
+            CommandSpec,
+            Retry::{AtMostOnce, Idempotent},
+        },
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording::list,
+    },
+    rules::Rules,
+    state::State,
+    storage::{any_table::tables, table::Table},
+};
+
+/// What people do with shares.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ShareCommand {
+    /// Replaces the paper's dealing. Shares that were fetched before still fit each other.
+    Deal(NewDealing) = 0,
+    /// Records that an account gets its share. The service shows the share only after this.
+    Fetch {
+        /// The paper whose key was dealt.
+        paper: PaperRef,
+        /// The [`Dealing::number`] that the service will derive the share from.
+        dealing: u32,
+        /// The name of the account that the service has authenticated.
+        account: String,
+    } = 1,
+}
+
+/// What two officers agree to.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewDealing {
+    /// The paper whose key is split.
+    pub paper: PaperRef,
+    /// Names of activated accounts, each once. The first gets share 1.
+    pub holders: Vec<String>,
+    /// How many of the shares open the paper.
+    pub need: u8,
+}
+
+/// The latest dealing of a paper's key to accounts.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Dealing {
+    /// Counts the paper's dealings from 1.
+    pub number: u32,
+    /// When the second officer approved it.
+    pub at: Instant,
+    /// The officers, or `ops`.
+    pub by: String,
+    /// How many of the shares open the paper.
+    pub need: u8,
+    /// In the order of their shares' numbers.
+    pub holders: Vec<Holder>,
+}
+
+/// The account that one share belongs to.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Holder {
+    /// As the account spells it. A name is never given to another person.
+    pub name: String,
+    /// When they first fetched it.
+    pub fetched: Option<Instant>,
+    /// The account was reset or removed since. An officer may have seen its new invitation, so nobody gets this share any more.
+    pub is_forfeited: bool,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct PaperShares {
+    was_dealt_openly: bool,
+    dealing: Option<Dealing>,
+    /// Of earlier dealings too.
+    fetchers: BTreeSet<String>,
+}
+
+tables! {
+    pub(crate) struct Shares {
+        papers: Table<PaperRef, PaperShares> = Table::new(97_u8),
+    }
+}
+
+impl Shares {
+    fn update(&mut self, paper: PaperRef, changes: &mut Changes, edit: impl FnOnce(&mut PaperShares)) {
+        let mut row = self.papers.get(&paper).cloned().unwrap_or_default();
+        edit(&mut row);
+        self.papers.put(changes, paper, row);
+    }
+}
+
+impl Dealing {
+    /// The index in [`Self::holders`] of the account with exactly this name.
+    pub fn place_of(&self, account: &str) -> Option<usize> {
+        self.holders.iter().position(|holder| holder.name == account)
+    }
+}
+
+impl State {
+    /// Whether one person was given all shares of this paper's key. Dealings from before level 9 are known from the audit log, which
+    /// kept only its latest lines below level 7.
+    pub fn was_dealt_openly(&self, paper: PaperRef) -> bool {
+        let row = self.subjects.shares.papers.get(&paper);
+        row.is_some_and(|row| row.was_dealt_openly)
+    }
+
+    /// The names of the accounts that have fetched a share, of any dealing, with its paper.
+    pub fn share_fetchers(&self) -> impl Iterator<Item = (PaperRef, &str)> {
+        let rows = self.subjects.shares.papers.iter();
+        rows.flat_map(|(paper, row)| row.fetchers.iter().map(move |name| (*paper, name.as_str())))
+    }
+
+    /// The dealing whose shares can be fetched now.
+    pub fn dealing(&self, paper: PaperRef) -> Option<&Dealing> {
+        self.subjects.shares.papers.get(&paper)?.dealing.as_ref()
+    }
+
+    /// The latest dealing of each paper that has one.
+    pub fn dealings(&self) -> impl Iterator<Item = (PaperRef, &Dealing)> {
+        let rows = self.subjects.shares.papers.iter();
+        rows.filter_map(|(paper, row)| Some((*paper, row.dealing.as_ref()?)))
+    }
+
+    /// Refuses to give one officer all shares of an exam's paper.
+    pub(crate) fn check_open_dealing(&self, act: &Act) -> Result<(), Rejection> {
+        let Some(paper) = dealt_openly_by(act).filter(|_| self.has_exams()) else {
+            return Ok(());
+        };
+        let mut sittings = self.sittings().filter(|one| one.paper == paper);
+        match sittings.find_map(|one| one.exam_name()) {
+            Some(exam) if self.registry.consent.needs_two(act) => Err(Rejection::NotPossible(format!(
+                "paper {paper} belongs to exam {exam}, so no officer may get all its shares; name an account for each share"
+            ))),
+            Some(_) | None => Ok(()),
+        }
+    }
+
+    /// What an act that was just carried out means for shares.
+    pub(crate) fn update_shares_after(&mut self, act: &Act, changes: &mut Changes) {
+        if !self.has_exams() {
+            return;
+        }
+        if let Some(paper) = dealt_openly_by(act) {
+            self.note_open_dealing(paper, changes);
+        }
+        if matches!(act, Act::Access(_) | Act::DismissOfficer { .. }) {
+            self.forfeit_shares(changes);
+        }
+    }
+
+    /// Finds the dealings of earlier versions in the audit log. Does so once, when an upgrade reaches level 9.
+    pub(crate) fn recall_open_dealings(&mut self, level_before: u16, changes: &mut Changes) {
+        if level_before >= 9 || !self.has_exams() {
+            return;
+        }
+        let lines = self.audit.lines.values().map(|line| line.outcome.as_str());
+        let entries = self
+            .audit_from(1)
+            .filter(|entry| entry.outcome == AuditOutcome::Done);
+        let texts = lines.chain(entries.map(|entry| entry.subject.as_str()));
+        let papers: BTreeSet<PaperRef> = texts.filter_map(paper_dealt_in).collect();
+        for paper in papers {
+            self.note_open_dealing(paper, changes);
+        }
+    }
+
+    fn note_open_dealing(&mut self, paper: PaperRef, changes: &mut Changes) {
+        let shares = &mut self.subjects.shares;
+        shares.update(paper, changes, |row| row.was_dealt_openly = true);
+    }
+
+    /// Whoever has no password now loses their shares, and the requests that would deal them one are dropped.
+    fn forfeit_shares(&mut self, changes: &mut Changes) {
+        let is_lost = |name: &str| !self.account(name).is_ok_and(|one| one.credentials.is_some());
+        let mut lost = Vec::new();
+        for (paper, dealing) in self.dealings() {
+            let holders = dealing.holders.iter().enumerate();
+            let forfeited = holders.filter(|(_, one)| !one.is_forfeited && is_lost(&one.name));
+            lost.extend(forfeited.map(|(place, _)| (paper, place)));
+        }
+        let names_one = |act: &Act| {
+            let asked = act.dealing();
+            asked.is_some_and(|asked| asked.holders.iter().any(|name| is_lost(name)))
+        };
+        let requests = self.approvals().filter(|row| names_one(&row.act));
+        let requests: Vec<_> = requests.map(|row| row.act.subject()).collect();
+        for subject in requests {
+            self.registry.consent.approvals.remove(changes, &subject);
+        }
+        for (paper, place) in lost {
+            self.subjects.shares.update(paper, changes, |row| {
+                if let Some(dealing) = &mut row.dealing {
+                    dealing.holders[place].is_forfeited = true;
+                }
+            });
+        }
+    }
+
+    fn check_dealing(&self, dealing: &NewDealing) -> Result<(), Rejection> {
+        let count = u8::try_from(dealing.holders.len()).unwrap_or(u8::MAX);
+        if count > OFFICERS_MAX || !(NEED_MIN..=count).contains(&dealing.need) {
+            return Err(Rejection::Invalid(SharesError::Numbers.to_string()));
+        }
+        let mut numbers = BTreeSet::new();
+        for name in &dealing.holders {
+            let account = self.account(name)?;
+            if !numbers.insert(account.number) {
+                return Err(Rejection::Invalid(format!(
+                    "{} is named twice; each share needs another person",
+                    account.profile.name
+                )));
+            }
+            // An officer knows its invitation.
+            if account.credentials.is_none() {
+                return Err(Rejection::NotPossible(format!(
+                    "{} must activate their account before they can hold a share",
+                    account.profile.name
+                )));
+            }
+        }
+        Ok(())
+    }
+
+    /// The paper's dealing, and the index of this account's share in it; or why the account gets none.
+    pub fn share_of(&self, paper: PaperRef, account: &str) -> Result<(&Dealing, usize), Rejection> {
+        let held = self.dealing(paper);
+        let found = held.and_then(|dealing| Some((dealing, dealing.place_of(account)?)));
+        let (dealing, place) =
+            found.ok_or_else(|| Rejection::NotFound(format!("{account} holds no share of paper {paper}")))?;
+        if dealing.holders[place].is_forfeited {
+            return Err(Rejection::NotPossible(format!(
+                "the account of {account} was reset after the dealing, so its share is given out no more; two officers can deal again"
+            )));
+        }
+        Ok((dealing, place))
+    }
+}
+
+impl Act {
+    /// The dealing to accounts that it asks for.
+    pub fn dealing(&self) -> Option<&NewDealing> {
+        match self {
+            Self::Subject(SubjectCommand::Shares(ShareCommand::Deal(dealing))) => Some(dealing),
+            _ => None,
+        }
+    }
+}
+
+fn dealt_openly_by(act: &Act) -> Option<PaperRef> {
+    match act {
+        Act::Deal(paper) | Act::DealShares { paper, .. } => Some(*paper),
+        _ => None,
+    }
+}
+
+/// Reads the released wordings of [`Act::Deal`] and [`Act::DealShares`]. Below level 7 they stand inside the command's outcome.
+fn paper_dealt_in(text: &str) -> Option<PaperRef> {
+    let act = text.strip_prefix("Decided(Done { what: \"").unwrap_or(text);
+    let words = act
+        .trim_start_matches(|sign: char| sign.is_ascii_digit())
+        .trim_start();
+    let rest = words.strip_prefix("shares of the key of paper ")?;
+    rest.split([',', '"']).next()?.parse().ok()
+}
+
+impl ShareCommand {
+    fn paper(&self) -> PaperRef {
+        match self {
+            Self::Deal(NewDealing { paper, .. }) | Self::Fetch { paper, .. } => *paper,
+        }
+    }
+}
+
+impl Rules for ShareCommand {
+    fn spec(&self) -> CommandSpec {
+        match self {
+            Self::Deal(_) => CommandSpec::new("deal shares", 9, AtMostOnce, Audited),
+            Self::Fetch { .. } => CommandSpec::new("fetch share", 9, Idempotent, Audited),
+        }
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        match self {
+            Self::Deal(_) => true,
+            Self::Fetch { .. } => false,
+        }
+    }
+
+    fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
+        let paper = self.paper();
+        state.registry.known_paper(paper)?;
+        if state.withdrawal(paper).is_some() {
+            return Err(Rejection::Withdrawn(paper));
+        }
+        match self {
+            Self::Deal(dealing) => state.check_dealing(dealing),
+            Self::Fetch { dealing, account, .. } => {
+                if state.share_of(paper, account)?.0.number == *dealing {
+                    return Ok(());
+                }
+                Err(Rejection::NotPossible(format!(
+                    "paper {paper} was dealt again just now; fetch the new share"
+                )))
+            }
+        }
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        by: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let paper = self.paper();
+        match self {
+            Self::Deal(new) => {
+                let holder = |name: &String| {
+                    Ok(Holder {
+                        name: state.account(name)?.profile.name.clone(),
+                        fetched: None,
+                        is_forfeited: false,
+                    })
+                };
+                let dealing = Dealing {
+                    number: state.dealing(paper).map_or(0, |held| held.number) + 1,
+                    at,
+                    by: by.into(),
+                    need: new.need,
+                    holders: new.holders.iter().map(holder).collect::<Result<_, Rejection>>()?,
+                };
+                let shares = &mut state.subjects.shares;
+                shares.update(paper, changes, |row| row.dealing = Some(dealing));
+            }
+            Self::Fetch { account, .. } => {
+                let (_, place) = state.share_of(paper, account)?;
+                state.subjects.shares.update(paper, changes, |row| {
+                    row.fetchers.insert(account.clone());
+                    if let Some(dealing) = &mut row.dealing {
+                        dealing.holders[place].fetched.get_or_insert(at);
+                    }
+                });
+            }
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, state: &State) -> String {
+        match self {
+            Self::Deal(NewDealing { paper, holders, need }) => {
+                format!("paper {paper}, one each to {}; any {need} open it", list(holders))
+            }
+            Self::Fetch {
+                paper,
+                dealing,
+                account,
+            } => {
+                let place = state.dealing(*paper).and_then(|held| held.place_of(account));
+                let share = place.map_or(0, |place| place + 1);
+                format!("paper {paper}, dealing {dealing}: share {share}, of {account}")
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+pub(crate) fn golden() -> crate::tests::Golden {
+    let paper = "2v1".parse().unwrap();
+    let deal = ShareCommand::Deal(NewDealing {
+        paper,
+        holders: vec!["Asha".into(), "Balu".into()],
+        need: 2,
+    });
+    let fetch = ShareCommand::Fetch {
+        paper,
+        dealing: 1,
+        account: "Asha".into(),
+    };
+    crate::tests::Golden {
+        commands: vec![
+            (
+                "08 00 0201 02 0441736861 0442616c75 02",
+                SubjectCommand::Shares(deal),
+                "level 9|deal shares|paper 2v1, one each to Asha, Balu; any 2 open it||asked by  Asha",
+            ),
+            (
+                "08 01 0201 01 0441736861",
+                SubjectCommand::Shares(fetch),
+                "level 9|fetch share|paper 2v1, dealing 1: share 1, of Asha||",
+            ),
+        ],
+        rows: &[
+            "61 00000002 0001, 01 00 01 01 c8 0d4173686120616e642042616c75 02 \
+                 02 0441736861 01c8 00 0442616c75 00 00 01 0441736861",
+        ],
+    }
+}

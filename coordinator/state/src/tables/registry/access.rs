@@ -1,0 +1,402 @@
+//! Accounts, named tokens and strict mode. The state holds hashes and wrapped secrets, and the service checks them.
+//!
+//! An account has [`Role::Officer`] exactly while the table of officers has an active row with its name. That table counts the approvals.
+
+use protocol::{hash::Hash, role::Role, time::Instant};
+use serde::{Deserialize, Serialize};
+
+use super::Registry;
+use crate::{
+    model::{
+        act::{AccessChange, Profile},
+        bounds::{ACCOUNTS_MAX, NAME_BYTES_MAX, optional_text, room, text},
+        command::Credentials,
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    storage::{
+        row::Number,
+        table::{Table, Tag},
+    },
+};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Access {
+    pub(crate) accounts: Table<Number, Account>,
+    /// By the BLAKE3 of their secrets.
+    pub(crate) tokens: Table<Hash, Token>,
+    pub(crate) strict: Table<(), bool>,
+}
+
+/// A person who signs in. A removed one keeps the row, so that their name in the audit log stays theirs.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Account {
+    /// Given in order, from 1.
+    pub number: u64,
+    /// Their name, phone and roles.
+    pub profile: Profile,
+    /// When the account was made.
+    pub since: Instant,
+    /// A removed account cannot come back.
+    pub is_removed: bool,
+    /// `None` until the person has activated the account.
+    pub credentials: Option<Credentials>,
+    /// What activates the account. An officer who was added by a secret has none, and shows that secret.
+    pub invitation: Option<Invitation>,
+    /// Sessions and invitations hold for one generation, so counting up ends them all.
+    pub generation: u32,
+    /// The time step of the last TOTP code that was accepted. Each is accepted once.
+    pub totp_step: u64,
+}
+
+/// An open invitation to activate an account. Its code is derived from the cluster key, and is not stored.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Invitation {
+    /// The two officers who approved it; empty if there were not two yet.
+    pub officers: Vec<String>,
+    /// When it was approved.
+    pub at: Instant,
+}
+
+/// A program's token.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Token {
+    /// Its name and roles. A token never counts as one of two officers.
+    pub profile: Profile,
+    /// When it was approved.
+    pub since: Instant,
+}
+
+impl Profile {
+    /// Whether it has [`Role::Officer`].
+    pub fn is_officer(&self) -> bool {
+        self.roles.contains(&Role::Officer)
+    }
+
+    /// Whether this is its name, whatever the capitals and blanks.
+    pub fn is_named(&self, name: &str) -> bool {
+        let letters = |text: &str| text.split_whitespace().collect::<String>().to_lowercase();
+        letters(&self.name) == letters(name)
+    }
+}
+
+impl Access {
+    pub(crate) fn new() -> Self {
+        Self {
+            accounts: Table::new(Tag::Accounts),
+            tokens: Table::new(Tag::Tokens),
+            strict: Table::new(Tag::Strict),
+        }
+    }
+
+    pub(crate) fn account(&self, name: &str) -> Result<&Account, Rejection> {
+        // Officers of early versions may differ in blanks alone.
+        let named = self
+            .accounts
+            .values()
+            .filter(|one| !one.is_removed && one.profile.is_named(name));
+        named
+            .max_by_key(|one| one.profile.name == name)
+            .ok_or_else(|| Rejection::UnknownAccount(name.into()))
+    }
+
+    pub(crate) fn token(&self, name: &str) -> Result<(&Hash, &Token), Rejection> {
+        let found = self.tokens.iter().find(|(_, one)| one.profile.is_named(name));
+        found.ok_or_else(|| Rejection::UnknownToken(name.into()))
+    }
+
+    pub(crate) fn is_strict(&self) -> bool {
+        self.strict.get(&()) == Some(&true)
+    }
+
+    fn activated_officers(&self) -> impl Iterator<Item = &Profile> {
+        let activated = self
+            .accounts
+            .values()
+            .filter(|one| !one.is_removed && one.credentials.is_some());
+        activated
+            .map(|one| &one.profile)
+            .filter(|profile| profile.is_officer())
+    }
+
+    pub(super) fn check_name_is_free(&self, name: &str) -> Result<(), Rejection> {
+        match self.accounts.values().find(|one| one.profile.is_named(name)) {
+            Some(one) if one.is_removed => Err(Rejection::NotPossible(format!(
+                "a removed account had the name {}, which stays theirs in the audit log; give another",
+                one.profile.name
+            ))),
+            Some(one) => Err(Rejection::NotPossible(format!(
+                "{} has an account already; change it, or give another name",
+                one.profile.name
+            ))),
+            None => room("accounts", self.accounts.len(), ACCOUNTS_MAX),
+        }
+    }
+
+    fn add(&mut self, account: Account, changes: &mut Changes) {
+        let number = self.accounts.len() as u64 + 1;
+        self.accounts
+            .put(changes, Number(number), Account { number, ..account });
+    }
+
+    fn update(
+        &mut self,
+        name: &str,
+        changes: &mut Changes,
+        edit: impl FnOnce(&mut Account),
+    ) -> Result<Outcome, Rejection> {
+        let mut account = self.account(name)?.clone();
+        edit(&mut account);
+        self.accounts.put(changes, Number(account.number), account);
+        Ok(Outcome::Done)
+    }
+
+    /// `generation` is the one whose invitation or password the proposer has checked.
+    pub(crate) fn set_credentials(
+        &mut self,
+        name: &str,
+        generation: u32,
+        credentials: &Credentials,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if self.account(name)?.generation != generation {
+            return Err(Rejection::NotPossible(
+                "the account was changed just now; try again".into(),
+            ));
+        }
+        self.update(name, changes, |account| {
+            account.reset(None);
+            account.credentials = Some(credentials.clone());
+        })
+    }
+
+    pub(crate) fn sign_in(
+        &mut self,
+        name: &str,
+        totp_step: Option<u64>,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let used = self.account(name)?.totp_step;
+        match totp_step {
+            Some(step) if step <= used => Err(Rejection::NotPossible(
+                "this code was used already; wait for the next one".into(),
+            )),
+            Some(step) => self.update(name, changes, |account| account.totp_step = step),
+            None => Ok(Outcome::Done),
+        }
+    }
+
+    pub(crate) fn sign_out(&mut self, name: &str, changes: &mut Changes) -> Result<Outcome, Rejection> {
+        self.update(name, changes, |account| account.generation += 1)
+    }
+
+    /// Takes the role from a dismissed officer's account, and closes it if that was the only one.
+    pub(super) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
+        // Below level 7 an officer has no account.
+        let _ = self.update(name, changes, |account| {
+            account.profile.roles.remove(&Role::Officer);
+            account.is_removed = account.profile.roles.is_empty();
+        });
+    }
+}
+
+impl Account {
+    fn reset(&mut self, invitation: Option<Invitation>) {
+        if invitation.is_some() {
+            self.totp_step = 0;
+        }
+        self.credentials = None;
+        self.invitation = invitation;
+        self.generation += 1;
+    }
+}
+
+impl Registry {
+    pub(crate) fn has_accounts(&self) -> bool {
+        self.level.get(&()).is_some_and(|level| *level >= 7)
+    }
+
+    /// Gives an account to each officer who was added by a secret.
+    pub(crate) fn add_officers_accounts(&mut self, changes: &mut Changes) {
+        if !self.has_accounts() {
+            return;
+        }
+        for officer in self.consent.officers.values() {
+            if self
+                .access
+                .accounts
+                .values()
+                .all(|one| one.profile.name != officer.name)
+            {
+                let profile = Profile {
+                    name: officer.name.clone(),
+                    roles: [Role::Officer].into(),
+                    ..Profile::default()
+                };
+                self.access.add(
+                    Account {
+                        profile,
+                        since: officer.since,
+                        is_removed: officer.is_removed,
+                        ..Account::default()
+                    },
+                    changes,
+                );
+            }
+        }
+    }
+
+    /// How many officers beside this one can approve something now.
+    pub(crate) fn other_officers(&self, name: &str) -> usize {
+        let others = self.consent.active().filter(|row| row.name != name);
+        others
+            .filter(|row| {
+                (row.token_hash != NO_SECRET && !self.access.is_strict())
+                    || self.access.activated_officers().any(|one| one.name == row.name)
+            })
+            .count()
+    }
+
+    pub(super) fn check_access(&self, change: &AccessChange) -> Result<(), Rejection> {
+        let access = &self.access;
+        let may_lose_role = |name: &str| {
+            let held = &access.account(name)?.profile;
+            if held.is_officer() && self.other_officers(&held.name) < 2 {
+                return Err(Rejection::TwoOfficersStay(held.name.clone()));
+            }
+            Ok(())
+        };
+        match change {
+            AccessChange::AddAccount(profile) => self
+                .check_profile(profile)
+                .and_then(|()| access.check_name_is_free(&profile.name)),
+            AccessChange::EditAccount(profile) if profile.is_officer() => self
+                .check_profile(profile)
+                .and(access.account(&profile.name).map(drop)),
+            AccessChange::EditAccount(profile) => self
+                .check_profile(profile)
+                .and_then(|()| may_lose_role(&profile.name)),
+            AccessChange::ResetAccount(name) => access.account(name).map(drop),
+            AccessChange::RemoveAccount(name) => may_lose_role(name),
+            AccessChange::AddToken(profile, secret_hash) => {
+                self.check_profile(profile)?;
+                self.check_secret(secret_hash)?;
+                if access.token(&profile.name).is_ok() {
+                    return Err(Rejection::NotPossible(format!(
+                        "a token {} exists already; remove it, or give another name",
+                        profile.name
+                    )));
+                }
+                room("tokens", access.tokens.len(), ACCOUNTS_MAX)
+            }
+            AccessChange::RemoveToken(name) => access.token(name).map(drop),
+            AccessChange::SetStrict(is_on) => {
+                if *is_on && access.activated_officers().count() < 2 {
+                    return Err(Rejection::NotPossible("strict mode would lock everybody out; two officers must activate their accounts first".into()));
+                }
+                Ok(())
+            }
+        }
+    }
+
+    fn check_profile(&self, profile: &Profile) -> Result<(), Rejection> {
+        text("the name", &profile.name, NAME_BYTES_MAX)?;
+        optional_text("the phone number", &profile.phone, NAME_BYTES_MAX)?;
+        if profile.roles.is_empty() {
+            return Err(Rejection::Invalid(format!(
+                "give at least one role: {}",
+                Role::list(&Role::ALL)
+            )));
+        }
+        if profile.roles.contains(&Role::District) == profile.districts.is_empty() {
+            return Err(Rejection::Invalid(
+                "the role district needs districts, and no other role takes them".into(),
+            ));
+        }
+        if profile.is_officer() {
+            room("officers", self.consent.officers.len(), self.capacity().officers)?;
+        }
+        profile
+            .districts
+            .iter()
+            .try_for_each(|id| self.known_district(*id).map(drop))
+    }
+
+    /// `officers` are the two who approved it, or none.
+    pub(super) fn change_access(
+        &mut self,
+        change: &AccessChange,
+        officers: &[&str],
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<(), Rejection> {
+        let invitation = Some(Invitation {
+            officers: officers.iter().map(ToString::to_string).collect(),
+            at,
+        });
+        let (access, consent) = (&mut self.access, &mut self.consent);
+        match change {
+            AccessChange::AddAccount(profile) => {
+                if profile.is_officer() {
+                    consent.appoint(&profile.name, NO_SECRET, at, changes);
+                }
+                access.add(
+                    Account {
+                        profile: profile.clone(),
+                        since: at,
+                        invitation,
+                        ..Account::default()
+                    },
+                    changes,
+                );
+            }
+            AccessChange::EditAccount(profile) => {
+                let held = access.account(&profile.name)?.profile.clone();
+                if profile.is_officer() && !held.is_officer() {
+                    consent.appoint(&held.name, NO_SECRET, at, changes);
+                    // One officer knew the whole of the first invitation, and could have used it.
+                    access.update(&held.name, changes, |account| account.reset(invitation))?;
+                } else if !profile.is_officer() {
+                    consent.dismiss(&held.name, changes);
+                }
+                access.update(&profile.name, changes, |account| {
+                    account.profile = Profile {
+                        name: held.name,
+                        ..profile.clone()
+                    }
+                })?;
+            }
+            AccessChange::ResetAccount(name) => {
+                // It may lie on the laptop that was lost.
+                consent.update(&access.account(name)?.profile.name, changes, |row| {
+                    row.token_hash = NO_SECRET;
+                });
+                access.update(name, changes, |account| account.reset(invitation))?;
+            }
+            AccessChange::RemoveAccount(name) => {
+                consent.dismiss(&access.account(name)?.profile.name, changes);
+                access.update(name, changes, |account| {
+                    account.reset(None);
+                    account.is_removed = true;
+                })?;
+            }
+            AccessChange::AddToken(profile, secret_hash) => access.tokens.put(
+                changes,
+                *secret_hash,
+                Token {
+                    profile: profile.clone(),
+                    since: at,
+                },
+            ),
+            AccessChange::RemoveToken(name) => {
+                let secret_hash = *access.token(name)?.0;
+                access.tokens.remove(changes, &secret_hash);
+            }
+            AccessChange::SetStrict(is_on) => access.strict.put(changes, (), *is_on),
+        }
+        Ok(())
+    }
+}
+
+/// The token hash of an officer who has only an account. No secret hashes to it.
+const NO_SECRET: Hash = Hash::ZERO;

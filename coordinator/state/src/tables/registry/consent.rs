@@ -1,0 +1,402 @@
+//! Officers, their first approvals, and what their acts do to the registry. [`crate::engine::approvals`] counts the approvals.
+
+use std::collections::BTreeSet;
+
+use protocol::{
+    hash::Hash,
+    ids::{PaperRef, Revision},
+    time::Instant,
+    wording::and_more,
+};
+use serde::{Deserialize, Serialize};
+
+use super::Registry;
+use crate::{
+    model::{
+        act::{AccessChange, Act, SittingChange},
+        bounds::{NAME_BYTES_MAX, TITLE_BYTES_MAX, room, text},
+        effects::Changes,
+        rejection::Rejection,
+        wording::list,
+    },
+    storage::{
+        row::Number,
+        table::{Table, Tag},
+    },
+};
+
+/// Venues that the words for a change name. Its preview and its audit entry have all.
+const VENUES_NAMED_MAX: usize = 5;
+
+/// An approval that nobody joined for so long does not count any more.
+pub const APPROVAL_LIFE_MS: i64 = 24 * 3_600_000;
+
+/// A person who may approve what takes two officers; a removed one keeps the row.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OfficerRow {
+    /// Their name, unique.
+    pub name: String,
+    /// BLAKE3 of their token.
+    pub token_hash: Hash,
+    /// When the officer was added.
+    pub since: Instant,
+    /// Whether they were removed; kept, so that the audit's names stay theirs.
+    pub is_removed: bool,
+}
+
+/// The first of two approvals.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalRow {
+    /// The act that a second officer must approve.
+    pub act: Act,
+    /// The name of the officer who approved first, or of the engineer who asked for the removal of a node.
+    pub officer: String,
+    /// When the first approval was given.
+    pub at: Instant,
+}
+
+/// Short enough to read out. Its officer does not choose a request's time, so cannot make a second one with the same id.
+const ID_DIGITS: usize = 10;
+
+impl ApprovalRow {
+    /// Names this request alone: asking for the same act again gives another id. Ids stand in Raft's log, so the formula is fixed.
+    pub fn id(&self) -> String {
+        let text = format!("{} {} {}", self.act.subject(), self.at.0, self.officer);
+        let mut id = Hash::blake3(text.as_bytes()).to_string();
+        id.truncate(ID_DIGITS);
+        id
+    }
+}
+
+/// A decision that stands for a paper: who made it, when.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AuthorisedRow {
+    /// The officers, or `ops`.
+    pub by: String,
+    /// When the decision was made.
+    pub at: Instant,
+}
+
+/// When a paper is released by itself.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScheduleRow {
+    /// From when, by the leader's clock.
+    pub at: Instant,
+    /// The officers who said so, or `ops`.
+    pub by: String,
+}
+
+/// A withdrawn paper.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WithdrawalRow {
+    /// The reason that the officers gave.
+    pub reason: String,
+    /// When the withdrawal was decided.
+    pub at: Instant,
+    /// Its place in the feed.
+    pub(crate) revision: Revision,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Consent {
+    pub(crate) officers: Table<Number, OfficerRow>,
+    pub(crate) approvals: Table<Hash, ApprovalRow>,
+    pub(crate) authorised: Table<PaperRef, AuthorisedRow>,
+    pub(crate) schedules: Table<PaperRef, ScheduleRow>,
+    pub(crate) withdrawals: Table<PaperRef, WithdrawalRow>,
+}
+
+impl Consent {
+    pub(crate) fn new() -> Self {
+        Self {
+            officers: Table::new(Tag::Officers),
+            approvals: Table::new(Tag::Approvals),
+            authorised: Table::new(Tag::Authorised),
+            schedules: Table::new(Tag::Schedules),
+            withdrawals: Table::new(Tag::Withdrawals),
+        }
+    }
+
+    /// The officers who may decide now.
+    pub(crate) fn active(&self) -> impl Iterator<Item = &OfficerRow> {
+        self.officers.values().filter(|row| !row.is_removed)
+    }
+
+    pub(crate) fn require_active(&self, name: &str) -> Result<(), Rejection> {
+        let found = self.active().find(|row| row.name == name);
+        found
+            .map(drop)
+            .ok_or_else(|| Rejection::UnknownOfficer(name.into()))
+    }
+
+    /// Whether a first approval is recent enough, and its officer still is one. An engineer may ask for the removal of a node.
+    pub(crate) fn counts(&self, approval: &ApprovalRow, at: Instant) -> bool {
+        at.since_ms(approval.at) < APPROVAL_LIFE_MS
+            && (approval.act.leaving_node().is_some() || self.require_active(&approval.officer).is_ok())
+    }
+
+    /// The first officers are added, and the last but one may go, without two others who could say so.
+    pub(crate) fn needs_two(&self, act: &Act) -> bool {
+        let officers = self.active().count();
+        match act {
+            Act::AddOfficer { .. }
+            | Act::AppointOfficer { .. }
+            | Act::RemoveOfficer { .. }
+            | Act::DismissOfficer { .. } => officers >= 2,
+            Act::Access(AccessChange::AddAccount(profile)) if profile.is_officer() => officers >= 2,
+            Act::ChangeSitting(_)
+            | Act::ChangeVenues(..)
+            | Act::Resit(_)
+            | Act::Access(_)
+            | Act::CorrectKey(_)
+            | Act::Subject(_)
+            | Act::Release(_)
+            | Act::Schedule { .. }
+            | Act::Unschedule(_)
+            | Act::Withdraw { .. }
+            | Act::Deal(_)
+            | Act::DealShares { .. } => officers >= 1,
+        }
+    }
+
+    pub(super) fn appoint(&mut self, name: &str, token_hash: Hash, since: Instant, changes: &mut Changes) {
+        let row = OfficerRow {
+            name: name.into(),
+            token_hash,
+            since,
+            is_removed: false,
+        };
+        self.officers
+            .put(changes, Number(self.officers.len() as u64 + 1), row);
+    }
+
+    pub(super) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
+        self.update(name, changes, |row| row.is_removed = true);
+    }
+
+    /// Does nothing if no active officer has this name.
+    pub(super) fn update(&mut self, name: &str, changes: &mut Changes, edit: impl FnOnce(&mut OfficerRow)) {
+        if let Some((number, row)) = self
+            .officers
+            .iter()
+            .find(|(_, row)| row.name == name && !row.is_removed)
+        {
+            let mut row = row.clone();
+            edit(&mut row);
+            self.officers.put(changes, *number, row);
+        }
+    }
+
+    /// Whether a paper's key may be given out at this time.
+    pub(crate) fn may_release(&self, paper: PaperRef, at: Instant) -> bool {
+        self.active().next().is_none()
+            || self.authorised.contains(&paper)
+            || self.schedules.get(&paper).is_some_and(|row| row.at <= at)
+    }
+}
+
+impl Registry {
+    /// The act in words, with its districts by name.
+    pub(crate) fn describe(&self, act: &Act) -> String {
+        match act {
+            Act::ChangeSitting(SittingChange { districts, .. }) => {
+                format!("{act} in {}", self.district_names(districts))
+            }
+            Act::ChangeVenues(_, venues) => {
+                let names = list(
+                    venues
+                        .iter()
+                        .take(VENUES_NAMED_MAX)
+                        .map(|site| self.place_name(*site)),
+                );
+                match venues.len().saturating_sub(VENUES_NAMED_MAX) {
+                    0 => format!("{act} at {names}"),
+                    more => format!("{act} at {names} {}", and_more(more)),
+                }
+            }
+            Act::Access(
+                AccessChange::AddAccount(profile)
+                | AccessChange::EditAccount(profile)
+                | AccessChange::AddToken(profile, _),
+            ) if !profile.districts.is_empty() => {
+                format!("{act} of {}", self.district_names(&profile.districts))
+            }
+            _ => act.to_string(),
+        }
+    }
+
+    pub(crate) fn old_approvals(&self, at: Instant) -> Vec<Hash> {
+        let rows = self.consent.approvals.iter();
+        rows.filter(|(_, row)| at.since_ms(row.at) >= APPROVAL_LIFE_MS)
+            .map(|(subject, _)| *subject)
+            .collect()
+    }
+
+    pub(crate) fn check_act(&self, act: &Act, at: Instant) -> Result<(), Rejection> {
+        if let Some(paper) = act.paper() {
+            self.known_paper(paper)?;
+            if self.consent.withdrawals.contains(&paper) {
+                return Err(Rejection::Withdrawn(paper));
+            }
+        }
+        match act {
+            Act::Schedule { paper, at: time } => {
+                if self.releases.contains(paper) {
+                    return Err(Rejection::ReleasedAlready(*paper));
+                }
+                if *time <= at {
+                    return Err(Rejection::ScheduleTime);
+                }
+            }
+            Act::Unschedule(paper) if !self.consent.schedules.contains(paper) => {
+                return Err(Rejection::NotScheduled(*paper));
+            }
+            Act::Withdraw { reason, .. } => text("the reason", reason, TITLE_BYTES_MAX)?,
+            Act::AddOfficer { name, .. } => self.check_officer(name)?,
+            Act::AppointOfficer { name, secret_hash } => {
+                self.check_officer(name)?;
+                self.check_secret(secret_hash)?;
+            }
+            Act::RemoveOfficer { name } | Act::DismissOfficer { name }
+                if !self.consent.active().any(|row| row.name == *name) =>
+            {
+                return Err(Rejection::UnknownOfficer(name.clone()));
+            }
+            Act::DismissOfficer { name }
+                if self.consent.active().count() == 2
+                    || (self.has_accounts()
+                        && self.consent.active().count() > 2
+                        && self.other_officers(name) < 2) =>
+            {
+                return Err(Rejection::TwoOfficersStay(name.clone()));
+            }
+            // Or the operators' token could remove the only officer, and then add two of its own.
+            Act::DismissOfficer { name }
+                if self.consent.active().count() == 1
+                    && self
+                        .access
+                        .account(name)
+                        .is_ok_and(|one| one.credentials.is_some()) =>
+            {
+                return Err(Rejection::NotPossible(format!(
+                    "{name} is the only officer; add two more, who can then remove {name}"
+                )));
+            }
+            Act::ChangeSitting(change) => drop(self.plan_change(change, &BTreeSet::new(), at)?),
+            Act::ChangeVenues(change, venues) => drop(self.plan_change(change, venues, at)?),
+            Act::Resit(resit) => drop(self.plan_resit(resit, at)?),
+            Act::Access(change) => self.check_access(change)?,
+            // Its rules need the whole state: see `approvals`.
+            Act::Subject(_) => return Err(Rejection::Misrouted),
+            Act::CorrectKey(key) if self.known_paper(key.paper)?.key_version != key.follows => {
+                return Err(Rejection::NotPossible(
+                    "somebody else has corrected the key since; send this correction again".into(),
+                ));
+            }
+            Act::CorrectKey(_)
+            | Act::Release(_)
+            | Act::Unschedule(_)
+            | Act::Deal(_)
+            | Act::DealShares { .. }
+            | Act::RemoveOfficer { .. }
+            | Act::DismissOfficer { .. } => {}
+        }
+        Ok(())
+    }
+
+    fn check_officer(&self, name: &str) -> Result<(), Rejection> {
+        text("the officer's name", name, NAME_BYTES_MAX)?;
+        room("officers", self.consent.officers.len(), self.capacity().officers)?;
+        let folded = name.to_lowercase();
+        let mut names = self.consent.officers.values().map(|row| row.name.to_lowercase());
+        if names.any(|known| known == folded) {
+            return Err(Rejection::OfficerNameTaken(name.into()));
+        }
+        self.access.check_name_is_free(name)
+    }
+
+    /// One person is one officer: a secret is nobody else's, nor was, and not the operators' token either.
+    pub(super) fn check_secret(&self, secret_hash: &Hash) -> Result<(), Rejection> {
+        if let Some(token) = self.access.tokens.get(secret_hash) {
+            return Err(Rejection::NotPossible(format!(
+                "this is the secret of the token {}; make a new one",
+                token.profile.name
+            )));
+        }
+        if let Some(row) = self
+            .consent
+            .officers
+            .values()
+            .find(|row| row.token_hash == *secret_hash)
+        {
+            return Err(Rejection::OfficerSecretTaken(row.name.clone()));
+        }
+        let is_operators = self.initialised()?.ops_token_hash == *secret_hash;
+        if is_operators {
+            Err(Rejection::OperatorsToken)
+        } else {
+            Ok(())
+        }
+    }
+
+    pub(crate) fn carry_out(
+        &mut self,
+        act: &Act,
+        approvers: &[&str],
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<(), Rejection> {
+        let (consent, by) = (&mut self.consent, approvers.join(" and "));
+        match act {
+            Act::Release(paper) => {
+                let row = AuthorisedRow { by, at };
+                consent.authorised.put(changes, *paper, row);
+            }
+            Act::Schedule { paper, at } => {
+                let row = ScheduleRow { at: *at, by };
+                consent.schedules.put(changes, *paper, row);
+            }
+            Act::Unschedule(paper) => consent.schedules.remove(changes, paper),
+            Act::Withdraw { paper, reason } => self.withdraw(*paper, reason, at, changes),
+            // The ops API deals at once; what is kept is the audit.
+            Act::Deal(_) | Act::DealShares { .. } => {}
+            Act::AddOfficer { name, token_hash }
+            | Act::AppointOfficer {
+                name,
+                secret_hash: token_hash,
+            } => {
+                consent.appoint(name, *token_hash, at, changes);
+                self.add_officers_accounts(changes);
+            }
+            Act::RemoveOfficer { name } | Act::DismissOfficer { name } => {
+                consent.dismiss(name, changes);
+                self.access.dismiss(name, changes);
+            }
+            Act::ChangeSitting(change) => {
+                self.change_sitting((change, &BTreeSet::new()), &by, at, changes)?;
+            }
+            Act::ChangeVenues(change, venues) => self.change_sitting((change, venues), &by, at, changes)?,
+            Act::Resit(resit) => self.place_resit(resit, at, changes)?,
+            // Its rules need the whole state: see `approvals`.
+            Act::Subject(_) => return Err(Rejection::Misrouted),
+            Act::Access(change) => {
+                self.change_access(change, approvers.get(..2).unwrap_or_default(), at, changes)?;
+            }
+            Act::CorrectKey(correction) => {
+                drop(self.correct_key(correction.paper, &correction.wrapped, at, changes)?);
+            }
+        }
+        Ok(())
+    }
+
+    fn withdraw(&mut self, paper: PaperRef, reason: &str, at: Instant, changes: &mut Changes) {
+        let revision = self.bump(changes);
+        self.consent.schedules.remove(changes, &paper);
+        let row = WithdrawalRow {
+            reason: reason.into(),
+            at,
+            revision,
+        };
+        self.consent.withdrawals.put(changes, paper, row);
+    }
+}

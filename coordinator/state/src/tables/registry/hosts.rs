@@ -1,0 +1,455 @@
+//! Whose a host name or an address is. A machine that joins says itself how it is reached; what belongs to a coordinator
+//! or to another site's node is refused, because candidates are sent there and certificates are made out for it.
+//! Within a site, a new machine may take over an old one's names. Called when a machine joins or moves.
+//!
+//! A private address means something only inside its office, so nodes of different sites may have the same one. A coordinator's
+//! address is its own even when it is private: every district dials it.
+//!
+//! Loopback is every machine's own. So certificates for it are always fine, and addresses on it are another machine's only
+//! where the port is the same: a whole system on one computer tells its machines apart by their ports.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+
+use protocol::{
+    ids::{CoordinatorId, NodeId},
+    site::Site,
+    wire::join::Newcomer,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{NodeRow, Registry};
+use crate::model::{
+    bounds::{ADDRESS_BYTES_MAX, HOST_NAMES_MAX, count_within, text},
+    command::Command,
+    effects::{Changes, Outcome},
+    rejection::Rejection,
+};
+
+/// The host names and addresses of a machine's HTTPS certificate.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct HostsRow {
+    pub(crate) names: Vec<String>,
+}
+
+/// Whether a command lets nodes of different districts have the same private address. Each command keeps the rule that it was given
+/// under, so that a replay comes to the same rows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum PrivateAddresses {
+    Exclusive,
+    Shared,
+}
+
+/// A host, however it was written.
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Host {
+    /// `0.0.0.0` and `::`: every address of a machine, so nobody's.
+    Any,
+    /// This machine itself.
+    Loopback,
+    Address(IpAddr),
+    /// In lower case, without the dot at its end.
+    Name(String),
+}
+
+/// By what a port is spoken to: one number may be two machines', once for each.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Way {
+    Link,
+    Web,
+}
+
+/// A place that a machine calls its own: a host, for an address with its port.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Place {
+    host: Host,
+    port: Option<(Way, u16)>,
+}
+
+/// What is wrong with the text of a host or an address.
+type Flaw = &'static str;
+
+impl PrivateAddresses {
+    pub(crate) fn of(command: &Command) -> Self {
+        match command {
+            Command::AdmitSharingPrivate { .. } | Command::MoveSharingPrivate { .. } => Self::Shared,
+            _ => Self::Exclusive,
+        }
+    }
+}
+
+impl Host {
+    fn read(text: &str) -> Result<Self, Flaw> {
+        let bare = text
+            .strip_prefix('[')
+            .map_or(Some(text), |rest| rest.strip_suffix(']'))
+            .ok_or("its brackets do not match")?;
+        if let Ok(address) = bare.parse::<IpAddr>() {
+            return Ok(Self::of(address));
+        }
+        let name = bare.strip_suffix('.').unwrap_or(bare).to_ascii_lowercase();
+        if name.contains('*') {
+            return Err("it stands for many names; give each name by itself");
+        }
+        let is_letter = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+        let mut labels = name.split('.');
+        if !labels.all(|label| !label.is_empty() && label.bytes().all(is_letter)) {
+            return Err("it is neither a host name (letters, digits, dashes, dots) nor an IP address");
+        }
+        // Browsers read `0x7f.1` and `2130706433` as IPv4 addresses.
+        let last = name.rsplit('.').next().unwrap_or_default();
+        let hex = last.strip_prefix("0x").map(str::as_bytes);
+        if last.bytes().all(|byte| byte.is_ascii_digit())
+            || hex.is_some_and(|digits| digits.iter().all(u8::is_ascii_hexdigit))
+        {
+            return match name.parse::<Ipv4Addr>() {
+                Ok(address) => Ok(Self::of(address.into())),
+                Err(_) => Err("it ends in a number and is no IP address; write addresses as 10.1.2.3"),
+            };
+        }
+        let is_own = name == "localhost" || name.ends_with(".localhost");
+        Ok(if is_own { Self::Loopback } else { Self::Name(name) })
+    }
+
+    fn of(address: IpAddr) -> Self {
+        match address.to_canonical() {
+            own if own.is_unspecified() => Self::Any,
+            IpAddr::V4(Ipv4Addr::LOCALHOST) | IpAddr::V6(Ipv6Addr::LOCALHOST) => Self::Loopback,
+            other => Self::Address(other),
+        }
+    }
+
+    /// Whether it is not routed between offices: RFC 1918, carrier-grade NAT (RFC 6598), link-local, or unique local (RFC 4193).
+    fn is_private(&self) -> bool {
+        match self {
+            Self::Address(IpAddr::V4(address)) => {
+                let is_carrier_nat = matches!(address.octets(), [100, 64..=127, ..]);
+                address.is_private() || address.is_link_local() || is_carrier_nat
+            }
+            Self::Address(IpAddr::V6(address)) => {
+                address.is_unique_local() || address.is_unicast_link_local()
+            }
+            Self::Any | Self::Loopback | Self::Name(_) => false,
+        }
+    }
+
+    fn is_loopback(&self) -> bool {
+        match self {
+            Self::Loopback => true,
+            Self::Address(address) => address.is_loopback(),
+            Self::Any | Self::Name(_) => false,
+        }
+    }
+}
+
+impl Place {
+    /// A name or address in a certificate.
+    fn named(text: &str) -> Result<Self, Flaw> {
+        Ok(Self {
+            host: Host::read(text)?,
+            port: None,
+        })
+    }
+
+    /// `host:port` of a link.
+    fn linked(text: &str) -> Result<Self, Flaw> {
+        let (host, port) = text.rsplit_once(':').ok_or("it is not host:port")?;
+        Self::at(host, port, Way::Link)
+    }
+
+    /// `https://host:port`, and nothing more: what stands before an `@` or after a `/` hides who is reached.
+    fn web(text: &str) -> Result<Self, Flaw> {
+        let (scheme, authority) = text.split_once("://").ok_or("it is not https://host:port")?;
+        let usual = match scheme.to_ascii_lowercase().as_str() {
+            "https" => "443",
+            "http" => "80",
+            _ => return Err("it is not https://host:port"),
+        };
+        let authority = authority.strip_suffix('/').unwrap_or(authority);
+        let (host, port) = match authority.rsplit_once(':') {
+            Some((host, port)) if !port.ends_with(']') => (host, port),
+            _ => (authority, usual),
+        };
+        Self::at(host, port, Way::Web)
+    }
+
+    fn at(host: &str, port: &str, way: Way) -> Result<Self, Flaw> {
+        if host.contains(':') && !host.starts_with('[') {
+            return Err("an IPv6 address stands in brackets before its port: [2001:db8::1]:7411");
+        }
+        let digits = port.bytes().all(|byte| byte.is_ascii_digit());
+        let port = port
+            .parse()
+            .ok()
+            .filter(|_| digits)
+            .ok_or("its port is no number")?;
+        Ok(Self {
+            host: Host::read(host)?,
+            port: Some((way, port)),
+        })
+    }
+
+    /// Whether two machines cannot both call it theirs.
+    fn is_also(&self, other: &Self) -> bool {
+        match (&self.host, self.port) {
+            (Host::Any, _) => false,
+            // Port 0 stands for one that is not known yet.
+            (host, port) if host.is_loopback() => {
+                *host == other.host && port == other.port && port.is_some_and(|(_, port)| port != 0)
+            }
+            (host, _) => *host == other.host,
+        }
+    }
+}
+
+/// How a machine says that it is reached.
+pub(super) struct ClaimedAddresses<'a> {
+    pub(super) link_address: &'a str,
+    pub(super) public_url: &'a str,
+    pub(super) names: &'a [String],
+}
+
+impl ClaimedAddresses<'_> {
+    /// Each place with the text that it was read from; the first that cannot be read is refused.
+    fn places(&self) -> Result<Vec<(&str, Place)>, Rejection> {
+        let read = |text, place: Result<Place, Flaw>| match place {
+            Ok(place) => Ok((text, place)),
+            Err(flaw) => Err(Rejection::BadHost {
+                host: str::to_owned(text),
+                flaw: flaw.to_owned(),
+            }),
+        };
+        let own = [
+            read(self.link_address, Place::linked(self.link_address)),
+            read(self.public_url, Place::web(self.public_url)),
+        ];
+        let names = self.names.iter().map(|name| read(name, Place::named(name)));
+        own.into_iter().chain(names).collect()
+    }
+}
+
+impl Rejection {
+    /// Whether a node was refused for another district's private address, which happens only until the upgrade is finished.
+    pub fn is_for_private_address(&self) -> bool {
+        let Self::HostOfNode { host, .. } = self else {
+            return false;
+        };
+        let place = Place::web(host)
+            .or_else(|_| Place::linked(host))
+            .or_else(|_| Place::named(host));
+        place.is_ok_and(|place| place.host.is_private())
+    }
+}
+
+impl Registry {
+    /// Refuses a newcomer that calls something its own that is another machine's.
+    pub(super) fn check_hosts(
+        &self,
+        newcomer: Newcomer,
+        claimed: &ClaimedAddresses<'_>,
+        private: PrivateAddresses,
+    ) -> Result<(), Rejection> {
+        count_within("names in one certificate", claimed.names.len(), HOST_NAMES_MAX)?;
+        for name in claimed.names {
+            text("a name for the certificate", name, ADDRESS_BYTES_MAX)?;
+        }
+        let mut claimed = claimed.places()?;
+        let taken = |(_, place): &(&str, Place), owned: &[Place]| owned.iter().any(|own| place.is_also(own));
+        for (id, row) in self.coordinators.iter().filter(|(_, row)| !row.removed) {
+            let owner = Newcomer::Coordinator(*id);
+            let owned = self.places_of(owner, &row.entry.link_address, self.url_of(owner));
+            if owner != newcomer
+                && let Some((host, _)) = claimed.iter().find(|place| taken(place, &owned))
+            {
+                return Err(Rejection::HostOfCoordinator {
+                    host: (*host).to_owned(),
+                    coordinator: *id,
+                });
+            }
+        }
+        let home = self.home_of(newcomer);
+        if private == PrivateAddresses::Shared && home.is_some() {
+            claimed.retain(|(_, place)| !place.host.is_private());
+        }
+        let elsewhere =
+            |(id, _): &(&NodeId, &NodeRow)| self.site_of_node(**id) != home && !self.left.contains(id);
+        for (id, row) in self.nodes.iter().filter(elsewhere) {
+            let Some(contact) = &row.contact else { continue };
+            let owned = self.places_of(Newcomer::Node(*id), &contact.link_address, &contact.candidate_url);
+            if let Some((host, _)) = claimed.iter().find(|place| taken(place, &owned)) {
+                let district = self.districts.get(&row.district);
+                return Err(Rejection::HostOfNode {
+                    host: (*host).to_owned(),
+                    node: row.name.clone(),
+                    district: district.map_or_else(String::new, |district| district.name.clone()),
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// The site whose names a newcomer may take over; a coordinator has none.
+    fn home_of(&self, newcomer: Newcomer) -> Option<Site> {
+        match newcomer {
+            Newcomer::Node(id) => self.site_of_node(id),
+            Newcomer::Coordinator(_) => None,
+        }
+    }
+
+    fn url_of(&self, coordinator: Newcomer) -> &str {
+        self.joins
+            .get(&coordinator)
+            .map_or("", |join| join.public_url.as_str())
+    }
+
+    /// What is known of a machine. Earlier versions registered texts unread; those that name no host belong to nobody.
+    fn places_of(&self, machine: Newcomer, link_address: &str, url: &str) -> Vec<Place> {
+        let names = self.hosts.get(&machine).into_iter().flat_map(|row| &row.names);
+        let names = names.map(|name| Place::named(name));
+        let addresses = [Place::linked(link_address), Place::web(url)];
+        addresses
+            .into_iter()
+            .chain(names)
+            .filter_map(Result::ok)
+            .collect()
+    }
+
+    /// Takes in what a coordinator's certificate and settings say. What is known stays: its certificate is good for years.
+    pub(crate) fn note_hosts(
+        &mut self,
+        coordinator: CoordinatorId,
+        names: &[String],
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if !self.coordinators.contains(&coordinator) {
+            return Err(Rejection::UnknownCoordinator(coordinator));
+        }
+        let machine = Newcomer::Coordinator(coordinator);
+        let mut row = self.hosts.get(&machine).cloned().unwrap_or_default();
+        let known = row.names.len();
+        for name in names {
+            text("a coordinator's name", name, ADDRESS_BYTES_MAX)?;
+            if !row.names.contains(name) {
+                row.names.push(name.clone());
+            }
+        }
+        count_within("names of one coordinator", row.names.len(), HOST_NAMES_MAX)?;
+        if row.names.len() > known || !self.hosts.contains(&machine) {
+            self.hosts.put(changes, machine, row);
+        }
+        Ok(Outcome::Done)
+    }
+
+    pub(crate) fn note_ops_url(
+        &mut self,
+        coordinator: CoordinatorId,
+        url: &str,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if !self.coordinators.contains(&coordinator) {
+            return Err(Rejection::UnknownCoordinator(coordinator));
+        }
+        text("the ops API's address", url, ADDRESS_BYTES_MAX)?;
+        self.ops_urls.put(changes, coordinator, url.to_owned());
+        Ok(Outcome::Done)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn same(one: Result<Place, Flaw>, other: Result<Place, Flaw>) -> bool {
+        let (one, other) = (one.unwrap(), other.unwrap());
+        assert_eq!(one.is_also(&other), other.is_also(&one));
+        one.is_also(&other)
+    }
+
+    #[test]
+    fn one_host_is_one_however_it_is_written() {
+        let centre = || Place::web("https://centre.example:7500");
+        for name in ["centre.example", "CENTRE.Example", "centre.example."] {
+            assert!(same(centre(), Place::named(name)), "{name}");
+        }
+        assert!(
+            same(centre(), Place::web("https://Centre.Example")),
+            "another port"
+        );
+        assert!(same(centre(), Place::linked("centre.example:1")));
+        assert!(!same(centre(), Place::named("example")));
+        assert!(!same(centre(), Place::named("www.centre.example")));
+        let address = || Place::linked("10.1.2.3:7411");
+        for text in ["10.1.2.3", "::ffff:10.1.2.3", "[::ffff:a01:203]", "10.1.2.3."] {
+            assert!(same(address(), Place::named(text)), "{text}");
+        }
+        let six = || Place::linked("[2001:db8::1]:7411");
+        assert!(same(six(), Place::named("2001:DB8:0:0::1")));
+        assert!(same(six(), Place::web("https://[2001:db8::1]")));
+    }
+
+    #[test]
+    fn loopback_is_everybodys_and_only_its_ports_tell_machines_apart() {
+        let mumbai = || Place::web("http://localhost:8080");
+        assert!(same(mumbai(), Place::web("https://127.0.0.1:8080")));
+        assert!(same(mumbai(), Place::web("http://[::1]:8080/")));
+        assert!(!same(mumbai(), Place::web("http://localhost:8081")));
+        assert!(
+            !same(mumbai(), Place::linked("127.0.0.1:8080")),
+            "UDP is another port"
+        );
+        assert!(!same(mumbai(), Place::named("localhost")), "a certificate for it");
+        assert!(!same(Place::named("localhost"), Place::named("localhost")));
+        assert!(!same(Place::linked("127.0.0.1:0"), Place::linked("127.0.0.1:0")));
+        assert!(!same(
+            Place::linked("0.0.0.0:7411"),
+            Place::linked("0.0.0.0:7411")
+        ));
+    }
+
+    #[test]
+    fn private_ranges_end_where_their_rfcs_say() {
+        let is_private = |text| Host::read(text).unwrap().is_private();
+        for host in
+            "10.0.0.1 172.16.0.1 172.31.255.254 192.168.1.11 ::ffff:192.168.1.11 100.64.0.1 100.127.255.254 \
+                     169.254.0.7 fc00::1 fd12::1 fe80::1"
+                .split(' ')
+        {
+            assert!(is_private(host), "{host}");
+        }
+        for host in
+            "11.0.0.1 172.15.255.254 172.32.0.1 192.169.0.1 100.63.255.254 100.128.0.1 2001:db8::1 127.0.0.1 \
+                     exam.local"
+                .split(' ')
+        {
+            assert!(!is_private(host), "{host}");
+        }
+    }
+
+    #[test]
+    fn what_could_be_read_as_another_host_is_refused() {
+        for url in [
+            "https://nashik.example@mumbai.example:8443",
+            "https://mumbai.example:8443/nashik",
+            "https://mumbai.example:8443?x",
+            "https://mumbai.example:8443#x",
+            "https://mumbai.example\\x:8443",
+            "https://%6dumbai.example",
+            "https://ｍumbai.example",
+            "https://*.example",
+            "https://0x7f.1:8443",
+            "https://2130706433",
+            "https://010.1",
+            "https://:8443",
+            "https://mumbai.example:+443",
+            "https://mumbai.example:99999",
+            "https://2001:db8::1:8443",
+            "ftp://mumbai.example",
+            "mumbai.example:8443",
+        ] {
+            assert!(Place::web(url).is_err(), "{url}");
+        }
+        for name in ["*.example", "", ".", "a..b", "a b", "[::1", "mumbai.example:8443"] {
+            assert!(Place::named(name).is_err(), "{name}");
+        }
+        assert!(Place::linked("mumbai.example").is_err());
+    }
+}

@@ -1,0 +1,216 @@
+//! Nodes that leave, and nodes that move. Who leaves may have been stolen: its certificate is good for nothing from then on, and the key
+//! under which its site seals candidates' tokens is replaced, because it knows that. Its row stays, for the logs that it wrote.
+
+use protocol::{
+    feed::FormerTokenKey,
+    hash::Hash,
+    ids::{DistrictId, NodeId},
+    time::Instant,
+    wire::join::Newcomer,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{
+    Cluster, DistrictRow, HostsRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::ClaimedAddresses,
+};
+use crate::{
+    model::{
+        bounds::{ADDRESS_BYTES_MAX, text},
+        command::Command,
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    storage::row::Number,
+};
+
+/// Who sits, or soon will, keeps their token until the end.
+const SOON_MS: i64 = 3_600_000;
+
+/// Answers that a device still has are taken so long after its token has ended; then nobody needs the key.
+const KEPT_MS: i64 = 8 * 24 * 3_600_000;
+
+/// Former keys that are kept; the oldest makes room.
+const FORMER_KEYS_MAX: usize = 32;
+
+/// A node that left.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct LeftRow {
+    /// When the node was removed.
+    pub(crate) at: Instant,
+}
+
+/// How a node says that it is reached now.
+pub(crate) struct Moved<'a> {
+    pub(crate) link_address: &'a str,
+    pub(crate) public_url: &'a str,
+    pub(crate) https_names: &'a [String],
+    pub(crate) private: PrivateAddresses,
+}
+
+impl<'a> Moved<'a> {
+    /// What a command to move carries.
+    pub(crate) fn of(command: &'a Command) -> Option<Self> {
+        match command {
+            Command::MoveNode {
+                link_address,
+                public_url,
+                https_names,
+                ..
+            }
+            | Command::MoveSharingPrivate {
+                link_address,
+                public_url,
+                https_names,
+                ..
+            } => Some(Self {
+                link_address,
+                public_url,
+                https_names,
+                private: PrivateAddresses::of(command),
+            }),
+            _ => None,
+        }
+    }
+}
+
+impl Registry {
+    /// Removes a node for good; the same again changes nothing. One that never joined is forgotten.
+    pub(crate) fn remove_node(
+        &mut self,
+        id: NodeId,
+        token_key: Hash,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        if self.left.contains(&id) {
+            return Ok(Outcome::Done);
+        }
+        let site = self.site_of_node(id).ok_or(Rejection::UnknownNode(id))?;
+        let has_joined = self.nodes.get(&id).is_some_and(|row| row.contact.is_some());
+        // Whoever joined may show the token again for some days.
+        self.joins.remove(changes, &Newcomer::Node(id));
+        if !has_joined {
+            self.forget_node(id, changes);
+            if site.venue.is_some() {
+                self.hosts.remove(changes, &Newcomer::Node(id));
+            }
+            return Ok(Outcome::Done);
+        }
+        self.hosts.remove(changes, &Newcomer::Node(id));
+        self.certificates.remove(changes, &Newcomer::Node(id));
+        self.left.put(changes, id, LeftRow { at });
+        let until = self.end_of_sittings_opening_by(at.plus_ms(SOON_MS), at);
+        if self.has_site_keys() {
+            self.raise_generation(site, until, at, changes);
+        } else {
+            self.replace_shared_key(token_key, until, at, changes);
+        }
+        self.bump_directory_of(id, changes);
+        Ok(Outcome::Done)
+    }
+
+    /// Every district learns the new key, and until when tokens under the old one are good.
+    fn replace_shared_key(&mut self, token_key: Hash, until: Instant, at: Instant, changes: &mut Changes) {
+        let Some(cluster) = self.cluster.get(&()).cloned() else {
+            return;
+        };
+        let former = FormerTokenKey {
+            key: cluster.token_key,
+            until,
+        };
+        let revision = self.bump(changes);
+        self.former_keys.put(changes, Number(revision.0), former);
+        let surplus = self.former_keys.len().saturating_sub(FORMER_KEYS_MAX);
+        let is_useless = |(place, (number, row)): (usize, (&Number, &FormerTokenKey))| {
+            (place < surplus || row.until.plus_ms(KEPT_MS) < at).then_some(*number)
+        };
+        let useless: Vec<Number> = self
+            .former_keys
+            .iter()
+            .enumerate()
+            .filter_map(is_useless)
+            .collect();
+        for number in useless.into_iter().filter(|number| number.0 != revision.0) {
+            self.former_keys.remove(changes, &number);
+        }
+        self.cluster.put(changes, (), Cluster { token_key, ..cluster });
+        let revision = self.bump(changes);
+        let districts: Vec<(DistrictId, DistrictRow)> = self
+            .districts
+            .iter()
+            .map(|(id, row)| (*id, row.clone()))
+            .collect();
+        for (id, row) in districts {
+            self.districts.put(changes, id, DistrictRow { revision, ..row });
+        }
+    }
+
+    /// When the last attempt of the sittings that open by `opens` may end, and `at` at the earliest.
+    pub(super) fn end_of_sittings_opening_by(&self, opens: Instant, at: Instant) -> Instant {
+        let sittings = self.sittings.values().map(|row| &row.sitting);
+        // Before there were sites, the board's changes did not count here.
+        let ends = |sitting: &protocol::sitting::Sitting| {
+            let changed = self
+                .all_terms(sitting)
+                .filter(|_| self.level.get(&()).is_some_and(|level| *level >= 9));
+            let planned = [(sitting.opens, sitting.closes)].into_iter();
+            let windows = planned.chain(changed.map(|terms| (terms.opens(), terms.ends())));
+            let closes = windows
+                .filter(|(from, _)| *from <= opens)
+                .map(|(_, closes)| closes)
+                .max()?;
+            Some(closes.plus_ms(i64::from(sitting.duration_ms)))
+        };
+        sittings.filter_map(ends).fold(at, Instant::max)
+    }
+
+    /// A node is reached elsewhere from now on.
+    pub(crate) fn move_node(
+        &mut self,
+        id: NodeId,
+        moved: &Moved<'_>,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        text("the link address", moved.link_address, ADDRESS_BYTES_MAX)?;
+        text("the public address", moved.public_url, ADDRESS_BYTES_MAX)?;
+        let held = self.nodes.get(&id).filter(|_| !self.left.contains(&id)).cloned();
+        let row = held.ok_or(Rejection::UnknownNode(id))?;
+        let contact = row.contact.clone().ok_or(Rejection::UnknownNode(id))?;
+        let machine = Newcomer::Node(id);
+        let claimed = ClaimedAddresses {
+            link_address: moved.link_address,
+            public_url: moved.public_url,
+            names: moved.https_names,
+        };
+        self.check_hosts(machine, &claimed, moved.private)?;
+        let hosts = HostsRow {
+            names: moved.https_names.to_vec(),
+        };
+        self.hosts.put(changes, machine, hosts);
+        let contact = NodeContact {
+            link_address: moved.link_address.into(),
+            candidate_url: moved.public_url.into(),
+            signing_key: contact.signing_key,
+        };
+        if row.contact.as_ref() != Some(&contact) {
+            let row = NodeRow {
+                contact: Some(contact),
+                ..row
+            };
+            self.nodes.put(changes, id, row);
+            self.bump_directory_of(id, changes);
+        }
+        Ok(Outcome::Done)
+    }
+}
+
+/// A site's former keys with one more, and without those that nobody needs any more.
+pub(super) fn with_former_key(
+    earlier: impl Iterator<Item = FormerTokenKey>,
+    latest: FormerTokenKey,
+    at: Instant,
+) -> Vec<FormerTokenKey> {
+    let mut keys: Vec<_> = earlier.filter(|one| at <= one.until.plus_ms(KEPT_MS)).collect();
+    keys.push(latest);
+    keys.split_off(keys.len().saturating_sub(FORMER_KEYS_MAX))
+}

@@ -1,0 +1,48 @@
+//! Candidates' needs. A district gets them page by page beside its roster, and only those of its own candidates.
+
+use std::collections::BTreeSet;
+
+use protocol::{
+    feed::NeedsPage,
+    ids::{CandidateId, DistrictId},
+    limits::ROSTER_PAGE_MAX,
+    needs::Needs,
+};
+
+use super::{Registry, roster::PageKind};
+use crate::model::{
+    bounds::count_within,
+    effects::{Changes, Outcome},
+    rejection::Rejection,
+};
+
+impl Registry {
+    /// Replaces the needs of those who are registered.
+    pub(crate) fn set_needs(
+        &mut self,
+        candidates: &[(CandidateId, Needs)],
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        count_within("candidates in one import", candidates.len(), ROSTER_PAGE_MAX)?;
+        let mut touched = BTreeSet::new();
+        for (id, needs) in candidates {
+            let is_same = self.needs.get(id).map_or(needs.is_empty(), |held| held == needs);
+            let Some(page) = self.page_of(*id).filter(|_| !is_same) else {
+                continue;
+            };
+            touched.insert(page);
+            if needs.is_empty() {
+                self.needs.remove(changes, id);
+            } else {
+                self.needs.put(changes, *id, needs.clone());
+            }
+        }
+        self.send_pages(PageKind::Needs, touched, changes);
+        Ok(Outcome::Done)
+    }
+
+    pub(crate) fn needs_page(&self, district: DistrictId, page: u32) -> NeedsPage {
+        let candidates = self.beside_page(district, page, |id| self.needs.get(&id).cloned());
+        NeedsPage { page, candidates }
+    }
+}

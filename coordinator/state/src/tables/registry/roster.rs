@@ -1,0 +1,260 @@
+//! Candidates, and the pages of each district's roster on which its nodes get them.
+//!
+//! A candidate keeps their page while they stay in the district, so a change of one sends one page again, not the roster.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::{
+    hash::Hash,
+    ids::{CandidateId, DistrictId},
+    limits::ROSTER_PAGE_MAX,
+    roster::Candidate,
+};
+use roaring::RoaringBitmap;
+
+use super::{CandidateRow, PageRow, Registry};
+use crate::{
+    model::{
+        bounds::{NAME_BYTES_MAX, TITLE_BYTES_MAX, count_within, optional_text, text},
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    storage::row::Offset,
+    tables::cohorts::Group,
+};
+
+/// Who stands on which page of which district.
+pub(crate) type PageIndex = BTreeMap<(DistrictId, Offset), RoaringBitmap>;
+
+/// The documents that a district gets for one page of its roster.
+#[derive(Clone, Copy)]
+pub(super) enum PageKind {
+    Roster,
+    Needs,
+    Seats,
+    Choices,
+}
+
+impl Registry {
+    /// Where a candidate stands.
+    pub(super) fn page_of(&self, id: CandidateId) -> Option<(DistrictId, Offset)> {
+        let row = self.candidates.get(&id)?;
+        Some((row.candidate.district, Offset(row.page)))
+    }
+
+    /// These pages go to their districts again.
+    pub(super) fn send_pages(
+        &mut self,
+        kind: PageKind,
+        pages: BTreeSet<(DistrictId, Offset)>,
+        changes: &mut Changes,
+    ) {
+        for page in pages {
+            let revision = self.bump(changes);
+            let table = match kind {
+                PageKind::Roster => &mut self.pages,
+                PageKind::Needs => &mut self.needs_pages,
+                PageKind::Seats => &mut self.seats_pages,
+                PageKind::Choices => &mut self.choices_pages,
+            };
+            table.put(changes, page, PageRow { revision });
+        }
+    }
+
+    /// Those on a page who have a `value`.
+    pub(super) fn beside_page<T>(
+        &self,
+        district: DistrictId,
+        page: u32,
+        value: impl Fn(CandidateId) -> Option<T>,
+    ) -> Vec<(CandidateId, T)> {
+        let on_page = self
+            .page_index
+            .get(&(district, Offset(page)))
+            .into_iter()
+            .flatten();
+        on_page
+            .map(CandidateId)
+            .filter_map(|id| Some((id, value(id)?)))
+            .collect()
+    }
+
+    pub(crate) fn import_candidates(
+        &mut self,
+        candidates: &[Candidate],
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        self.check_import(candidates)?;
+        let (mut added, mut changed, mut unchanged) = (0, 0, 0);
+        let [mut touched, mut with_needs, mut with_seats, mut with_choices] = [const { BTreeSet::new() }; 4];
+        for candidate in candidates {
+            // The newest word counts.
+            self.moves.remove(changes, &candidate.id);
+            let held = self.candidates.get(&candidate.id).cloned();
+            match &held {
+                Some(row) if row.candidate == *candidate => {
+                    unchanged += 1;
+                    continue;
+                }
+                Some(_) => changed += 1,
+                None => added += 1,
+            }
+            let from = self.page_of(candidate.id);
+            self.place(candidate, held.as_ref(), &mut touched, changes);
+            let to = self.page_of(candidate.id);
+            if from != to && self.needs.contains(&candidate.id) {
+                with_needs.extend(from.into_iter().chain(to));
+            }
+            if from != to && self.choices.contains(&candidate.id) {
+                if from.is_none() {
+                    self.choices.remove(changes, &candidate.id);
+                } else {
+                    with_choices.extend(from.into_iter().chain(to));
+                }
+            }
+            if from != to {
+                // A seat is of no use in another district, or to the next person with this number.
+                let kept = from.and(to);
+                with_seats.extend(
+                    from.into_iter()
+                        .chain(kept)
+                        .filter(|(district, _)| self.seats.contains(&(candidate.id, *district))),
+                );
+                self.retain_seats(
+                    candidate.id,
+                    kept.map(|(district, _)| district).as_slice(),
+                    changes,
+                );
+            }
+        }
+        self.send_pages(PageKind::Needs, with_needs, changes);
+        self.send_pages(PageKind::Seats, with_seats, changes);
+        self.send_pages(PageKind::Choices, with_choices, changes);
+        self.send_pages(PageKind::Roster, touched, changes);
+        Ok(Outcome::Candidates {
+            added,
+            changed,
+            unchanged,
+        })
+    }
+
+    /// Drops all that the roster has of a candidate, and sends their page to the district again.
+    pub(crate) fn remove_candidate(&mut self, id: CandidateId, changes: &mut Changes) {
+        let Some(page) = self.page_of(id) else { return };
+        if self.needs.contains(&id) {
+            self.needs.remove(changes, &id);
+            self.send_pages(PageKind::Needs, [page].into(), changes);
+        }
+        if self.seats.contains(&(id, page.0)) {
+            self.send_pages(PageKind::Seats, [page].into(), changes);
+        }
+        if self.choices.contains(&id) {
+            self.send_pages(PageKind::Choices, [page].into(), changes);
+        }
+        self.moves.remove(changes, &id);
+        self.unindex(id);
+        self.candidates.remove(changes, &id);
+        self.send_pages(PageKind::Roster, [page].into(), changes);
+    }
+
+    pub(crate) fn check_import(&self, candidates: &[Candidate]) -> Result<(), Rejection> {
+        count_within("candidates in one import", candidates.len(), ROSTER_PAGE_MAX)?;
+        let mut seen = BTreeSet::new();
+        let mut new = 0;
+        for candidate in candidates {
+            self.known_district(candidate.district)?;
+            text("a candidate's name", &candidate.name, TITLE_BYTES_MAX)?;
+            optional_text("a roll number", &candidate.roll, NAME_BYTES_MAX)?;
+            optional_text("a batch", &candidate.batch, NAME_BYTES_MAX)?;
+            if !seen.insert(candidate.id) {
+                return Err(Rejection::CandidateTwice(candidate.id));
+            }
+            new += usize::from(!self.candidates.contains(&candidate.id));
+        }
+        count_within(
+            "candidates",
+            self.candidates.len() + new,
+            self.capacity().candidates,
+        )
+    }
+
+    fn place(
+        &mut self,
+        candidate: &Candidate,
+        held: Option<&CandidateRow>,
+        touched: &mut BTreeSet<(DistrictId, Offset)>,
+        changes: &mut Changes,
+    ) {
+        let page = match held {
+            Some(row) if row.candidate.district == candidate.district => Offset(row.page),
+            Some(_) | None => self.page_with_room(candidate.district),
+        };
+        touched.extend(self.page_of(candidate.id));
+        touched.insert((candidate.district, page));
+        self.unindex(candidate.id);
+        self.candidates.put(
+            changes,
+            candidate.id,
+            CandidateRow {
+                candidate: candidate.clone(),
+                page: page.0,
+            },
+        );
+        self.index(candidate.id);
+    }
+
+    /// The last page, or the next when that is full.
+    fn page_with_room(&self, district: DistrictId) -> Offset {
+        let pages = (district, Offset(0))..=(district, Offset(u32::MAX));
+        match self.page_index.range(pages).next_back() {
+            Some(((_, page), held)) if held.len() < ROSTER_PAGE_MAX as u64 => *page,
+            Some(((_, page), _)) => Offset(page.0 + 1),
+            None => Offset(0),
+        }
+    }
+
+    /// Adds a candidate's row to the indexes.
+    pub(crate) fn index(&mut self, id: CandidateId) {
+        if let Some(CandidateRow { candidate, page }) = self.candidates.get(&id) {
+            self.page_index
+                .entry((candidate.district, Offset(*page)))
+                .or_default()
+                .insert(id.0);
+            self.cohorts
+                .insert(id, candidate.district, Group::Batch(&candidate.batch));
+        }
+    }
+
+    fn unindex(&mut self, id: CandidateId) {
+        if let Some(CandidateRow { candidate, page }) = self.candidates.get(&id) {
+            self.page_index
+                .entry((candidate.district, Offset(*page)))
+                .or_default()
+                .remove(id.0);
+            self.cohorts
+                .remove(id, candidate.district, Group::Batch(&candidate.batch));
+        }
+    }
+
+    /// Pages that were emptied stay, so that nodes empty them too.
+    pub(crate) fn index_empty_pages(&mut self) {
+        for (page, _) in self.pages.iter() {
+            self.page_index.entry(*page).or_default();
+        }
+    }
+
+    /// Gives a candidate of the roster the access code that an exam gave them.
+    pub(crate) fn set_code(&mut self, id: CandidateId, code_hash: Hash, changes: &mut Changes) {
+        let Some(mut row) = self
+            .candidates
+            .get(&id)
+            .filter(|row| row.candidate.code_hash != code_hash)
+            .cloned()
+        else {
+            return;
+        };
+        row.candidate.code_hash = code_hash;
+        self.candidates.put(changes, id, row);
+        self.send_pages(PageKind::Roster, self.page_of(id).into_iter().collect(), changes);
+    }
+}

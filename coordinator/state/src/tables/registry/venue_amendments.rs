@@ -1,0 +1,157 @@
+//! Changes to a sitting at single venues. A venue's nodes get one amendment, as a district's do: the district's changes and the venue's own
+//! together. That one only grows, so nodes and telephone codes know nothing of the two parts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::{
+    amendment::{Amendment, BOARD_TIME_MS_MAX},
+    ids::{DistrictId, SittingId},
+    site::{Site, VenueId},
+    sitting::Sitting,
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{Registry, rows::AmendmentRow};
+use crate::storage::{any_table::tables, row::Number, table::Table};
+
+tables! {
+    pub(crate) struct VenueAmendments {
+        /// A venue without a row has its district's amendment. A row stays when the venue loses its nodes.
+        pub(crate) rows: Table<(SittingId, Site), VenueRow> = Table::new(130_u8),
+        /// What a venue's nodes hold beyond that, after a restore.
+        pub(crate) lost: Table<(SittingId, Site), Amendment> = Table::new(131_u8),
+        /// The venues that a step of a sitting's history names.
+        pub(crate) named: Table<(SittingId, Number), BTreeSet<Site>> = Table::new(132_u8),
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct VenueRow {
+    /// What was decided for this venue alone.
+    pub(crate) own: Amendment,
+    /// What its nodes follow.
+    pub(crate) effective: AmendmentRow,
+}
+
+/// The keys of one sitting in all venues.
+pub(super) fn everywhere(sitting: SittingId) -> std::ops::RangeInclusive<(SittingId, Site)> {
+    *within(sitting, DistrictId(0)).start()..=*within(sitting, DistrictId(u16::MAX)).end()
+}
+
+/// The same in one district.
+pub(super) fn within(
+    sitting: SittingId,
+    district: DistrictId,
+) -> std::ops::RangeInclusive<(SittingId, Site)> {
+    let venue = Some(VenueId(u64::MAX));
+    (sitting, district.into())..=(sitting, Site { district, venue })
+}
+
+/// The three lengths of time, which add up.
+fn lengths(amendment: &Amendment) -> [u32; 3] {
+    [
+        amendment.opens_late_ms,
+        amendment.time.late_ms,
+        amendment.time.more_ms,
+    ]
+}
+
+fn with_lengths(mut amendment: Amendment, length: impl Fn(usize) -> u32) -> Amendment {
+    [
+        amendment.opens_late_ms,
+        amendment.time.late_ms,
+        amendment.time.more_ms,
+    ] = std::array::from_fn(length);
+    amendment
+}
+
+/// What a venue follows that has `held` now. It includes `held`.
+pub(super) fn effective(
+    planned: &Sitting,
+    held: &Amendment,
+    parts: [&Amendment; 2],
+    now: Instant,
+) -> Amendment {
+    // A publication may carry the reason.
+    if held.cancelled.is_some() {
+        return held.clone();
+    }
+    let [district, own] = parts;
+    let added = |index: usize| (lengths(district)[index] + lengths(own)[index]).min(BOARD_TIME_MS_MAX);
+    let mut sum = with_lengths(district.join(own), added).join(held);
+    // It was moved ahead of its district, and nobody may be locked out.
+    if held.opens(planned) <= now {
+        (sum.moved, sum.opens_late_ms) = (held.moved, held.opens_late_ms);
+    }
+    sum
+}
+
+impl Registry {
+    /// A venue's own changes. Time that was taken back from its nodes after a restore is its own, as far as the district lacks it.
+    pub(super) fn own_amendment(&self, original: SittingId, venue: Site) -> Amendment {
+        let Some(row) = self.amendments.venues.rows.get(&(original, venue)) else {
+            return Amendment::default();
+        };
+        let district = lengths(self.amendment(original, venue.of_district()));
+        let (own, all) = (lengths(&row.own), lengths(&row.effective.amendment));
+        with_lengths(row.own.clone(), |index| {
+            own[index].max(all[index].saturating_sub(district[index]))
+        })
+    }
+
+    /// The venues with an amendment of their own in a sitting.
+    pub(crate) fn changed_venues(&self, original: SittingId) -> impl Iterator<Item = Site> {
+        self.amendments
+            .venues
+            .rows
+            .range(everywhere(original))
+            .map(|((_, site), _)| *site)
+    }
+
+    /// What those venues follow.
+    pub(crate) fn venue_amendments(&self, original: SittingId) -> impl Iterator<Item = &Amendment> {
+        self.amendments
+            .venues
+            .rows
+            .range(everywhere(original))
+            .map(|(_, row)| &row.effective.amendment)
+    }
+
+    /// The venues of a district whose terms may differ from it. A change to another sitting of the exam counts too: a cancellation there
+    /// makes this one the default.
+    pub(super) fn venues_apart(&self, planned: &Sitting, district: DistrictId) -> BTreeSet<Site> {
+        let shifts = planned.exam().and_then(|exam| self.shifts.get(&exam));
+        let all = shifts
+            .into_iter()
+            .flatten()
+            .copied()
+            .chain([self.original_of(planned.id)]);
+        let rows = all.flat_map(|id| self.amendments.venues.rows.range(within(id, district)));
+        rows.map(|((_, site), _)| *site).collect()
+    }
+
+    /// A site's amendment once these are written.
+    pub(super) fn amendment_after<'a>(
+        &'a self,
+        original: SittingId,
+        site: Site,
+        changed: &'a BTreeMap<Site, Amendment>,
+    ) -> &'a Amendment {
+        let follows_district = !self.amendments.venues.rows.contains(&(original, site));
+        let inherited = || changed.get(&site.of_district()).filter(|_| follows_district);
+        changed
+            .get(&site)
+            .or_else(inherited)
+            .unwrap_or_else(|| self.amendment(original, site))
+    }
+
+    /// Like `Pune`, or `Modern College (Pune)` for a venue that has or had nodes.
+    pub(crate) fn place_name(&self, site: Site) -> String {
+        let district = self.district_names([&site.district]);
+        match self.sites.rows.get(&site).filter(|_| site.venue.is_some()) {
+            Some(row) => format!("{} ({district})", row.venue),
+            None => district,
+        }
+    }
+}

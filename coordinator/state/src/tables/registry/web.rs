@@ -1,0 +1,73 @@
+//! Certificates that browsers trust: each node's signing request, and the chain that somebody obtained for it. Both are texts here:
+//! whoever proposes has read them.
+
+use protocol::{
+    ids::{NodeId, Revision},
+    site::Site,
+};
+use serde::{Deserialize, Serialize};
+
+use super::Registry;
+use crate::model::{
+    bounds::{WEB_BYTES_MAX, size},
+    effects::{Changes, Outcome},
+    rejection::Rejection,
+};
+
+/// What a node asked for browsers, and what it got.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WebRow {
+    /// Its last signing request, PEM.
+    pub request: String,
+    /// The last chain, PEM; empty before the first. It may be for an earlier request.
+    pub chain: String,
+    /// The chain's place in the feed.
+    pub revision: Revision,
+}
+
+impl Registry {
+    pub(crate) fn note_web_request(
+        &mut self,
+        node: NodeId,
+        request: &str,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        size("the signing request", request.len(), WEB_BYTES_MAX)?;
+        let mut row = self.web_row(node)?;
+        request.clone_into(&mut row.request);
+        self.web.put(changes, node, row);
+        Ok(Outcome::Done)
+    }
+
+    /// The same again changes nothing.
+    pub(crate) fn set_web_certificate(
+        &mut self,
+        node: NodeId,
+        chain: &str,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        size("the chain of certificates", chain.len(), WEB_BYTES_MAX)?;
+        let mut row = self.web_row(node)?;
+        if row.chain != chain {
+            chain.clone_into(&mut row.chain);
+            row.revision = self.bump(changes);
+            self.web.put(changes, node, row);
+        }
+        Ok(Outcome::Done)
+    }
+
+    /// The chains of a site. Those of nodes that left stay: a document changes only with its revision.
+    pub(crate) fn web_at(&self, site: Site) -> impl Iterator<Item = (NodeId, &WebRow)> {
+        let rows = self
+            .nodes_ever_at(site)
+            .filter_map(|node| Some((node, self.web.get(&node)?)));
+        rows.filter(|(_, row)| !row.chain.is_empty())
+    }
+
+    fn web_row(&self, node: NodeId) -> Result<WebRow, Rejection> {
+        if !self.nodes.contains(&node) || self.left.contains(&node) {
+            return Err(Rejection::UnknownNode(node));
+        }
+        Ok(self.web.get(&node).cloned().unwrap_or_default())
+    }
+}

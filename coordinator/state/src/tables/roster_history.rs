@@ -1,0 +1,230 @@
+//! The roster as it was for sittings that are past, so that a result keeps the person whom it was made for when a later roster gives the
+//! number to somebody else.
+//!
+//! Copy on write: the first roster change after a sitting has closed or was scored gives that sitting the next [`Generation`]. From then
+//! on, each candidate's registration is saved before it is overwritten, once a generation. A sitting without a generation reads the
+//! current roster.
+
+use protocol::{
+    ids::{CandidateId, DistrictId, SittingId},
+    limits::ROSTER_PAGE_MAX,
+    roster::Candidate,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        bounds::{
+            CORRECTED_NAMES_MAX, FORMER_REGISTRATIONS_MAX, NAME_BYTES_MAX, TITLE_BYTES_MAX, count_within,
+            optional_text, room, text,
+        },
+        command::CorrectedName,
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+    },
+    storage::{
+        paged_table::PagedTable,
+        table::{Table, Tag},
+    },
+    tables::cohorts::{Cohorts, Group},
+};
+
+/// Numbers the snapshots of the roster from 1.
+type Generation = u32;
+
+/// Who has a candidate number for one sitting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Person<'a> {
+    /// The name as it is shown.
+    pub name: &'a str,
+    /// The roll number as it is shown; may be empty.
+    pub roll: &'a str,
+    /// The district in which they were registered.
+    pub district: DistrictId,
+    /// Their batch, or their exam and sitting.
+    pub group: Group<&'a str>,
+}
+
+/// A stored [`Person`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct RosterEntry {
+    name: String,
+    roll: String,
+    district: DistrictId,
+    batch: String,
+}
+
+/// What is saved of one candidate number.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub(crate) struct NumberHistory {
+    /// The newest snapshot that does not have the number; 0 if all have it.
+    enrolled_after: Generation,
+    /// Overwritten registrations, oldest first, each with the newest snapshot that has it.
+    former: Vec<(Generation, RosterEntry)>,
+}
+
+/// A roster entry that a command changes, with what it held before; `None` for a new number.
+pub(crate) type Overwritten = (CandidateId, Option<RosterEntry>);
+
+/// The snapshots of the roster, and the corrections made to them.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct RosterHistory {
+    pub(crate) snapshots: Table<SittingId, Generation>,
+    pub(crate) numbers: PagedTable<CandidateId, NumberHistory>,
+    pub(crate) corrections: PagedTable<(SittingId, CandidateId), CorrectedName>,
+    /// Derived from `numbers`: the cohorts of all former registrations.
+    pub(crate) former_cohorts: Cohorts,
+}
+
+impl<'a> From<&'a Candidate> for Person<'a> {
+    fn from(candidate: &'a Candidate) -> Self {
+        Self {
+            name: &candidate.name,
+            roll: &candidate.roll,
+            district: candidate.district,
+            group: Group::Batch(&candidate.batch),
+        }
+    }
+}
+
+impl From<&Candidate> for RosterEntry {
+    fn from(candidate: &Candidate) -> Self {
+        Self {
+            name: candidate.name.clone(),
+            roll: candidate.roll.clone(),
+            district: candidate.district,
+            batch: candidate.batch.clone(),
+        }
+    }
+}
+
+impl RosterEntry {
+    fn person(&self) -> Person<'_> {
+        Person {
+            name: &self.name,
+            roll: &self.roll,
+            district: self.district,
+            group: Group::Batch(&self.batch),
+        }
+    }
+}
+
+impl RosterHistory {
+    pub(crate) fn new() -> Self {
+        Self {
+            snapshots: Table::new(Tag::RosterSnapshots),
+            numbers: PagedTable::new(Tag::NumberHistories),
+            corrections: PagedTable::new(Tag::CorrectedNames),
+            former_cohorts: Cohorts::default(),
+        }
+    }
+
+    /// Refuses a change for which [`Self::save`] would have no room.
+    pub(crate) fn check_room(&self, overwritten: &[Overwritten]) -> Result<(), Rejection> {
+        overwritten.iter().try_for_each(|(id, _)| {
+            let saved = self.numbers.get(id).map_or(0, |history| history.former.len());
+            room(
+                "former registrations of one number",
+                saved,
+                FORMER_REGISTRATIONS_MAX,
+            )
+        })
+    }
+
+    /// Saves what a roster change overwrote, for the sittings that are `past`.
+    pub(crate) fn save(&mut self, past: &[SittingId], overwritten: Vec<Overwritten>, changes: &mut Changes) {
+        if overwritten.is_empty() {
+            return;
+        }
+        let newest = self.snapshots.values().copied().max().unwrap_or_default();
+        let mut generation = newest;
+        for sitting in past {
+            if !self.snapshots.contains(sitting) {
+                generation = newest + 1;
+                self.snapshots.put(changes, *sitting, generation);
+            }
+        }
+        if generation == 0 {
+            return;
+        }
+        for (id, before) in overwritten {
+            let mut history = self.numbers.get(&id).cloned().unwrap_or_default();
+            match before {
+                None => history.enrolled_after = generation,
+                Some(_)
+                    if history
+                        .former
+                        .last()
+                        .is_some_and(|(saved, _)| *saved == generation) =>
+                {
+                    continue;
+                }
+                Some(before) => history.former.push((generation, before)),
+            }
+            self.numbers.put(changes, id, history);
+            self.index(id);
+        }
+    }
+
+    /// Adds a number's row to the index.
+    pub(crate) fn index(&mut self, id: CandidateId) {
+        for (_, former) in self
+            .numbers
+            .get(&id)
+            .into_iter()
+            .flat_map(|history| &history.former)
+        {
+            self.former_cohorts
+                .insert(id, former.district, Group::Batch(&former.batch));
+        }
+    }
+
+    /// Who had the number for a sitting. For a number that was enrolled later, who had it first.
+    pub(crate) fn person<'a>(&'a self, sitting: SittingId, current: &'a Candidate) -> Person<'a> {
+        let saved = self.snapshots.get(&sitting).and_then(|snapshot| {
+            let former = &self.numbers.get(&current.id)?.former;
+            former.iter().find(|(generation, _)| generation >= snapshot)
+        });
+        let person = saved.map_or_else(|| current.into(), |(_, saved)| saved.person());
+        self.corrected(sitting, current.id, person)
+    }
+
+    /// The person with the name that somebody has corrected in this sitting's results.
+    pub(crate) fn corrected<'a>(
+        &'a self,
+        sitting: SittingId,
+        id: CandidateId,
+        person: Person<'a>,
+    ) -> Person<'a> {
+        match self.corrections.get(&(sitting, id)) {
+            Some(CorrectedName { name, roll }) => Person { name, roll, ..person },
+            None => person,
+        }
+    }
+
+    /// Whether a number came into the roster only after the sitting was past.
+    pub(crate) fn is_later(&self, sitting: SittingId, id: CandidateId) -> bool {
+        let both = self.snapshots.get(&sitting).zip(self.numbers.get(&id));
+        both.is_some_and(|(snapshot, history)| history.enrolled_after >= *snapshot)
+    }
+
+    /// Takes all corrections or none. The caller has checked that the sitting exists.
+    pub(crate) fn correct(
+        &mut self,
+        sitting: SittingId,
+        names: &[(CandidateId, CorrectedName)],
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        count_within("names in one command", names.len(), ROSTER_PAGE_MAX)?;
+        let all = self.corrections.len() + names.len();
+        count_within("corrected names", all, CORRECTED_NAMES_MAX)?;
+        for (_, corrected) in names {
+            text("a candidate's name", &corrected.name, TITLE_BYTES_MAX)?;
+            optional_text("a roll number", &corrected.roll, NAME_BYTES_MAX)?;
+        }
+        for (id, corrected) in names {
+            self.corrections.put(changes, (sitting, *id), corrected.clone());
+        }
+        Ok(Outcome::Done)
+    }
+}

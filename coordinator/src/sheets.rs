@@ -19,7 +19,7 @@ use protocol::{
 };
 use state::{
     Command, State, SubjectCommand,
-    closing::{ClosingCommand, SHEETS_BYTES_PER_COMMAND_MAX, SheetPart, Stage},
+    closings::{ClosingCommand, SHEETS_BYTES_PER_COMMAND_MAX, SheetPart, Stage},
 };
 
 pub(crate) use self::draft::Draft;

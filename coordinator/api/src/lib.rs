@@ -29,9 +29,9 @@ mod permission;
 mod problem;
 mod release;
 mod reopen;
-mod results;
 mod review;
 pub mod roster_file;
+mod score_sets;
 mod scores;
 mod status;
 pub mod tables;
@@ -75,15 +75,15 @@ pub use release::{
     AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, ShareRow, SharesMade, WithdrawRequest,
 };
 pub use reopen::{Reopen, ReopenOrdered};
-pub use results::{
-    AttemptRow, Difference, ReconciledDistrict, Reconciliation, ResponseRow, ResultRow, ScoreRequest, Scored,
-    SubmissionRow,
-};
 pub use review::{
     CorrectNames, Decide, DecisionRow, NameChange, NameCorrection, NamesCorrected, PastSitting, ReviewAnswer,
     ReviewRow, ShownName,
 };
-pub use scores::{AnalysisRow, ChangedItem, ChangedRow, ScoreSetRow};
+pub use score_sets::{AnalysisRow, ChangedItem, ChangedRow, ScoreSetRow};
+pub use scores::{
+    AttemptRow, Difference, ReconciledDistrict, Reconciliation, ResponseRow, ResultRow, ScoreRequest, Scored,
+    SubmissionRow,
+};
 pub use status::{
     CandidateCounts, CoordinatorRow, DistrictStatus, NodeStatus, SittingAttendance, SittingCounts, Status,
     VenueStatus, Wan,

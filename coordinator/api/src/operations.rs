@@ -26,7 +26,7 @@ pub mod portal;
 pub mod publications;
 pub mod readiness;
 pub mod registrations;
-pub mod results;
+pub mod scores;
 pub mod screening;
 pub mod shares;
 pub mod sittings;
@@ -38,7 +38,7 @@ use crate::{Operation, Spec, Visit};
 pub fn visit<V>(visitor: &mut V)
 where
     V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
-    V: sittings::Visitor + results::Visitor + marks::Visitor + logs::Visitor,
+    V: sittings::Visitor + scores::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
@@ -62,7 +62,7 @@ where
     changes::Visitor::visit_all(visitor);
     halls::Visitor::visit_all(visitor);
     cases::Visitor::visit_all(visitor);
-    results::Visitor::visit_all(visitor);
+    scores::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);
     exam_results::Visitor::visit_all(visitor);

@@ -10,7 +10,7 @@ use ops_api::operations::approvals::{
 use super::{
     accounts,
     client::Client,
-    closing, exam_results,
+    closings, exam_results,
     failure::Failure,
     output::{Output, table},
     paper::{key_change, key_effect},
@@ -91,9 +91,9 @@ async fn approve(
     output: &Output,
 ) -> Result<(), Failure> {
     let pending = fetch(request.clone(), client, output).await?;
-    if let Some(exam) = closing::exam_of(&pending) {
+    if let Some(exam) = closings::exam_of(&pending) {
         agree(&pending, output)?;
-        return closing::approve(exam, &pending, code, out.as_deref(), client, output).await;
+        return closings::approve(exam, &pending, code, out.as_deref(), client, output).await;
     }
     if let Some(publication) = pending.exam.as_deref().zip(pending.publication.as_deref()) {
         out.as_deref()
@@ -197,8 +197,8 @@ fn in_full(request: &PendingRequest) -> String {
     lines.extend(request.preview.as_ref().map(sittings::view::preview));
     lines.extend(request.key_changes.iter().map(key_change));
     lines.extend(request.key_effects.iter().map(key_effect));
-    lines.extend(request.closing.as_ref().map(closing::view::closing));
-    lines.extend(request.exception.as_ref().map(closing::view::exception));
+    lines.extend(request.closing.as_ref().map(closings::view::closing));
+    lines.extend(request.exception.as_ref().map(closings::view::exception));
     lines.extend(request.rules.as_deref().map(exam_results::view::rules_preview));
     lines.extend(request.order.as_ref().map(exam_results::view::order_preview));
     lines.extend(request.publication.as_deref().map(publications::view::preview));

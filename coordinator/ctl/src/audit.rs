@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use super::{
     client::{Client, piece},
-    closing::folder,
+    closings::folder,
     failure::Failure,
     files::NewFile,
     output::Output,
@@ -349,7 +349,7 @@ fn text(entry: &AuditEntry) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::closing::folder::tests::Sample;
+    use crate::closings::folder::tests::Sample;
 
     /// Writes a consistent log with these subjects, and returns its end.
     fn export(path: &Path, subjects: &[&str]) -> AuditHead {

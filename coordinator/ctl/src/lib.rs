@@ -15,7 +15,7 @@ mod cases;
 mod certificates;
 mod check;
 mod client;
-mod closing;
+mod closings;
 mod cluster;
 mod conformance;
 mod context;
@@ -33,6 +33,7 @@ mod invitations;
 mod log_import;
 mod login;
 mod logs;
+mod machines;
 mod marks;
 mod notices;
 mod objections;
@@ -44,10 +45,9 @@ mod publications;
 mod questions;
 mod readiness;
 mod receipts;
-mod registry;
 mod release;
-mod results;
 mod roster;
+mod scores;
 mod secret;
 mod session_file;
 mod share_files;
@@ -62,13 +62,12 @@ mod web;
 
 use std::{ffi::OsString, process::ExitCode};
 
-use clap::Parser;
-
 use accounts::AccountCommand;
 use arguments::{Arguments, Command, ReceiptCommand};
 use audit::AuditCommand;
+use clap::Parser;
 use client::Client;
-use closing::ClosingCommand;
+use closings::ClosingCommand;
 use context::Context;
 use export::preview::PageFiles;
 use failure::Failure;
@@ -158,7 +157,7 @@ fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Re
             )))
         }
         Command::Exam(exams::ExamCommand::Closing(ClosingCommand::Verify { path })) => {
-            closing::verify(path, output)
+            closings::verify(path, output)
         }
         _ => return None,
     })
@@ -193,8 +192,8 @@ async fn dispatch(
 ) -> Result<(), Failure> {
     match command {
         Command::District(command) => districts::run(command, client, output).await,
-        Command::Node(command) => registry::node(command, client, output).await,
-        Command::Coordinator(command) => registry::coordinator(command, client, output).await,
+        Command::Node(command) => machines::node(command, client, output).await,
+        Command::Coordinator(command) => machines::coordinator(command, client, output).await,
         Command::Exam(command) => exams::run(command, client, output).await,
         Command::Venue(command) => venues::run(command, client, output).await,
         Command::Roster(command) => roster::run(command, client, output).await,
@@ -211,8 +210,8 @@ async fn dispatch(
         Command::Readiness { district } => readiness::run(district, client, output).await,
         Command::Capacity(flags) => capacity::run_on_venues(flags, client, output).await,
         Command::Incident(command) => incidents::run(command, client, output).await,
-        Command::Upgrade(command) => registry::upgrade(command, client, output).await,
-        Command::Result(command) => results::run(command, client, output).await,
+        Command::Upgrade(command) => machines::upgrade(command, client, output).await,
+        Command::Result(command) => scores::run(command, client, output).await,
         Command::Marks(command) => marks::run(command, client, output).await,
         Command::Portal(command) => portal::run(command, client, output).await,
         Command::Notice(command) => notices::run(command, client, output).await,

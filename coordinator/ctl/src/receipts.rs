@@ -75,7 +75,7 @@ pub(super) async fn check(file: &Path, client: &Client, output: &Output) -> Resu
     let answer = client.call(CheckReceipt { body: question }).await?;
     output.show(&answer, sentences)?;
     let policy = answer.policy.as_deref().unwrap_or_default();
-    crate::results::warnings::show(sitting, policy, &answer.warnings, output);
+    crate::scores::warnings::show(sitting, policy, &answer.warnings, output);
     if answer.differences.is_empty() {
         return Ok(());
     }

@@ -9,8 +9,8 @@ use super::{
     certificates,
     client::Client,
     failure::Failure,
+    machines,
     output::{Output, table},
-    registry,
 };
 
 pub(super) async fn run(client: &Client, output: &Output) -> Result<(), Failure> {
@@ -37,7 +37,7 @@ fn text(status: &Status) -> String {
     };
     format!(
         "{}\n\n{}\n\n{}{}{}{}{leader}{alarms}",
-        registry::coordinators(&status.coordinators),
+        machines::coordinators(&status.coordinators),
         districts(&status.districts),
         sittings(&status.sittings),
         slow_lines(&status.districts),

@@ -121,7 +121,7 @@ impl Maintenance {
             return Ok(false);
         }
         if self.centre.read(State::has_exams) {
-            let command = state::SubjectCommand::Closing(state::closing::ClosingCommand::NoteRestored);
+            let command = state::SubjectCommand::Closing(state::closings::ClosingCommand::NoteRestored);
             self.insist("recover", Command::Subject(command)).await;
         }
         lost_file::remove(&self.data).context("lost.json cannot be removed")?;

@@ -8,8 +8,8 @@ use super::{
     dispatch::{Route, Site},
     pages::{
         applications, candidates, cards, cases, changes, closings, exam_results, exams, halls, invitations,
-        machines, marking, objections, papers, people, portal, publications, readiness, requests, results,
-        roster, sign_in, sittings, today, troubled_venues, venues,
+        machines, marks, objections, papers, people, portal, publications, readiness, requests, roster,
+        scores, sign_in, sittings, today, troubled_venues, venues,
     },
 };
 
@@ -138,19 +138,19 @@ fn the_day_and_after() -> Vec<Route> {
         Upload "/papers", papers::ImportPaper => papers::upload;
         Get "/papers/{paper}", papers::ImportPaper => papers::page;
         Post "/papers/{paper}", papers::ReleasePaper => papers::decide;
-        Get "/marking", marks::GetMarkingStatus => marking::list;
-        Get "/marking/{sitting}", marks::GetMarkingStatus => marking::page;
-        Get "/marking/{sitting}/progress", marks::GetMarkingStatus => marking::progress;
-        Post "/marking/{sitting}/tolerance", marks::ChangeTolerance => marking::set_tolerance;
-        Get "/marking/{sitting}/{item}", marks::GetScript => marking::script;
-        Post "/marking/{sitting}/{item}", marks::GiveMark => marking::mark;
-        Get "/results", results::ListScoreSets => results::list;
-        Get "/results/{sitting}/{step}", results::ListScoreSets => results::page;
-        Get "/results/{sitting}/{step}/content", results::ListScoreSets => results::content;
-        Get "/results/{sitting}/files/{table}", results::ExportTable => results::file;
-        Post "/results/{sitting}/scores", results::ScoreSitting => results::score;
-        Post "/results/{sitting}/decisions", results::DecideReview => results::decide;
-        Upload "/results/{sitting}/corrections", papers::CorrectKey => results::correct_key;
+        Get "/marking", marks::GetMarkingStatus => marks::list;
+        Get "/marking/{sitting}", marks::GetMarkingStatus => marks::page;
+        Get "/marking/{sitting}/progress", marks::GetMarkingStatus => marks::progress;
+        Post "/marking/{sitting}/tolerance", marks::ChangeTolerance => marks::set_tolerance;
+        Get "/marking/{sitting}/{item}", marks::GetScript => marks::script;
+        Post "/marking/{sitting}/{item}", marks::GiveMark => marks::mark;
+        Get "/results", scores::ListScoreSets => scores::list;
+        Get "/results/{sitting}/{step}", scores::ListScoreSets => scores::page;
+        Get "/results/{sitting}/{step}/content", scores::ListScoreSets => scores::content;
+        Get "/results/{sitting}/files/{table}", scores::ExportTable => scores::file;
+        Post "/results/{sitting}/scores", scores::ScoreSitting => scores::score;
+        Post "/results/{sitting}/decisions", scores::DecideReview => scores::decide;
+        Upload "/results/{sitting}/corrections", papers::CorrectKey => scores::correct_key;
     }
 }
 

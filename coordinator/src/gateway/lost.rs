@@ -15,7 +15,7 @@ use protocol::{
 };
 use state::{
     Command, State, SubjectCommand,
-    closing::{ClosingCommand, EditionRow},
+    closings::{ClosingCommand, EditionRow},
     sites::SiteCommand,
 };
 

@@ -12,7 +12,7 @@ mod joining;
 mod leaving;
 mod lost;
 mod renewal;
-mod results;
+mod scores;
 mod scoring;
 mod sites;
 mod steps;

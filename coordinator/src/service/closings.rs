@@ -20,8 +20,8 @@ use protocol::{
     ids::{CandidateId, SittingId},
 };
 use state::{
-    Act, State, SubjectCommand,
-    closing::{self, ClosingCommand, Stage},
+    Act, State, SubjectCommand, closings,
+    closings::{ClosingCommand, Stage},
 };
 
 use super::{
@@ -158,7 +158,7 @@ impl Handler for ListEditions {
     }
 }
 
-fn shown(service: &Service, state: &State, row: &closing::EditionRow) -> EditionRow {
+fn shown(service: &Service, state: &State, row: &closings::EditionRow) -> EditionRow {
     let edition = &row.edition;
     let sittings: Vec<_> = edition.sittings.iter().map(ToString::to_string).collect();
     let closed = || {

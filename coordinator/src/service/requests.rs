@@ -6,15 +6,12 @@ use ops_api::operations::{
 };
 use state::{
     APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Command, NewResit, Profile, Rejection, SittingChange,
-    State, closing::ClosingCommand, locks::LockCommand, publications::PublicationCommand,
+    State, closings::ClosingCommand, locks::LockCommand, publications::PublicationCommand,
 };
 
 use super::{
-    Caller, Handler, Service, ServiceError, approvals,
-    changes::preview,
-    closings::{self, conditions},
-    publications,
-    results::keys,
+    Caller, Handler, Service, ServiceError, approvals, changes::preview, closings, closings::conditions,
+    publications, scores::keys,
 };
 
 impl Handler for ListRequests {

@@ -23,7 +23,7 @@ use protocol::{
 };
 use state::{
     ReloadedAttempts,
-    closing::{SheetPart, StoredSheet},
+    closings::{SheetPart, StoredSheet},
 };
 
 use super::{SHEETS_AT_ONCE, SheetError, Sheets, corrections::NewCorrections};

@@ -14,7 +14,7 @@ use protocol::{
 };
 use state::{
     State,
-    closing::{ClosingCommand, EditionRow, Signature, Stage},
+    closings::{ClosingCommand, EditionRow, Signature, Stage},
 };
 
 use super::{SheetError, Sheets};

@@ -55,7 +55,7 @@ pub use storage::{
     table::RestoreError,
 };
 pub use subjects::{
-    access, cases, closing, countersigned, departures, exam, hall_codes, incidents, irregularities, keys,
+    access, cases, closings, countersigned, departures, exam, hall_codes, incidents, irregularities, keys,
     locks, plans, portal, publications, retirement, shares, sites, venues,
 };
 pub use tables::{
@@ -88,7 +88,7 @@ pub enum SubjectCommand {
     /// Plans a sitting anew.
     Plans(plans::PlanCommand) = 3,
     /// Closes an exam, or changes its answer sheets.
-    Closing(closing::ClosingCommand) = 4,
+    Closing(closings::ClosingCommand) = 4,
     /// Records that an answer key was looked at.
     Keys(keys::KeyCommand) = 5,
     /// A command that takes two officers because it concerns an exam.
@@ -145,7 +145,7 @@ storage::any_table::tables! {
         incidents: incidents::Incidents = incidents::Incidents::new(),
         venues: venues::Venues = venues::Venues::new(),
         exams: exam::Exams = exam::Exams::new(),
-        closings: closing::Closings = closing::Closings::new(),
+        closings: closings::Closings = closings::Closings::new(),
         keys: keys::Keys = keys::Keys::new(),
         irregularities: irregularities::Irregularities = irregularities::Irregularities::new(),
         access: access::AccessRecords = access::AccessRecords::new(),
@@ -165,7 +165,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     venues::golden,
     exam::golden,
     plans::golden,
-    closing::golden,
+    closings::golden,
     keys::golden,
     countersigned::golden,
     access::golden,

@@ -2,7 +2,7 @@
 
 pub mod access;
 pub mod cases;
-pub mod closing;
+pub mod closings;
 pub mod countersigned;
 pub mod departures;
 pub mod exam;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{ArgGroup, Subcommand};
 
 use crate::{
-    closing::ClosingCommand, exam_results::ExamResultCommand, publications::PublicationCommand, times,
+    closings::ClosingCommand, exam_results::ExamResultCommand, publications::PublicationCommand, times,
 };
 
 #[derive(Debug, Subcommand)]

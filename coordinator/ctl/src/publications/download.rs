@@ -11,7 +11,7 @@ use results::{
 };
 
 use super::folder::{self, FILE_BYTES_MAX};
-use crate::{client::Client, closing, failure::Failure, output::Output};
+use crate::{client::Client, closings, failure::Failure, output::Output};
 
 /// Completes a folder that has part of the same publication, and changes no file in it.
 pub(super) async fn write_set(
@@ -28,7 +28,7 @@ pub(super) async fn write_set(
     folder::write_unsigned(path, &files, &results)?;
     drop(results);
     let roots: Vec<_> = manifest.editions.iter().map(|one| one.root).collect();
-    closing::download::write_without_names(exam, &roots, &path.join(names::SHEETS), client, output).await?;
+    closings::download::write_without_names(exam, &roots, &path.join(names::SHEETS), client, output).await?;
     folder::write_proof(path, &files)?;
     output.note(&format!(
         "{0} is written. It has everybody's answers, category, disability and date of birth, but no names. Keep a copy in the safe, and give one to the auditor. To check it: parikshactl verify {0} --closing DIR",

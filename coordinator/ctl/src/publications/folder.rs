@@ -15,7 +15,7 @@ use results::{
 use tempfile::NamedTempFile;
 
 use crate::{
-    closing::folder::{NAMES_ENDING, PROOF_BYTES_MAX, PROOF_ENDING, SHEETS_ENDING},
+    closings::folder::{NAMES_ENDING, PROOF_BYTES_MAX, PROOF_ENDING, SHEETS_ENDING},
     failure::Failure,
     output::printable,
 };

@@ -17,7 +17,7 @@ use results::{
 use tempfile::TempDir;
 
 use super::{folder, verify, view};
-use crate::{closing::folder::tests::Sample, failure::Failure, output::Output};
+use crate::{closings::folder::tests::Sample, failure::Failure, output::Output};
 
 /// A place with the folders `closing` and `set`.
 struct Desk(TempDir);

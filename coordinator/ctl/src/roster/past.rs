@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ops_api::{NameChange, NameCorrection, NamesCorrected, PastSitting, operations::sittings::ListSittings};
 use protocol::ids::SittingId;
 
-use crate::{client::Client, failure::Failure, output::Output, results::names};
+use crate::{client::Client, failure::Failure, output::Output, scores::names};
 
 /// Refuses unknown sittings before anything is imported.
 pub(super) async fn check(sittings: &[SittingId], client: &Client) -> Result<(), Failure> {

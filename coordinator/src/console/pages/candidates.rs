@@ -14,7 +14,7 @@ use ops_api::{
         exams::{ExamRow, ExamStep, ListExams},
         overview::GetOverview,
         registrations::{CorrectRegistration, Correction},
-        results::CorrectResultNames,
+        scores::CorrectResultNames,
         sittings::ReopenAttempt,
     },
 };

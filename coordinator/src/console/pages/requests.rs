@@ -2,17 +2,15 @@
 
 use ops_api::{
     SharesMade, SittingRow,
-    operations::approvals::{
-        ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest,
+    operations::{
+        approvals::{ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest},
+        audit::ListAudit,
+        sittings::ListSittings,
     },
-    operations::{audit::ListAudit, sittings::ListSittings},
 };
 use protocol::audit::{AuditEntry, AuditOutcome};
 
-use super::{
-    closings::{self, in_groups},
-    results,
-};
+use super::{closings, closings::in_groups, scores};
 use crate::console::{
     naming::{self, Named},
     prelude::*,
@@ -97,7 +95,7 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
         };
         let mut sittings = cx.call(ListSittings {}).await?.into_iter().filter(is_affected);
         let exam = asked.exam.clone().or_else(|| sittings.find_map(|row| row.exam));
-        return Ok(results::key_is_corrected(exam, "/results"));
+        return Ok(scores::key_is_corrected(exam, "/results"));
     }
     match asked.exam {
         // That page says by itself how far the closing is.

@@ -12,7 +12,7 @@ use protocol::{
 };
 use state::{
     Command, SubjectCommand,
-    closing::{ClosingCommand, Signature},
+    closings::{ClosingCommand, Signature},
     exam::{ExamCommand, ExamSettings},
 };
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ops_api::operations::closings::Confirmation;
 use papers::plural;
 use protocol::{exam::ExamId, ids::SittingId};
-use state::{Act, State, SubjectCommand, closing::ClosingCommand, publications::PublicationCommand};
+use state::{Act, State, SubjectCommand, closings::ClosingCommand, publications::PublicationCommand};
 
 use crate::service::{Caller, Service, ServiceError, blocking, papers::verdicts, status};
 

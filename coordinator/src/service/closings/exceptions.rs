@@ -20,7 +20,7 @@ use protocol::{
 };
 use state::{
     State,
-    closing::{ClosingCommand, NewException},
+    closings::{ClosingCommand, NewException},
     irregularities::is_material,
 };
 

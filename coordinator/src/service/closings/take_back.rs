@@ -4,7 +4,10 @@
 use exams::{Patch, tree::Proof};
 use ops_api::operations::closings::{EditionRow, FinishTakeBack, TakeBackEdition, TakeBackSheets};
 use protocol::{exam::ExamId, ids::CandidateId, limits::ROSTER_PAGE_MAX};
-use state::closing::{self, ClosingCommand, SheetPart, Stage, StoredSheet};
+use state::{
+    closings,
+    closings::{ClosingCommand, SheetPart, Stage, StoredSheet},
+};
 
 use super::shown;
 use crate::service::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking, lookup};
@@ -85,7 +88,7 @@ impl Handler for FinishTakeBack {
 
 fn taking_back(service: &Service, name: &str, number: u32) -> Result<ExamId, ServiceError> {
     let exam = lookup::exam(service, name)?.id();
-    let is_begun = |row: &closing::EditionRow| matches!(row.stage, Stage::TakingBack(_));
+    let is_begun = |row: &closings::EditionRow| matches!(row.stage, Stage::TakingBack(_));
     if service
         .centre
         .read(|state| state.edition(exam, number).is_some_and(is_begun))

@@ -7,7 +7,7 @@ use std::{
 
 use ops_api::{
     Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, first_names,
-    operations::{closings::MissingNode, results::Reconcile},
+    operations::{closings::MissingNode, scores::Reconcile},
 };
 use protocol::{
     ids::{DistrictId, LogId, NodeId, Sequence, SittingId},

@@ -11,7 +11,7 @@ use ops_api::{
             AnswerQuestion, ExportCorrection, ListObjectedQuestions, MediumObjections, ObjectedQuestion,
             QuestionText,
         },
-        results::AnalyseItems,
+        scores::AnalyseItems,
     },
 };
 use papers::{

@@ -6,7 +6,7 @@ use exams::{sheet::Sheet, tlog::Tree, tree::Proof};
 use protocol::{exam::ExamId, hash::Hash, ids::CandidateId};
 use results::{Inputs, Table, TableBuilder, leads::Screened, publication::Publication};
 use serde::Deserialize;
-use state::{State, closing::StoredSheet};
+use state::{State, closings::StoredSheet};
 
 use super::recent::Recent;
 use crate::service::{Service, ServiceError};

@@ -21,7 +21,7 @@ use protocol::{
 use crate::{
     state::State,
     storage::row::Offset,
-    subjects::{closing::Stage, retirement::Audience},
+    subjects::{closings::Stage, retirement::Audience},
     tables::registry::{NodeRow, SittingRow},
 };
 

@@ -269,7 +269,7 @@ impl Rules for Countersigned {
 #[cfg(test)]
 pub(crate) fn golden() -> crate::tests::Golden {
     let command = Command::SetTolerance {
-        sitting: crate::subjects::closing::PAST_SITTING,
+        sitting: crate::subjects::closings::PAST_SITTING,
         item: protocol::ids::ItemNo(1),
         tolerance: "2".into(),
     };

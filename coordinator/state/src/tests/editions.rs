@@ -12,7 +12,7 @@ use super::*;
 use crate::{
     Act, NewResit, SubjectCommand,
     subjects::{
-        closing::{ClosingCommand, Signature},
+        closings::{ClosingCommand, Signature},
         exam::{ExamCommand, ExamSettings},
         retirement::{RETIRED_AFTER_MS, RetirementCommand},
     },

@@ -22,8 +22,9 @@ use crate::console::{
     form::unreadable,
     naming::Named,
     pages::{
-        portal::schedule::{self, closing},
-        results::{self, hundredths},
+        portal::{schedule, schedule::closing},
+        scores,
+        scores::hundredths,
     },
     prelude::*,
 };
@@ -323,7 +324,7 @@ pub(crate) async fn correct(cx: Context) -> Outcome {
     let file = cx.call(request).await?.bytes;
     let (digest, body) = (blake3::hash(&file).to_string(), Upload(file.into()));
     if !form.has("confirmed") {
-        let preview = results::preview_key(&cx, paper, body).await?;
+        let preview = scores::preview_key(&cx, paper, body).await?;
         return Reply::fragment(&Correction { preview, digest });
     }
     if form.text("digest") != digest {
@@ -331,6 +332,6 @@ pub(crate) async fn correct(cx: Context) -> Outcome {
     }
     Ok(match cx.call(CorrectKey { paper, body }).await?.waits {
         Some(waits) => Reply::decided("", &waits),
-        None => results::key_is_corrected(Some(form.text("exam")), ""),
+        None => scores::key_is_corrected(Some(form.text("exam")), ""),
     })
 }

@@ -11,7 +11,7 @@ use protocol::{
     response::Response,
 };
 use serde_json::{Value, json};
-use state::{Command, SubjectCommand, closing::ClosingCommand};
+use state::{Command, SubjectCommand, closings::ClosingCommand};
 
 use super::{
     board::{Board, Mode, PAPER, RIGHT, WRONG, refused, tet},

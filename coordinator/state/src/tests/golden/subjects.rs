@@ -112,7 +112,7 @@ fn with_an_exam() -> State {
     state
 }
 
-/// [`crate::subjects::closing::PAST_SITTING`], on a paper of its own.
+/// [`crate::subjects::closings::PAST_SITTING`], on a paper of its own.
 fn plan_past_sitting(state: &mut State) {
     let paper = state.next_paper(None).unwrap();
     must_apply(state, samples::publication(paper.paper.0));

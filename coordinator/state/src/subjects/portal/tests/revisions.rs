@@ -6,7 +6,7 @@ use protocol::roster::Candidate;
 use super::*;
 use crate::{
     Stamped,
-    subjects::closing::{ClosingCommand, Signature},
+    subjects::closings::{ClosingCommand, Signature},
     tests::{MUMBAI, candidate},
 };
 

@@ -2,7 +2,7 @@
 
 use ops_api::{
     CorrectNames, NameChange, NameCorrection, NamesCorrected, ShownName,
-    operations::results::CorrectResultNames,
+    operations::scores::CorrectResultNames,
 };
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX};
 

@@ -1,6 +1,6 @@
 //! `parikshactl result versions` and `compare`.
 
-use ops_api::{ChangedItem, ChangedRow, ScoreSetRow, operations::results::CompareScores};
+use ops_api::{ChangedItem, ChangedRow, ScoreSetRow, operations::scores::CompareScores};
 use protocol::ids::SittingId;
 
 use super::{

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use export::analysis::{HEADER, row, workbook};
-use ops_api::{AnalysisRow, operations::results::AnalyseItems};
+use ops_api::{AnalysisRow, operations::scores::AnalyseItems};
 use protocol::ids::SittingId;
 
 use super::warnings;

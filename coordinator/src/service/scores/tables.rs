@@ -2,7 +2,7 @@
 
 use ops_api::{
     Download,
-    operations::results::ExportTable,
+    operations::scores::ExportTable,
     tables::{EVENTS, MARKS, RESPONSES, RESULTS},
 };
 

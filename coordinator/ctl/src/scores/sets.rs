@@ -1,6 +1,6 @@
 //! The sets of scores of a sitting, and which of them a command means.
 
-use ops_api::{ScoreSetRow, ScoreWarning, WarningKind, operations::results::ListScoreSets};
+use ops_api::{ScoreSetRow, ScoreWarning, WarningKind, operations::scores::ListScoreSets};
 use protocol::ids::SittingId;
 
 use crate::{client::Client, failure::Failure};

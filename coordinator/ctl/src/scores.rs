@@ -13,10 +13,12 @@ use std::fmt::Write;
 
 use ops_api::{
     Decide, NameCorrection, Reconciliation, ScoreRequest, Scored, WarningKind,
-    operations::results::{ExportMeritList, ExportResults, Reconcile, ScoreSitting},
+    operations::scores::{ExportMeritList, ExportResults, Reconcile, ScoreSitting},
 };
 use protocol::{ids::SittingId, wording::and_more};
 
+pub(crate) use self::arguments::ResultCommand;
+use self::arguments::{ExportFormat, ExportOptions};
 use super::{
     client::Client,
     failure::Failure,
@@ -25,13 +27,11 @@ use super::{
     table_file,
 };
 use crate::paper::marks_change;
-pub(super) use arguments::ResultCommand;
-use arguments::{ExportFormat, ExportOptions};
 
 /// Candidates with other marks that a person is shown; `--json` has more.
 const CHANGES_SHOWN_MAX: usize = 20;
 
-pub(super) async fn run(command: ResultCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+pub(crate) async fn run(command: ResultCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         ResultCommand::Score { sitting, count_late } => {
             score(sitting, &ScoreRequest { count_late }, client, output).await

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ops_api::{
     ChangedItem, ChangedRow, Download, ScoreSetRow, ScoreWarning,
     download::NDJSON,
-    operations::results::{CompareScores, ListScoreSets},
+    operations::scores::{CompareScores, ListScoreSets},
 };
 use papers::scoring::{ItemScore, decode_items};
 use protocol::ids::{CandidateId, ItemNo, SittingId};

@@ -2,7 +2,7 @@
 
 use ops_api::{
     Decide, DecisionRow, ReviewRow,
-    operations::results::{DecideReview, ListReviews},
+    operations::scores::{DecideReview, ListReviews},
 };
 use protocol::ids::SittingId;
 

@@ -13,8 +13,9 @@ use export::{
 };
 use ops_api::{
     ScoreSetRow, ScoreWarning,
-    operations::{logs::GetCluster, results::ExportTable},
-    tables::{self, Table},
+    operations::{logs::GetCluster, scores::ExportTable},
+    tables,
+    tables::Table,
 };
 
 use super::{

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ops_api::{ScoreWarning, WarningKind, operations::results::ExportMeritList, tables::NORMALISED};
+use ops_api::{ScoreWarning, WarningKind, operations::scores::ExportMeritList, tables::NORMALISED};
 use papers::normalise::{self, Placed, Sat};
 use protocol::ids::SittingId;
 use results::equating::CANDIDATES_MIN;

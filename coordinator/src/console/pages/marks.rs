@@ -6,14 +6,17 @@ use ops_api::{
 };
 use protocol::ids::{ItemNo, SittingId};
 
-use super::results::{self, Opened, open_exam};
+use super::{
+    scores,
+    scores::{Opened, open_exam},
+};
 use crate::console::{
     chart::{self, Segment},
     prelude::*,
 };
 
 #[derive(Template)]
-#[template(path = "marking/page.html")]
+#[template(path = "marks/page.html")]
 struct MarkingPage<'a> {
     cx: &'a Context,
     sitting: SittingRow,
@@ -21,7 +24,7 @@ struct MarkingPage<'a> {
 }
 
 #[derive(Template)]
-#[template(path = "marking/progress.html")]
+#[template(path = "marks/progress.html")]
 struct Progress<'a> {
     cx: &'a Context,
     sitting: SittingId,
@@ -30,7 +33,7 @@ struct Progress<'a> {
 }
 
 #[derive(Template)]
-#[template(path = "marking/script.html")]
+#[template(path = "marks/script.html")]
 struct Script {
     pile: Pile,
     question: MarkedQuestion,
@@ -40,7 +43,7 @@ struct Script {
 }
 
 #[derive(Template)]
-#[template(path = "marking/marked.html")]
+#[template(path = "marks/marked.html")]
 struct Marked {
     pile: Pile,
     answers: Vec<ScriptToMark>,
@@ -92,7 +95,7 @@ pub(crate) async fn list(cx: Context) -> Outcome {
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
-    let sitting = results::sitting(&cx).await?;
+    let sitting = scores::sitting(&cx).await?;
     Reply::page(
         sitting.label.clone(),
         &MarkingPage {

@@ -10,7 +10,7 @@ use ops_api::{
     operations::{
         exams::{ExamRow, ListExams},
         papers::{CorrectKey, PreviewKey},
-        results::{
+        scores::{
             AnalyseItems, DecideReview, ExportMeritList, ExportTable, ListReviews, ListScoreSets, Reconcile,
             ScoreSitting,
         },
@@ -30,7 +30,7 @@ const RANKS_SHOWN: usize = 50;
 
 /// The sittings that have opened, each with the address of its page.
 #[derive(Template)]
-#[template(path = "results/list.html")]
+#[template(path = "scores/list.html")]
 pub(super) struct Opened {
     title: Text,
     /// The closed exams, which stand above them.
@@ -39,7 +39,7 @@ pub(super) struct Opened {
 }
 
 #[derive(Template)]
-#[template(path = "results/page.html")]
+#[template(path = "scores/page.html")]
 struct Steps<'a> {
     cx: &'a Context,
     sitting: SittingRow,
@@ -48,14 +48,14 @@ struct Steps<'a> {
 }
 
 #[derive(Template)]
-#[template(path = "results/arrived.html")]
+#[template(path = "scores/arrived.html")]
 struct Arrived {
     sitting: SittingRow,
     report: Reconciliation,
 }
 
 #[derive(Template)]
-#[template(path = "results/score.html")]
+#[template(path = "scores/score.html")]
 struct Score<'a> {
     cx: &'a Context,
     sitting: SittingRow,
@@ -64,7 +64,7 @@ struct Score<'a> {
 }
 
 #[derive(Template)]
-#[template(path = "results/analysis.html")]
+#[template(path = "scores/analysis.html")]
 struct Analysis<'a> {
     cx: &'a Context,
     report: AnalysisRow,
@@ -72,13 +72,13 @@ struct Analysis<'a> {
 }
 
 #[derive(Template)]
-#[template(path = "results/key.html")]
+#[template(path = "scores/key.html")]
 struct KeyEffects {
     preview: KeyPreview,
 }
 
 #[derive(Template)]
-#[template(path = "results/merit.html")]
+#[template(path = "scores/merit.html")]
 struct Merit<'a> {
     cx: &'a Context,
     others: Vec<SittingRow>,

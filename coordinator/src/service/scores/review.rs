@@ -3,7 +3,7 @@
 
 use ops_api::{
     Decide, DecisionRow, ReviewAnswer, ReviewRow,
-    operations::results::{DecideReview, ListReviews},
+    operations::scores::{DecideReview, ListReviews},
 };
 use papers::{
     AnswerKey, Marks,

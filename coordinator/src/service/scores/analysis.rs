@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{AnalysisRow, operations::results::AnalyseItems};
+use ops_api::{AnalysisRow, operations::scores::AnalyseItems};
 use papers::{
     AnswerKey,
     analysis::{Analysis, Groups, ItemOrder, Taken},

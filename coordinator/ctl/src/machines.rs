@@ -19,7 +19,7 @@ use super::{
     times,
 };
 
-pub(super) async fn node(command: NodeCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+pub(crate) async fn node(command: NodeCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         NodeCommand::Invite {
             name,
@@ -82,7 +82,7 @@ fn nodes(rows: &[NodeRow]) -> String {
     )
 }
 
-pub(super) async fn coordinator(
+pub(crate) async fn coordinator(
     command: CoordinatorCommand,
     client: &Client,
     output: &Output,
@@ -112,7 +112,7 @@ pub(super) async fn coordinator(
     }
 }
 
-pub(super) async fn upgrade(
+pub(crate) async fn upgrade(
     command: UpgradeCommand,
     client: &Client,
     output: &Output,
@@ -155,7 +155,7 @@ pub(super) async fn upgrade(
 }
 
 /// The coordinators as a table; also part of `status`.
-pub(super) fn coordinators(rows: &[CoordinatorRow]) -> String {
+pub(crate) fn coordinators(rows: &[CoordinatorRow]) -> String {
     table(
         &["id", "state", "role", "applied", "link", "ops", "certificate"],
         rows.iter().map(|row| {

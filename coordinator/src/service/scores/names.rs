@@ -1,7 +1,7 @@
 //! Corrections of names and roll numbers in the results of a past sitting, which the roster no longer reaches.
 
 use import::spreadsheet;
-use ops_api::{CorrectNames, NameChange, NamesCorrected, ShownName, operations::results::CorrectResultNames};
+use ops_api::{CorrectNames, NameChange, NamesCorrected, ShownName, operations::scores::CorrectResultNames};
 use protocol::{ids::AttemptKey, limits::ROSTER_PAGE_MAX};
 use state::{Command, CorrectedName};
 

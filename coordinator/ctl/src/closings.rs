@@ -19,14 +19,14 @@ use ops_api::{
     },
 };
 
-pub(super) use self::arguments::ClosingCommand;
+pub(crate) use self::arguments::ClosingCommand;
 use self::{
     arguments::CloseOptions,
     outcome::{finish, show_waiting},
 };
 use super::{client::Client, failure::Failure, fresh_code, output::Output, release::summary};
 
-pub(super) async fn run(command: ClosingCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         ClosingCommand::Close(options) => close(&options, &options.officer.on(client)?, output).await,
         ClosingCommand::Exception(command) => exceptions::run(command, client, output).await,
@@ -60,7 +60,7 @@ pub(super) async fn run(command: ClosingCommand, client: &Client, output: &Outpu
 }
 
 /// Asks no centre.
-pub(super) fn verify(path: &Path, output: &Output) -> Result<(), Failure> {
+pub(crate) fn verify(path: &Path, output: &Output) -> Result<(), Failure> {
     output.show(&folder::verify(path)?, view::verified)
 }
 
@@ -138,7 +138,7 @@ async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Resu
 }
 
 /// The exam of a request for a closing or an exception.
-pub(super) fn exam_of(request: &PendingRequest) -> Option<&str> {
+pub(crate) fn exam_of(request: &PendingRequest) -> Option<&str> {
     if request.closing.is_none() && request.exception.is_none() {
         return None;
     }
@@ -146,7 +146,7 @@ pub(super) fn exam_of(request: &PendingRequest) -> Option<&str> {
 }
 
 /// Gives the second approval of such a request, and waits for its signature.
-pub(super) async fn approve(
+pub(crate) async fn approve(
     exam: &str,
     pending: &PendingRequest,
     code: Option<String>,

@@ -2,6 +2,6 @@
 
 mod ca;
 mod host;
-mod machines;
+mod members;
 mod upgrade;
 mod venue_nodes;

@@ -24,7 +24,7 @@ use ops_api::{
     Download, Scored,
     download::NDJSON,
     operations::{
-        results::{ExportResults, ScoreSitting},
+        scores::{ExportResults, ScoreSitting},
         sittings::ExportAttempts,
     },
 };
@@ -34,6 +34,7 @@ use protocol::{
     sitting::Sitting,
 };
 
+use self::set::SetQuery;
 use super::{
     Caller, Handler, Service, ServiceError, blocking, logs::reconciliation, lookup::known_sitting,
     papers::verdicts,
@@ -44,7 +45,6 @@ use crate::{
     raft::LoadedSitting,
     scoring::scorer,
 };
-use set::SetQuery;
 
 impl Handler for ScoreSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {

@@ -28,8 +28,8 @@ mod objections;
 mod papers;
 mod portal;
 mod progress;
-mod publications;
 mod requests;
+mod results;
 mod scores;
 mod sittings;
 mod status;
@@ -43,6 +43,14 @@ use protocol::time::Instant;
 use state::{Command, Outcome, State};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
+pub(crate) use self::{
+    access::{BrowserSession, Credentials, host_token},
+    caller::Caller,
+    error::{ErrorKind, Remedy, ServiceError},
+    portal::PortalSync,
+    results::ResultCaches,
+    status::{alarms::RECOMMENDED_COORDINATORS, metrics::Gauges},
+};
 use crate::{
     clock::CentreClock,
     gateway::Gateway,
@@ -50,12 +58,6 @@ use crate::{
     raft::{Centre, disk_nearly_full},
     scoring::staleness::Staleness,
 };
-pub(crate) use access::{BrowserSession, Credentials, host_token};
-pub(crate) use caller::Caller;
-pub(crate) use error::{ErrorKind, Remedy, ServiceError};
-pub(crate) use portal::PortalSync;
-pub(crate) use publications::ResultCaches;
-pub(crate) use status::{alarms::RECOMMENDED_COORDINATORS, metrics::Gauges};
 
 /// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
 /// request here sees it. One that is catching up waits for as long as entries come.

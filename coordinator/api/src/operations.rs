@@ -12,7 +12,6 @@ pub mod cases;
 pub mod changes;
 pub mod closings;
 pub mod districts;
-pub mod exam_results;
 pub mod exams;
 pub mod halls;
 pub mod logs;
@@ -26,6 +25,7 @@ pub mod portal;
 pub mod publications;
 pub mod readiness;
 pub mod registrations;
+pub mod results;
 pub mod scores;
 pub mod screening;
 pub mod shares;
@@ -42,7 +42,7 @@ where
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
-    V: exam_results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
+    V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
     V: readiness::Visitor + screening::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
@@ -65,7 +65,7 @@ where
     scores::Visitor::visit_all(visitor);
     marks::Visitor::visit_all(visitor);
     closings::Visitor::visit_all(visitor);
-    exam_results::Visitor::visit_all(visitor);
+    results::Visitor::visit_all(visitor);
     screening::Visitor::visit_all(visitor);
     publications::Visitor::visit_all(visitor);
     portal::Visitor::visit_all(visitor);

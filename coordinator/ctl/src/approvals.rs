@@ -10,13 +10,13 @@ use ops_api::operations::approvals::{
 use super::{
     accounts,
     client::Client,
-    closings, exam_results,
+    closings,
     failure::Failure,
     output::{Output, table},
     paper::{key_change, key_effect},
     publications,
     release::{OfficerToken, summary},
-    share_files, sittings, times,
+    results, share_files, sittings, times,
 };
 
 /// The type of the problem by which the centre says that a command has become a request.
@@ -199,8 +199,8 @@ fn in_full(request: &PendingRequest) -> String {
     lines.extend(request.key_effects.iter().map(key_effect));
     lines.extend(request.closing.as_ref().map(closings::view::closing));
     lines.extend(request.exception.as_ref().map(closings::view::exception));
-    lines.extend(request.rules.as_deref().map(exam_results::view::rules_preview));
-    lines.extend(request.order.as_ref().map(exam_results::view::order_preview));
+    lines.extend(request.rules.as_deref().map(results::view::rules_preview));
+    lines.extend(request.order.as_ref().map(results::view::order_preview));
     lines.extend(request.publication.as_deref().map(publications::view::preview));
     lines.extend(request.marks.iter().map(changed_mark));
     lines.extend(

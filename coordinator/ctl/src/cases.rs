@@ -10,7 +10,7 @@ use ops_api::{
             Case, CaseKind, CaseList, CaseOutcome, CasePerson, DismissCases, Dismissal, GetCase, ListCases,
         },
         changes::{PlanResit, PreviewResit, ResitRequest},
-        exam_results::{GiveOrder, Hold, NewOrder},
+        results::{GiveOrder, Hold, NewOrder},
     },
 };
 use protocol::{

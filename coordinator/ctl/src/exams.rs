@@ -14,8 +14,8 @@ use ops_api::operations::exams::{
 pub(super) use self::arguments::ExamCommand;
 use self::arguments::{AllotOptions, Among, ExportOptions, SebOptions};
 use super::{
-    client, client::Client, closings, closings::ClosingCommand, exam_results, failure::Failure,
-    files::NewFile, output::Output, publications, table_file,
+    client, client::Client, closings, closings::ClosingCommand, failure::Failure, files::NewFile,
+    output::Output, publications, results, table_file,
 };
 
 pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -76,7 +76,7 @@ pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) 
             publications::take_back(&name, &folder, &officer.on(client)?, output).await
         }
         ExamCommand::Closing(command) => closings::run(command, client, output).await,
-        ExamCommand::Result(command) => exam_results::run(command, client, output).await,
+        ExamCommand::Result(command) => results::run(command, client, output).await,
         ExamCommand::Publication(command) => publications::run(command, client, output).await,
     }
 }

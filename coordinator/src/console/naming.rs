@@ -2,10 +2,10 @@
 
 use ops_api::operations::{
     cases::CaseKind,
-    exam_results::{Counts, Hold, Status},
     halls::Door,
     objections::Ground,
     publications::Stage,
+    results::{Counts, Hold, Status},
 };
 
 use super::texts::{Text, t};
@@ -47,14 +47,14 @@ impl Named for Door {
 impl Named for Status {
     fn name(self) -> Text {
         match self {
-            Self::Qualified => t("exam_results.qualified"),
-            Self::NotQualified => t("exam_results.not_qualified"),
-            Self::Scored => t("results.scored"),
+            Self::Qualified => t("results.qualified"),
+            Self::NotQualified => t("results.not_qualified"),
+            Self::Scored => t("scores.scored"),
             Self::Absent => t("common.absent_2"),
-            Self::Cancelled => t("exam_results.cancelled"),
-            Self::Withheld => t("exam_results.withheld"),
-            Self::Disqualified => t("exam_results.disqualified"),
-            Self::Pending => t("exam_results.pending"),
+            Self::Cancelled => t("results.cancelled"),
+            Self::Withheld => t("results.withheld"),
+            Self::Disqualified => t("results.disqualified"),
+            Self::Pending => t("results.pending"),
         }
     }
 }
@@ -62,9 +62,9 @@ impl Named for Status {
 impl Named for Hold {
     fn name(self) -> Text {
         match self {
-            Self::Withhold => t("exam_results.withhold"),
-            Self::Disqualify => t("exam_results.disqualify"),
-            Self::Reinstate => t("exam_results.reinstate"),
+            Self::Withhold => t("results.withhold"),
+            Self::Disqualify => t("results.disqualify"),
+            Self::Reinstate => t("results.reinstate"),
         }
     }
 }
@@ -113,12 +113,12 @@ pub(super) fn remedy(finding: &str) -> Option<(&'static str, Text)> {
         (
             "finish the marking",
             "result#papers",
-            t("exam_results.see_marking"),
+            t("results.see_marking"),
         ),
-        ("reinstate", "orders", t("exam_results.see_orders")),
-        ("rules", "rules", t("exam_results.change_rules")),
-        ("category", "rules", t("exam_results.change_rules")),
-        ("tie-break", "rules", t("exam_results.change_rules")),
+        ("reinstate", "orders", t("results.see_orders")),
+        ("rules", "rules", t("results.change_rules")),
+        ("category", "rules", t("results.change_rules")),
+        ("tie-break", "rules", t("results.change_rules")),
     ];
     let mut all = by_word.into_iter();
     all.find_map(|(word, part, label)| finding.contains(word).then_some((part, label)))

@@ -7,8 +7,8 @@ use ops_api::{BodyKind, Method, Operation, Spec, operations as op};
 use super::{
     dispatch::{Route, Site},
     pages::{
-        applications, candidates, cards, cases, changes, closings, exam_results, exams, halls, invitations,
-        machines, marks, objections, papers, people, portal, publications, readiness, requests, roster,
+        applications, candidates, cards, cases, changes, closings, exams, halls, invitations, machines,
+        marks, objections, papers, people, portal, publications, readiness, requests, results, roster,
         scores, sign_in, sittings, today, troubled_venues, venues,
     },
 };
@@ -186,20 +186,20 @@ fn the_closing() -> Vec<Route> {
 
 fn the_result() -> Vec<Route> {
     routes! {
-        Get "/exams/{exam}/result", exam_results::SummariseExam => exam_results::page;
-        Get "/exams/{exam}/result/summary", exam_results::SummariseExam => exam_results::summary;
-        Get "/exams/{exam}/result/file", exam_results::ExportExamResults => exam_results::list::file;
-        Get "/exams/{exam}/ranking", exam_results::ListExamResults => exam_results::list::ranking;
-        Get "/exams/{exam}/ranking/{candidate}", exam_results::ExplainResult => exam_results::list::explain;
-        Get "/exams/{exam}/screening", screening::ScreenExam => exam_results::screening::page;
-        Post "/exams/{exam}/screening", screening::OpenCasesForLeads => exam_results::screening::open_cases;
-        Get "/exams/{exam}/screening/leads", screening::ScreenExam => exam_results::screening::leads;
-        Get "/exams/{exam}/screening/file", screening::ScreenExam => exam_results::screening::file;
-        Get "/exams/{exam}/screening/pair", exam_results::ExplainResult => exam_results::screening::pair;
-        Get "/exams/{exam}/rules", exam_results::ListRules => exam_results::rules::page;
-        Post "/exams/{exam}/rules", exam_results::SetRules => exam_results::rules::set;
-        Get "/exams/{exam}/orders", exam_results::ListOrders => exam_results::orders::page;
-        Upload "/exams/{exam}/orders", exam_results::GiveOrder => exam_results::orders::give;
+        Get "/exams/{exam}/result", results::SummariseExam => results::page;
+        Get "/exams/{exam}/result/summary", results::SummariseExam => results::summary;
+        Get "/exams/{exam}/result/file", results::ExportExamResults => results::list::file;
+        Get "/exams/{exam}/ranking", results::ListExamResults => results::list::ranking;
+        Get "/exams/{exam}/ranking/{candidate}", results::ExplainResult => results::list::explain;
+        Get "/exams/{exam}/screening", screening::ScreenExam => results::screening::page;
+        Post "/exams/{exam}/screening", screening::OpenCasesForLeads => results::screening::open_cases;
+        Get "/exams/{exam}/screening/leads", screening::ScreenExam => results::screening::leads;
+        Get "/exams/{exam}/screening/file", screening::ScreenExam => results::screening::file;
+        Get "/exams/{exam}/screening/pair", results::ExplainResult => results::screening::pair;
+        Get "/exams/{exam}/rules", results::ListRules => results::rules::page;
+        Post "/exams/{exam}/rules", results::SetRules => results::rules::set;
+        Get "/exams/{exam}/orders", results::ListOrders => results::orders::page;
+        Upload "/exams/{exam}/orders", results::GiveOrder => results::orders::give;
         Get "/exams/{exam}/publications", publications::ListPublications => publications::page;
         Post "/exams/{exam}/publications", publications::Publish => publications::publish;
         Get "/exams/{exam}/publications/{number}/set", publications::ExportPublication => publications::auditors_set;

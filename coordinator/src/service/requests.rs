@@ -6,12 +6,12 @@ use ops_api::operations::{
 };
 use state::{
     APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Command, NewResit, Profile, Rejection, SittingChange,
-    State, closings::ClosingCommand, locks::LockCommand, publications::PublicationCommand,
+    State, closings::ClosingCommand, locks::LockCommand, results::ResultCommand,
 };
 
 use super::{
     Caller, Handler, Service, ServiceError, approvals, changes::preview, closings, closings::conditions,
-    publications, scores::keys,
+    results, scores::keys,
 };
 
 impl Handler for ListRequests {
@@ -39,7 +39,7 @@ impl Handler for ConfirmRequest {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let officer = caller.officer().ok_or(Rejection::OfficerNeeded)?.to_owned();
         let (act, request) = (approvals::pending(&service, &self.request)?.act, self.request);
-        publications::require_current(&service, &act).await?;
+        results::require_current(&service, &act).await?;
         conditions::confirm(&service, &caller, &act, self.body).await?;
         approvals::approve(
             &service,
@@ -73,8 +73,8 @@ impl Handler for GetRequest {
             Act::Subject(state::SubjectCommand::Closing(ClosingCommand::Except(exam, new))) => {
                 request.exception = Some(closings::exceptions::preview(&service, exam, new).await?);
             }
-            Act::Subject(state::SubjectCommand::Publications(command)) => {
-                return publications::with_preview(service, command, request).await;
+            Act::Subject(state::SubjectCommand::Results(command)) => {
+                return results::with_preview(service, command, request).await;
             }
             Act::Subject(state::SubjectCommand::Countersigned(command)) => {
                 request.marks = service
@@ -130,7 +130,7 @@ fn describe(state: &State, row: &ApprovalRow) -> PendingRequest {
             original: sitting, ..
         }) => request.title = state.sitting(*sitting).map(|one| one.title.clone()),
         // The preview has the root, which is too long for a heading.
-        Act::Subject(state::SubjectCommand::Publications(PublicationCommand::Publish(_, new))) => {
+        Act::Subject(state::SubjectCommand::Results(ResultCommand::Publish(_, new))) => {
             let exam = request.exam.as_deref().unwrap_or_default();
             request.what = format!("the {} of exam {exam}, as publication {}", new.stage, new.number);
         }
@@ -162,10 +162,10 @@ fn exam_of<'a>(state: &'a State, act: &'a Act) -> Option<&'a str> {
                 | ClosingCommand::Except(exam, _)
                 | ClosingCommand::Adopt(exam, _),
             )
-            | state::SubjectCommand::Publications(
-                PublicationCommand::SetRules(exam, _)
-                | PublicationCommand::Order(exam, _)
-                | PublicationCommand::Publish(exam, _),
+            | state::SubjectCommand::Results(
+                ResultCommand::SetRules(exam, _)
+                | ResultCommand::Order(exam, _)
+                | ResultCommand::Publish(exam, _),
             ),
         ) => return Some(&state.exam(*exam)?.name),
         Act::Subject(state::SubjectCommand::Countersigned(command)) => command.command(),

@@ -56,7 +56,7 @@ pub use storage::{
 };
 pub use subjects::{
     access, cases, closings, countersigned, departures, exam, hall_codes, incidents, irregularities, keys,
-    locks, plans, portal, publications, retirement, shares, sites, venues,
+    locks, plans, portal, results, retirement, shares, sites, venues,
 };
 pub use tables::{
     attempt::Milestones,
@@ -100,7 +100,7 @@ pub enum SubjectCommand {
     /// Removes the last node of a district during an exam.
     Departures(departures::DepartureCommand) = 9,
     /// Decides about an exam's result, or publishes it.
-    Publications(publications::PublicationCommand) = 10,
+    Results(results::ResultCommand) = 10,
     /// What the portals show, and the objections that they take.
     Portal(portal::PortalCommand) = 11,
     /// Dismisses what the halls have reported.
@@ -128,7 +128,7 @@ impl SubjectCommand {
             Self::Access(command) => command,
             Self::Shares(command) => command,
             Self::Departures(command) => command,
-            Self::Publications(command) => command,
+            Self::Results(command) => command,
             Self::Portal(command) => command,
             Self::Cases(command) => command,
             Self::HallCodes(command) => command,
@@ -150,7 +150,7 @@ storage::any_table::tables! {
         irregularities: irregularities::Irregularities = irregularities::Irregularities::new(),
         access: access::AccessRecords = access::AccessRecords::new(),
         shares: shares::Shares = shares::Shares::new(),
-        publications: publications::Publications = publications::Publications::new(),
+        publications: results::Publications = results::Publications::new(),
         portal: portal::Portals = portal::Portals::new(),
         cases: cases::Cases = cases::Cases::new(),
         hall_codes: hall_codes::ReplacedCodes = hall_codes::ReplacedCodes::new(),
@@ -171,7 +171,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     access::golden,
     shares::golden,
     departures::golden,
-    publications::golden,
+    results::golden,
     portal::golden,
     cases::golden,
     hall_codes::golden,

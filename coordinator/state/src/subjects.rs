@@ -13,7 +13,7 @@ pub mod keys;
 pub mod locks;
 pub mod plans;
 pub mod portal;
-pub mod publications;
+pub mod results;
 pub mod retirement;
 pub mod shares;
 pub mod sites;

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use super::{
     changes::Preview,
     closings::{ClosingPreview, Confirmation, ExceptionPreview},
-    exam_results::{OrderPreview, RulesPreview},
     publications::PublicationPreview,
+    results::{OrderPreview, RulesPreview},
 };
 use crate::{Decided, KeyChange, KeyEffect, SharesMade, operation::operations};
 

@@ -5,7 +5,7 @@ use protocol::ids::CandidateId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::exam_results::{Counts, ResultDifference, Summary};
+use super::results::{Counts, ResultDifference, Summary};
 use crate::{Decided, Download, Upload, operation::operations};
 
 operations! {

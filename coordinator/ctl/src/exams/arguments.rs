@@ -4,9 +4,7 @@ use std::path::PathBuf;
 
 use clap::{ArgGroup, Subcommand};
 
-use crate::{
-    closings::ClosingCommand, exam_results::ExamResultCommand, publications::PublicationCommand, times,
-};
+use crate::{closings::ClosingCommand, publications::PublicationCommand, results::ExamResultCommand, times};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ExamCommand {

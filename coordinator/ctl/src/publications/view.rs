@@ -4,7 +4,7 @@ use ops_api::operations::publications::{PublicationPreview, PublicationRow};
 use protocol::wording::and_more;
 use results::verify::{Candidate, Report};
 
-use crate::{exam_results::view as result, output::printable, times};
+use crate::{output::printable, results::view as result, times};
 
 pub(crate) fn preview(preview: &PublicationPreview) -> String {
     let mut lines = vec![format!("publication {}: {}", preview.number, preview.stage)];

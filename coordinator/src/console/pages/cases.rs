@@ -116,8 +116,8 @@ fn status(case: &Case) -> Text {
             .with("all", all.grouped()),
         None => t("cases.open"),
         Some(CaseOutcome::Resit) => t("cases.resit_is_planned"),
-        Some(CaseOutcome::Withheld) => t("exam_results.withheld"),
-        Some(CaseOutcome::Disqualified) => t("exam_results.disqualified"),
+        Some(CaseOutcome::Withheld) => t("results.withheld"),
+        Some(CaseOutcome::Disqualified) => t("results.disqualified"),
         Some(CaseOutcome::Reinstated) => t("cases.reinstated"),
         Some(CaseOutcome::Dismissed | CaseOutcome::Unknown) => t("cases.nothing_follows"),
     }

@@ -134,7 +134,7 @@ pub(crate) async fn set_tolerance(cx: Context) -> Outcome {
         .await?;
     Ok(Reply::done(
         "",
-        t("marking.two_markers_of_question")
+        t("marks.two_markers_of_question")
             .with("item", set.item)
             .with("marks", set.tolerance),
     ))
@@ -161,14 +161,14 @@ pub(crate) async fn script(cx: Context) -> Outcome {
         })
         .await?;
     if marked {
-        return Reply::page(t("marking.your_marks"), &Marked { pile, answers });
+        return Reply::page(t("marks.your_marks"), &Marked { pile, answers });
     }
     let answer = answers.pop();
     if answer.is_none() && cx.form.has("again") {
-        return Err(ServiceError::not_found(t("marking.this_mark_cannot_be")));
+        return Err(ServiceError::not_found(t("marks.this_mark_cannot_be")));
     }
     Reply::page(
-        t("marking.question_item").with("item", item),
+        t("marks.question_item").with("item", item),
         &Script {
             pile,
             question,
@@ -188,7 +188,7 @@ pub(crate) async fn mark(cx: Context) -> Outcome {
     };
     let saved = Reply::done(
         format!("{}&previous={}", pile.address(), body.ticket.percent_encoded()),
-        t("marking.saved_marks_of_max")
+        t("marks.saved_marks_of_max")
             .with("marks", &body.marks)
             .with("max", &body.max),
     );

@@ -13,9 +13,12 @@ use results::publication::names;
 
 use super::{
     closings::{confirmation, in_groups},
-    exam_results::publication,
     exams::has_closing,
-    portal::schedule::{self, Schedule, closing, delivery, is_live},
+    portal::{
+        schedule,
+        schedule::{Schedule, closing, delivery, is_live},
+    },
+    results::publication,
 };
 use crate::console::{
     archive,

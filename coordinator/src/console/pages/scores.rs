@@ -160,7 +160,7 @@ pub(super) async fn sitting(cx: &Context) -> Result<SittingRow, ServiceError> {
         .await?
         .into_iter()
         .find(|row| row.id == id);
-    found.ok_or_else(|| ServiceError::not_found(t("results.there_is_no_sitting").with("sitting", id)))
+    found.ok_or_else(|| ServiceError::not_found(t("scores.there_is_no_sitting").with("sitting", id)))
 }
 
 pub(crate) async fn list(cx: Context) -> Outcome {
@@ -224,7 +224,7 @@ pub(crate) async fn content(cx: Context) -> Outcome {
                 )
             });
             let chart = chart::histogram(&report.totals, |from, to, count| {
-                t("results.from_from_to_under")
+                t("scores.from_from_to_under")
                     .with("from", from)
                     .with("to", to)
                     .count(count.grouped())
@@ -271,11 +271,11 @@ async fn merit_list(cx: &Context) -> Result<Download, ServiceError> {
 
 /// Why a merit list's percentiles cannot be compared across its sittings.
 fn doubts(list: &Download) -> Vec<Text> {
-    let small = t("results.slots_too_small").with("least", ::results::equating::CANDIDATES_MIN);
+    let small = t("scores.slots_too_small").with("least", ::results::equating::CANDIDATES_MIN);
     let texts = [
         (
             ops_api::WarningKind::SamePaper,
-            t("results.same_paper_ranked_apart"),
+            t("scores.same_paper_ranked_apart"),
         ),
         (ops_api::WarningKind::SmallSlot, small),
     ];
@@ -344,7 +344,7 @@ pub(crate) async fn score(cx: Context) -> Outcome {
         .await?;
     Ok(Reply::done(
         format!("/results/{}/analysis", scored.sitting),
-        t("results.candidates_scored_count_totals")
+        t("scores.candidates_scored_count_totals")
             .count(scored.scored.grouped())
             .with("changed", scored.changed.grouped()),
     ))
@@ -365,8 +365,8 @@ pub(crate) async fn decide(cx: Context) -> Outcome {
     })
     .await?;
     Ok(match sitting(&cx).await?.exam {
-        Some(_) => Reply::done("", t("exam_results.it_is_decided")),
-        None => Reply::done("", t("results.it_is_decided_and")),
+        Some(_) => Reply::done("", t("results.it_is_decided")),
+        None => Reply::done("", t("scores.it_is_decided_and")),
     })
 }
 
@@ -375,7 +375,7 @@ pub(super) fn key_is_corrected(exam: Option<String>, to: &str) -> Reply {
     match exam {
         Some(exam) => Reply::done(
             format!("/exams/{exam}/result"),
-            t("exam_results.key_is_corrected"),
+            t("results.key_is_corrected"),
         ),
         None => Reply::done(to, t("common.key_is_corrected_score")),
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ops_api::operations::closings::Confirmation;
 use papers::plural;
 use protocol::{exam::ExamId, ids::SittingId};
-use state::{Act, State, SubjectCommand, closings::ClosingCommand, publications::PublicationCommand};
+use state::{Act, State, SubjectCommand, closings::ClosingCommand, results::ResultCommand};
 
 use crate::service::{Caller, Service, ServiceError, blocking, papers::verdicts, status};
 
@@ -15,7 +15,7 @@ pub(in crate::service) fn needs_code(act: &Act) -> bool {
         act,
         Act::Subject(
             SubjectCommand::Closing(ClosingCommand::Close(..))
-                | SubjectCommand::Publications(PublicationCommand::Publish(..))
+                | SubjectCommand::Results(ResultCommand::Publish(..))
         )
     )
 }

@@ -22,7 +22,7 @@ use portal_format::{
 use protocol::{exam::ExamId, ids::CandidateId};
 use state::State;
 
-use crate::service::{Caller, Handler, Service, ServiceError, blocking, publications};
+use crate::service::{Caller, Handler, Service, ServiceError, blocking, results};
 
 /// Candidates that are read under one lock of the state.
 const READ_AT_ONCE: usize = 256;
@@ -79,7 +79,7 @@ pub(super) fn wanted(state: &State) -> BTreeMap<FileName, Revision> {
         all.extend(scheduled.map(|one| {
             (
                 name(ExamFile::Publication(one.value.number)),
-                publications::asked_at(&one.value),
+                results::asked_at(&one.value),
             )
         }));
     }
@@ -116,7 +116,7 @@ pub(super) async fn make(service: &Service, name: FileName) -> Result<File, Serv
             FileName::Board => write_board(&service, out),
             FileName::Exam(exam, ExamFile::Codes) => write_codes(&service, exam, out),
             FileName::Exam(exam, ExamFile::Schedule) => write_schedule(&service, exam, out),
-            FileName::Exam(exam, ExamFile::Publication(number)) => publications::write_portal_file(
+            FileName::Exam(exam, ExamFile::Publication(number)) => results::write_portal_file(
                 &service,
                 (ExamId::of(exam), *number),
                 &portal_keys(&service)?,

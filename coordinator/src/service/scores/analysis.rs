@@ -28,7 +28,7 @@ use crate::{
         Caller, Handler, Service, ServiceError, blocking,
         lookup::{known_sitting, unknown_sitting},
         papers::{answer_key, publish, verdicts},
-        publications,
+        results,
     },
 };
 
@@ -98,7 +98,7 @@ fn on_sheets(
 ) -> Result<Sums, ServiceError> {
     let (_, order) = paper_and_order(service, set.sitting)?;
     let key = answer_key::set_of_version(service, paper, set.key_version)?;
-    publications::analysis(service, (exam, set.sitting), &key, &order)
+    results::analysis(service, (exam, set.sitting), &key, &order)
 }
 
 fn summed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<Sums, ServiceError> {

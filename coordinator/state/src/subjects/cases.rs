@@ -40,7 +40,7 @@ use crate::{
         row::{Number, Offset},
         table::Table,
     },
-    subjects::publications::{Approved, Order},
+    subjects::results::{Approved, Order},
 };
 
 /// A fault of the network or of computers is routine, unless one entry names so many candidates.

@@ -8,12 +8,12 @@ use crate::{
     Act, SubjectCommand,
     subjects::{
         exam::{ExamCommand, ExamSettings},
-        publications::{Draft, Publication, PublicationCommand},
+        results::{Draft, Publication, ResultCommand},
     },
 };
 
 fn part(after: Draft, part: &'static [u8]) -> Command {
-    Command::Subject(SubjectCommand::Publications(PublicationCommand::Draft {
+    Command::Subject(SubjectCommand::Results(ResultCommand::Draft {
         exam: ExamId::of("tet"),
         after,
         part: part.into(),
@@ -49,10 +49,7 @@ fn only_the_newest_draft_is_published_and_later_drafts_leave_it_alone() {
         settings,
     ))));
     let publish = |new: &Publication| Command::Decide {
-        act: Act::Subject(SubjectCommand::Publications(PublicationCommand::Publish(
-            exam,
-            new.clone(),
-        ))),
+        act: Act::Subject(SubjectCommand::Results(ResultCommand::Publish(exam, new.clone()))),
         officer: None,
     };
     let old = drafted(&mut world, 1, &[b"a", b"b", b"c"]);

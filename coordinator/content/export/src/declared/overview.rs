@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use ops_api::operations::{
-    exam_results::{Counts, Status, Summary},
     publications::PublicationRow,
+    results::{Counts, Status, Summary},
 };
 use papers::{
     cards::{Language, when, words},

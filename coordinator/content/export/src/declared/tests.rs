@@ -2,8 +2,8 @@
 
 use exams::Stage;
 use ops_api::operations::{
-    exam_results::{Counts, FIRST_COLUMNS, LAST_COLUMNS, Status, Summary},
     publications::PublicationRow,
+    results::{Counts, FIRST_COLUMNS, LAST_COLUMNS, Status, Summary},
 };
 use qti::archive::{Archive, ArchiveLimits};
 

@@ -174,10 +174,10 @@ fn words<'a>(question: &'a ObjectedQuestion, given: &'a GivenReport) -> &'a str 
 fn verdict(given: &GivenAnswer) -> Text {
     match given.answer.remedy {
         None => t("objections.rejected"),
-        Some(KeyRemedy::Key(_)) => t("results.another_answer_is_right"),
-        Some(KeyRemedy::Also(_)) => t("results.second_answer_is_right"),
-        Some(KeyRemedy::Drop) => t("results.question_counts_for_nobody"),
-        Some(KeyRemedy::Bonus) => t("results.everybody_gets_its_marks"),
+        Some(KeyRemedy::Key(_)) => t("scores.another_answer_is_right"),
+        Some(KeyRemedy::Also(_)) => t("scores.second_answer_is_right"),
+        Some(KeyRemedy::Drop) => t("scores.question_counts_for_nobody"),
+        Some(KeyRemedy::Bonus) => t("scores.everybody_gets_its_marks"),
     }
 }
 

@@ -16,7 +16,7 @@ use results::keys::Place;
 use crate::{
     query::CANDIDATES_AT_ONCE,
     scoring::scripts::Scripts,
-    service::{Service, ServiceError, publications},
+    service::{Service, ServiceError, results::key_effects},
 };
 
 /// The right answers that differ: first for everybody, and then for the mediums that do not just follow.
@@ -168,7 +168,7 @@ pub(super) fn effects(
         .centre
         .read(|state| state.exam_of_paper(paper).map(ExamId::of))
     {
-        return publications::key_effects(service, exam, after);
+        return key_effects(service, exam, after);
     }
     let sittings: Vec<(SittingId, String, LatePolicy)> = service.centre.read(|state| {
         let policy = |id| state.current_scores(id).map(|set| set.policy).unwrap_or_default();

@@ -21,7 +21,7 @@ use crate::{
     },
     rules::Rules,
     state::State,
-    subjects::publications::Approved,
+    subjects::results::Approved,
 };
 
 /// The audit entry names each of them.

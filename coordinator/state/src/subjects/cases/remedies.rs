@@ -7,7 +7,7 @@ use protocol::{amendment::Replacement, ids::CandidateId, sitting::Sitting};
 use super::{Case, Decision, Kind};
 use crate::{
     state::State,
-    subjects::publications::{Approved, Order},
+    subjects::results::{Approved, Order},
 };
 
 /// What was done for the candidates of one sitting.

@@ -14,7 +14,7 @@ use crate::{
     Act, Command, SubjectCommand,
     subjects::{
         exam::{Entry, ExamCommand, ExamSettings},
-        publications::{Draft, Publication, PublicationCommand},
+        results::{Draft, Publication, ResultCommand},
     },
     tests::{PAPER, World},
 };
@@ -65,12 +65,12 @@ fn world() -> World {
         world.apply(register(name, 0));
     }
     for (number, stage) in [(1, Stage::Provisional), (2, Stage::Interim)] {
-        let draft = PublicationCommand::Draft {
+        let draft = ResultCommand::Draft {
             exam: tet(),
             after: Draft::default(),
             part: b"f".as_slice().into(),
         };
-        world.apply(Command::Subject(SubjectCommand::Publications(draft)));
+        world.apply(Command::Subject(SubjectCommand::Results(draft)));
         let new = Publication {
             number,
             stage,
@@ -78,10 +78,7 @@ fn world() -> World {
             draft: Draft::default().with(b"f"),
             summary: String::new(),
         };
-        let act = Act::Subject(SubjectCommand::Publications(PublicationCommand::Publish(
-            tet(),
-            new,
-        )));
+        let act = Act::Subject(SubjectCommand::Results(ResultCommand::Publish(tet(), new)));
         world.apply(Command::Decide { act, officer: None });
     }
     world

@@ -1,0 +1,6 @@
+//! An exam's numbered publications: signing one, listing and exporting them, and taking them back after a restore.
+
+mod files;
+pub(super) mod portal_file;
+pub(super) mod publish;
+mod take_back;

@@ -1,0 +1,230 @@
+//! The commands that decide about an exam's result, and their entries in the audit log.
+
+use bytes::Bytes;
+use numbered::numbered;
+use protocol::{exam::ExamId, ids::PaperRef, time::Instant};
+use serde::{Deserialize, Serialize};
+
+use super::{Approved, Draft, Order, PART_BYTES_MAX, PARTS_MAX, Publication};
+use crate::{
+    model::{
+        bounds::{REASON_BYTES_MAX, RESIT_CANDIDATES_MAX, count_within, room, size, text},
+        command::{
+            Audit::{Audited, Unaudited},
+            CommandSpec,
+            Retry::AtMostOnce,
+        },
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording::list,
+    },
+    rules::{Rules, Values},
+    state::State,
+    storage::row::Offset,
+};
+
+/// Of one exam's rules and publications, each.
+const VERSIONS_MAX: usize = 100;
+/// The candidates that a request or an audit entry names. The order itself has all of them.
+const NAMED_MAX: usize = 20;
+const ORDERS_MAX: usize = 2000;
+const JSON_BYTES_MAX: usize = 16 * 1024;
+
+/// What decides about an exam's result.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ResultCommand {
+    /// Two officers replace the rules. The proposer has checked the JSON.
+    SetRules(ExamId, String) = 0,
+    /// Two officers give an order about candidates.
+    Order(ExamId, Order) = 1,
+    /// Adds a part to the draft of a publication.
+    Draft {
+        /// Whose draft it is.
+        exam: ExamId,
+        /// The draft so far. The default begins a new one, and so ends a request for the old one.
+        after: Draft,
+        /// At most [`PART_BYTES_MAX`].
+        part: Bytes,
+    } = 2,
+    /// Two officers publish the draft. The proposer has checked that it is still what the exam's inputs give.
+    Publish(ExamId, Publication) = 3,
+    /// The draft was published before this centre was restored. The proposer has checked the board's signature.
+    TakeBack(ExamId, Publication) = 4,
+    /// Such a publication has this wrapped answer key, and the centre lacks it.
+    TakeBackKey(PaperRef, Vec<u8>) = 5,
+}
+
+impl Rules for ResultCommand {
+    fn spec(&self) -> CommandSpec {
+        let (name, audit) = match self {
+            Self::SetRules(..) => ("set rules of result", Audited),
+            Self::Order(..) => ("give order about results", Audited),
+            Self::Draft { .. } => ("write draft of publication", Unaudited),
+            Self::Publish(..) => ("publish", Audited),
+            Self::TakeBack(..) => ("take publication back", Audited),
+            Self::TakeBackKey(..) => ("take published answer key back", Audited),
+        };
+        CommandSpec::new(name, 9, AtMostOnce, audit)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        matches!(self, Self::SetRules(..) | Self::Order(..) | Self::Publish(..))
+    }
+
+    fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
+        match self {
+            Self::SetRules(exam, rules) => {
+                state.known_exam(*exam)?;
+                size("the rules", rules.len(), JSON_BYTES_MAX)?;
+                room(
+                    "versions of an exam's rules",
+                    state.rules_of(*exam).count(),
+                    VERSIONS_MAX,
+                )
+            }
+            Self::Order(exam, order) => {
+                state.known_exam(*exam)?;
+                text("the reason", &order.reason, REASON_BYTES_MAX)?;
+                count_within(
+                    "candidates of one order",
+                    order.candidates.len(),
+                    RESIT_CANDIDATES_MAX,
+                )?;
+                room("orders in an exam", state.orders_of(*exam).count(), ORDERS_MAX)
+            }
+            Self::Draft { exam, after, part } => {
+                state.known_exam(*exam)?;
+                size("a part of a publication", part.len(), PART_BYTES_MAX)?;
+                room("parts of a publication", after.parts as usize, PARTS_MAX as usize)?;
+                if *after == Draft::default() {
+                    Ok(())
+                } else {
+                    check_draft(state, *exam, *after)
+                }
+            }
+            Self::Publish(exam, new) | Self::TakeBack(exam, new) => check_publication(state, *exam, new),
+            Self::TakeBackKey(..) => Ok(()),
+        }
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        by: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        fn approved<T: Clone>(value: &T, by: &str, at: Instant) -> Approved<T> {
+            let (value, by) = (value.clone(), by.into());
+            Approved { value, by, at }
+        }
+        match self {
+            Self::SetRules(exam, rules) => {
+                let key = (*exam, Offset(state.rules_of(*exam).count() as u32 + 1));
+                state
+                    .subjects
+                    .publications
+                    .rules
+                    .put(changes, key, approved(rules, by, at));
+            }
+            Self::Order(exam, order) => {
+                let key = (*exam, Offset(state.orders_of(*exam).count() as u32 + 1));
+                state
+                    .subjects
+                    .publications
+                    .orders
+                    .put(changes, key, approved(order, by, at));
+            }
+            Self::Draft { exam, after, part } => {
+                let key = (*exam, Offset(state.next_publication(*exam)));
+                let tables = &mut state.subjects.publications;
+                for index in after.parts..tables.drafts.get(exam).map_or(0, |old| old.parts) {
+                    tables.parts.remove(changes, &(key, Offset(index)));
+                }
+                // A copy, so that a loaded page does not keep the whole command in memory.
+                tables
+                    .parts
+                    .put(changes, (key, Offset(after.parts)), Bytes::copy_from_slice(part));
+                tables.drafts.put(changes, *exam, after.with(part));
+            }
+            Self::Publish(exam, new) | Self::TakeBack(exam, new) => {
+                let tables = &mut state.subjects.publications;
+                tables
+                    .published
+                    .put(changes, (*exam, Offset(new.number)), approved(new, by, at));
+                tables.drafts.remove(changes, exam);
+            }
+            Self::TakeBackKey(paper, wrapped) => {
+                state.registry.correct_key(*paper, wrapped, at, changes)?;
+            }
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, state: &State) -> String {
+        match self {
+            Self::SetRules(exam, _) => format!("the rules of exam {}", state.exam_name(*exam)),
+            Self::Order(exam, Order { kind, candidates, .. }) => {
+                let whom = match candidates.len() {
+                    1 => format!("candidate {}", list(candidates)),
+                    count if count <= NAMED_MAX => format!("{count} candidates ({})", list(candidates)),
+                    count => format!("{count} candidates"),
+                };
+                format!("the {kind} of {whom} in exam {}", state.exam_name(*exam))
+            }
+            Self::Draft { exam, .. } => format!("exam {}", state.exam_name(*exam)),
+            Self::Publish(exam, new) | Self::TakeBack(exam, new) => format!(
+                "the {} of exam {}, as publication {} with the root {}",
+                new.stage,
+                state.exam_name(*exam),
+                new.number,
+                new.root
+            ),
+            Self::TakeBackKey(paper, _) => format!("paper {paper}"),
+        }
+    }
+
+    fn reason(&self) -> Option<&str> {
+        let Self::Order(_, order) = self else { return None };
+        Some(&order.reason)
+    }
+
+    fn values(&self, state: &State) -> Values {
+        let Self::SetRules(exam, _) = self else {
+            return Values::new();
+        };
+        let rules = state.rules_of(*exam).next_back().map(|one| one.value.clone());
+        let fields = [("rules", rules.unwrap_or_default())].into();
+        [(format!("exam {}", state.exam_name(*exam)), fields)].into()
+    }
+}
+
+fn check_draft(state: &State, exam: ExamId, draft: Draft) -> Result<(), Rejection> {
+    if state.subjects.publications.drafts.get(&exam) == Some(&draft) {
+        return Ok(());
+    }
+    Err(Rejection::NotPossible(
+        "somebody has asked for another publication of this exam meanwhile; look at the requests, or ask again".into(),
+    ))
+}
+
+fn check_publication(state: &State, exam: ExamId, new: &Publication) -> Result<(), Rejection> {
+    let next = state.next_publication(exam);
+    room("publications of an exam", next as usize - 1, VERSIONS_MAX)?;
+    size("the summary of a publication", new.summary.len(), JSON_BYTES_MAX)?;
+    if new.number != next {
+        return Err(Rejection::NotPossible(format!(
+            "exam {} takes publication {next} next, and this is publication {}",
+            state.exam_name(exam),
+            new.number
+        )));
+    }
+    match new
+        .stage
+        .refusal(state.publications(exam).map(|one| one.value.stage))
+    {
+        Some(why) => Err(Rejection::NotPossible(why.into())),
+        None => check_draft(state, exam, new.draft),
+    }
+}

@@ -4,11 +4,9 @@
 //! The doc comments of operations and of the types that they send become `docs/reference/ops.openapi.json`.
 
 mod alarms;
-pub mod application_file;
 mod certificates;
 mod concerned;
 pub mod context_file;
-pub mod details_file;
 pub mod download;
 mod electives;
 mod evidence;
@@ -19,7 +17,6 @@ mod keys;
 #[cfg(test)]
 mod manual;
 mod marks;
-pub mod numbers_file;
 pub mod officer_secret;
 mod operation;
 pub mod operations;
@@ -30,13 +27,11 @@ mod problem;
 mod release;
 mod reopen;
 mod review;
-pub mod roster_file;
 mod score_sets;
 mod scores;
 mod status;
 pub mod tables;
 mod upgrade;
-pub mod venue_file;
 mod warnings;
 mod web;
 

@@ -2,10 +2,8 @@
 
 use std::path::Path;
 
-use ops_api::{
-    InputError,
-    application_file::{Answer, InvalidOptions, NONE, Question},
-};
+use lists::application_file::{Answer, InvalidOptions, NONE, Question};
+use ops_api::InputError;
 
 use crate::{failure::Failure, output::Output};
 

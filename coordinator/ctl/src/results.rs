@@ -7,9 +7,9 @@ pub(crate) mod view;
 
 use std::path::Path;
 
+use lists::{numbers_file, numbers_file::Numbers};
 use ops_api::{
-    Decided, InputError, Operation, numbers_file,
-    numbers_file::Numbers,
+    Decided, InputError, Operation,
     operations::results::{
         ExplainResult, GiveOrder, Hold, ListOrders, ListRules, NewOrder, PreviewOrder, PreviewRules, Rules,
         SetRules,

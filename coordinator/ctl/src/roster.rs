@@ -22,10 +22,13 @@ use import::{
     },
     template,
 };
+use lists::{
+    roster_file,
+    roster_file::{Registrations, RosterFile},
+};
 use ops_api::{
     Concerned, InputError, NamesCorrected, Operation, PastSitting, RosterChunk, RosterTaken,
     operations::districts::{ImportRoster, ListDistricts, PreviewRoster},
-    roster_file::{self, Registrations, RosterFile},
 };
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX, wording::and_more};
 

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use ops_api::{
+use lists::{
     application_file::{Answer, Known},
-    operations::venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported},
     venue_file::VenueFile,
 };
+use ops_api::operations::venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported};
 
 use super::{
     client::Client,

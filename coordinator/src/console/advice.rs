@@ -38,9 +38,9 @@ mod tests {
             "x,y,z\n1,2,3\n",
             "number,district\n1,Pune\n",
         ] {
-            let known = ops_api::roster_file::Registrations::default();
+            let known = lists::roster_file::Registrations::default();
             let mapping = import::mapping::ColumnMapping::default();
-            let file = ops_api::roster_file::RosterFile::read_mapped(
+            let file = lists::roster_file::RosterFile::read_mapped(
                 table.as_bytes(),
                 Vec::new(),
                 known,

@@ -189,3 +189,17 @@ pub struct Registered {
 
 /// Candidates in a page of the registered.
 pub const REGISTERED_PAGE: usize = 5_000;
+
+impl RosterTaken {
+    /// Adds the answer to a further chunk of the same roster.
+    pub fn add(&mut self, chunk: Self) {
+        self.imported += chunk.imported;
+        self.concerned.extend(chunk.concerned);
+        for past in chunk.past {
+            match self.past.iter_mut().find(|sum| sum.sitting == past.sitting) {
+                Some(sum) => sum.candidates += past.candidates,
+                None => self.past.push(past),
+            }
+        }
+    }
+}

@@ -1,5 +1,5 @@
 //! Who is registered for an exam. A list goes in chunks: check all of them, reserve numbers for new people, hand out their access codes,
-//! and then import. [`crate::application_file`] does that for a file.
+//! and then import. `lists::application_file` does that for a file.
 
 use exams::{Details, Meaning, Patch, Stay};
 use protocol::{

@@ -8,11 +8,11 @@ use import::{
     roster::{RosterRow, WORKBOOK_ROWS_MAX},
     spreadsheet,
 };
-use ops_api::{
-    DistrictRow,
+use lists::{
     application_file::{Code, Plan},
     roster_file::district_name,
 };
+use ops_api::DistrictRow;
 use protocol::{choices, ids::CandidateId, needs, roster::access_code};
 
 use crate::{Error, sheet::Sheet};
@@ -155,11 +155,12 @@ fn extra_minutes(permille: u16) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use std::collections::BTreeMap;
 
     use import::roster::Place;
     use protocol::ids::{CandidateId, DistrictId};
+
+    use super::*;
 
     #[test]
     fn no_workbook_is_made_that_could_not_be_read_back() {

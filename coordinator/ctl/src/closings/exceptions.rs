@@ -92,7 +92,7 @@ fn admit(options: &AddOptions) -> Result<Admit, Failure> {
             message: "the file has errors; nothing was asked for".to_owned(),
             errors,
         };
-        Admit::Details(ops_api::details_file::read(&read_input(file)?).map_err(refused)?)
+        Admit::Details(lists::details_file::read(&read_input(file)?).map_err(refused)?)
     } else if let Some(candidate) = options.candidate {
         Admit::Details(vec![NewDetails {
             candidate,

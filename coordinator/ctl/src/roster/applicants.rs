@@ -1,14 +1,11 @@
-//! `parikshactl roster import --exam`: the steps of [`ops_api::application_file`] on a terminal.
+//! `parikshactl roster import --exam`: the steps of [`lists::application_file`] on a terminal.
 
 use std::path::{Path, PathBuf};
 
 use export::access_codes;
 use import::mapping::ColumnMapping;
-use ops_api::{
-    Concerned, InputError,
-    application_file::{ApplicationFile, ExamSummary, Known, Options, Plan, Summary},
-    operations::registrations::FieldChange,
-};
+use lists::application_file::{ApplicationFile, ExamSummary, Known, Options, Plan, Summary};
+use ops_api::{Concerned, InputError, operations::registrations::FieldChange};
 use protocol::wording::and_more;
 use serde::Serialize;
 

@@ -1,9 +1,7 @@
 //! [`RosterFile::check`] on a terminal: a progress bar, warnings, and the failure that gives the exit code.
 
-use ops_api::{
-    operations::{candidates::CandidateRow, districts::CheckRoster},
-    roster_file::{Findings, NoRoom, RosterFile},
-};
+use lists::roster_file::{Findings, NoRoom, RosterFile};
+use ops_api::operations::{candidates::CandidateRow, districts::CheckRoster};
 
 use crate::{client::Client, failure::Failure, output::Output, times};
 

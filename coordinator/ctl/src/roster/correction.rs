@@ -6,6 +6,7 @@ mod registration;
 use std::path::PathBuf;
 
 use clap::ArgGroup;
+use lists::roster_file::{Registrations, RosterFile};
 use ops_api::{
     PastSitting,
     operations::{
@@ -13,7 +14,6 @@ use ops_api::{
         districts::{ListCandidates, ListDistricts},
         registrations::{CorrectRegistration, Corrected},
     },
-    roster_file::{Registrations, RosterFile},
 };
 use protocol::ids::{CandidateId, SittingId};
 

@@ -1,4 +1,4 @@
-//! Importing an application site's export into exams. [`ops_api::application_file`] has the rules. As with a roster, the browser gets the
+//! Importing an application site's export into exams. [`lists::application_file`] has the rules. As with a roster, the browser gets the
 //! file of access codes first, and then sends the import step by step.
 
 use std::sync::{Mutex, PoisonError};
@@ -7,9 +7,9 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use exams::Meaning;
 use export::access_codes;
 use import::{roster::WORKBOOK_ROWS_MAX, survey};
+use lists::application_file::{ApplicationFile, ExamSummary, Known, Options, Plan};
 use ops_api::{
     Call,
-    application_file::{ApplicationFile, ExamSummary, Known, Options, Plan},
     operations::{
         districts::{DistrictRow, ListDistricts},
         exams::{ExamRow, ExamStep, ListExams},

@@ -1,10 +1,8 @@
 //! The step that asks what a file's unknown values mean. Like the step about columns, its fields belong to the form of the upload.
 
 use exams::Topic;
-use ops_api::{
-    application_file::{Answer, InvalidOptions, NONE, Question},
-    operations::exams::ExamRow,
-};
+use lists::application_file::{Answer, InvalidOptions, NONE, Question};
+use ops_api::operations::exams::ExamRow;
 
 use super::exams::medium;
 use crate::console::{form::unreadable, prelude::*};

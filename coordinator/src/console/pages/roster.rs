@@ -10,6 +10,7 @@ use import::{
     roster::{self, difference::Difference},
     survey,
 };
+use lists::roster_file::{Registrations, RosterFile};
 use ops_api::{
     InputError, JSON_BYTES_MAX, RosterTaken,
     operations::{
@@ -17,7 +18,6 @@ use ops_api::{
         districts::{CheckRoster, ImportRoster, ListDistricts, PreviewRoster},
         sittings::FindSharedSeats,
     },
-    roster_file::{Registrations, RosterFile},
 };
 use protocol::limits::ROSTER_PAGE_MAX;
 

@@ -1,12 +1,9 @@
-//! The exam centres by district, and their import. [`ops_api::venue_file`] has the rules.
+//! The exam centres by district, and their import. [`lists::venue_file`] has the rules.
 
 use exams::Venue;
 use import::survey;
-use ops_api::{
-    application_file::Known,
-    operations::venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported},
-    venue_file::VenueFile,
-};
+use lists::{application_file::Known, venue_file::VenueFile};
+use ops_api::operations::venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported};
 
 use super::{
     columns,

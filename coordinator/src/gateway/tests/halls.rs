@@ -1,9 +1,9 @@
 //! Seats from the roster to the sheets, and the halls' entries from a node's log to the board.
 
+use lists::roster_file::{Registrations, RosterFile};
 use ops_api::{
     Reconciliation,
     operations::{halls::HallSheets, overview::Progress},
-    roster_file::{Registrations, RosterFile},
 };
 use protocol::{
     hall::{Act, Day, Entry, EntryId, Hall, IncidentKind, hall_key},

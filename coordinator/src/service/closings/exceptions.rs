@@ -160,7 +160,7 @@ async fn resolve(
         Admit::Details(all) => {
             let normalised = all
                 .into_iter()
-                .map(|new| ops_api::details_file::normalised(new).map(patch));
+                .map(|new| lists::details_file::normalised(new).map(patch));
             patches = normalised
                 .collect::<Result<_, _>>()
                 .map_err(ServiceError::bad_request)?;

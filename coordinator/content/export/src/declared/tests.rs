@@ -74,7 +74,7 @@ fn a_workbook_has_numbers_as_numbers_and_names_as_text() {
     }
     assert!(!list.contains("<f>"));
     assert!(part("xl/worksheets/sheet2.xml").contains("<v>2</v>"));
-    assert_eq!(ops_api::numbers_file::read(&bytes).unwrap().candidates.len(), 2);
+    assert_eq!(lists::numbers_file::read(&bytes).unwrap().candidates.len(), 2);
 }
 
 #[test]
@@ -150,6 +150,6 @@ fn an_order_is_refused_if_a_sheet_of_its_workbook_cannot_be_read() {
             .write_column(0, 0, [header, "100001"])
             .unwrap();
     }
-    let errors = ops_api::numbers_file::read(&book.save_to_buffer().unwrap()).unwrap_err();
+    let errors = lists::numbers_file::read(&book.save_to_buffer().unwrap()).unwrap_err();
     assert!(errors[0].problem.contains("\"Sheet2\" has no known column"));
 }

@@ -3,12 +3,16 @@
 use std::{collections::BTreeMap, path::Path};
 
 use export::access_codes;
+use lists::{
+    application_file,
+    application_file::{Code, Known},
+};
 use ops_api::{
     InputError, NameCorrection,
-    application_file::{self, Code, Known},
     operations::{
         candidates::CandidateRecord,
-        registrations::{self, CorrectRegistration, Corrected},
+        registrations,
+        registrations::{CorrectRegistration, Corrected},
     },
 };
 use protocol::roster::access_code;

@@ -1,11 +1,9 @@
 //! Orders that withhold, disqualify or reinstate. The form first gets its preview, and the button in that sends it again with `confirmed`.
 
-use ops_api::{
-    numbers_file,
-    operations::{
-        exams::ExamRow,
-        results::{GiveOrder, Hold, ListOrders, NewOrder, OrderPreview, OrderRow, PreviewOrder},
-    },
+use lists::numbers_file;
+use ops_api::operations::{
+    exams::ExamRow,
+    results::{GiveOrder, Hold, ListOrders, NewOrder, OrderPreview, OrderRow, PreviewOrder},
 };
 
 use crate::console::{

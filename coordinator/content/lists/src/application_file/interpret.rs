@@ -6,13 +6,13 @@ use std::collections::BTreeMap;
 
 use exams::{Topic, fold};
 use import::roster::applications::{ApplicationRow, Applications, Column, Field, Sheet};
+use ops_api::operations::exams::ExamRow;
 use protocol::choices::Elective;
 
 use super::{
     Glossary, InvalidOptions, Known, Options, Question,
     interpretation::{ExamSource, Interpretation, Meant, SheetMeaning},
 };
-use crate::operations::exams::ExamRow;
 
 /// More unknown values than these are a column that was taken for another.
 const QUESTIONS_MAX: usize = 500;

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use import::roster::applications::Field;
+use ops_api::NamedCandidates;
 use protocol::ids::CandidateId;
 
 use super::{
     check::{EXAMPLES_MAX, Entry, Person, Plan},
     summary::{ChangedEntry, ExamSummary, OtherName},
 };
-use crate::NamedCandidates;
 
 impl Plan {
     /// Also drops the entries of refused rows.

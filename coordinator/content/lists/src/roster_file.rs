@@ -4,21 +4,23 @@ mod check;
 
 use std::collections::BTreeSet;
 
-use import::mapping::ColumnMapping;
-use import::roster::{
-    self, Place, RosterRow,
-    difference::{self, Candidates, Difference},
+use import::{
+    mapping::ColumnMapping,
+    roster::{
+        self, Place, RosterRow,
+        difference::{self, Candidates, Difference},
+    },
+};
+use ops_api::{
+    DistrictRow, InputError, NameCorrection, Registered, RosterChunk, RosterEntry, ShownName,
+    operations::districts::ListCandidates,
 };
 use protocol::{
     choices::Choices,
     ids::{CandidateId, DistrictId},
 };
 
-use crate::{
-    DistrictRow, InputError, NameCorrection, Registered, RosterChunk, RosterEntry, RosterTaken, ShownName,
-    operations::districts::ListCandidates,
-};
-pub use check::{Findings, NoRoom};
+pub use self::check::{Findings, NoRoom};
 
 /// A roster that was read, with what it was read against.
 pub struct RosterFile {
@@ -138,31 +140,30 @@ pub fn name_corrections(rows: &[RosterRow], known: &Candidates) -> Vec<NameCorre
     renamed.collect()
 }
 
-impl From<RosterEntry> for RosterRow {
-    fn from(entry: RosterEntry) -> Self {
-        let district = DistrictId(entry.district.unwrap_or_default());
-        Self {
-            roll: entry.roll.unwrap_or_default(),
-            batch: entry.batch.unwrap_or_default(),
-            extra_permille: entry.extra_permille.unwrap_or_default(),
-            needs: entry.needs.unwrap_or_default(),
-            choices: Choices {
-                medium: entry.medium.unwrap_or_default(),
-                electives: entry.electives.unwrap_or_default(),
-            },
-            place: Place {
-                slot: String::new(),
-                centre: entry.centre.unwrap_or_default(),
-                hall: entry.hall.unwrap_or_default(),
-                seat: entry.seat.unwrap_or_default(),
-            },
-            ..Self::new(
-                0,
-                CandidateId(entry.number),
-                entry.name.unwrap_or_default(),
-                district,
-            )
-        }
+/// A candidate whom the centre has, as a row of a file.
+fn row_of(entry: RosterEntry) -> RosterRow {
+    let district = DistrictId(entry.district.unwrap_or_default());
+    RosterRow {
+        roll: entry.roll.unwrap_or_default(),
+        batch: entry.batch.unwrap_or_default(),
+        extra_permille: entry.extra_permille.unwrap_or_default(),
+        needs: entry.needs.unwrap_or_default(),
+        choices: Choices {
+            medium: entry.medium.unwrap_or_default(),
+            electives: entry.electives.unwrap_or_default(),
+        },
+        place: Place {
+            slot: String::new(),
+            centre: entry.centre.unwrap_or_default(),
+            hall: entry.hall.unwrap_or_default(),
+            seat: entry.seat.unwrap_or_default(),
+        },
+        ..RosterRow::new(
+            0,
+            CandidateId(entry.number),
+            entry.name.unwrap_or_default(),
+            district,
+        )
     }
 }
 
@@ -201,7 +202,7 @@ impl Registrations {
     /// Adds a page of the centre's list, and says where the next begins.
     pub fn add(&mut self, page: Registered) -> Option<u32> {
         self.candidates
-            .extend(page.candidates.into_iter().map(|one| (one.number, one.into())));
+            .extend(page.candidates.into_iter().map(|one| (one.number, row_of(one))));
         self.keeps_seats = page.keeps_seats;
         page.next_after
     }
@@ -243,20 +244,6 @@ impl Registrations {
             medium: sends_choices.then(|| row.choices.medium.clone()),
             electives: sends_choices.then(|| row.choices.electives.clone()),
             access_code: row.access_code.clone(),
-        }
-    }
-}
-
-impl RosterTaken {
-    /// Adds the answer to a further chunk of the same roster.
-    pub fn add(&mut self, chunk: Self) {
-        self.imported += chunk.imported;
-        self.concerned.extend(chunk.concerned);
-        for past in chunk.past {
-            match self.past.iter_mut().find(|sum| sum.sitting == past.sitting) {
-                Some(sum) => sum.candidates += past.candidates,
-                None => self.past.push(past),
-            }
         }
     }
 }

@@ -4,15 +4,15 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use exams::{Details, Registration, Stay};
 use import::roster::applications::Field;
-use protocol::ids::CandidateId;
-
-use super::{ApplicationFile, Centre, Progress, Summary, bounded, patch::Fault};
-use crate::{
+use ops_api::{
     InputError,
     operations::registrations::{
         CHUNK_MAX, CheckRegistrations, EntryChecked, FieldChange, RegistrationChunk, RegistrationEntry,
     },
 };
+use protocol::ids::CandidateId;
+
+use super::{ApplicationFile, Centre, Progress, Summary, bounded, patch::Fault};
 
 /// Changes and other spellings of one exam that are kept whole, as examples.
 pub(super) const EXAMPLES_MAX: usize = 50;

@@ -9,6 +9,7 @@ use std::{
 };
 
 use exams::{Registration, Stay, Topic};
+use ops_api::operations::registrations::{EntryChecked, FieldChange, RegistrationEntry, RegistrationsTaken};
 use protocol::{
     choices,
     ids::{CandidateId, DistrictId},
@@ -16,7 +17,6 @@ use protocol::{
 };
 
 use super::*;
-use crate::operations::registrations::{EntryChecked, FieldChange, RegistrationEntry, RegistrationsTaken};
 
 #[derive(Default)]
 struct Fake {

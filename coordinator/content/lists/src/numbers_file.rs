@@ -2,8 +2,7 @@
 
 use import::roster::applications::numbers;
 pub use import::roster::applications::numbers::Numbers;
-
-use crate::InputError;
+use ops_api::InputError;
 
 /// Reads CSV or a workbook, whole or not at all. A row counts by its candidate number, or else by its application number, and other
 /// columns are ignored. A file without a header has one candidate number on each line.

@@ -2,10 +2,11 @@
 
 use exams::{Patch, fold};
 use import::roster::applications::{self, Field};
+use ops_api::SittingRow;
 use protocol::ids::{DistrictId, SittingId};
 
 use super::{ApplicationFile, interpretation::Meant};
-use crate::{SittingRow, roster_file::district_name};
+use crate::roster_file::district_name;
 
 /// A column, and what is wrong in it.
 pub(super) type Fault = (&'static str, String);

@@ -4,9 +4,8 @@ use std::collections::HashMap;
 
 use exams::Meaning;
 use import::roster::applications::{ApplicationRow, Applications, Column, Field};
+use ops_api::operations::exams::ExamRow;
 use protocol::{choices::Electives, ids::DistrictId};
-
-use crate::operations::exams::ExamRow;
 
 /// Cells as the file has them, with what they stand for. `None` while a question about one is open.
 pub(super) type Meant<T> = HashMap<String, Option<T>>;

@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use ops_api::{NamedCandidates, operations::registrations::FieldChange};
 use protocol::ids::CandidateId;
 use serde::Serialize;
-
-use crate::{NamedCandidates, operations::registrations::FieldChange};
 
 /// What the good rows of a file would do.
 #[derive(Debug, Clone, Default, Serialize)]

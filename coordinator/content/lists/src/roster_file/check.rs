@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use protocol::limits::ROSTER_PAGE_MAX;
-
-use super::RosterFile;
-use crate::{
+use ops_api::{
     InputError, RosterChecked,
     operations::{candidates::CandidateRow, districts::CheckRoster},
 };
+use protocol::limits::ROSTER_PAGE_MAX;
+
+use super::RosterFile;
 
 /// What is wrong with a roster, or worth a warning.
 #[derive(Debug, Default)]

@@ -28,6 +28,16 @@ use import::{
     roster::applications::{self, Applications},
     spreadsheet,
 };
+use ops_api::{
+    Call, DistrictRow, InputError,
+    operations::{
+        districts::ListDistricts,
+        exams::{ExamRow, ListExams},
+        registrations::{
+            CheckRegistrations, ImportRegistrations, ListMeanings, ReserveNumbers, SaveMeanings,
+        },
+    },
+};
 use protocol::wording::and_more;
 
 pub(crate) use self::answers::Glossary;
@@ -37,16 +47,6 @@ pub use self::{
     check::Plan,
     send::Code,
     summary::{ChangedEntry, ExamSummary, OtherName, Summary},
-};
-use crate::{
-    Call, DistrictRow, InputError,
-    operations::{
-        districts::ListDistricts,
-        exams::{ExamRow, ListExams},
-        registrations::{
-            CheckRegistrations, ImportRegistrations, ListMeanings, ReserveNumbers, SaveMeanings,
-        },
-    },
 };
 
 /// The operations that an import needs. Whatever can [`Call`] them all has this trait.

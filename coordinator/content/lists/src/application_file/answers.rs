@@ -8,6 +8,7 @@ use std::{
 
 use exams::{Meaning, Topic, fold};
 use import::roster::applications::{self, is_nothing};
+use ops_api::{DistrictRow, InputError, operations::exams::ExamRow};
 use protocol::{
     choices::{self, Elective, Electives},
     ids::DistrictId,
@@ -16,7 +17,6 @@ use protocol::{
 use serde::Serialize;
 
 use super::{InvalidOptions, Known, suggest};
-use crate::{DistrictRow, InputError, operations::exams::ExamRow};
 
 /// The answer that a value stands for no district, medium, exam or elective.
 pub const NONE: &str = "none";

@@ -4,13 +4,13 @@ use std::collections::HashSet;
 
 use exams::Patch;
 use import::roster::applications::Field;
-use protocol::{ids::CandidateId, roster::access_code};
-
-use super::{Centre, Plan, Progress};
-use crate::{
+use ops_api::{
     Concerned,
     operations::registrations::{CHUNK_MAX, ImportRegistrations, ReserveNumbers, SaveMeanings},
 };
+use protocol::{ids::CandidateId, roster::access_code};
+
+use super::{Centre, Plan, Progress};
 
 /// Numbers that one request reserves.
 const RESERVED_MAX: usize = 100_000;

@@ -1,9 +1,8 @@
 //! Likely meanings of unknown values. A suggestion is only shown: nothing is imported by it until a person has agreed.
 
 use any_ascii::any_ascii;
+use ops_api::{DistrictRow, operations::exams::ExamRow};
 use protocol::{choices::Elective, language::Language};
-
-use crate::{DistrictRow, operations::exams::ExamRow};
 
 /// What forms write for all papers.
 const ALL: [&str; 5] = ["both", "all", "दोन्ही", "दोनों", "सर्व"];

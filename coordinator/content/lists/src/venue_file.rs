@@ -9,16 +9,16 @@ use import::{
     mapping::ColumnMapping,
     roster::venues::{self, HallRow},
 };
-use protocol::ids::DistrictId;
-
-use crate::{
+use ops_api::{
     Call, InputError,
-    application_file::{Answer, Glossary, InvalidOptions, Known, Question},
     operations::{
         registrations::{CHUNK_MAX, SaveMeanings},
         venues::{ImportVenues, VenuesImported},
     },
 };
+use protocol::ids::DistrictId;
+
+use crate::application_file::{Answer, Glossary, InvalidOptions, Known, Question};
 
 /// A table of halls that was read.
 #[derive(Debug, Default)]
@@ -199,8 +199,9 @@ fn error(row: &HallRow, column: &str, problem: String) -> InputError {
 
 #[cfg(test)]
 mod tests {
+    use ops_api::DistrictRow;
+
     use super::*;
-    use crate::DistrictRow;
 
     fn read(text: &str, answers: &[&str]) -> VenueFile {
         let districts = vec![DistrictRow {

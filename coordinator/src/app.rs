@@ -3,7 +3,6 @@
 //! Up: identity and keys, endpoint, Raft (reads all that is on the disk), its own maintenance, front door, ops API, the duties of a leader.
 //! Down: the shutdown token ends all tasks; the endpoint is closed last, so that others hear of it.
 
-pub(crate) mod accept;
 mod backup_watch;
 mod clock_watch;
 mod leader_tasks;
@@ -20,10 +19,23 @@ use std::{
 };
 
 use anyhow::{Context, Result};
+use cluster::{
+    clock::CentreClock,
+    gateway::Gateway,
+    keys::{
+        authority,
+        cluster_key::ClusterKey,
+        own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY, OwnCertificates},
+    },
+    raft::{self, Centre, Founding, RaftFiles, Start},
+    sessions::Sessions,
+};
 use daemon::{CancellationToken, Clock, Metrics, Outcome, Tasks};
 use export::preview::PageFiles;
 use link::{Endpoint, Guests, Identity, PeerName, TimeSource, https::InUse};
+use ops_http::Listener;
 use protocol::{ids::CoordinatorId, time::Instant};
+use service::Service;
 use store::{
     disk::{Disk, TEND_EVERY},
     protected_files::ProtectedFiles,
@@ -31,21 +43,8 @@ use store::{
 
 use self::{leader_tasks::LeaderTasks, maintenance::Maintenance};
 use crate::{
-    clock::CentreClock,
     config::{self, CoordinatorSettings},
-    console,
     data_dir::{founding_file, members_file::MembersFile},
-    gateway::Gateway,
-    http::{self, Listener},
-    keys::{
-        authority,
-        cluster_key::ClusterKey,
-        own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY, OwnCertificates},
-    },
-    raft::{self, Centre, Founding, RaftFiles, Start},
-    scoring::staleness::Staleness,
-    service::{self, Service},
-    sessions::Sessions,
 };
 
 /// How long tasks may take to end.
@@ -172,13 +171,6 @@ fn tend(disk: Disk, protected: Arc<ProtectedFiles>, tasks: &Tasks) {
     });
 }
 
-fn result_caches(tasks: &Tasks) -> Arc<service::ResultCaches> {
-    let caches = Arc::<service::ResultCaches>::default();
-    let own = caches.clone();
-    tasks.spawn_periodic("result-caches", Duration::from_mins(1), move |_| own.evict_idle());
-    caches
-}
-
 /// What the parts around Raft are built of.
 struct Core {
     centre: Centre,
@@ -235,45 +227,33 @@ fn serve(
     let watch = clock_watch::run(clock.clone(), centre.clone(), tasks.child_token());
     tasks.spawn("clock-watch", watch);
     tasks.spawn("gateway", gateway.clone().run(tasks.child_token()));
-    accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));
-    let leaders_clock = clock.clone();
-    let service = Service {
+    cluster::accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));
+    let sessions = gateway.book();
+    let deps = service::Deps {
         centre: centre.clone(),
         gateway,
         cluster_key: cluster_key.clone(),
-        clock,
+        clock: clock.clone(),
         certificates,
-        gauges: service::Gauges::register(&metrics),
-        staleness: Staleness::new(centre.clone(), cluster_key.clone()),
         metrics,
-        uploads: Arc::new(tokio::sync::Semaphore::new(settings.ops.uploads_max)),
         uploads_max: settings.ops.uploads_max,
-        caches: Arc::default(),
-        result_caches: result_caches(tasks),
-        limits: Arc::default(),
-        own_url: own_url.as_str().into(),
+        own_url,
     };
-    let router = http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));
+    let service = Service::start(deps, tasks);
+    let router = ops_http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));
     tasks.spawn("ops", listener.serve(router, tasks.child_token()));
     console::start(&service, &settings.console, &settings.ops, page, tasks);
-    let portals = service::PortalSync::new(service.clone());
-    tasks.spawn("portal-sync", portals.run(tasks.child_token()));
     tasks.spawn(
         "backup-watch",
         backup_watch::run(centre.clone(), data.to_owned(), tasks.child_token()),
     );
-    let sheets = crate::sheets::Sheets {
-        centre: centre.clone(),
-        cluster_key: cluster_key.clone(),
-    };
-    tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
     let leader_tasks = LeaderTasks {
         centre,
         cluster_key,
-        clock: leaders_clock,
+        clock,
     };
     tasks.spawn("leader-duties", leader_tasks.run(tasks.child_token()));
-    service.gateway.book()
+    sessions
 }
 
 impl Running {

@@ -3,11 +3,12 @@
 
 use std::path::{Path, PathBuf};
 
+use cluster::{gateway::GatewaySettings, raft::RaftSettings};
+use console::ConsoleSettings;
 use daemon::{LogSettings, Settings, SettingsError};
+use ops_http::OpsSettings;
 use serde::{Deserialize, Serialize};
 use store::disk::Reserve;
-
-use crate::{console::ConsoleSettings, gateway::GatewaySettings, http::OpsSettings, raft::RaftSettings};
 
 /// The file in the data directory.
 pub const CONFIG_FILE: &str = "coordinator.toml";

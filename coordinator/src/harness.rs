@@ -8,7 +8,6 @@ use std::{
     time::Duration,
 };
 
-use bytes::Bytes;
 use daemon::{CancellationToken, SystemClock};
 use ed25519_dalek::SigningKey;
 use link::{Connection, Endpoint, Expect, Fingerprint, Guests, Identity, Limits, PrivateKey, join_connect};
@@ -16,72 +15,21 @@ use ops_api::{JoinTokenMade, context_file::ContextFile};
 use protocol::{
     frame::{EncodedRecord, Frame, FrameBuilder},
     hash::Hash,
-    ids::{AttemptKey, DistrictId, ItemNo, LogId, NodeId, PaperId, PaperRef, PaperVersion, Sequence},
-    outline::{ItemOutline, Outline, ResponseKind},
+    ids::{AttemptKey, LogId, NodeId, Sequence},
     record::{Event, Record},
     time::{Instant, When},
     wire::join::{JoinAnswer, JoinRequest, JoinToken, Joined, Newcomer},
 };
 use serde::de::DeserializeOwned;
-use state::{Command, NewSitting};
 
 use crate::{
     app::{self, Running},
-    cli, config,
-    config::{CoordinatorSettings, Overrides},
+    cli,
+    config::{self, CoordinatorSettings, Overrides},
 };
 
 /// Longer than any step takes on a busy machine.
 pub(crate) const LONG: Duration = Duration::from_secs(30);
-
-/// The paper that [`paper`] publishes in a new cluster.
-pub(crate) const PAPER: PaperRef = PaperRef {
-    paper: PaperId(1),
-    version: PaperVersion(1),
-};
-
-/// What publishes the cluster's first paper, of so many choices. Nobody can open it.
-pub(crate) fn paper(items: u16) -> [Command; 2] {
-    let sealed = Bytes::from_static(b"sealed");
-    let blob = Hash::blake3(&sealed);
-    let item = |no| {
-        let kind = ResponseKind::Choice { options: 4 };
-        (ItemNo(no), ItemOutline { no: ItemNo(no), kind })
-    };
-    let publish = Command::PublishPaper {
-        paper: None,
-        title: "Sealed".into(),
-        blob,
-        bytes: sealed.len() as u32,
-        outline: Outline {
-            paper: PAPER,
-            items: (1..=items).map(item).collect(),
-        },
-        wrapped_key: vec![7; 60],
-        wrapped_answer_key: vec![8; 60],
-    };
-    let put = Command::PutBlob {
-        hash: blob,
-        offset: 0,
-        total: sealed.len() as u32,
-        bytes: sealed,
-    };
-    [put, publish]
-}
-
-/// What plans an exam with it in the first district, also one that was over long ago.
-pub(crate) fn sitting(title: &str, opens: Instant, closes: Instant) -> Command {
-    Command::CreateSitting(NewSitting {
-        title: title.to_owned(),
-        paper: PAPER,
-        opens,
-        closes,
-        duration_ms: 5_000,
-        districts: vec![DistrictId(1)],
-        batch: String::new(),
-        order_secret: Hash::ZERO,
-    })
-}
 
 pub(crate) struct Cluster {
     pub(crate) directory: tempfile::TempDir,
@@ -418,43 +366,4 @@ impl Node {
         self.prev = frame.hash();
         frame
     }
-}
-
-/// Scores of a paper of ten questions for these candidates.
-pub(crate) fn scores(sitting: protocol::ids::SittingId, candidates: impl Iterator<Item = u32>) -> Command {
-    let row = |number: u32| state::ScoreRow {
-        candidate: protocol::ids::CandidateId(number),
-        total: "7".into(),
-        max: "10".into(),
-        digest: Hash::blake3(&number.to_be_bytes()),
-        right: 7,
-        wrong: 3,
-        omitted: 0,
-        review: 0,
-        items: vec![1; 50].into(),
-    };
-    Command::RecordScores {
-        sitting,
-        key_version: protocol::ids::KeyVersion(1),
-        policy: protocol::merge::LatePolicy::InTimeOnly,
-        scores: candidates.map(row).collect(),
-        last: true,
-    }
-}
-
-/// Candidates of the first district.
-pub(crate) fn candidates(
-    numbers: impl Iterator<Item = u32>,
-    batch: &str,
-) -> Vec<protocol::roster::Candidate> {
-    let candidate = |number| protocol::roster::Candidate {
-        id: protocol::ids::CandidateId(number),
-        district: DistrictId(1),
-        name: format!("Candidate {number}"),
-        roll: format!("R{number}"),
-        batch: batch.into(),
-        extra_permille: 0,
-        code_hash: Hash::ZERO,
-    };
-    numbers.map(candidate).collect()
 }

@@ -68,7 +68,7 @@ fn every_message_has_its_row_and_every_row_its_tests() {
         messages("protocol/src/wire/centre.rs", "centre", "Open"),
         messages("protocol/src/wire/centre.rs", "centre", "Up"),
         messages("protocol/src/wire/peer.rs", "peer", "Open"),
-        messages("coordinator/src/raft/message.rs", "raft", "PeerRequest"),
+        messages("coordinator/cluster/src/raft/message.rs", "raft", "PeerRequest"),
         [
             "probe::Probe",
             "join::JoinRequest",

@@ -18,28 +18,29 @@ fn lines_with(path: &Path, words: &[&str]) -> Vec<String> {
 
 fn in_module(module: &str, words: &[&str]) -> Vec<String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(module);
-    [
-        lines_with(&folder.with_extension("rs"), words),
-        lines_with(&folder, words),
-    ]
-    .concat()
+    let mut found = lines_with(&folder, words);
+    // A crate's root lies within its folder, and a module's beside it.
+    if !folder.ends_with("src") {
+        found.extend(lines_with(&folder.with_extension("rs"), words));
+    }
+    found
 }
 
 #[test]
 fn neither_service_uses_http_types_and_the_centres_names_no_command() {
     let http = ["axum::", "hyper::", "http::", "reqwest::"];
     assert_eq!(in_module("node/src/service", &http), [""; 0]);
-    assert_eq!(in_module("coordinator/src/service", &http), [""; 0]);
-    assert_eq!(in_module("coordinator/src/service", &["parikshactl"]), [""; 0]);
-    assert!(!in_module("coordinator/src/http", &http).is_empty());
-    assert!(!in_module("coordinator/src/http", &["parikshactl"]).is_empty());
+    assert_eq!(in_module("coordinator/service/src", &http), [""; 0]);
+    assert_eq!(in_module("coordinator/service/src", &["parikshactl"]), [""; 0]);
+    assert!(!in_module("coordinator/http/src", &http).is_empty());
+    assert!(!in_module("coordinator/http/src", &["parikshactl"]).is_empty());
 }
 
 #[test]
 fn the_console_reaches_the_state_only_through_operations() {
     assert_eq!(
         in_module(
-            "coordinator/src/console",
+            "coordinator/console/src",
             &["state::", "service.centre", "raft::"]
         ),
         [""; 0]

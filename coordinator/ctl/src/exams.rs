@@ -14,8 +14,12 @@ use ops_api::operations::exams::{
 pub(super) use self::arguments::ExamCommand;
 use self::arguments::{AllotOptions, Among, ExportOptions, SebOptions};
 use super::{
-    client, client::Client, closings, closings::ClosingCommand, failure::Failure, files::NewFile,
-    output::Output, publications, results, table_file,
+    client::{self, Client},
+    closings::{self, ClosingCommand},
+    failure::Failure,
+    files::NewFile,
+    output::Output,
+    publications, results, table_file,
 };
 
 pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) -> Result<(), Failure> {

@@ -7,7 +7,7 @@ pub(crate) mod view;
 
 use std::path::Path;
 
-use lists::{numbers_file, numbers_file::Numbers};
+use lists::numbers_file::{self, Numbers};
 use ops_api::{
     Decided, InputError, Operation,
     operations::results::{

@@ -22,10 +22,7 @@ use import::{
     },
     template,
 };
-use lists::{
-    roster_file,
-    roster_file::{Registrations, RosterFile},
-};
+use lists::roster_file::{self, Registrations, RosterFile};
 use ops_api::{
     Concerned, InputError, NamesCorrected, Operation, PastSitting, RosterChunk, RosterTaken,
     operations::districts::{ImportRoster, ListDistricts, PreviewRoster},

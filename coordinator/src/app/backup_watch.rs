@@ -5,11 +5,12 @@ use std::{
     time::{Duration, UNIX_EPOCH},
 };
 
+use cluster::raft::Centre;
 use daemon::CancellationToken;
 use protocol::time::Instant;
 use state::Command;
 
-use crate::{data_dir::BACKUP_MARK, raft::Centre};
+use crate::data_dir::BACKUP_MARK;
 
 const EVERY: Duration = Duration::from_secs(5);
 

@@ -3,12 +3,11 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
+use cluster::{clock::CentreClock, raft::Centre};
 use daemon::{CancellationToken, Clock};
 use futures::future::join_all;
 use protocol::ids::CoordinatorId;
 use tokio::time::{MissedTickBehavior, interval};
-
-use crate::{clock::CentreClock, raft::Centre};
 
 /// How often the others are asked: a jump is on the status page well within five seconds.
 const EVERY: Duration = Duration::from_secs(2);

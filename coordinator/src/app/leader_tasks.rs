@@ -5,6 +5,14 @@
 
 use std::time::Duration;
 
+use cluster::{
+    clock::CentreClock,
+    keys::{
+        cluster_key::ClusterKey,
+        paper_key::{make_check, paper_key},
+    },
+    raft::Centre,
+};
 use daemon::{CancellationToken, Clock};
 use protocol::{
     ids::{DistrictId, SittingId},
@@ -15,15 +23,6 @@ use state::{
     Command, State, SubjectCommand,
     retirement::RetirementCommand,
     sites::{GATES_PER_COMMAND_MAX, SiteCommand},
-};
-
-use crate::{
-    clock::CentreClock,
-    keys::{
-        cluster_key::ClusterKey,
-        paper_key::{make_check, paper_key},
-    },
-    raft::Centre,
 };
 
 /// How often it looks whether a paper's time has come: far within the two seconds in which a release must arrive.

@@ -4,13 +4,7 @@
 use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result};
-use daemon::CancellationToken;
-use ops_api::context_file::ContextFile;
-use protocol::{feed::CoordinatorEntry, wire::join::Newcomer};
-use state::{Command, LEVEL, State};
-
-use crate::{
-    data_dir::{founding_file, lost_file},
+use cluster::{
     keys::{
         authority,
         cluster_key::{ClusterKey, Secret},
@@ -19,6 +13,12 @@ use crate::{
     },
     raft::{Centre, ProposeError},
 };
+use daemon::CancellationToken;
+use ops_api::context_file::ContextFile;
+use protocol::{feed::CoordinatorEntry, wire::join::Newcomer};
+use state::{Command, LEVEL, State};
+
+use crate::data_dir::{founding_file, lost_file};
 
 /// How often it looks: nothing here is urgent, and a look is cheap.
 const EVERY: Duration = Duration::from_secs(1);

@@ -7,15 +7,14 @@ use std::{
     time::Duration,
 };
 
-use daemon::{CancellationToken, Clock};
-use protocol::time::Instant;
-use store::whole_file;
-
-use crate::{
+use cluster::{
     clock::CentreClock,
     raft::Centre,
     sessions::{SessionSnapshot, Sessions},
 };
+use daemon::{CancellationToken, Clock};
+use protocol::time::Instant;
+use store::whole_file;
 
 const FILE: &str = "nodes.json";
 

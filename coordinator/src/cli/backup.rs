@@ -8,6 +8,10 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail, ensure};
+use cluster::{
+    keys::{authority, backup_file, cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
+    raft::{self, RaftSettings, Restored},
+};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Authorities, Limits, TrustAnchor};
 use ops_api::{context_file::ContextFile, operations::monitoring::GetBackup};
@@ -21,11 +25,7 @@ use super::{
     recover,
     setup::{self, Reached},
 };
-use crate::{
-    data_dir::BACKUP_MARK,
-    keys::{authority, backup_file, cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
-    raft::{self, RaftSettings, Restored},
-};
+use crate::data_dir::BACKUP_MARK;
 
 const NOT_IN_IT: &str = "It holds neither the cluster key nor ops.json. Without the key it cannot be opened: keep both in a safe, apart from it.";
 

@@ -4,10 +4,12 @@
 use std::{fs, path::Path};
 
 use anyhow::{Result, ensure};
+use cluster::keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Identity, IdentityError, TrustAnchor};
 use ops_api::{AlarmKind, HostStatus, Status};
 use protocol::{time::Instant, wire::renewal::days_until};
+use service::RECOMMENDED_COORDINATORS;
 use upkeep::{
     Finding, Findings, Package, block_on,
     bundle::{self, Bundle},
@@ -16,12 +18,7 @@ use upkeep::{
 };
 
 use super::{Run, local_client};
-use crate::{
-    config::CoordinatorSettings,
-    data_dir::BACKUP_MARK,
-    keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
-    service::RECOMMENDED_COORDINATORS,
-};
+use crate::{config::CoordinatorSettings, data_dir::BACKUP_MARK};
 
 const PACKAGE: Package = Package::COORDINATOR;
 

@@ -4,6 +4,10 @@
 use std::path::PathBuf;
 
 use anyhow::Result;
+use cluster::keys::{
+    authority,
+    cluster_key::{ClusterKey, Secret},
+};
 use daemon::{Clock, SystemClock, stdout};
 use link::{CertificateAuthority, Identity, PeerName, PrivateKey, Validity};
 use ops_api::{
@@ -14,13 +18,7 @@ use protocol::{hash::Hash, time::Instant};
 use state::Command;
 
 use super::place::Place;
-use crate::{
-    data_dir::founding_file,
-    keys::{
-        authority,
-        cluster_key::{ClusterKey, Secret},
-    },
-};
+use crate::data_dir::founding_file;
 
 /// The Raft id of a cluster's founder.
 const FOUNDER: u64 = 1;

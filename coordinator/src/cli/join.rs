@@ -4,6 +4,7 @@
 use std::{path::PathBuf, slice};
 
 use anyhow::{Context, Result, bail};
+use cluster::keys::cluster_key::ClusterKey;
 use link::{Fingerprint, Identity, Joining, Limits, PeerName, PrivateKey, join_connect};
 use protocol::wire::{
     invitation::Invitation,
@@ -11,7 +12,7 @@ use protocol::wire::{
 };
 
 use super::place::Place;
-use crate::{data_dir::members_file::MembersFile, keys::cluster_key::ClusterKey};
+use crate::data_dir::members_file::MembersFile;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Join {

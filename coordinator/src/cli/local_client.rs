@@ -1,4 +1,4 @@
-//! The client with which commands ask the coordinator that runs on this machine; `service::cluster::host` answers.
+//! The client with which commands ask the coordinator that runs on this machine; `service::machines::host` answers.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -6,11 +6,12 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
+use cluster::keys::own_certificates::IDENTITY_DIRECTORY;
 use link::Identity;
 use ops_api::{HostStatus, Operation, ProblemBody, operations::monitoring::GetHostStatus};
+use service::host_token;
 
 use super::Run;
-use crate::{keys::own_certificates::IDENTITY_DIRECTORY, service::host_token};
 
 /// How long it may be silent: the rows of years are read before a backup begins.
 const SILENCE_MAX: Duration = Duration::from_mins(2);

@@ -3,11 +3,10 @@
 use std::{path::PathBuf, str::FromStr};
 
 use anyhow::{Context, Result, bail};
+use cluster::{keys::own_certificates::IDENTITY_DIRECTORY, raft};
 use daemon::{Clock, SystemClock, machine::OwnData, telemetry};
 use link::{Identity, PeerName};
 use protocol::{ids::CoordinatorId, time::Instant};
-
-use crate::{keys::own_certificates::IDENTITY_DIRECTORY, raft};
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Moved {

@@ -3,16 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
+use cluster::keys::{
+    authority,
+    own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY},
+};
 use link::PrivateKey;
 use store::whole_file;
 
-use crate::{
-    config::{self, CONFIG_FILE},
-    keys::{
-        authority,
-        own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY},
-    },
-};
+use crate::config::{self, CONFIG_FILE};
 
 /// The arguments that `init` and `join` share.
 #[derive(Debug, clap::Args)]

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
+use cluster::{keys::own_certificates::IDENTITY_DIRECTORY, raft};
 use daemon::{machine::OwnData, telemetry};
 use link::{Identity, PeerName};
 use protocol::ids::CoordinatorId;
@@ -11,8 +12,6 @@ use super::Run;
 use crate::{
     config::CoordinatorSettings,
     data_dir::{lost_file, members_file::MembersFile},
-    keys::own_certificates::IDENTITY_DIRECTORY,
-    raft,
 };
 
 /// What it costs; said before anything is done.

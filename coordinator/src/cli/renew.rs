@@ -1,13 +1,7 @@
 //! `pariksha-coordinator renew`: new certificates for a coordinator that does not run, from its own copy of the cluster's CA.
 
 use anyhow::{Error, Result, ensure};
-use daemon::{Clock, SystemClock, machine::OwnData, telemetry};
-use link::{Identity, LEAF_VALIDITY, PeerName};
-use protocol::time::Instant;
-
-use super::Run;
-use crate::{
-    config::{self, CoordinatorSettings},
+use cluster::{
     keys::{
         authority,
         cluster_key::ClusterKey,
@@ -15,6 +9,12 @@ use crate::{
     },
     raft,
 };
+use daemon::{Clock, SystemClock, machine::OwnData, telemetry};
+use link::{Identity, LEAF_VALIDITY, PeerName};
+use protocol::time::Instant;
+
+use super::Run;
+use crate::config::{self, CoordinatorSettings};
 
 pub(super) fn run(run: &Run) -> Result<()> {
     let directory = run.data.join(IDENTITY_DIRECTORY);

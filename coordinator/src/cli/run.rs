@@ -3,6 +3,7 @@
 use std::{path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result};
+use cluster::raft::RaftFiles;
 use daemon::{
     CancellationToken, Clock, Hangup, LivenessProbe, Service, Signals, SystemClock,
     machine::{OwnData, raise_open_files},
@@ -16,7 +17,6 @@ use super::Run;
 use crate::{
     app,
     config::{self, CoordinatorSettings},
-    raft::RaftFiles,
 };
 
 /// What the operating system says of a full disk, wherever the words have been since.

@@ -9,6 +9,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail, ensure};
+use cluster::keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY};
 use daemon::stdout;
 use link::{Fingerprint, Limits, TrustAnchor};
 use ops_api::context_file::{ContextFile, INSTALLED_CONTEXT};
@@ -30,10 +31,7 @@ use super::{
     local_client,
     place::Place,
 };
-use crate::{
-    config::CoordinatorSettings,
-    keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
-};
+use crate::config::CoordinatorSettings;
 
 const PACKAGE: Package = Package::COORDINATOR;
 

@@ -2,10 +2,10 @@
 
 use std::os::unix::fs::PermissionsExt;
 
+use cluster::keys::cluster_key::ClusterKey;
 use ops_api::context_file::ContextFile;
 
 use super::*;
-use crate::keys::cluster_key::ClusterKey;
 
 #[test]
 fn init_makes_a_private_data_directory_once() {

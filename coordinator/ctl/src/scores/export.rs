@@ -14,8 +14,7 @@ use export::{
 use ops_api::{
     ScoreSetRow, ScoreWarning,
     operations::{logs::GetCluster, scores::ExportTable},
-    tables,
-    tables::Table,
+    tables::{self, Table},
 };
 
 use super::{

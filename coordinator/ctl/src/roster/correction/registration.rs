@@ -3,16 +3,12 @@
 use std::{collections::BTreeMap, path::Path};
 
 use export::access_codes;
-use lists::{
-    application_file,
-    application_file::{Code, Known},
-};
+use lists::application_file::{self, Code, Known};
 use ops_api::{
     InputError, NameCorrection,
     operations::{
         candidates::CandidateRecord,
-        registrations,
-        registrations::{CorrectRegistration, Corrected},
+        registrations::{self, CorrectRegistration, Corrected},
     },
 };
 use protocol::roster::access_code;

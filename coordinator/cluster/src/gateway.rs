@@ -1,0 +1,326 @@
+//! Where nodes meet the centre: frames in; feed, blobs and frames out; joining. Nodes dial, nothing here dials out.
+//!
+//! Each stream of a node's link is served by its own file and its own task; what a node may ask for follows from the name
+//! in its certificate and its site in the state, never from what it says.
+
+pub mod access;
+mod blob;
+mod feed;
+mod frames;
+mod heads;
+mod introduction;
+mod join;
+mod lost;
+mod metrics;
+mod place;
+mod pool;
+mod probe;
+mod renewal;
+mod ship;
+mod throttle;
+mod web;
+mod whereabouts;
+
+use std::{sync::Arc, time::Duration};
+
+use daemon::{CancellationToken, Clock, Metrics, rate_limiter::RateLimiter};
+use futures::{FutureExt, future::BoxFuture};
+use link::{Connection, FramedStream, Guest, Silent, StreamError};
+use protocol::{
+    feed::EXAMS_SINCE,
+    ids::{NodeId, Revision},
+    time::Instant,
+    wire::centre::{HEALTH_SINCE, Open},
+};
+use serde::{Deserialize, Serialize};
+use tokio::{
+    sync::{Mutex, watch},
+    task::JoinSet,
+};
+
+use crate::{
+    clock::{CentreClock, ClockReading},
+    keys::cluster_key::ClusterKey,
+    raft::Centre,
+    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession, Sessions, visitors::Visitors},
+};
+use metrics::{Counted, GatewayMetrics};
+pub use ship::entries;
+
+/// How often it is looked whether a linked node is still a member.
+const STILL_MEMBER_EVERY: Duration = Duration::from_secs(1);
+
+/// What a node is told that was removed.
+const REMOVED: &str = "this node was removed from the cluster; join the machine with a new token";
+
+/// What nodes may do.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct GatewaySettings {
+    /// Streams of one link that are served at once; a node uses a handful. Default 32.
+    pub streams_max: usize,
+    /// How long a node's link may be silent while a stream's first message is due, or one waits to be taken. Default 10 s.
+    pub stream_timeout_ms: u64,
+    /// How often an idle feed says that nothing is new. Default 2 s.
+    pub feed_idle_ms: u64,
+    /// Batches of frames of one stream that wait for Raft; further ones are refused as "busy". Default 16.
+    pub batches_max: usize,
+    /// The most that this coordinator sends of sealed papers, to all nodes together; 0 is no limit. Default 50.
+    pub paper_mbit_per_second: u32,
+}
+
+impl Default for GatewaySettings {
+    fn default() -> Self {
+        Self {
+            streams_max: 32,
+            stream_timeout_ms: 10_000,
+            feed_idle_ms: 2_000,
+            batches_max: 16,
+            paper_mbit_per_second: 50,
+        }
+    }
+}
+
+/// Serves nodes and newcomers. Clones share everything.
+#[derive(Clone)]
+pub struct Gateway {
+    inner: Arc<Inner>,
+}
+
+struct Inner {
+    centre: Centre,
+    sessions: Sessions,
+    cluster_key: ClusterKey,
+    clock: CentreClock,
+    settings: GatewaySettings,
+    metrics: GatewayMetrics,
+    pool: pool::Pool,
+    pieces: blob::Pieces,
+    throttle: throttle::Throttle,
+    /// Counts each node's questions for [`whereabouts`].
+    questions: RateLimiter<NodeId>,
+    /// The state's revision. Feeds wait for this, and not for each entry: most entries are frames, which concern no feed.
+    revision: watch::Sender<Revision>,
+    /// When it was proved last that this coordinator is up to date, or not.
+    proved: Mutex<Option<(tokio::time::Instant, bool)>>,
+}
+
+/// Why a stream of a node ended. The link goes on; the node opens another stream.
+#[derive(Debug, thiserror::Error)]
+enum ServeError {
+    #[error(transparent)]
+    Stream(#[from] StreamError),
+    #[error("the node took or sent nothing for too long")]
+    Timeout(#[from] Silent),
+    #[error("the node ended the stream before it said what it is for")]
+    Nothing,
+}
+
+impl Gateway {
+    /// A gateway in front of the centre.
+    pub fn new(
+        centre: Centre,
+        cluster_key: ClusterKey,
+        clock: CentreClock,
+        settings: GatewaySettings,
+        metrics: &Metrics,
+    ) -> Self {
+        let sessions = Sessions::default();
+        let inner = Inner {
+            centre,
+            sessions,
+            cluster_key,
+            clock,
+            throttle: throttle::Throttle::new(settings.paper_mbit_per_second),
+            settings,
+            metrics: GatewayMetrics::register(metrics),
+            pool: pool::Pool::new(),
+            pieces: blob::Pieces::default(),
+            questions: RateLimiter::new(60_000),
+            revision: watch::Sender::default(),
+            proved: Mutex::default(),
+        };
+        Self {
+            inner: Arc::new(inner),
+        }
+    }
+
+    /// Does what all links share, until the token is cancelled. Without it, no frames are taken.
+    pub async fn run(self, stop: CancellationToken) {
+        let inner = &self.inner;
+        let follow_revision = async {
+            let mut applied = inner.centre.applied();
+            while applied.changed().await.is_ok() {
+                let now = inner.centre.read(state::State::revision);
+                inner
+                    .revision
+                    .send_if_modified(|known| std::mem::replace(known, now) != now);
+            }
+        };
+        stop.run_until_cancelled(futures::future::join(
+            follow_revision,
+            inner.pool.run(&inner.centre),
+        ))
+        .await;
+    }
+
+    /// Where it notes what nodes say.
+    pub fn book(&self) -> Sessions {
+        self.inner.sessions.clone()
+    }
+
+    fn now(&self) -> Instant {
+        Instant(self.inner.clock.wall_ms())
+    }
+
+    fn stream_timeout(&self) -> Duration {
+        Duration::from_millis(self.inner.settings.stream_timeout_ms)
+    }
+
+    async fn serve_node(self, node: NodeId, connection: Connection) {
+        if self.inner.centre.read(|state| state.has_left(node)) {
+            tracing::warn!(%node, remote = %connection.remote_address(), "a node that was removed is sent away");
+            return connection.dismiss(REMOVED);
+        }
+        let is_unknown = access::district_of(&self.inner.centre, node).is_none();
+        let opened = if is_unknown {
+            self.take_back(node, &connection).await
+        } else {
+            Some(Vec::new())
+        };
+        let Some(opened) = opened else {
+            tracing::warn!(%node, "a node that is not registered here is sent away");
+            connection.close(
+                "this node is not registered at the centre yet; dial again, or join it with a new token",
+            );
+            return;
+        };
+        let _open = self.inner.sessions.opened(node, self.now());
+        let _counted = Counted::one(&self.inner.metrics.links);
+        tracing::info!(%node, remote = %connection.remote_address(), "a node is linked");
+        let mut streams = JoinSet::new();
+        let version = connection.protocol_version();
+        if version < HEALTH_SINCE {
+            // It may have gone back to an earlier program: what the later one said is not kept true.
+            self.inner.sessions.set_health(node, None, self.now());
+        }
+        if version < EXAMS_SINCE {
+            self.inner.sessions.set_preparation(node, None, self.now());
+        }
+        for (open, stream) in opened {
+            streams.spawn(self.clone().serve_opened(node, version, open, stream));
+        }
+        let mut looks = tokio::time::interval(STILL_MEMBER_EVERY);
+        let mut traffic = connection.progress().traffic();
+        loop {
+            tokio::select! {
+                Some(_ended) = streams.join_next() => {}
+                _ = looks.tick() => {
+                    if access::district_of(&self.inner.centre, node).is_none() {
+                        tracing::warn!(%node, "a node was removed");
+                        return connection.dismiss(REMOVED);
+                    }
+                    // On a slow line the node's reports wait behind its frames.
+                    let before = std::mem::replace(&mut traffic, connection.progress().traffic());
+                    if traffic.since(before).is_transfer() {
+                        self.inner.sessions.transferred(node, self.now());
+                    }
+                }
+                stream = connection.accept_stream() => match stream {
+                    Ok(stream) if streams.len() < self.inner.settings.streams_max => {
+                        streams.spawn(self.clone().serve_stream(node, version, stream));
+                    }
+                    Ok(_refused_by_dropping) => {
+                        tracing::warn!(%node, "a node has too many streams open; one is refused");
+                    }
+                    Err(reason) => {
+                        tracing::info!(%node, %reason, "a node's link ended");
+                        return;
+                    }
+                },
+            }
+        }
+    }
+
+    /// `version` is that of the protocol on the node's link.
+    async fn serve_stream(self, node: NodeId, version: u16, mut stream: FramedStream) {
+        match self.first_message(&mut stream).await {
+            Ok(open) => self.serve_opened(node, version, open, stream).await,
+            Err(error) => tracing::debug!(%node, %error, "a node's stream ended"),
+        }
+    }
+
+    async fn serve_opened(self, node: NodeId, version: u16, open: Open, stream: FramedStream) {
+        let served = match open {
+            Open::Ship => self.ship(node, stream).await,
+            Open::Feed { after } => self.feed(node, after, version, stream).await,
+            Open::Follow(held) => self.follow(node, held, version, stream).await,
+            Open::Blob { hash, offset } => self.blob(hash, offset, stream).await,
+            Open::Frames { log, from } => self.frames(node, log, from, stream).await,
+            Open::Logs => self.logs(node, stream).await,
+            // It is known.
+            Open::Introduce(_) | Open::IntroduceAt(_) => Ok(()),
+            Open::Whereabouts { candidate, code_hash } => {
+                self.whereabouts(node, (candidate, code_hash), stream).await
+            }
+            Open::Move(place) => self.move_node(node, *place, stream).await,
+            Open::Certificates(used) => self.note_certificates(node, used, stream).await,
+            Open::WebRequest(request) => self.note_web_request(node, request, stream).await,
+            Open::LostChange(change) => self.note_lost_change(node, *change, stream).await,
+            Open::Lost(sittings) => {
+                self.note_lost(node, sittings).await;
+                Ok(())
+            }
+        };
+        match served {
+            Ok(()) | Err(ServeError::Stream(StreamError::Closed(_))) => {}
+            Err(error) => tracing::debug!(%node, %error, "a node's stream ended"),
+        }
+    }
+
+    async fn first_message(&self, stream: &mut FramedStream) -> Result<Open, ServeError> {
+        let first = stream
+            .progress()
+            .timeout(self.stream_timeout(), stream.recv_message())
+            .await??;
+        first.ok_or(ServeError::Nothing)
+    }
+
+    /// Sends a message to a node. A node that stands still holds nothing; one on a slow line has all the time that it needs.
+    async fn send(&self, stream: &mut FramedStream, message: &impl Serialize) -> Result<(), ServeError> {
+        Ok(stream
+            .progress()
+            .timeout(self.stream_timeout(), stream.send_message(message))
+            .await??)
+    }
+}
+
+impl Visitors for Gateway {
+    fn node(&self, node: NodeId, connection: Connection) -> BoxFuture<'static, ()> {
+        self.clone().serve_node(node, connection).boxed()
+    }
+
+    fn guest(&self, guest: Guest) -> BoxFuture<'static, ()> {
+        self.clone().serve_guest(guest).boxed()
+    }
+
+    fn sessions(&self) -> Vec<NodeSession> {
+        self.inner.sessions.list()
+    }
+
+    fn clock(&self) -> ClockReading {
+        self.inner.clock.reading()
+    }
+
+    fn not_ready(&self) -> Vec<NodeReasons> {
+        self.inner.sessions.reasons()
+    }
+
+    fn health(&self) -> Vec<NodeHealth> {
+        self.inner.sessions.health()
+    }
+
+    fn preparations(&self) -> Vec<NodePreparation> {
+        self.inner.sessions.preparations()
+    }
+}

@@ -1,0 +1,196 @@
+//! A feed stream: what the node's site must know and the node does not hold, then every change as it is applied here, and a
+//! sign of life while nothing changes.
+//!
+//! A node may hold what the centre has not: the centre was put back from an older copy, and its revisions say something else
+//! now. So the node's documents are compared with those here, once this coordinator is known to be up to date; until then the
+//! node gets what is newer and keeps what it has.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use link::FramedStream;
+use protocol::{
+    feed::{BUNDLES_SINCE, Document, DocumentKey, FeedEntry, HeldDocument},
+    ids::{NodeId, Revision},
+    site::Site,
+    wire::centre::FeedMessage,
+};
+use state::retirement::Audience;
+use tokio::time::{Instant, timeout};
+
+use super::{Gateway, ServeError, access};
+
+/// Documents that are read from the state at once. A page of the roster is the largest, under 300 KB.
+const DOCUMENTS_MAX: usize = 16;
+
+/// Changes that follow each other quickly are sent together. Far below the second in which a change must be on its way.
+const GATHER: Duration = Duration::from_millis(50);
+
+/// How long it may take to know whether this coordinator is up to date.
+const CERTAIN_WITHIN: Duration = Duration::from_secs(2);
+
+/// How long a proof that this coordinator is up to date is good.
+const PROVED_FOR: Duration = Duration::from_secs(1);
+
+/// So long after an exam, its nodes have delivered it and had their documents compared.
+const SETTLED_AFTER_MS: i64 = 30 * 86_400_000;
+
+impl Gateway {
+    pub(super) async fn follow(
+        self,
+        node: NodeId,
+        held: Vec<HeldDocument>,
+        version: u16,
+        mut stream: FramedStream,
+    ) -> Result<(), ServeError> {
+        if !self.inner.centre.is_up_to_date(CERTAIN_WITHIN).await {
+            let after = held.iter().map(|one| one.revision).max().unwrap_or_default();
+            let uncertain = self.clone().feed(node, after, version, stream);
+            return tokio::select! {
+                ended = uncertain => ended,
+                // The node asks again, and then its documents are compared.
+                () = self.is_certain() => Ok(()),
+            };
+        }
+        let Some(site) = access::site_of(&self.inner.centre, node) else {
+            return Ok(());
+        };
+        let lost = self.lost_editions(node, &held);
+        let serving = async {
+            let after = self.send_differences(site, held, version, &mut stream).await?;
+            self.clone().feed(node, after, version, stream).await
+        };
+        // The feed does not wait for the note, which may have to wait for the end of an upgrade.
+        tokio::select! {
+            ended = serving => ended,
+            never = self.note_lost_editions(node, lost) => match never {},
+        }
+    }
+
+    async fn is_certain(&self) {
+        while !self.inner.centre.is_up_to_date(CERTAIN_WITHIN).await {
+            tokio::time::sleep(CERTAIN_WITHIN).await;
+        }
+    }
+
+    /// Sends what the node lacks or holds otherwise, and names what it holds beside that. Gives the revision up to which the
+    /// node has all then.
+    async fn send_differences(
+        &self,
+        site: Site,
+        held: Vec<HeldDocument>,
+        version: u16,
+        stream: &mut FramedStream,
+    ) -> Result<Revision, ServeError> {
+        let centre = &self.inner.centre;
+        let mut held: BTreeMap<DocumentKey, HeldDocument> =
+            held.into_iter().map(|one| (one.key, one)).collect();
+        let audience = Audience::on_link(site, version);
+        let (mut index, current) = centre.read(|state| {
+            // The node keeps these until its logs of them are gone, and must not take them for lost.
+            if let Some(Document::Retired(retired)) = state.document_for(audience, DocumentKey::Retired) {
+                held.retain(|key, _| !retired.covers(*key));
+            }
+            (state.feed_index_for(audience), state.revision())
+        });
+        index.sort_unstable();
+        let settled =
+            centre.read(|state| state.settled_pages(site, &held, self.now().plus_ms(-SETTLED_AFTER_MS)));
+        for (revision, key) in index {
+            let held = held.remove(&key);
+            if settled.contains(&key) && held.is_some_and(|held| held.revision == revision) {
+                continue;
+            }
+            tokio::task::yield_now().await;
+            // One at a time: applying waits while the state is read.
+            let Some(document) = centre.read(|state| state.document_for(audience, key)) else {
+                continue;
+            };
+            if document.since() > version {
+                continue;
+            }
+            let entry = FeedEntry { revision, document };
+            if held != Some(HeldDocument::of(&entry)) {
+                let instead = FeedMessage::Instead(Box::new(entry));
+                self.send(stream, &instead).await?;
+            }
+        }
+        if !held.is_empty() {
+            let gone = FeedMessage::Gone(held.into_keys().collect());
+            self.send(stream, &gone).await?;
+        }
+        Ok(current)
+    }
+
+    /// Whether a majority of the coordinators stood for what is read here a moment ago. Asked once for all feeds.
+    pub async fn is_current(&self) -> bool {
+        let mut proved = self.inner.proved.lock().await;
+        match *proved {
+            Some((at, is_so)) if at.elapsed() < PROVED_FOR => is_so,
+            _ => {
+                let is_so = self.inner.centre.may_speak(CERTAIN_WITHIN).await;
+                *proved = Some((Instant::now(), is_so));
+                is_so
+            }
+        }
+    }
+
+    pub(super) async fn feed(
+        self,
+        node: NodeId,
+        mut after: Revision,
+        version: u16,
+        mut stream: FramedStream,
+    ) -> Result<(), ServeError> {
+        let idle = Duration::from_millis(self.inner.settings.feed_idle_ms);
+        let mut revision = self.inner.revision.subscribe();
+        // When the node was last told that it has all; `None` while it has documents that came since.
+        let mut said: Option<Instant> = None;
+        loop {
+            revision.borrow_and_update();
+            let Some(site) = access::site_of(&self.inner.centre, node) else {
+                return Ok(());
+            };
+            let as_of = self.now();
+            let (entries, current) = self.inner.centre.read(|state| {
+                (
+                    state.feed(Audience::on_link(site, version), after, DOCUMENTS_MAX),
+                    state.revision(),
+                )
+            });
+            let more = !entries.is_empty();
+            for entry in entries {
+                after = after.max(entry.revision);
+                if entry.document.since() > version {
+                    // It could not be read there; a node that was updated asks for it.
+                    continue;
+                }
+                self.send(&mut stream, &FeedMessage::Entry(Box::new(entry)))
+                    .await?;
+            }
+            if more {
+                said = None;
+                continue;
+            }
+            // A node that knows more than this coordinator (which lags) keeps what it knows.
+            let up_to = after.max(current);
+            // Most changes concern other sites, and this node hears nothing of those.
+            let is_due = said.is_none_or(|at| at.elapsed() >= idle);
+            // One that is cut off from the others is silent, so that its nodes go to another.
+            if is_due && self.is_current().await {
+                if version >= BUNDLES_SINCE {
+                    self.send(&mut stream, &FeedMessage::AsOf(as_of)).await?;
+                }
+                self.send(&mut stream, &FeedMessage::UpToDate(up_to)).await?;
+                said = Some(Instant::now());
+                after = up_to;
+            }
+            let left = said.and_then(|at| idle.checked_sub(at.elapsed()));
+            if timeout(left.unwrap_or(idle.min(PROVED_FOR)), revision.changed())
+                .await
+                .is_ok()
+            {
+                tokio::time::sleep(GATHER).await;
+            }
+        }
+    }
+}

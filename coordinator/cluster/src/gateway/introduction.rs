@@ -1,0 +1,118 @@
+//! A node that this cluster gave its word for and does not know: the centre was put back from a copy that was made before the node
+//! joined. It shows that word and is taken back under its own number, before another machine gets it; what it holds is delivered.
+
+use std::time::Duration;
+
+use exams::Venue;
+use link::{Connection, FramedStream};
+use protocol::{
+    feed::NodeEntry,
+    ids::NodeId,
+    site::SiteInfo,
+    wire::centre::{HELD_SINCE, Introduction, Open},
+};
+use state::{Command, State, SubjectCommand, sites::SiteCommand};
+use tokio::time::{Instant, timeout_at};
+
+use super::{Gateway, access};
+use crate::keys::evidence;
+
+/// A node introduces itself first; another stream may overtake that, and at 16 kbit/s that one takes some seconds.
+const INTRODUCED_WITHIN: Duration = Duration::from_secs(15);
+
+/// How long this coordinator may take to learn what the leader has written.
+const KNOWN_WITHIN: Duration = Duration::from_secs(5);
+
+impl Gateway {
+    /// Takes a node back that is not registered, unless this coordinator had only to learn that it has joined. Gives the streams that
+    /// it opened meanwhile; `None` where it stays unknown.
+    pub async fn take_back(
+        &self,
+        node: NodeId,
+        connection: &Connection,
+    ) -> Option<Vec<(Open, FramedStream)>> {
+        let centre = &self.inner.centre;
+        if centre.is_up_to_date(KNOWN_WITHIN).await && access::district_of(centre, node).is_some() {
+            return Some(Vec::new());
+        }
+        if connection.protocol_version() < HELD_SINCE {
+            return None;
+        }
+        let (deadline, mut waiting) = (Instant::now() + INTRODUCED_WITHIN, Vec::new());
+        let (introduction, site) = loop {
+            let mut stream = timeout_at(deadline, connection.accept_stream())
+                .await
+                .ok()?
+                .ok()?;
+            match timeout_at(deadline, self.first_message(&mut stream))
+                .await
+                .ok()?
+                .ok()?
+            {
+                Open::Introduce(introduction) => break (*introduction, None),
+                Open::IntroduceAt(shown) => break (shown.0, Some(shown.1)),
+                other => waiting.push((other, stream)),
+            }
+        };
+        match self.register_again(node, introduction, site).await {
+            Ok(()) => {
+                tracing::warn!(%node, "a node was taken back that joined after the copy from which the centre was put back");
+                Some(waiting)
+            }
+            Err(why) => {
+                tracing::warn!(%node, why, "a node that is not registered cannot be taken back");
+                None
+            }
+        }
+    }
+
+    /// Registers a node under its old number if the cluster's endorsement and its site's key are genuine. The error says why not.
+    pub async fn register_again(
+        &self,
+        node: NodeId,
+        introduction: Introduction,
+        site: Option<SiteInfo>,
+    ) -> Result<(), String> {
+        let inner = &self.inner;
+        let keys = evidence::keys(&inner.centre, &inner.cluster_key).await;
+        let keys = keys.map_err(|error| error.to_string())?;
+        let word = introduction.word;
+        word.check(&keys.public).map_err(|fault| fault.to_string())?;
+        if word.endorsement.node != node {
+            return Err("it shows another node's word".to_owned());
+        }
+        let entry = NodeEntry {
+            id: node,
+            district: word.endorsement.district,
+            signing_key: word.endorsement.signing_key,
+            ..introduction.entry
+        };
+        let command = inner.centre.read(|state| taking_back(state, entry, site))?;
+        let taken = inner.centre.propose("coordinator", command).await;
+        taken.map_err(|error| error.to_string())?;
+        let mut applied = inner.centre.applied();
+        let known = async {
+            while access::district_of(&inner.centre, node).is_none() && applied.changed().await.is_ok() {}
+        };
+        let known = tokio::time::timeout(KNOWN_WITHIN, known).await;
+        known.map_err(|_| "this coordinator lags behind".to_owned())
+    }
+}
+
+/// The cluster's word names only the district. The site's own key proves the rest, so that a venue's node never gets the candidates of
+/// another site.
+fn taking_back(state: &State, entry: NodeEntry, shown: Option<SiteInfo>) -> Result<Command, String> {
+    let district = entry.district;
+    let is_proved = shown.as_ref().is_some_and(|info| {
+        info.site == Venue::site_named(district, &info.venue) && state.is_code_key(info.site, &info.code_key)
+    });
+    // Nodes of 0.4 have no such key.
+    let needs_proof = state.sites_in(district).any(|site| site.venue.is_some());
+    match shown.filter(|info| info.site.venue.is_some()) {
+        Some(info) if is_proved => Ok(Command::Subject(SubjectCommand::Sites(SiteCommand::TakeBack(
+            entry, info.venue,
+        )))),
+        None if is_proved || !needs_proof => Ok(Command::TakeBack { entry }),
+        Some(_) | None => Err("it does not prove which exam centre or district it serves".to_owned()),
+    }
+}

@@ -1,0 +1,194 @@
+//! The secrets of an account: its password hash, TOTP secret, invitation and sessions.
+//!
+//! Sessions and invitations are MACs under the cluster key, so every coordinator can check them and none stores them. Each covers the
+//! account's generation, and ends when that is counted up.
+
+use argon2::{Argon2, PasswordHasher, PasswordVerifier};
+use protocol::{roster, time::Instant};
+use state::{Account, State};
+use totp_rs::{Builder, Totp, TotpError};
+use unicode_normalization::UnicodeNormalization;
+
+use super::cluster_key::ClusterKey;
+
+/// How every session token begins.
+pub const SESSION_PREFIX: &str = "pks1-";
+
+/// How a session begins that also says when it was last used.
+const STAMPED_PREFIX: &str = "pkc1-";
+
+/// The length that RFC 4226 recommends.
+const TOTP_SECRET_BYTES: usize = 20;
+
+/// NFKC, so that the same text from another keyboard is the same password.
+pub fn normalise(password: &str) -> String {
+    password.nfkc().collect()
+}
+
+/// Argon2id with the crate's defaults, which are OWASP's: 19 MiB and two passes. Blocks.
+pub fn hash_password(password: &str) -> Result<String, argon2::password_hash::Error> {
+    let salt: [u8; 16] = rand::random();
+    Ok(Argon2::default()
+        .hash_password_with_salt(password.as_bytes(), &salt)?
+        .to_string())
+}
+
+/// Takes as long without a hash, so that the time does not tell which accounts exist. Blocks.
+pub fn is_password(typed: &str, hash: Option<&str>) -> bool {
+    let normal = normalise(typed);
+    // Up to level 8, a password was hashed as it was typed.
+    has_hash(&normal, hash) || (normal != typed && has_hash(typed, hash))
+}
+
+fn has_hash(password: &str, hash: Option<&str>) -> bool {
+    let Some(hash) = hash else {
+        let _ = std::hint::black_box(hash_password(password));
+        return false;
+    };
+    Argon2::default()
+        .verify_password(password.as_bytes(), hash)
+        .is_ok()
+}
+
+/// The TOTP secret that an activation proposes. It is the same in both of its steps. It depends on the chosen password, so whoever else
+/// knew the invitation cannot have seen it.
+pub fn new_totp_secret(key: &ClusterKey, account: &Account, password: &str) -> Vec<u8> {
+    key.mac(
+        "pariksha totp secret v1",
+        &format!("{} {password}", identity(account)),
+    )
+    .as_bytes()[..TOTP_SECRET_BYTES]
+        .to_vec()
+}
+
+/// Six digits every 30 seconds by SHA-1, which every authenticator app knows. A clock may be one step off.
+pub fn totp(secret: Vec<u8>, name: &str) -> Result<Totp, TotpError> {
+    Builder::new()
+        .with_secret(secret)
+        .with_issuer(Some("Pariksha"))
+        .with_account_name(name.replace(':', " "))
+        .build()
+}
+
+/// The parts of an account's invitation, each with the officer who alone is told it. With two parts, no officer can become a second one.
+pub fn invitation_parts<'a>(key: &ClusterKey, account: &'a Account) -> Vec<(Option<&'a str>, String)> {
+    let Some(invitation) = &account.invitation else {
+        return Vec::new();
+    };
+    // An officer who approved their own reset has no session left to fetch a part with.
+    let officers = invitation
+        .officers
+        .iter()
+        .filter(|name| account.profile.is_officer() && **name != account.profile.name);
+    let mut holders: Vec<Option<&str>> = officers.map(|name| Some(name.as_str())).collect();
+    if holders.is_empty() {
+        holders.push(None);
+    }
+    let part = |holder: Option<&'a str>| {
+        let mac = key.mac(
+            "pariksha invitation v1",
+            &format!(
+                "{} {} {}",
+                identity(account),
+                invitation.at.0,
+                holder.unwrap_or_default()
+            ),
+        );
+        (
+            holder,
+            roster::access_code(std::array::from_fn(|index| mac.as_bytes()[index])),
+        )
+    };
+    holders.into_iter().map(part).collect()
+}
+
+/// Whether `typed` is all parts, in either order and with any spaces, dashes and capitals.
+pub fn is_invitation(key: &ClusterKey, account: &Account, typed: &str) -> bool {
+    let hash = |text: &str| {
+        blake3::hash(
+            text.to_uppercase()
+                .replace(|sign: char| !sign.is_alphanumeric(), "")
+                .as_bytes(),
+        )
+    };
+    let parts: Vec<String> = invitation_parts(key, account)
+        .into_iter()
+        .map(|(_, part)| part)
+        .collect();
+    let reversed: String = parts.iter().rev().cloned().collect();
+    !parts.is_empty()
+        && [parts.concat(), reversed]
+            .iter()
+            .any(|whole| hash(whole) == hash(typed))
+}
+
+/// A bearer token for an activated account.
+pub fn session(key: &ClusterKey, account: &Account, expires: Instant) -> String {
+    format!(
+        "{SESSION_PREFIX}{}-{}-{}",
+        account.number,
+        expires.0,
+        session_mac(key, account, expires)
+    )
+}
+
+/// The account whose session this is, while it lasts.
+pub fn account_of<'a>(key: &ClusterKey, state: &'a State, token: &str, now: Instant) -> Option<&'a Account> {
+    let mut parts = token.strip_prefix(SESSION_PREFIX)?.splitn(3, '-');
+    let account = state.account_by_number(parts.next()?.parse().ok()?)?;
+    let expires = Instant(parts.next()?.parse().ok()?);
+    let mac: blake3::Hash = parts.next()?.parse().ok()?;
+    (now < expires && mac == session_mac(key, account, expires)).then_some(account)
+}
+
+/// A session with the time of its last use. The session itself cannot be taken out of it. `None` for any other token.
+pub fn stamp(key: &ClusterKey, session: &str, used: Instant) -> Option<String> {
+    let (account_and_end, _) = session.strip_prefix(SESSION_PREFIX)?.rsplit_once('-')?;
+    let mac = stamp_mac(key, session, used);
+    Some(format!("{STAMPED_PREFIX}{account_and_end}-{}-{mac}", used.0))
+}
+
+/// The inverse of [`stamp`], while the account's generation lasts.
+pub fn unstamp(key: &ClusterKey, state: &State, token: &str) -> Option<(String, Instant)> {
+    let mut parts = token.strip_prefix(STAMPED_PREFIX)?.splitn(4, '-');
+    let account = state.account_by_number(parts.next()?.parse().ok()?)?;
+    let session = session(key, account, Instant(parts.next()?.parse().ok()?));
+    let used = Instant(parts.next()?.parse().ok()?);
+    let mac: blake3::Hash = parts.next()?.parse().ok()?;
+    (mac == stamp_mac(key, &session, used)).then_some((session, used))
+}
+
+fn stamp_mac(key: &ClusterKey, session: &str, used: Instant) -> blake3::Hash {
+    key.mac("pariksha stamped session v1", &format!("{session} {}", used.0))
+}
+
+/// A restored centre counts generations again, so the password's hash is covered too.
+fn session_mac(key: &ClusterKey, account: &Account, expires: Instant) -> blake3::Hash {
+    let password = account
+        .credentials
+        .as_ref()
+        .map_or("", |credentials| &credentials.password_hash);
+    key.mac(
+        "pariksha session v1",
+        &format!("{} {} {password}", identity(account), expires.0),
+    )
+}
+
+/// A restored centre may give the number again, but not at the same instant.
+fn identity(account: &Account) -> String {
+    format!("{} {} {}", account.number, account.since.0, account.generation)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_password_that_was_hashed_as_typed_keeps_working() {
+        let typed = "मेरी \u{95B}मीन पर पे\u{95C} है";
+        assert_ne!(normalise(typed), typed);
+        let hash = hash_password(typed).unwrap();
+        assert!(is_password(typed, Some(&hash)));
+        assert!(!is_password("मेरी \u{95B}मीन पर घर है", Some(&hash)));
+    }
+}

@@ -1,0 +1,74 @@
+//! A backup's file: its pieces, each encrypted under a key that is made of the cluster key.
+//!
+//! ```text
+//! "pariksha backup 1\n", 16 random bytes, then for each piece: its length u32 (big-endian), the piece as `papers::wrap` makes it
+//! ```
+//! The random bytes go into the key, and a piece's number is its context: none can be left out, moved, or taken from another backup.
+
+use std::io::{self, Read};
+
+use anyhow::{Context, Result, anyhow, ensure};
+use papers::wrap;
+
+use crate::{blocking_stream::ChunkError, keys::cluster_key::ClusterKey};
+
+const MAGIC: &[u8; 18] = b"pariksha backup 1\n";
+
+/// No piece is longer.
+const PIECE_BYTES_MAX: u32 = 4 << 20;
+
+fn key_of(cluster_key: &ClusterKey, salt: &[u8; 16]) -> [u8; 32] {
+    *blake3::keyed_hash(&cluster_key.derived("pariksha backup v1"), salt).as_bytes()
+}
+
+/// The file's bytes, as the pieces come.
+pub fn sealed<E: Into<ChunkError>, P: Iterator<Item = Result<Vec<u8>, E>>>(
+    cluster_key: &ClusterKey,
+    pieces: P,
+) -> impl Iterator<Item = Result<Vec<u8>, ChunkError>> + use<E, P> {
+    let salt = rand::random();
+    let key = key_of(cluster_key, &salt);
+    let pieces = pieces.enumerate().map(move |(number, piece)| {
+        let sealed = wrap::wrap(
+            &key,
+            &number.to_string(),
+            &piece.map_err(Into::into)?,
+            rand::random(),
+        )?;
+        Ok([&u32::try_from(sealed.len())?.to_be_bytes()[..], &sealed].concat())
+    });
+    [Ok([&MAGIC[..], &salt].concat())].into_iter().chain(pieces)
+}
+
+/// The pieces of a file, as far as it goes.
+pub fn opened<R: Read>(
+    cluster_key: &ClusterKey,
+    mut file: R,
+) -> Result<impl Iterator<Item = Result<Vec<u8>>> + use<R>> {
+    let (mut magic, mut salt) = ([0; MAGIC.len()], [0; 16]);
+    let began = file
+        .read_exact(&mut magic)
+        .and_then(|()| file.read_exact(&mut salt));
+    ensure!(
+        began.is_ok() && magic == *MAGIC,
+        "it is not a file of `pariksha-coordinator backup`"
+    );
+    let key = key_of(cluster_key, &salt);
+    Ok((0u64..).map_while(move |number| match next(&mut file) {
+        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => None,
+        read => Some(read.context("it cannot be read").and_then(|sealed| {
+            wrap::unwrap(&key, &number.to_string(), &sealed).map_err(|_| match number {
+                0 => anyhow!("it does not open: the cluster key is another centre's, or the file is damaged"),
+                _ => anyhow!("it is damaged; take another copy, or an earlier backup"),
+            })
+        })),
+    }))
+}
+
+fn next(file: &mut impl Read) -> io::Result<Vec<u8>> {
+    let mut length = [0; 4];
+    file.read_exact(&mut length)?;
+    let mut sealed = vec![0; u32::from_be_bytes(length).min(PIECE_BYTES_MAX) as usize];
+    file.read_exact(&mut sealed)?;
+    Ok(sealed)
+}

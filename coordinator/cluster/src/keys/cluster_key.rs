@@ -1,0 +1,203 @@
+//! The cluster key: under it the CA's key, paper keys and answer keys lie in the state. It is given by a file that is
+//! the same at every coordinator and stands in no backup of theirs; it never enters the state, a log or a message.
+
+use std::{
+    fmt, io,
+    path::{Path, PathBuf},
+};
+
+use papers::wrap::{self, WrapError};
+use protocol::{
+    hash::Hash,
+    ids::{DistrictId, PaperRef},
+};
+use store::whole_file;
+
+/// Why there is no cluster key.
+#[derive(Debug, thiserror::Error)]
+pub enum ClusterKeyError {
+    /// The file is not there.
+    #[error(
+        "the cluster key file {0} is missing: copy it from where it is kept; without it this coordinator can open neither papers nor the CA's key"
+    )]
+    Missing(PathBuf),
+    /// It cannot be read or written.
+    #[error(
+        "the cluster key file {path}: {source}; check that it belongs to the user that runs the coordinator"
+    )]
+    File {
+        /// Where the key file was expected.
+        path: PathBuf,
+        /// What the system said.
+        source: io::Error,
+    },
+    /// It holds something else.
+    #[error(
+        "the cluster key file {0} does not hold a key: 64 hexadecimal digits are expected; is it the right file?"
+    )]
+    Malformed(PathBuf),
+}
+
+/// 32 secret bytes.
+#[derive(Clone)]
+pub struct ClusterKey([u8; 32]);
+
+/// What a wrapped secret is; unwrapping as anything else fails.
+#[derive(Debug, Clone, Copy)]
+pub enum Secret {
+    /// The CA's private key, PEM.
+    Ca,
+    /// The key a paper is sealed under.
+    Paper(PaperRef),
+    /// A paper's answer key.
+    Answers(PaperRef),
+    /// The Ed25519 secret that the cluster endorses nodes with.
+    Endorsing,
+    /// The X25519 secret that exported logs are sealed to.
+    Sealing,
+    /// The TOTP secret of the account with this number.
+    Totp(u64),
+}
+
+impl fmt::Display for Secret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Ca => f.write_str("ca-key"),
+            Self::Paper(paper) => write!(f, "paper-key {paper}"),
+            Self::Answers(paper) => write!(f, "answer-key {paper}"),
+            Self::Endorsing => f.write_str("endorsing-key"),
+            Self::Sealing => f.write_str("sealing-key"),
+            Self::Totp(account) => write!(f, "totp-secret {account}"),
+        }
+    }
+}
+
+impl fmt::Debug for ClusterKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("ClusterKey(not shown)")
+    }
+}
+
+impl ClusterKey {
+    /// Reads the key.
+    pub fn read(path: &Path) -> Result<Self, ClusterKeyError> {
+        let text = std::fs::read_to_string(path).map_err(|source| match source.kind() {
+            io::ErrorKind::NotFound => ClusterKeyError::Missing(path.to_owned()),
+            _ => ClusterKeyError::File {
+                path: path.to_owned(),
+                source,
+            },
+        })?;
+        let mut key = [0; 32];
+        hex::decode_to_slice(text.trim(), &mut key)
+            .map_err(|_| ClusterKeyError::Malformed(path.to_owned()))?;
+        Ok(Self(key))
+    }
+
+    /// Reads the key, or makes one from these random bytes if there is no such file.
+    pub fn read_or_create(path: &Path, random: [u8; 32]) -> Result<Self, ClusterKeyError> {
+        match whole_file::create(path, format!("{}\n", hex::encode(random)).as_bytes()) {
+            Ok(()) => Ok(Self(random)),
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Self::read(path),
+            Err(source) => Err(ClusterKeyError::File {
+                path: path.to_owned(),
+                source,
+            }),
+        }
+    }
+
+    /// A key for one use alone; it says nothing of the cluster key.
+    pub fn derived(&self, context: &str) -> [u8; 32] {
+        blake3::derive_key(context, &self.0)
+    }
+
+    /// A MAC for one use alone. Its comparison is constant-time.
+    pub fn mac(&self, context: &str, message: &str) -> blake3::Hash {
+        blake3::keyed_hash(&self.derived(context), message.as_bytes())
+    }
+
+    /// The secret of one district's telephone codes.
+    pub fn telephone_key(&self, district: DistrictId) -> Hash {
+        Hash(
+            self.mac("pariksha telephone codes v1", &district.to_string())
+                .into(),
+        )
+    }
+
+    /// What the keys of sites are derived from. It is derived itself, so a restored centre makes the keys that the nodes have.
+    pub fn site_secret(&self) -> Hash {
+        Hash(self.derived("pariksha site keys v1"))
+    }
+
+    /// The key that signs answer sheets. It is derived, so a restored centre has the same.
+    pub fn board_key(&self) -> exams::tlog::BoardKey {
+        exams::tlog::BoardKey::new(self.derived("pariksha board signing key v1"))
+    }
+
+    /// The secret behind candidates' records and certificates. It is derived, so a restored centre opens the same objections.
+    pub fn portal_key(&self) -> portal_format::CentreKey {
+        portal_format::CentreKey::new(self.derived("pariksha portal key v1"))
+    }
+
+    /// By this a node proves that an edition of an exam's sheets was signed.
+    pub fn edition_mac(&self, exam: protocol::exam::ExamId, number: u32) -> Hash {
+        Hash(
+            self.mac("pariksha signed edition v1", &format!("{} {number}", exam.0))
+                .into(),
+        )
+    }
+
+    /// A wrapped answer key as a publication has it. The salt keeps a reader of the closing from guessing the key by its hash.
+    pub fn key_line(&self, paper: PaperRef, wrapped: &[u8]) -> Result<String, String> {
+        let stored = self
+            .unwrap(Secret::Answers(paper), wrapped)
+            .map_err(|error| error.to_string())?;
+        let salt = Hash(self.mac("pariksha key salt v1", &paper.to_string()).into());
+        results::keys::line(salt, &stored).map_err(|error| error.0)
+    }
+
+    /// By what it is told from another key.
+    pub fn check_value(&self) -> Hash {
+        Hash(self.derived("pariksha cluster key check v1"))
+    }
+
+    /// Encrypts a secret for the replicated state, bound to what it is for.
+    pub fn wrap(&self, secret: Secret, plain: &[u8]) -> Result<Vec<u8>, WrapError> {
+        wrap::wrap(&self.0, &secret.to_string(), plain, rand::random())
+    }
+
+    /// Decrypts what [`Self::wrap`] made. Fails under another key or another [`Secret`].
+    pub fn unwrap(&self, secret: Secret, wrapped: &[u8]) -> Result<Vec<u8>, WrapError> {
+        wrap::unwrap(&self.0, &secret.to_string(), wrapped)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::PermissionsExt;
+
+    use super::*;
+
+    #[test]
+    fn a_key_is_made_once_private_and_read_back() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("cluster.key");
+        assert!(matches!(
+            ClusterKey::read(&path),
+            Err(ClusterKeyError::Missing(_))
+        ));
+        let made = ClusterKey::read_or_create(&path, [5; 32]).unwrap();
+        let again = ClusterKey::read_or_create(&path, [6; 32]).unwrap();
+        let wrapped = made.wrap(Secret::Ca, b"secret").unwrap();
+        assert_eq!(again.unwrap(Secret::Ca, &wrapped).unwrap(), b"secret");
+        assert_eq!(
+            std::fs::metadata(&path).unwrap().permissions().mode() & 0o777,
+            0o600
+        );
+        std::fs::write(&path, "short").unwrap();
+        assert!(matches!(
+            ClusterKey::read(&path),
+            Err(ClusterKeyError::Malformed(_))
+        ));
+    }
+}

@@ -1,0 +1,62 @@
+//! The key that a paper is sealed with, from where it lies wrapped; and the value by which a node checks one. Only a release and
+//! officers' shares may use it.
+
+use protocol::{feed::KeyCheck, ids::PaperRef, shares};
+use state::{Command, Outcome, shares::Dealing};
+
+use crate::{
+    keys::cluster_key::{ClusterKey, Secret},
+    raft::{Centre, ProposeError},
+};
+
+/// Why a paper's key cannot be had.
+#[derive(Debug, thiserror::Error)]
+pub enum KeyError {
+    /// There is none.
+    #[error("there is no paper {0}")]
+    Unknown(PaperRef),
+    /// It does not open.
+    #[error("the key of paper {0} does not open here: is the cluster key file this cluster's?")]
+    Closed(PaperRef),
+}
+
+/// A paper's key, unwrapped. It must go nowhere but into a release or into officers' shares.
+pub fn paper_key(centre: &Centre, cluster_key: &ClusterKey, paper: PaperRef) -> Result<[u8; 32], KeyError> {
+    let wrapped = centre.read(|state| state.paper(paper).map(|row| row.wrapped_key.clone()));
+    let wrapped = wrapped.ok_or(KeyError::Unknown(paper))?;
+    let key = cluster_key.unwrap(Secret::Paper(paper), &wrapped);
+    let key = key.map_err(|_| KeyError::Closed(paper))?;
+    key.try_into().map_err(|_| KeyError::Closed(paper))
+}
+
+/// Makes a paper's check value where it has none.
+pub async fn make_check(centre: &Centre, key: &[u8; 32], paper: PaperRef) -> Result<Outcome, ProposeError> {
+    let check = KeyCheck {
+        paper,
+        commitment: shares::commitment(paper, key),
+    };
+    centre.propose("coordinator", Command::SetCheck(check)).await
+}
+
+/// All shares of a dealing, the same at every coordinator and every time. The caller must give out one at most.
+///
+/// A centre that was restored from a backup repeats a dealing's number, so the polynomial also depends on its time and holders.
+pub fn shares_of(
+    cluster_key: &ClusterKey,
+    key: &[u8; 32],
+    paper: PaperRef,
+    dealing: &Dealing,
+) -> Result<Vec<shares::Share>, shares::SharesError> {
+    let names: Vec<&str> = dealing.holders.iter().map(|one| one.name.as_str()).collect();
+    let (number, at, need) = (dealing.number, dealing.at.0, dealing.need);
+    let identity = format!("{paper} {number} {at} {need}\n{}", names.join("\n"));
+    let derive = |power: u8| -> [u8; 32] {
+        let message = format!("{power} {identity}");
+        cluster_key.mac("pariksha shares v1", &message).into()
+    };
+    // The constant term is the key, which leaves power 0 for the mark that tells dealings apart. Every share shows that mark.
+    let [high, low, ..] = derive(0);
+    let coefficients: Vec<[u8; 32]> = (1..need).map(derive).collect();
+    let count = u8::try_from(names.len()).unwrap_or(u8::MAX);
+    shares::deal(key, paper, count, u16::from_be_bytes([high, low]), &coefficients)
+}

@@ -1,0 +1,15 @@
+//! A coordinator among the other machines: consensus with its peers, and the links of the nodes.
+//!
+//! [`raft`] replicates the state machine, and gives the [`raft::Centre`] through which everything else reads the state and proposes
+//! commands. [`gateway`] serves nodes, [`sessions`] has what they last reported, and [`accept`] hands each new link to Raft or the gateway.
+//! [`keys`] has the cluster's secrets, and [`clock`] the time that a majority agrees on.
+
+pub mod accept;
+pub mod blocking_stream;
+pub mod clock;
+pub mod gateway;
+pub mod keys;
+pub mod raft;
+#[cfg(any(test, feature = "samples"))]
+pub mod samples;
+pub mod sessions;

@@ -1,0 +1,162 @@
+//! A backup as a row of pieces: every frame, then a snapshot's rows, then a last piece without which nothing counts. It is taken back the way
+//! a newcomer takes a snapshot over, so every log's chain and the rows' sum are verified. [`crate::keys::backup_file`] encrypts the pieces.
+
+use std::{path::Path, sync::Arc};
+
+use anyhow::{Context, Result, bail};
+use bytes::Bytes;
+use daemon::SystemClock;
+use numbered::numbered;
+use protocol::{
+    codec,
+    frame::Frame,
+    ids::{CoordinatorId, Sequence},
+    time::Instant,
+};
+use serde::{Deserialize, Serialize};
+
+use super::{
+    centre::Centre,
+    message::FRAMES_BYTES,
+    settings::RaftSettings,
+    snapshot::Spool,
+    start::{STATE_DIRECTORY, set_mark},
+    state_disk::StateDiskError,
+    state_machine::{EvictionPolicy, Machine},
+    types::SnapshotMeta,
+};
+
+/// One piece. The number behind a variant stands for it in the file.
+#[numbered]
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+enum Piece {
+    /// Of one log, in order.
+    Frames(Vec<Bytes>) = 0,
+    /// The next bytes of the snapshot.
+    Rows(Bytes) = 1,
+    /// That was all.
+    End {
+        by: CoordinatorId,
+        made: Instant,
+        meta: Box<SnapshotMeta>,
+    } = 2,
+}
+
+/// What a backup held.
+#[derive(Debug)]
+pub struct Restored {
+    /// Who made it.
+    pub by: CoordinatorId,
+    /// When the backup was made.
+    pub made: Instant,
+    /// The identity of the cluster that the backup is from.
+    pub cluster: state::Cluster,
+    /// Where the coordinators were.
+    pub coordinators: Vec<String>,
+    /// What is in it, in words.
+    pub holds: String,
+}
+
+impl Centre {
+    /// The pieces of all that is applied now. They are read from the disk as they are taken, which blocks.
+    pub fn backup(
+        &self,
+    ) -> Result<impl Iterator<Item = Result<Vec<u8>, StateDiskError>> + use<>, StateDiskError> {
+        let (snapshot, centre) = (self.inner.machine.open_snapshot()?, self.clone());
+        let rows = snapshot.pieces().map(|piece| piece.map(Piece::Rows));
+        let frames = snapshot.logs.into_iter().flat_map(move |(log, held)| {
+            centre
+                .all_frames(log, Sequence(1), FRAMES_BYTES)
+                .map_while(move |frames| {
+                    let counted = |frames: Vec<Frame>| -> Vec<Bytes> {
+                        let counted = frames.iter().take_while(|frame| frame.last() <= held.sequence);
+                        counted.map(|frame| frame.bytes().clone()).collect()
+                    };
+                    match frames.map(counted) {
+                        Ok(frames) if frames.is_empty() => None,
+                        frames => Some(frames.map(Piece::Frames)),
+                    }
+                })
+        });
+        let end = Piece::End {
+            by: self.id(),
+            made: self.now(),
+            meta: Box::new(snapshot.meta),
+        };
+        Ok(frames
+            .chain(rows)
+            .chain([Ok(end)])
+            .map(|piece| Ok(codec::encode_large(&piece?)?)))
+    }
+}
+
+/// Writes the state of a backup into a data directory that has none. Blocks.
+pub fn take_back(
+    data: &Path,
+    settings: &RaftSettings,
+    pieces: impl Iterator<Item = Result<Vec<u8>>>,
+) -> Result<Restored> {
+    let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
+    let machine = Machine::open(&data.join(STATE_DIRECTORY), &settings.store, eviction_policy)?;
+    let mut rows = Spool::new(data);
+    for piece in pieces {
+        match codec::decode_large(&piece?)
+            .context("a later version made this backup; restore it with that")?
+        {
+            Piece::Frames(frames) => {
+                let frames: Vec<Frame> = frames.into_iter().map(Frame::parse).collect::<Result<_, _>>()?;
+                machine.state_disk().put_frames(&frames)?;
+            }
+            Piece::Rows(bytes) => rows
+                .append(&bytes)
+                .with_context(|| format!("its rows cannot be written to {}", data.display()))?,
+            Piece::End { by, made, meta } => {
+                machine.install(&meta, rows)?;
+                set_mark(data)?;
+                return machine.read(|state| restored(state, by, made));
+            }
+        }
+    }
+    bail!("its end is missing: it was not copied whole")
+}
+
+fn restored(state: &state::State, by: CoordinatorId, made: Instant) -> Result<Restored> {
+    let answers: u64 = state
+        .watermarks()
+        .map(|(log, _)| state.log_counts(&log).answered)
+        .sum();
+    let serving = state.coordinators().filter(|(_, row)| !row.removed);
+    Ok(Restored {
+        by,
+        made,
+        cluster: state.cluster().cloned().context("it holds no cluster")?,
+        coordinators: serving.map(|(_, row)| row.entry.link_address.clone()).collect(),
+        holds: format!(
+            "candidates {}, papers {}, sittings {}, answers {answers}",
+            state.people_by_district().values().sum::<u64>() as usize,
+            state.papers().count(),
+            state.sittings().count()
+        ),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::codec::golden::check_variants;
+
+    use super::*;
+
+    #[test]
+    fn pieces_are_written_as_they_were() {
+        let end = Piece::End {
+            by: CoordinatorId(2),
+            made: Instant(1),
+            meta: Box::default(),
+        };
+        check_variants(&[
+            ("00010178", Piece::Frames(vec![Bytes::from_static(b"x")])),
+            ("010178", Piece::Rows(Bytes::from_static(b"x"))),
+            ("0202020000000000", end),
+        ]);
+    }
+}

@@ -1,0 +1,300 @@
+//! Who votes: making a registered coordinator a learner and then a voter, taking one out, and a newcomer's own asking
+//! to be admitted. A wiped voter of an earlier version is never let back under its old id: it may have forgotten votes and
+//! entries that were counted, and does not ask for them as [`super::guard`] does.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+use link::Backoff;
+use openraft::{BasicNode, ChangeMembers};
+use protocol::{ids::CoordinatorId, wire::join::Newcomer};
+use state::State;
+use tokio::{
+    sync::oneshot,
+    time::{sleep, timeout},
+};
+
+use super::{
+    centre::{Centre, Member},
+    message::{Change, PeerRequest, PeerResponse},
+    peer_table::is_every_address,
+    types::EntryId,
+};
+
+/// How long a change of the members may take while no entries and no snapshot are on their way.
+const CHANGE_SILENCE: Duration = Duration::from_secs(30);
+
+/// How long one waits for the answer to being admitted. The leader goes on after that, and is asked again.
+const ADMIT_WITHIN: Duration = Duration::from_secs(620);
+
+impl Centre {
+    /// Changes the members as leader; one change at a time. It goes on to its end when the asker goes away: a change
+    /// that stops half-way leaves the centre needing the majorities of both the old and the new voters.
+    pub(super) async fn change_here(&self, change: Change) -> PeerResponse {
+        let Ok(one) = self.inner.changing.clone().try_lock_owned() else {
+            return PeerResponse::Failed("another change of the members is under way; try again".to_owned());
+        };
+        let (done, answer) = oneshot::channel();
+        let centre = self.clone();
+        self.inner.tasks.spawn_brief("members", async move {
+            let stop = centre.inner.tasks.shutdown_token();
+            let changed = tokio::select! {
+                () = stop.cancelled() => PeerResponse::Failed("this coordinator stops".to_owned()),
+                changed = centre.carry_out(change) => changed,
+            };
+            drop(one);
+            // Nobody may be waiting any more.
+            let _ = done.send(changed);
+        });
+        answer
+            .await
+            .unwrap_or_else(|_| PeerResponse::Failed("this coordinator stops".to_owned()))
+    }
+
+    async fn carry_out(&self, change: Change) -> PeerResponse {
+        let changed = self.inner.sending.timeout(CHANGE_SILENCE, async {
+            match change {
+                Change::Add { id, link_address } => self.add_here(id, link_address).await,
+                Change::Remove { id } => self.remove_here(id).await,
+                Change::Finish => self.finish_here().await,
+                Change::Move { id, link_address } => self.move_here(id, link_address).await,
+            }
+        });
+        match changed.await {
+            Some(Ok(())) => PeerResponse::Done,
+            Some(Err(_)) if !self.is_leader() => PeerResponse::NotLeader(self.leader()),
+            Some(Err(why)) => PeerResponse::Refused(why),
+            None => PeerResponse::Refused(format!("it made no progress for {} s", CHANGE_SILENCE.as_secs())),
+        }
+    }
+
+    /// As leader: makes the members what the registry and they themselves say, one change at a time. Nothing to do most of the time.
+    pub(super) fn tidy_members(&self) {
+        if !self.is_leader() || self.inner.changing.try_lock().is_err() {
+            return;
+        }
+        if let Some(due) = self.due_change() {
+            let centre = self.clone();
+            self.inner.tasks.spawn_brief("members", async move {
+                let answer = centre.change_here(due.clone()).await;
+                tracing::warn!(change = ?due, ?answer, "the members were not as they should be");
+            });
+        }
+    }
+
+    /// What a leader that died began and did not end; who was removed; who is reached elsewhere than the members have it.
+    fn due_change(&self) -> Option<Change> {
+        if self.is_changing() {
+            return Some(Change::Finish);
+        }
+        let members = self.members();
+        let removed = members.iter().find(|member| self.was_removed(member.id));
+        if let Some(Member { id, .. }) = removed {
+            return Some(Change::Remove { id: *id });
+        }
+        members.into_iter().find_map(|member| {
+            let link_address = if member.id == self.id() {
+                Some(self.inner.own.link_address.clone()).filter(|own| !is_every_address(own))
+            } else {
+                self.inner.others.live_address(member.id)
+            }?;
+            let id = member.id;
+            (link_address != member.link_address).then_some(Change::Move { id, link_address })
+        })
+    }
+
+    /// Whether the registry says that a coordinator left.
+    pub fn was_removed(&self, id: CoordinatorId) -> bool {
+        self.read(|state| {
+            let mut coordinators = state.coordinators();
+            coordinators.any(|(known, row)| known == id && row.removed)
+        })
+    }
+
+    /// Waits until a coordinator that was removed votes no more, as far as it is known here. `false` where that takes too long.
+    pub async fn is_out(&self, id: CoordinatorId) -> bool {
+        let mut metrics = self.inner.raft.metrics();
+        let own = self.id();
+        let out = metrics.wait_for(|metrics| {
+            let membership = metrics.membership_config.membership();
+            let votes = membership.voter_ids().any(|voter| voter == id.0);
+            // One that leaves hears of the change's first half alone.
+            !votes || (id == own && membership.get_joint_config().len() > 1)
+        });
+        timeout(CHANGE_SILENCE, out).await.is_ok_and(|out| out.is_ok())
+    }
+
+    /// Whether the members are between an old and a new set of voters.
+    fn is_changing(&self) -> bool {
+        let metrics = self.inner.raft.metrics().borrow().clone();
+        metrics.membership_config.membership().get_joint_config().len() > 1
+    }
+
+    async fn finish_here(&self) -> Result<(), String> {
+        if self.is_changing() {
+            let nothing_more = ChangeMembers::AddVoterIds(BTreeSet::new());
+            // Who votes no more is no member any more, whoever began it.
+            let ended = self.inner.raft.change_membership(nothing_more, false).await;
+            ended.map_err(|error| error.to_string())?;
+        }
+        Ok(())
+    }
+
+    async fn add_here(&self, id: CoordinatorId, link_address: String) -> Result<(), String> {
+        let raft = &self.inner.raft;
+        tracing::info!(coordinator = %id, link_address, "a coordinator is brought up to date to become a voter");
+        let added = raft.add_learner(id.0, BasicNode::new(link_address), false).await;
+        self.wait_for_learner(id, added.map_err(|error| error.to_string())?.log_id)
+            .await?;
+        let voters = ChangeMembers::AddVoterIds(BTreeSet::from([id.0]));
+        raft.change_membership(voters, true)
+            .await
+            .map_err(|error| error.to_string())?;
+        tracing::info!(coordinator = %id, "a coordinator votes now");
+        Ok(())
+    }
+
+    /// Waits until a learner has this entry. openraft's own wait ends while thousands are missing, and each change of the members
+    /// starts a snapshot that is in flight anew.
+    async fn wait_for_learner(&self, id: CoordinatorId, entry: EntryId) -> Result<(), String> {
+        let mut metrics = self.inner.raft.metrics();
+        let ended = metrics.wait_for(|metrics| match &metrics.replication {
+            Some(matched) => matched.get(&id.0).copied().flatten() >= Some(entry),
+            // It leads no more, which the next step finds out.
+            None => true,
+        });
+        ended.await.map(drop).map_err(|error| error.to_string())
+    }
+
+    async fn remove_here(&self, id: CoordinatorId) -> Result<(), String> {
+        let raft = &self.inner.raft;
+        let voters: BTreeSet<u64> = self.voters();
+        if voters.contains(&id.0) {
+            if voters.len() == 1 {
+                return Err("it is the only voter; add another first".to_owned());
+            }
+            let removed = ChangeMembers::RemoveVoters(BTreeSet::from([id.0]));
+            raft.change_membership(removed, false)
+                .await
+                .map_err(|error| error.to_string())?;
+        } else if self.members().iter().any(|member| member.id == id) {
+            let removed = ChangeMembers::RemoveNodes(BTreeSet::from([id.0]));
+            raft.change_membership(removed, false)
+                .await
+                .map_err(|error| error.to_string())?;
+        }
+        tracing::info!(coordinator = %id, "a coordinator was taken out of the members");
+        Ok(())
+    }
+
+    async fn move_here(&self, id: CoordinatorId, link_address: String) -> Result<(), String> {
+        tracing::info!(coordinator = %id, link_address, "a coordinator is reached elsewhere");
+        let node = BTreeMap::from([(id.0, BasicNode::new(link_address))]);
+        let moved = self
+            .inner
+            .raft
+            .change_membership(ChangeMembers::SetNodes(node), true)
+            .await;
+        moved.map(drop).map_err(|error| error.to_string())
+    }
+
+    fn voters(&self) -> BTreeSet<u64> {
+        let metrics = self.inner.raft.metrics().borrow().clone();
+        metrics.membership_config.membership().voter_ids().collect()
+    }
+
+    /// A coordinator asks to be admitted; its id is from its certificate.
+    pub(super) async fn admit(
+        &self,
+        id: CoordinatorId,
+        link_address: String,
+        log_is_empty: bool,
+    ) -> PeerResponse {
+        if !self.is_leader() {
+            return PeerResponse::NotLeader(self.leader());
+        }
+        if !self.read(|state| may_vote(state, id)) {
+            return PeerResponse::Refused(format!(
+                "coordinator {id} is not registered; it was removed, or never joined: join it with a new token"
+            ));
+        }
+        if self.voters().contains(&id.0) && log_is_empty {
+            return PeerResponse::Refused(format!(
+                "coordinator {id} votes already but its log is empty: its data directory was wiped; join it with a new token"
+            ));
+        }
+        self.change_here(Change::Add { id, link_address }).await
+    }
+
+    /// Asks the others until this coordinator votes. Ends then; the daemon runs it as a brief task.
+    pub(super) async fn ask_for_admission(self, link_address: String, seeds: Vec<(CoordinatorId, String)>) {
+        let mut backoff = Backoff::new(
+            Duration::from_millis(100),
+            Duration::from_millis(500),
+            Duration::from_secs(10),
+        );
+        let mut hint = None;
+        let mut next = 0;
+        while !self.is_voter() {
+            let known: Vec<_> = seeds.iter().filter(|(id, _)| *id != self.id()).cloned().collect();
+            if known.is_empty() {
+                tracing::error!("this coordinator does not vote and knows no other to ask; join it again");
+                return;
+            }
+            let hinted = hint
+                .take()
+                .and_then(|id| known.iter().find(|(known, _)| *known == id));
+            let (id, address) = hinted.unwrap_or(&known[next % known.len()]).clone();
+            next += 1;
+            let ask = PeerRequest::Admit {
+                link_address: link_address.clone(),
+                log_is_empty: false,
+            };
+            match self.inner.peers.ask(id, &address, &ask, ADMIT_WITHIN).await {
+                Ok(PeerResponse::Done) => {
+                    // The membership entry is on its way to us.
+                    self.wait_for_vote().await;
+                    backoff.reset();
+                }
+                Ok(PeerResponse::NotLeader(leader)) => hint = leader,
+                Ok(PeerResponse::Refused(why)) => {
+                    tracing::error!(asked = %id, why, "the centre does not admit this coordinator");
+                }
+                Ok(PeerResponse::Failed(why)) => tracing::info!(asked = %id, why, "not admitted yet"),
+                Ok(other) => tracing::warn!(asked = %id, answer = ?other, "an odd answer to being admitted"),
+                Err(error) => tracing::debug!(%error, "nobody to be admitted by"),
+            }
+            sleep(backoff.next(rand::random())).await;
+        }
+        tracing::info!(coordinator = %self.id(), "this coordinator votes");
+    }
+
+    async fn wait_for_vote(&self) {
+        let mut metrics = self.inner.raft.metrics();
+        let voter = metrics.wait_for(|metrics| {
+            metrics
+                .membership_config
+                .membership()
+                .voter_ids()
+                .any(|id| id == self.id().0)
+        });
+        // Not in time: the caller asks again.
+        let _ = timeout(Duration::from_secs(10), voter).await;
+    }
+
+    /// Whether this coordinator votes, by the membership it knows.
+    pub fn is_voter(&self) -> bool {
+        self.voters().contains(&self.id().0)
+    }
+}
+
+/// Whether a coordinator is known and was not removed: it stands in the directory, or has used its join token.
+fn may_vote(state: &State, id: CoordinatorId) -> bool {
+    let known = state.coordinators().find(|(known, _)| *known == id);
+    let joined = state
+        .join(Newcomer::Coordinator(id))
+        .is_some_and(|join| join.used_by.is_some());
+    known.map_or(joined, |(_, row)| !row.removed)
+}

@@ -1,0 +1,316 @@
+//! The peer heartbeat: every second or two each coordinator tells the others how it is, and hears how they are. One that has just started
+//! learns here whether its disk is an older copy, or a copy of one that runs; [`super::guard`] says what it may do meanwhile.
+
+use std::{
+    collections::BTreeSet,
+    sync::{
+        PoisonError,
+        atomic::{AtomicU64, Ordering},
+    },
+    time::Duration,
+};
+
+use futures::future::join_all;
+use link::Connection;
+use ops_api::{Alarm, AlarmKind, Place};
+use protocol::ids::CoordinatorId;
+use store::disk::{Space, SpaceState};
+use tokio::time::{Instant, sleep, timeout};
+
+use super::{
+    centre::Centre,
+    centre::MemberRole,
+    message::{Heartbeat, HeartbeatReply, LEVELS_SINCE, PEER_HEARTBEAT_SINCE, PeerRequest, PeerResponse},
+    rollback_guard::{HeartbeatOutcome, RollbackGuard, judge},
+    types::EntryId,
+};
+
+/// Between two calls.
+const CALL_EVERY: Duration = Duration::from_secs(1);
+
+/// The same while this coordinator may not vote or stand yet.
+const CALL_AGAIN: Duration = Duration::from_millis(200);
+
+/// How long an answer may take.
+const ANSWER_WITHIN: Duration = Duration::from_secs(1);
+
+/// How long is waited, within that, for whoever answers at another's address.
+const LOOK_WITHIN: Duration = Duration::from_millis(600);
+
+/// Who speaks on a link.
+#[derive(Debug)]
+pub(super) struct HeartbeatSource {
+    peer: CoordinatorId,
+    /// Where from, as the link has it.
+    remote: String,
+    /// In which life; 0 until it has said so.
+    life: AtomicU64,
+    /// Whether its version says it at all.
+    says: bool,
+}
+
+impl HeartbeatSource {
+    pub(super) fn on(link: &Connection, peer: CoordinatorId) -> Self {
+        Self {
+            peer,
+            remote: link.remote_address().to_string(),
+            life: AtomicU64::new(0),
+            says: link.protocol_version() >= PEER_HEARTBEAT_SINCE,
+        }
+    }
+}
+
+impl Centre {
+    /// Sends heartbeats until the coordinator stops. `seeds` are asked while this coordinator knows no members.
+    pub(super) async fn send_peer_heartbeats(self, seeds: Vec<(CoordinatorId, String)>) {
+        let begun = Instant::now();
+        loop {
+            let others = self.other_coordinators(&seeds);
+            let greeted = others.iter().map(|(id, address)| self.greet(*id, address));
+            let outcomes = join_all(greeted).await;
+            self.learn(&outcomes, begun.elapsed());
+            self.measure_lags();
+            self.look_for_silent(&others).await;
+            let may_stand = self.guard().may_stand(self.last_entry());
+            self.inner.raft.runtime_config().elect(may_stand);
+            self.remember().await;
+            sleep(if may_stand { CALL_EVERY } else { CALL_AGAIN }).await;
+        }
+    }
+
+    /// Who is not heard here may speak to another, which knows where it is now.
+    async fn look_for_silent(&self, others: &[(CoordinatorId, String)]) {
+        let book = &self.inner.others;
+        let (speaking, silent): (Vec<_>, Vec<_>) = others
+            .iter()
+            .partition(|(id, _)| book.live_address(*id).is_some());
+        if silent.is_empty() {
+            return;
+        }
+        let asked = speaking.into_iter().map(|(id, address)| async move {
+            let peers = &self.inner.peers;
+            let version = timeout(ANSWER_WITHIN, peers.version(*id, address)).await.ok()?;
+            if version.ok()? < LEVELS_SINCE {
+                return None;
+            }
+            match peers.ask(*id, address, &PeerRequest::Places, ANSWER_WITHIN).await {
+                Ok(PeerResponse::Places(places)) => Some(places),
+                Ok(_) | Err(_) => None,
+            }
+        });
+        for (id, place) in join_all(asked).await.into_iter().flatten().flatten() {
+            if silent.iter().any(|(one, _)| *one == id) {
+                book.place(id, &place);
+            }
+        }
+    }
+
+    /// Every other coordinator, as far as this one knows.
+    fn other_coordinators(&self, seeds: &[(CoordinatorId, String)]) -> Vec<(CoordinatorId, String)> {
+        let members = self.members().into_iter();
+        let mut known: Vec<_> = members.map(|member| (member.id, member.link_address)).collect();
+        if known.is_empty() {
+            known = self.inner.others.addresses();
+        }
+        if known.is_empty() {
+            known = seeds.to_vec();
+        }
+        known.retain(|(id, _)| *id != self.id());
+        known
+    }
+
+    async fn greet(&self, id: CoordinatorId, address: &str) -> HeartbeatOutcome {
+        let peers = &self.inner.peers;
+        match timeout(ANSWER_WITHIN, peers.version(id, address)).await {
+            Ok(Ok(version)) if version < PEER_HEARTBEAT_SINCE => return HeartbeatOutcome::Earlier,
+            Ok(Ok(_)) => {}
+            Ok(Err(_)) | Err(_) => return HeartbeatOutcome::Silence,
+        }
+        let Some(heartbeat) = self.inner.own.heartbeat() else {
+            return HeartbeatOutcome::Silence;
+        };
+        match peers
+            .ask(id, address, &PeerRequest::Here(heartbeat), ANSWER_WITHIN)
+            .await
+        {
+            Ok(PeerResponse::Here(reply)) => HeartbeatOutcome::Reply(reply),
+            Ok(_) | Err(_) => HeartbeatOutcome::Silence,
+        }
+    }
+
+    fn learn(&self, outcomes: &[HeartbeatOutcome], waited: Duration) {
+        let replies = outcomes.iter().filter_map(|one| match one {
+            HeartbeatOutcome::Reply(reply) => Some(reply),
+            HeartbeatOutcome::Silence | HeartbeatOutcome::Earlier => None,
+        });
+        let had = replies.clone().filter_map(|reply| reply.had).max();
+        if let Some(had) = had {
+            let applied = self.inner.own.heartbeat().and_then(|own| own.applied);
+            self.note(came_back(self.id(), applied, had));
+        }
+        for copy in replies.filter_map(|reply| reply.copy.clone()) {
+            self.inner.others.saw_copy(self.id(), copy);
+        }
+        let Some(judged) = judge(outcomes, waited) else {
+            return;
+        };
+        let mut guard = self.inner.guard.write().unwrap_or_else(PoisonError::into_inner);
+        // What the cluster had when this life began is asked once.
+        if !matches!(
+            (&*guard, &judged),
+            (RollbackGuard::Knows(_), RollbackGuard::Knows(_))
+        ) {
+            tracing::info!(guard = ?judged, "the other coordinators have answered");
+            *guard = judged;
+        }
+    }
+
+    async fn remember(&self) {
+        let members: BTreeSet<_> = self.members().into_iter().map(|member| member.id).collect();
+        let (others, now) = (self.inner.others.clone(), self.now());
+        let kept = tokio::task::spawn_blocking(move || others.keep(&members, now)).await;
+        if let Ok(Err(error)) = kept {
+            tracing::warn!(%error, "what is known of the other coordinators cannot be written down");
+        }
+    }
+
+    /// Another says how it is.
+    pub(super) async fn on_heartbeat(&self, source: &HeartbeatSource, said: Heartbeat) -> PeerResponse {
+        let Some(own) = self.inner.own.heartbeat() else {
+            return PeerResponse::Failed("this coordinator is just starting".to_owned());
+        };
+        let (peer, others) = (source.peer, &self.inner.others);
+        if let Some(elsewhere) = others.runs_elsewhere(peer, said.life)
+            && !self.is_at_its_address(peer, said.life).await
+        {
+            tracing::warn!(coordinator = %peer, elsewhere, copy = source.remote, "a copy of a coordinator is not listened to");
+            others.saw_copy(peer, source.remote.clone());
+            return PeerResponse::Here(HeartbeatReply {
+                own,
+                had: None,
+                elsewhere: Some(elsewhere),
+                copy: None,
+            });
+        }
+        let had = others.record_heartbeat(peer, &said);
+        if let Some(had) = had {
+            self.note(came_back(peer, said.applied, had));
+        }
+        source.life.store(said.life, Ordering::Relaxed);
+        let copies = others.copies().into_iter();
+        PeerResponse::Here(HeartbeatReply {
+            own,
+            had,
+            elsewhere: None,
+            copy: copies.filter(|(id, _)| *id == peer).map(|(_, at)| at).next(),
+        })
+    }
+
+    /// Whether it is this life of a coordinator that answers where the members expect it: it was started again a moment ago.
+    async fn is_at_its_address(&self, peer: CoordinatorId, life: u64) -> bool {
+        let Some(address) = self.address_of(peer) else {
+            return false;
+        };
+        let looking = self.inner.peers.who_is_at(peer, &address);
+        timeout(LOOK_WITHIN, looking).await.ok().flatten() == Some(life)
+    }
+
+    /// Whether what comes on this link is listened to.
+    pub(super) fn accepts(&self, source: &HeartbeatSource) -> bool {
+        let life = source.life.load(Ordering::Relaxed);
+        !source.says || self.inner.others.is_current_life(source.peer, life)
+    }
+
+    pub(super) fn guard(&self) -> RollbackGuard {
+        let guard = self.inner.guard.read().unwrap_or_else(PoisonError::into_inner);
+        guard.clone()
+    }
+
+    fn last_entry(&self) -> Option<u64> {
+        self.inner.raft.metrics().borrow().last_log_index
+    }
+
+    pub(super) fn note(&self, text: String) {
+        self.inner.others.note(self.now(), text);
+    }
+
+    /// Alarms about the coordinators' disks: which was put back or copied within a day, and which is full.
+    pub fn disk_alarms(&self) -> Vec<Alarm> {
+        let notes = self.inner.others.notes(self.now()).into_iter();
+        let mut alarms: Vec<Alarm> = notes
+            .map(|(at, text)| Alarm::new(AlarmKind::DataRecovered { text }, Place::CENTRE).since(at))
+            .collect();
+        if let RollbackGuard::Second(address) = self.guard() {
+            let kind = AlarmKind::CoordinatorIsCopy { address };
+            alarms.push(Alarm::new(kind, Place::coordinator(self.id())));
+        }
+        for (id, address) in self.inner.others.copies() {
+            let kind = AlarmKind::CoordinatorRunsTwice { address };
+            alarms.push(Alarm::new(kind, Place::coordinator(id)));
+        }
+        alarms.extend(
+            self.short_of_room()
+                .iter()
+                .map(|(id, space)| disk_nearly_full(*id, space)),
+        );
+        alarms
+    }
+
+    /// Whether these are more than half of the voters. A leader that has lost its majority still takes itself for the leader.
+    pub fn is_majority(&self, ids: &[CoordinatorId]) -> bool {
+        let voters = self
+            .members()
+            .into_iter()
+            .filter(|member| member.role == MemberRole::Voter);
+        let (among, others): (Vec<_>, Vec<_>) = voters.partition(|member| ids.contains(&member.id));
+        among.len() > others.len()
+    }
+
+    /// Whether a majority has sent a heartbeat within the last seconds.
+    pub fn hears_majority(&self) -> bool {
+        let live = self.inner.others.live_peers().into_iter().map(|(id, _)| id);
+        self.is_majority(&live.chain([self.id()]).collect::<Vec<_>>())
+    }
+
+    /// The coordinators whose disks are nearly full.
+    pub fn short_of_room(&self) -> Vec<(CoordinatorId, Space)> {
+        let mut short = self.spaces();
+        short.retain(|(_, space)| space.state != SpaceState::Ample);
+        short
+    }
+
+    /// Whether so many disks are all but full that only what must be written goes on: releases and what officers decide.
+    pub fn is_out_of_room(&self) -> bool {
+        let short = self.short_of_room();
+        let critical = short
+            .iter()
+            .filter(|(_, space)| space.state == SpaceState::Critical);
+        critical.count() * 2 > self.members().len()
+    }
+
+    /// How the disks of all coordinators are that spoke lately.
+    pub fn spaces(&self) -> Vec<(CoordinatorId, Space)> {
+        let own = (self.id(), self.inner.own.disk.space());
+        let members: BTreeSet<CoordinatorId> = self.members().iter().map(|member| member.id).collect();
+        let others = self.inner.others.spaces().into_iter();
+        std::iter::once(own)
+            .chain(others.filter(|(id, _)| members.contains(id)))
+            .collect()
+    }
+}
+
+/// The alarm for a coordinator whose disk is short of room.
+pub fn disk_nearly_full(id: CoordinatorId, space: &Space) -> Alarm {
+    let kind = AlarmKind::DiskNearlyFull {
+        free_bytes: space.free_bytes,
+        needed_bytes: space.high_water,
+    };
+    Alarm::new(kind, Place::coordinator(id))
+}
+
+fn came_back(id: CoordinatorId, applied: Option<EntryId>, had: EntryId) -> String {
+    let (applied, had) = (applied.map_or(0, |entry| entry.index), had.index);
+    format!(
+        "coordinator {id} came back within the last day with {applied} of {had} entries that it had: its disk was put back from an older copy, emptied or damaged. It gets the rest from the others by itself"
+    )
+}

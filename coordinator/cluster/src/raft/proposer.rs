@@ -1,0 +1,328 @@
+//! Proposing a command at any coordinator: to Raft where this one leads, else to the leader, with patience while there
+//! is none. The time is bounded, but not while entries are on their way over a slow line. A command whose fate is unknown is proposed again only if twice is the same as
+//! once; otherwise the caller is told.
+
+use std::time::Duration;
+
+use link::Progress;
+use openraft::error::ClientWriteError;
+use protocol::{codec, ids::CoordinatorId};
+use state::{Command, Outcome, Rejection, ScoreRow, Stamped, State};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
+
+use super::{
+    centre::Centre,
+    message::{PeerRequest, PeerResponse},
+    peers::AskError,
+};
+
+/// A longer command fits no entry and no message; the state's own bounds lie below.
+const COMMAND_BYTES_MAX: usize = protocol::limits::MESSAGE_BYTES_MAX - 16 * 1024;
+
+/// What a frame's length takes when encoded, at most.
+const LENGTH_BYTES_MAX: usize = 5;
+
+/// What a score takes besides its texts and items, at most: numbers, lengths, a digest.
+const SCORE_BYTES_MAX: usize = 96;
+
+/// The longest name of who asked.
+const BY_BYTES_MAX: usize = 256;
+
+/// The pause before asking again while nobody leads.
+const PAUSE: Duration = Duration::from_millis(50);
+
+/// The leader's own bound, shorter than the asker's by this, so that its answer comes in time.
+const ANSWER_TIME: Duration = Duration::from_millis(250);
+
+/// Why a proposal has no outcome.
+#[derive(Debug, Clone, thiserror::Error)]
+pub enum ProposeError {
+    /// The state said no; nothing was changed.
+    #[error(transparent)]
+    Rejected(#[from] Rejection),
+    /// Too many proposals are under way here; nothing was done.
+    #[error("this coordinator has {0} proposals under way, no more are taken just now; try again")]
+    Busy(usize),
+    /// Nobody leads, or the leader cannot be reached; nothing was done.
+    #[error(
+        "the centre has no leader that answers ({0}); nothing was changed, try again when a majority of the coordinators is up"
+    )]
+    NoLeader(String),
+    /// It was proposed and its answer was lost.
+    #[error(
+        "the command was proposed but its outcome is not known ({0}); look whether it was done before you repeat it"
+    )]
+    Uncertain(String),
+    /// Longer than an entry may be.
+    #[error("a command of {0} bytes is over the limit of {COMMAND_BYTES_MAX}; split it")]
+    TooLarge(usize),
+    /// Another coordinator may be of an earlier version, and would stop at it.
+    #[error(
+        "not every coordinator may know this yet ({0}); when all machines run the new version, finish the upgrade"
+    )]
+    UpgradeNotFinished(&'static str),
+    /// This coordinator's Raft has ended.
+    #[error("this coordinator has stopped ({0}); ask another")]
+    Stopped(String),
+}
+
+/// What one try gave.
+pub(super) enum ProposeAttempt {
+    /// It went through Raft.
+    Done(Vec<Result<Outcome, Rejection>>),
+    /// It was not taken; perhaps this one leads.
+    NotLeader(Option<CoordinatorId>, String),
+    /// It was taken, its fate is unknown.
+    Uncertain(String),
+    /// Nothing will ever come.
+    Stopped(String),
+}
+
+impl Centre {
+    /// Proposes a command for somebody and returns what came of it once a majority has it on disk and the answering
+    /// coordinator has applied it. Bounded by [`super::RaftSettings::propose_timeout_ms`].
+    pub async fn propose(&self, by: &str, command: Command) -> Result<Outcome, ProposeError> {
+        let outcomes = self.propose_all(by, vec![command]).await?;
+        let outcome = outcomes.into_iter().next();
+        Ok(outcome.ok_or_else(|| ProposeError::Uncertain("the leader gave no answer".to_owned()))??)
+    }
+
+    /// Proposes commands in this order, one right behind the other, and returns what came of each; several only if each
+    /// may be repeated. They must fit one message together.
+    pub async fn propose_all(
+        &self,
+        by: &str,
+        commands: Vec<Command>,
+    ) -> Result<Vec<Result<Outcome, Rejection>>, ProposeError> {
+        let level = self.read(State::level);
+        let known = commands.into_iter().map(|command| {
+            let name = command.spec().name;
+            command
+                .at_level(level)
+                .ok_or(ProposeError::UpgradeNotFinished(name))
+        });
+        let commands = known.collect::<Result<Vec<Command>, _>>()?;
+        let idempotent = commands.iter().all(|command| command.spec().is_idempotent);
+        debug_assert!(
+            idempotent || commands.len() == 1,
+            "several commands are idempotent"
+        );
+        let bytes = commands.iter().map(bytes_of).fold(0, usize::saturating_add);
+        if bytes > COMMAND_BYTES_MAX {
+            return Err(ProposeError::TooLarge(bytes));
+        }
+        let Ok(_permit) = self.inner.proposals.try_acquire() else {
+            return Err(ProposeError::Busy(self.inner.settings.proposals_max));
+        };
+        let by: String = by
+            .chars()
+            .scan(0, |bytes, letter| {
+                *bytes += letter.len_utf8();
+                (*bytes <= BY_BYTES_MAX).then_some(letter)
+            })
+            .collect();
+        let deadline = Instant::now() + self.inner.settings.propose_timeout();
+        let mut leader = self.leader();
+        loop {
+            let tried = match leader {
+                Some(id) if id == self.id() => self.propose_here(&by, commands.clone(), deadline).await,
+                Some(id) => self.forward(id, &by, &commands, deadline).await,
+                None => ProposeAttempt::NotLeader(None, "nobody leads".to_owned()),
+            };
+            let (hint, why, taken) = match tried {
+                ProposeAttempt::Done(answers) => return Ok(answers),
+                ProposeAttempt::Stopped(why) => return Err(ProposeError::Stopped(why)),
+                ProposeAttempt::Uncertain(why) if !idempotent => return Err(ProposeError::Uncertain(why)),
+                ProposeAttempt::Uncertain(why) => (None, why, true),
+                ProposeAttempt::NotLeader(hint, why) => (hint, why, false),
+            };
+            if Instant::now() + PAUSE >= deadline {
+                return Err(if taken {
+                    ProposeError::Uncertain(why)
+                } else {
+                    ProposeError::NoLeader(why)
+                });
+            }
+            sleep(PAUSE).await;
+            leader = hint
+                .filter(|hint| Some(*hint) != leader)
+                .or_else(|| self.leader());
+        }
+    }
+
+    /// Proposes as leader; on behalf of another coordinator too. All are handed to Raft before the first is waited for.
+    pub(super) async fn propose_here(
+        &self,
+        by: &str,
+        commands: Vec<Command>,
+        deadline: Instant,
+    ) -> ProposeAttempt {
+        let mut waiting = Vec::with_capacity(commands.len());
+        for command in commands {
+            let stamped = Stamped {
+                at: self.now(),
+                by: by.to_owned(),
+                command,
+            };
+            match timeout_at(deadline, self.inner.raft.client_write_ff(stamped)).await {
+                Ok(Ok(written)) => waiting.push(written),
+                Ok(Err(fatal)) => return ProposeAttempt::Stopped(fatal.to_string()),
+                Err(_) => return ProposeAttempt::Uncertain("Raft took no more of them in time".to_owned()),
+            }
+        }
+        let mut answers = Vec::with_capacity(waiting.len());
+        let silence = self.inner.settings.propose_timeout().saturating_sub(ANSWER_TIME);
+        for written in waiting {
+            match self.inner.sending.timeout_at(deadline, silence, written).await {
+                Some(Ok(Ok(written))) => match written.data.0 {
+                    Some(answer) => answers.push(answer),
+                    None => {
+                        return ProposeAttempt::Uncertain(
+                            "the entry was applied without an answer".to_owned(),
+                        );
+                    }
+                },
+                Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
+                    let leader = forward.leader_id.map(CoordinatorId);
+                    let why = format!("coordinator {} does not lead", self.id());
+                    // What was answered before may be carried out twice: several commands are idempotent.
+                    return ProposeAttempt::NotLeader(leader, why);
+                }
+                Some(Ok(Err(ClientWriteError::ChangeMembershipError(error)))) => {
+                    return ProposeAttempt::Uncertain(error.to_string());
+                }
+                Some(Err(_)) => return ProposeAttempt::Stopped("Raft gives no more answers".to_owned()),
+                None => return ProposeAttempt::Uncertain("no majority confirmed it in time".to_owned()),
+            }
+        }
+        ProposeAttempt::Done(answers)
+    }
+
+    async fn forward(
+        &self,
+        leader: CoordinatorId,
+        by: &str,
+        commands: &[Command],
+        deadline: Instant,
+    ) -> ProposeAttempt {
+        let Some(address) = self.address_of(leader) else {
+            return ProposeAttempt::NotLeader(
+                None,
+                format!("the address of coordinator {leader} is not known here"),
+            );
+        };
+        let [command] = commands else {
+            return self.forward_all(leader, &address, by, commands, deadline).await;
+        };
+        let ask = PeerRequest::Propose {
+            by: by.to_owned(),
+            command: command.clone(),
+        };
+        match self
+            .ask_to_propose(leader, &address, &ask, command.spec().is_idempotent, deadline)
+            .await
+        {
+            Ok(PeerResponse::Proposed(answer)) => ProposeAttempt::Done(vec![answer]),
+            Ok(_) => {
+                ProposeAttempt::Uncertain(format!("coordinator {leader} gave an answer to another question"))
+            }
+            Err(tried) => tried,
+        }
+    }
+
+    /// Several commands in one message.
+    async fn forward_all(
+        &self,
+        leader: CoordinatorId,
+        address: &str,
+        by: &str,
+        commands: &[Command],
+        deadline: Instant,
+    ) -> ProposeAttempt {
+        let ask = PeerRequest::ProposeAll {
+            by: by.to_owned(),
+            commands: commands.to_vec(),
+        };
+        match self.ask_to_propose(leader, address, &ask, true, deadline).await {
+            Ok(PeerResponse::ProposedAll(answers)) if answers.len() == commands.len() => {
+                ProposeAttempt::Done(answers)
+            }
+            Ok(_) => {
+                ProposeAttempt::Uncertain(format!("coordinator {leader} gave an answer to another question"))
+            }
+            Err(tried) => tried,
+        }
+    }
+
+    /// Asks the leader; what is no outcome is an error.
+    async fn ask_to_propose(
+        &self,
+        leader: CoordinatorId,
+        address: &str,
+        ask: &PeerRequest,
+        is_idempotent: bool,
+        deadline: Instant,
+    ) -> Result<PeerResponse, ProposeAttempt> {
+        let mut within = deadline.saturating_duration_since(Instant::now());
+        if is_idempotent {
+            // A leader that died is silent; by the end of an election there is another to ask.
+            within = within.min(Duration::from_millis(self.inner.settings.election_max_ms));
+        }
+        // The command goes up on our link, and its entry comes back on the leader's, behind all that is still missing here.
+        let expired = |progress: Progress| async move {
+            progress.timer(within).expired().await;
+            self.inner.receiving.stalled(within).await;
+        };
+        let peers = &self.inner.peers;
+        match peers.ask_until(leader, address, ask, within, expired).await {
+            Ok(PeerResponse::NotLeader(hint)) => Err(ProposeAttempt::NotLeader(
+                hint,
+                format!("coordinator {leader} does not lead any more"),
+            )),
+            Ok(PeerResponse::Uncertain(why)) => Err(ProposeAttempt::Uncertain(why)),
+            Ok(PeerResponse::Failed(why)) => Err(ProposeAttempt::NotLeader(None, why)),
+            Ok(answer) => Ok(answer),
+            Err(error @ AskError::Unreachable { .. }) => {
+                Err(ProposeAttempt::NotLeader(None, error.to_string()))
+            }
+            Err(error @ AskError::Unanswered { .. }) => Err(ProposeAttempt::Uncertain(error.to_string())),
+        }
+    }
+
+    /// Another coordinator's proposals; answered while it still waits.
+    pub(super) async fn propose_for_another(&self, by: &str, commands: Vec<Command>) -> PeerResponse {
+        let Ok(_permit) = self.inner.proposals.try_acquire() else {
+            return PeerResponse::Failed("the leader has too many proposals under way".to_owned());
+        };
+        if !self.is_leader() {
+            return PeerResponse::NotLeader(self.leader());
+        }
+        let within = self.inner.settings.propose_timeout().saturating_sub(ANSWER_TIME);
+        match self.propose_here(by, commands, Instant::now() + within).await {
+            ProposeAttempt::Done(answers) => PeerResponse::ProposedAll(answers),
+            ProposeAttempt::NotLeader(hint, _) => PeerResponse::NotLeader(hint),
+            ProposeAttempt::Uncertain(why) | ProposeAttempt::Stopped(why) => PeerResponse::Uncertain(why),
+        }
+    }
+
+    /// Waits until an entry with this index is applied here; for a caller that reads what was just proposed at another
+    /// coordinator. `false` when it takes longer.
+    pub async fn applied_to(&self, index: u64, within: Duration) -> bool {
+        let mut applied = self.applied();
+        timeout(within, applied.wait_for(|at| *at >= index))
+            .await
+            .is_ok_and(|at| at.is_ok())
+    }
+}
+
+/// How long a command is when encoded, at most: frames and scores need not be encoded to know it.
+fn bytes_of(command: &Command) -> usize {
+    match command {
+        Command::Frames { frames } => frames.iter().map(|frame| frame.len() + LENGTH_BYTES_MAX).sum(),
+        Command::RecordScores { scores, .. } => {
+            let bytes = |score: &ScoreRow| score.items.len() + score.total.len() + score.max.len();
+            scores.iter().map(|score| bytes(score) + SCORE_BYTES_MAX).sum()
+        }
+        other => codec::encode(other).map_or(usize::MAX, |bytes| bytes.len()),
+    }
+}

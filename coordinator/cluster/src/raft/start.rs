@@ -1,0 +1,435 @@
+//! Opening what this coordinator has and setting Raft going. Called once, by the app, before the front door opens.
+//!
+//! A coordinator whose log or state was emptied or damaged begins with nothing and takes everything from the others; what it had
+//! agreed to it asks of them ([`super::guard`]). One that knows no others does not start: nobody has what it lacks. A mark beside the
+//! log says that there was one.
+
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex, OnceLock, RwLock},
+    time::Duration,
+};
+
+use daemon::{Clock, Tasks};
+use link::Endpoint;
+use openraft::BasicNode;
+use protocol::ids::CoordinatorId;
+use store::{OpenError, disk::Disk, whole_file};
+use tokio::sync::Semaphore;
+
+use super::{
+    activity::Activity,
+    centre::{Centre, Inner},
+    files::RaftFiles,
+    log_store::LogStore,
+    network::Network,
+    peer_table::PeerTable,
+    peers::Peers,
+    rollback_guard::{Floor, RollbackGuard},
+    settings::{RaftSettings, RaftSettingsError},
+    state_machine::{EvictionPolicy, Machine},
+    types::Raft,
+    wal::WalError,
+};
+use crate::raft::{local_member::LocalMember, state_disk::StateDiskError};
+
+pub(super) const LOG_DIRECTORY: &str = "raft";
+pub(super) const STATE_DIRECTORY: &str = "state";
+const LOG_MARK: &str = "raft-begun";
+
+/// For whoever looks for something to delete.
+const NOTE: &str = "\
+This is what the exam centre knows: papers, rosters, ANSWERS, marks. Delete nothing here, also when the disk is full.
+
+परीक्षा केंद्राची सर्व माहिती येथे आहे: प्रश्नपत्रिका, उमेदवार, उत्तरे, गुण. येथील काहीही पुसू नका.
+
+परीक्षा केंद्र की सारी जानकारी यहाँ है: प्रश्नपत्र, उम्मीदवार, उत्तर, अंक। यहाँ कुछ भी न मिटाएँ।
+";
+
+const ASIDE_DIRECTORY: &str = "set-aside";
+
+/// How often a leader looks whether the members are as they should be, and whether a follower needs fewer entries.
+const TIDY_EVERY: Duration = Duration::from_secs(2);
+
+/// How a coordinator without members comes to be one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Founding {
+    /// It is the cluster's first: it founds the cluster, alone.
+    First,
+    /// It joined: these are the others, one of which admits it.
+    Joined(Vec<(CoordinatorId, String)>),
+}
+
+/// Why Raft could not be started.
+#[derive(Debug, thiserror::Error)]
+pub enum StartError {
+    /// The settings of Raft are not valid.
+    #[error(transparent)]
+    Settings(#[from] RaftSettingsError),
+    /// The Raft log cannot be opened.
+    #[error(transparent)]
+    Log(#[from] WalError),
+    /// The stored state cannot be opened.
+    #[error(transparent)]
+    State(#[from] StateDiskError),
+    /// The log or the state was removed.
+    #[error(
+        "{0} is gone or was put back from an older copy, and this coordinator knows no other that has what was in it: put back a copy of the whole data directory, or take it away and join the machine with a new token"
+    )]
+    Wiped(PathBuf),
+    /// Somebody deleted the files while the coordinator ran.
+    #[error("somebody deleted the files of Raft's log or of the state")]
+    Deleted,
+    /// The operating system refuses.
+    #[error("{path}: {source}; check that this user may write there")]
+    Io {
+        /// The file or directory that was being accessed.
+        path: PathBuf,
+        /// What it says.
+        #[source]
+        source: io::Error,
+    },
+    /// openraft refused to start; holds its message.
+    #[error("Raft does not start: {0}")]
+    Raft(String),
+}
+
+impl StartError {
+    /// What is wrong, without what to do.
+    fn in_short(&self) -> String {
+        match self {
+            Self::Wiped(path) => format!("{} was emptied or is older than the rest", path.display()),
+            other => other.to_string(),
+        }
+    }
+
+    /// Whether the data is at fault, and not the machine or the settings.
+    fn is_of_the_data(&self) -> bool {
+        match self {
+            Self::Wiped(_)
+            | Self::Log(WalError::Damaged { .. } | WalError::Gap { .. })
+            | Self::State(StateDiskError::Damaged(_) | StateDiskError::Open(OpenError::Doubt { .. })) => true,
+            Self::Log(_)
+            | Self::State(_)
+            | Self::Settings(_)
+            | Self::Io { .. }
+            | Self::Raft(_)
+            | Self::Deleted => false,
+        }
+    }
+}
+
+/// What Raft is started with.
+pub struct Start {
+    /// The id of the coordinator that starts.
+    pub id: CoordinatorId,
+    /// Its data directory; `raft/` and `state/` lie in it.
+    pub data: PathBuf,
+    /// Times and bounds.
+    pub settings: RaftSettings,
+    /// What to do while there are no members.
+    pub founding: Founding,
+    /// The endpoint, under this coordinator's identity.
+    pub endpoint: Endpoint,
+    /// Where the others reach this coordinator (QUIC), `host:port`.
+    pub link_address: String,
+    /// Whose wall clock stamps proposals.
+    pub clock: Arc<dyn Clock>,
+    /// The disk that holds `data`.
+    pub disk: Disk,
+}
+
+/// Opens the log and the state and starts Raft. The front door ([`crate::accept::spawn`]) must be opened after it, or
+/// nobody gets answers.
+pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
+    start.settings.check()?;
+    let (id, data, link_address) = (start.id, start.data.clone(), start.link_address.clone());
+    let founding = start.founding.clone();
+    let seeds = match &founding {
+        Founding::First => Vec::new(),
+        Founding::Joined(others) => others.clone(),
+    };
+    let opened = open(
+        id,
+        data.clone(),
+        start.settings.clone(),
+        start.disk.clone(),
+        EvictionPolicy::new(start.clock.clone(), &start.settings),
+        !seeds.is_empty(),
+    )
+    .await?;
+    let lost = opened.lost.clone();
+    let centre = assemble(start, opened, tasks).await?;
+    for member in centre.members().into_iter().filter(|member| member.id != id) {
+        centre.inner.peers.greet(member.id, &member.link_address);
+    }
+    tasks.spawn("raft", watch_over(centre.clone(), data, tasks.clone()));
+    run_until_stopped(tasks, "rest", centre.clone().evict_periodically());
+    run_until_stopped(
+        tasks,
+        "peer-heartbeat",
+        centre.clone().send_peer_heartbeats(seeds.clone()),
+    );
+    match (founding, lost) {
+        // The others have the cluster: no other is founded.
+        (Founding::First, Some(lost)) => centre.note(lost),
+        (Founding::First, None) => centre.found(&link_address).await?,
+        (Founding::Joined(_), lost) => {
+            if let Some(lost) = lost {
+                centre.note(lost);
+            }
+            let asking = centre.clone().ask_for_admission(link_address, seeds);
+            run_until_stopped(tasks, "admission", asking);
+        }
+    }
+    Ok(centre)
+}
+
+/// Starts Raft on what was opened.
+async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre, StartError> {
+    let Opened {
+        log, machine, others, ..
+    } = opened;
+    let own = Arc::new(LocalMember {
+        life: rand::random::<u64>().max(1),
+        link_address: start.link_address,
+        disk: start.disk,
+        applied_before: machine.last_applied(),
+        metrics: OnceLock::new(),
+    });
+    let peers = Peers::new(start.endpoint, own.clone(), others.clone(), tasks.clone());
+    let sending = Activity::default();
+    let network = Network {
+        peers: peers.clone(),
+        machine: machine.clone(),
+        heartbeat_every: Duration::from_millis(start.settings.heartbeat_ms),
+        sending: sending.clone(),
+    };
+    let files = RaftFiles {
+        id: start.id,
+        log: log.clone(),
+        state_disk: machine.state_disk().clone(),
+        others: others.clone(),
+    };
+    let config = start.settings.config()?;
+    let raft = Raft::new(start.id.0, config, network, log, machine.clone())
+        .await
+        .map_err(|error| StartError::Raft(error.to_string()))?;
+    // Nobody was told anything before: it is set once.
+    let _ = own.metrics.set(raft.metrics());
+    let guard = if opened.is_new {
+        RollbackGuard::Knows(Floor::default())
+    } else {
+        RollbackGuard::Asking
+    };
+    let inner = Inner {
+        id: start.id,
+        raft,
+        machine,
+        peers,
+        clock: start.clock,
+        proposals: Semaphore::new(start.settings.proposals_max),
+        settings: start.settings,
+        own,
+        others,
+        guard: RwLock::new(guard),
+        files,
+        changing: Arc::default(),
+        sending,
+        receiving: Activity::default(),
+        lag_history: Mutex::default(),
+        tasks: tasks.clone(),
+    };
+    Ok(Centre {
+        inner: Arc::new(inner),
+    })
+}
+
+fn run_until_stopped(tasks: &Tasks, name: &str, task: impl Future<Output = ()> + Send + 'static) {
+    let stop = tasks.shutdown_token();
+    tasks.spawn_brief(name, async move {
+        tokio::select! {
+            () = stop.cancelled() => {}
+            () = task => {}
+        }
+    });
+}
+
+impl Centre {
+    /// Begins the cluster with this coordinator alone; nothing if it was begun before.
+    async fn found(&self, link_address: &str) -> Result<(), StartError> {
+        let raft = &self.inner.raft;
+        let failed = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
+        if raft.is_initialized().await.map_err(|error| failed(&error))? {
+            return Ok(());
+        }
+        let members = std::collections::BTreeMap::from([(self.inner.id.0, BasicNode::new(link_address))]);
+        raft.initialize(members).await.map_err(|error| failed(&error))?;
+        tracing::info!(coordinator = %self.inner.id, "the cluster is founded");
+        Ok(())
+    }
+}
+
+/// What lies on the disk, opened.
+struct Opened {
+    log: LogStore,
+    machine: Machine,
+    others: PeerTable,
+    /// Whether there never was a log.
+    is_new: bool,
+    /// What was lost, in words, if anything was.
+    lost: Option<String>,
+}
+
+async fn open(
+    id: CoordinatorId,
+    data: PathBuf,
+    settings: RaftSettings,
+    disk: Disk,
+    eviction_policy: EvictionPolicy,
+    has_seeds: bool,
+) -> Result<Opened, StartError> {
+    let opening = tokio::task::spawn_blocking(move || {
+        let io = |source| StartError::Io {
+            path: data.clone(),
+            source,
+        };
+        fs::create_dir_all(&data).map_err(io)?;
+        let others = PeerTable::open(&data).map_err(io)?;
+        let is_new = !has_begun(&data);
+        let others_have_it = has_seeds || others.addresses().iter().any(|(other, _)| *other != id);
+        let (stores, lost) = match open_stores(id, &data, &settings, &eviction_policy, is_new) {
+            Err(error) if error.is_of_the_data() && others_have_it => {
+                let aside = set_aside(&data).map_err(io)?;
+                let lost = format!(
+                    "coordinator {id} could not use what was on its disk ({}) and takes everything from the others; what was there lies in {}, to be deleted once all coordinators are in order",
+                    error.in_short(),
+                    aside.display()
+                );
+                (
+                    open_stores(id, &data, &settings, &eviction_policy, true)?,
+                    Some(lost),
+                )
+            }
+            stores => (stores?, None),
+        };
+        for name in [LOG_DIRECTORY, STATE_DIRECTORY] {
+            whole_file::note(&data.join(name), NOTE);
+        }
+        let (log, machine) = stores;
+        machine.wait_for(disk.clone());
+        Ok(Opened {
+            log: log
+                .purging_after(machine.applied(), machine.failed())
+                .waiting_for(disk),
+            machine,
+            others,
+            is_new,
+            lost,
+        })
+    });
+    opening
+        .await
+        .map_err(|error| StartError::Raft(error.to_string()))?
+}
+
+fn open_stores(
+    id: CoordinatorId,
+    data: &Path,
+    settings: &RaftSettings,
+    eviction_policy: &EvictionPolicy,
+    may_be_empty: bool,
+) -> Result<(LogStore, Machine), StartError> {
+    let (log_dir, state_dir) = (data.join(LOG_DIRECTORY), data.join(STATE_DIRECTORY));
+    let log = LogStore::open(id, &log_dir, settings.segment_bytes)?;
+    let machine = Machine::open(&state_dir, &settings.store, eviction_policy.clone())?;
+    // Where only the log is gone, the state has all that counted here, and what was voted is asked of the others.
+    if log.is_empty() && machine.last_applied().is_none() && !may_be_empty {
+        return Err(StartError::Wiped(log_dir));
+    }
+    if log.purged() > machine.last_applied() {
+        return Err(StartError::Wiped(state_dir));
+    }
+    Ok((log, machine))
+}
+
+/// Takes log and state out of the way; what was put there before goes.
+fn set_aside(data: &Path) -> io::Result<PathBuf> {
+    let aside = data.join(ASIDE_DIRECTORY);
+    if aside.exists() {
+        fs::remove_dir_all(&aside)?;
+    }
+    fs::create_dir(&aside)?;
+    for name in [LOG_DIRECTORY, STATE_DIRECTORY] {
+        match fs::rename(data.join(name), aside.join(name)) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+            _ => {}
+        }
+    }
+    whole_file::sync_parent(&aside)?;
+    Ok(aside)
+}
+
+/// Whether there ever was a log in this data directory.
+pub fn has_begun(data: &Path) -> bool {
+    data.join(LOG_MARK).exists()
+}
+
+/// Notes, outside the log, that there is one.
+pub(super) fn set_mark(data: &Path) -> io::Result<()> {
+    let mark = data.join(LOG_MARK);
+    if !mark.exists() {
+        whole_file::mark(&mark)?;
+    }
+    Ok(())
+}
+
+/// Ends the daemon when Raft has ended, and Raft when the daemon ends. Sets the mark once the log has begun, purges the log, and, as
+/// leader, keeps the members as they should be.
+async fn watch_over(centre: Centre, data: PathBuf, tasks: Tasks) -> Result<(), StartError> {
+    let stop = tasks.shutdown_token();
+    let raft = &centre.inner.raft;
+    let mut metrics = raft.metrics();
+    let (mut marked, mut purged_for) = (false, None);
+    let mut ticks = tokio::time::interval(TIDY_EVERY);
+    loop {
+        let (running, begun, snapshot) = {
+            let metrics = metrics.borrow_and_update();
+            (
+                metrics.running_state.clone(),
+                metrics.last_log_index.is_some(),
+                metrics.snapshot,
+            )
+        };
+        running.map_err(|fatal| StartError::Raft(centre.inner.machine.cause_of(&fatal)))?;
+        if begun && !marked {
+            set_mark(&data).map_err(|source| StartError::Io {
+                path: data.clone(),
+                source,
+            })?;
+            marked = true;
+        }
+        if std::mem::replace(&mut purged_for, snapshot) != snapshot {
+            centre.purge_log().await;
+        }
+        tokio::select! {
+            () = stop.cancelled() => break,
+            changed = metrics.changed() => if changed.is_err() { break },
+            _ = ticks.tick() => {
+                if centre.inner.files.are_deleted() {
+                    return Err(StartError::Deleted);
+                }
+                // A reader may find the disk damaged, of which Raft knows nothing.
+                if centre.inner.machine.failed().is_cancelled() {
+                    return Err(StartError::Raft(centre.inner.machine.cause_of(&"the state has failed")));
+                }
+                centre.tidy_members();
+                centre.purge_log().await;
+            }
+        }
+    }
+    raft.shutdown()
+        .await
+        .map_err(|error| StartError::Raft(error.to_string()))
+}

@@ -1,0 +1,61 @@
+//! The importer's messages advise flags of the command line. This puts what helps in the console in their place.
+
+use crate::texts::t;
+
+/// A message ends with its advice, after a semicolon. Only flags that the importer names count, since it also quotes people's cells.
+pub(crate) fn for_console(message: &str) -> String {
+    let by_flag = [
+        ("--column \"", t("advice.column")),
+        ("--column names", t("advice.column_is_gone")),
+        ("--only names", t("advice.column_is_gone")),
+        ("with --format text", t("advice.format")),
+        ("give --language", t("advice.language")),
+        ("with --key-from-emphasis", t("advice.emphasis")),
+        ("`paper export --count-all`", t("advice.count_all")),
+    ];
+    let found = by_flag
+        .into_iter()
+        .find_map(|(flag, advice)| Some((message.find(flag)?, advice)));
+    let Some((at, advice)) = found else {
+        return message.to_owned();
+    };
+    match message[..at].rsplit_once("; ") {
+        Some((fault, _)) => format!("{fault}; {advice}"),
+        None => advice.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_the_importer_says_of_a_table_names_no_flag() {
+        let today = "2027-01-31";
+        let mut advised = 0;
+        for table in [
+            "number,name,Naam,Name\n1,a,b,c\n",
+            "x,y,z\n1,2,3\n",
+            "number,district\n1,Pune\n",
+        ] {
+            let known = lists::roster_file::Registrations::default();
+            let mapping = import::mapping::ColumnMapping::default();
+            let file = lists::roster_file::RosterFile::read_mapped(
+                table.as_bytes(),
+                Vec::new(),
+                known,
+                today,
+                &mapping,
+            );
+            for error in file.errors {
+                advised += usize::from(error.problem.contains("--"));
+                assert!(!for_console(&error.problem).contains("--"), "{}", error.problem);
+            }
+        }
+        assert!(advised > 0);
+        assert_eq!(
+            for_console("`a --b` is no number; mend it"),
+            "`a --b` is no number; mend it"
+        );
+    }
+}

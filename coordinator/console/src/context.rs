@@ -1,0 +1,61 @@
+//! All that a page has: who asks, what they sent, and the operations.
+
+use ops_api::{Call, Permission};
+use service::{Caller, Handler, Service, ServiceError};
+
+use crate::form::Form;
+
+pub(crate) struct Context {
+    /// Private, so that no page reads the state past the permissions.
+    service: Service,
+    caller: Caller,
+    pub(crate) form: Form,
+}
+
+impl Context {
+    pub(crate) fn new(service: &Service, caller: Caller, form: Form) -> Self {
+        Self {
+            service: service.clone(),
+            caller,
+            form,
+        }
+    }
+
+    pub(crate) async fn call<O: Handler>(&self, request: O) -> Result<O::Output, ServiceError> {
+        Box::pin(self.service.call(self.caller.clone(), request)).await
+    }
+
+    /// For a part of a page that only some roles have, and that the page can do without.
+    pub(crate) async fn call_if_allowed<O: Handler>(&self, request: O) -> Option<O::Output> {
+        let permission = O::SPEC.permission;
+        if !self.may(permission) || !(permission.works_without_majority() || self.has_leader()) {
+            return None;
+        }
+        self.call(request).await.ok()
+    }
+
+    /// Decides only what is offered. The service checks each call.
+    pub(crate) fn may(&self, permission: Permission) -> bool {
+        self.caller.has(permission)
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        self.caller.profile().map_or("", |profile| &profile.name)
+    }
+
+    pub(crate) fn now(&self) -> i64 {
+        self.service.now().0
+    }
+
+    pub(crate) fn has_leader(&self) -> bool {
+        self.service.has_leader()
+    }
+}
+
+/// Work of many operations must not hold up the other requests, so each yields first.
+impl<O: Handler> Call<O, ServiceError> for Context {
+    async fn run(&self, request: O) -> Result<O::Output, ServiceError> {
+        tokio::task::yield_now().await;
+        self.call(request).await
+    }
+}

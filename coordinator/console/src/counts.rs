@@ -1,0 +1,94 @@
+//! The candidates of a sitting in numbers that add up. An old number is never counted as a current one.
+
+use ops_api::{SittingCounts, SittingRow, operations::overview::Overview};
+
+use crate::chart::{self, Segment};
+
+#[derive(Default)]
+pub(crate) struct Counts {
+    pub(crate) expected: u64,
+    pub(crate) sitting: u64,
+    pub(crate) handed_in: u64,
+    pub(crate) waiting: u64,
+    /// Those who have not signed in, and still can. Nobody is absent before the close.
+    pub(crate) not_begun: u64,
+    pub(crate) absent: u64,
+    pub(crate) not_known: u64,
+}
+
+impl Counts {
+    /// Adds a district. A hand-in that has arrived stays true when the district is no longer heard.
+    pub(crate) fn add(
+        &mut self,
+        overview: &Overview,
+        sitting: &SittingRow,
+        district: &str,
+        counts: SittingCounts,
+    ) {
+        let terms = sitting.changed.iter().find(|terms| terms.district == district);
+        if terms.is_some_and(|terms| terms.cancelled.is_some()) {
+            return;
+        }
+        // The row's own close is that of the last district, so the planned one is worked back from any change.
+        let planned = sitting
+            .changed
+            .iter()
+            .chain(&sitting.changed_venues)
+            .next()
+            .map_or(sitting.closes, |other| {
+                other.closes - other.moved_ms - i64::from(other.late_ms)
+            });
+        let venues = sitting
+            .changed_venues
+            .iter()
+            .filter(|terms| terms.district == district);
+        let closes = venues
+            .map(|terms| terms.closes)
+            .fold(terms.map_or(planned, |terms| terms.closes), i64::max);
+        let is_closed = overview.at >= closes;
+        let is_old = overview
+            .not_known
+            .get(district)
+            .is_some_and(|since| counts.open > 0 || since.is_none_or(|since| since < closes));
+        self.expected += counts.expected;
+        self.handed_in += counts.handed_in;
+        let old = if is_old {
+            counts
+        } else {
+            old_part(overview, sitting, district)
+        };
+        // The two may have been counted a moment apart.
+        let (open, not_begun) = (
+            counts.open.saturating_sub(old.open),
+            counts.not_begun.saturating_sub(old.not_begun),
+        );
+        self.not_known += counts.expected - counts.handed_in - open - not_begun;
+        self.sitting += open;
+        if is_closed {
+            self.absent += not_begun;
+        } else {
+            let waiting = counts.waiting.saturating_sub(old.waiting).min(not_begun);
+            self.waiting += waiting;
+            self.not_begun += not_begun - waiting;
+        }
+    }
+
+    pub(crate) fn segments(&self) -> Vec<Segment> {
+        chart::split(&[
+            ("sitting", self.sitting),
+            ("done", self.handed_in),
+            ("waiting", self.waiting),
+            ("absent", self.not_begun + self.absent),
+            ("unknown", self.not_known),
+        ])
+    }
+}
+
+/// The counts of a district's exam centres that are not heard, while others there are.
+fn old_part(overview: &Overview, sitting: &SittingRow, district: &str) -> SittingCounts {
+    let found = overview.status.districts.iter().find(|one| one.name == district);
+    let mut rows = overview.old_counts.iter();
+    rows.find(|row| row.sitting == sitting.id && Some(row.district) == found.map(|one| one.id))
+        .map(|row| row.counts)
+        .unwrap_or_default()
+}

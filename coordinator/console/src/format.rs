@@ -1,0 +1,155 @@
+//! Numbers, times and sentences as the board reads them: Indian groups of digits, and India's time without seconds.
+
+use jiff::{Timestamp, civil::DateTime, tz::Offset};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use protocol::india;
+
+use crate::{advice, texts::t};
+
+fn offset() -> Offset {
+    Offset::from_seconds(india::OFFSET_SECONDS).expect("5.5 hours are a valid offset")
+}
+
+/// Reads what [`Millis::input`] writes.
+pub(crate) fn parse_time(text: &str) -> Option<i64> {
+    Some(
+        offset()
+            .to_timestamp(text.parse::<DateTime>().ok()?)
+            .ok()?
+            .as_millisecond(),
+    )
+}
+
+pub(crate) trait Grouped: ToString {
+    /// Such as `12,36,000`.
+    fn grouped(&self) -> String {
+        let mut digits = self.to_string();
+        for at in (1..digits.len().saturating_sub(2)).rev().step_by(2) {
+            digits.insert(at, ',');
+        }
+        digits
+    }
+}
+
+impl Grouped for u32 {}
+impl Grouped for u64 {}
+impl Grouped for usize {}
+
+/// Milliseconds: since 1970, or of a length of time.
+pub(crate) trait Millis: Copy + TryInto<i64> {
+    fn formatted(self, format: &str) -> String {
+        let at = self
+            .try_into()
+            .ok()
+            .and_then(|ms| Timestamp::from_millisecond(ms).ok());
+        at.map(|at| offset().to_datetime(at).strftime(format).to_string())
+            .unwrap_or_default()
+    }
+
+    fn clock(self) -> String {
+        self.formatted("%H:%M")
+    }
+
+    fn day(self) -> String {
+        self.formatted("%-d %B %Y")
+    }
+
+    fn moment(self) -> String {
+        self.formatted("%-d %b %Y, %H:%M")
+    }
+
+    /// With its day only if that is not the day of `other`.
+    fn near(self, other: impl std::borrow::Borrow<i64>) -> String {
+        if self.day() == other.borrow().day() {
+            self.clock()
+        } else {
+            self.formatted("%-d %b, %H:%M")
+        }
+    }
+
+    /// The value of a `datetime-local` field.
+    fn input(self) -> String {
+        self.formatted("%Y-%m-%dT%H:%M")
+    }
+
+    /// A minute that has begun counts.
+    fn length(self) -> String {
+        let minutes = self
+            .try_into()
+            .unwrap_or(i64::MAX)
+            .unsigned_abs()
+            .div_ceil(60_000);
+        match (minutes / 60, minutes % 60) {
+            (0, minutes) => t("format.minutes_min").with("minutes", minutes),
+            (hours @ 48.., _) => t("common.days_days").with("days", hours / 24),
+            (hours, 0) => t("format.hours_h").with("hours", hours),
+            (hours, minutes) => t("format.hours_h_minutes_min")
+                .with("hours", hours)
+                .with("minutes", minutes),
+        }
+        .into()
+    }
+}
+
+impl Millis for i64 {}
+impl Millis for u32 {}
+impl Millis for u64 {}
+
+pub(crate) trait Words: AsRef<str> {
+    /// The service words its messages as clauses.
+    fn capitalised(&self) -> String {
+        let mut signs = self.as_ref().chars();
+        signs
+            .next()
+            .into_iter()
+            .flat_map(char::to_uppercase)
+            .chain(signs)
+            .collect()
+    }
+
+    fn sentence(&self) -> String {
+        // The service quotes and advises as a terminal does.
+        let message = advice::for_console(self.as_ref());
+        let quoted = message
+            .capitalised()
+            .split('`')
+            .zip(["", "“", "”"].into_iter().chain(["“", "”"].into_iter().cycle()))
+            .flat_map(|(piece, quote)| [quote, piece])
+            .collect::<String>();
+        quoted
+            + if message.ends_with(['.', '?', '!']) {
+                ""
+            } else {
+                "."
+            }
+    }
+
+    /// As one segment of a path, or one value of a query.
+    fn percent_encoded(&self) -> String {
+        utf8_percent_encode(self.as_ref(), NON_ALPHANUMERIC).to_string()
+    }
+}
+
+impl Words for str {}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_and_times_are_those_of_india() {
+        assert_eq!(
+            [0u64, 999, 1_000, 24_720, 1_236_000].map(|count| count.grouped()),
+            ["0", "999", "1,000", "24,720", "12,36,000"]
+        );
+        assert_eq!(parse_time("1970-01-01T05:31"), Some(60_000));
+        assert_eq!(
+            [60_000i64.near(0), 86_400_000i64.near(0)],
+            ["05:31", "2 Jan, 05:30"]
+        );
+        assert_eq!(
+            [1u32, 7_200_000, 6_180_000].map(Millis::length),
+            ["1 min", "2 h", "1 h 43 min"]
+        );
+    }
+}

@@ -1,0 +1,133 @@
+//! What stands around every page: the menu, the clock, and the requests that wait. Also how an error looks.
+
+use ops_api::operations::approvals::{ListRequests, PendingRequest};
+use service::{ErrorKind, Remedy};
+
+use crate::{
+    prelude::*,
+    reply::{Page, render},
+};
+
+/// The pages of an exam that the menu has under Results.
+const RESULT_PARTS: [&str; 5] = ["result", "ranking", "rules", "orders", "publications"];
+
+#[derive(Template)]
+#[template(path = "layout.html")]
+struct Layout<'a> {
+    cx: &'a Context,
+    page: &'a Page,
+    /// The address of the menu's entry that the page belongs to.
+    section: String,
+    requests: Vec<PendingRequest>,
+}
+
+#[derive(Template)]
+#[template(path = "error.html")]
+struct Error<'a> {
+    title: Option<Text>,
+    error: &'a ServiceError,
+}
+
+#[derive(Template)]
+#[template(path = "requests/first.html")]
+struct FirstApproval {
+    why: String,
+}
+
+/// The parts of the console that the caller has.
+pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
+    let all = [
+        (Permission::Status, "/today", t("layout.today")),
+        (Permission::Status, "/exams", t("common.exams")),
+        (Permission::Status, "/sittings", t("common.sittings")),
+        (Permission::Candidates, "/candidates", t("common.candidates")),
+        (Permission::Content, "/papers", t("common.papers")),
+        (Permission::Marking, "/marking", t("common.marking")),
+        (Permission::Results, "/results", t("common.results")),
+        (Permission::Objections, "/objections", t("objections.objections")),
+        (Permission::Monitor, "/portal", t("portal.portal")),
+        (Permission::Status, "/machines", t("common.machines")),
+        (Permission::Records, "/people", t("common.people")),
+    ];
+    all.into_iter()
+        .filter(|(permission, ..)| cx.may(*permission))
+        .map(|(_, path, name)| (path, name))
+        .collect()
+}
+
+pub(crate) async fn wrap(cx: &Context, path: &str, page: &Page) -> Result<String, ServiceError> {
+    let mut requests = cx
+        .call_if_allowed(ListRequests {})
+        .await
+        .filter(|_| cx.may(Permission::Officers))
+        .unwrap_or_default();
+    requests.sort_by_key(|request| request.by == cx.name());
+    let section = match path.split('/').nth(1).unwrap_or_default() {
+        "applications" | "venues" => "/exams".into(),
+        "readiness" => "/machines".into(),
+        "cases" => "/sittings".into(),
+        "exams" if path.split('/').nth(3) == Some("objections") => "/objections".into(),
+        "exams"
+            if path
+                .split('/')
+                .nth(3)
+                .is_some_and(|part| RESULT_PARTS.contains(&part)) =>
+        {
+            "/results".into()
+        }
+        first => format!("/{first}"),
+    };
+    render(&Layout {
+        cx,
+        page,
+        section,
+        requests,
+    })
+}
+
+/// What has become a request for a second officer has not failed, whichever form sent it. Other errors stay errors.
+pub(crate) fn first_approval(error: ServiceError) -> Outcome {
+    if error.kind == ErrorKind::AwaitsApproval {
+        Reply::fragment(&FirstApproval { why: error.message })
+    } else {
+        Err(error)
+    }
+}
+
+pub(crate) fn error_box(error: &ServiceError) -> Result<String, ServiceError> {
+    render(&Error { title: None, error })
+}
+
+pub(crate) fn error_page(error: &ServiceError) -> Outcome {
+    let title = match error.kind {
+        ErrorKind::Forbidden => t("layout.this_is_not_open"),
+        ErrorKind::NotFound => t("layout.there_is_nothing_here"),
+        _ => t("layout.this_page_cannot_be"),
+    };
+    Reply::page(
+        title.clone(),
+        &Error {
+            title: Some(title),
+            error,
+        },
+    )
+}
+
+/// The page on which somebody can do what would help. The other remedies are for a terminal, or the form is the place for them.
+fn remedy(error: &ServiceError) -> Option<(String, Text)> {
+    Some(match error.remedy.as_ref()? {
+        Remedy::CheckStatus => ("/today".into(), t("layout.see_what_is_wrong")),
+        Remedy::FindCandidate => ("/candidates".into(), t("layout.find_candidate")),
+        Remedy::ListExams => ("/exams".into(), t("layout.see_all_exams")),
+        Remedy::ListRequests => ("/requests".into(), t("requests.see_requests")),
+        Remedy::ListVenues => ("/venues".into(), t("layout.see_all_venues")),
+        Remedy::ListPapers => ("/papers".into(), t("layout.see_all_papers")),
+        Remedy::ListSittings => ("/sittings".into(), t("layout.see_all_sittings")),
+        Remedy::SeeExamResults(exam) => (format!("/exams/{exam}/result"), t("layout.see_exam_results")),
+        Remedy::Score(sitting) => (
+            format!("/results/{sitting}/score"),
+            t("layout.score_sitting_sitting").with("sitting", sitting),
+        ),
+        _ => return None,
+    })
+}

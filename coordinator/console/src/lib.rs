@@ -1,0 +1,39 @@
+//! The board's console: the [`service`] as pages. Like the ops API it is an adapter. It calls operations, decides nothing, and
+//! keeps nothing between two requests, so any coordinator serves any page.
+//!
+//! `routes` lists the addresses, `dispatch` serves them, and `pages` has a module for each part of the console. Templates, texts, styles
+//! and scripts are beside `src`.
+
+mod advice;
+mod archive;
+mod assets;
+mod chart;
+mod context;
+mod counts;
+mod dispatch;
+mod form;
+mod format;
+mod layout;
+mod listeners;
+mod naming;
+mod pages;
+mod reply;
+mod routes;
+mod texts;
+
+pub use listeners::{ConsoleSettings, start};
+
+/// What every page and its templates use.
+mod prelude {
+    pub(crate) use askama::Template;
+    pub(crate) use ops_api::Permission;
+    pub(crate) use service::{ServiceError, blocking};
+
+    pub(crate) use super::{
+        context::Context,
+        form::Form,
+        format::{Grouped, Millis, Words},
+        reply::{Outcome, Reply},
+        texts::{Text, t},
+    };
+}

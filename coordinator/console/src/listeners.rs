@@ -1,0 +1,140 @@
+//! The console's own ports. With them browsers cannot use up the connections of the ops API, and it can have another certificate.
+
+use std::{fs, net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
+
+use anyhow::{Context, ensure};
+use daemon::Tasks;
+use export::preview::PageFiles;
+use link::https::InUse;
+use ops_http::{Listener, OpsSettings, TlsSource};
+use serde::{Deserialize, Serialize};
+use service::Service;
+use tokio::sync::watch;
+use tokio_rustls::rustls::ServerConfig;
+
+use crate::{
+    dispatch::{self, Site},
+    routes,
+};
+
+const PORT: u16 = 7501;
+const READ_CERTIFICATE_EVERY: Duration = Duration::from_secs(2);
+
+/// The console's settings.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct ConsoleSettings {
+    /// The TCP address for HTTPS, `ip:port`, or `off`. Empty for port 7501 at the IP of `ops.address`, unless that is loopback.
+    pub address: String,
+    /// A loopback address for plain HTTP; empty for none.
+    pub plain_address: String,
+    /// A certificate chain that browsers trust, as PEM. Empty for the certificate of the ops API.
+    pub certificate_file: PathBuf,
+    /// Its private key. Both files are read again when they change.
+    pub key_file: PathBuf,
+    /// Connections served at once. An open console has one to six. Default 1,024.
+    pub connections_max: usize,
+}
+
+impl Default for ConsoleSettings {
+    fn default() -> Self {
+        Self {
+            address: String::new(),
+            plain_address: String::new(),
+            certificate_file: PathBuf::new(),
+            key_file: PathBuf::new(),
+            connections_max: 1_024,
+        }
+    }
+}
+
+/// A console that cannot be served is logged. It keeps no coordinator from taking answers.
+pub fn start(
+    service: &Service,
+    settings: &ConsoleSettings,
+    ops: &OpsSettings,
+    page: PageFiles,
+    tasks: &Tasks,
+) {
+    let read_timeout = Duration::from_millis(ops.read_timeout_ms);
+    let listen = |address: &str, tls: Option<TlsSource>| {
+        let address: SocketAddr = address.parse().context("it is not an ip:port")?;
+        ensure!(
+            tls.is_some() || address.ip().is_loopback(),
+            "plain HTTP is only for loopback"
+        );
+        let site = Site {
+            service: service.clone(),
+            read_timeout,
+            plain_port: tls.is_none().then_some(address.port()),
+        };
+        let listener = Listener::new(
+            link::socket::listen(address)?,
+            tls,
+            settings.connections_max,
+            read_timeout,
+        );
+        tasks.spawn(
+            "console",
+            listener.serve(
+                dispatch::router(&site, routes::all(&site), page),
+                tasks.child_token(),
+            ),
+        );
+        tracing::info!(%address, "the console runs");
+        Ok(())
+    };
+    let https = match settings.address.as_str() {
+        "off" => None,
+        "" => ops
+            .address
+            .parse()
+            .ok()
+            .filter(|ops: &SocketAddr| !ops.ip().is_loopback())
+            .map(|ops| SocketAddr::new(ops.ip(), PORT).to_string()),
+        given => Some(given.to_owned()),
+    };
+    let https = https.map(|address| {
+        (
+            "console.address",
+            address,
+            Some(certificate(settings.clone(), service.certificate(), tasks)),
+        )
+    });
+    let plain = (!settings.plain_address.is_empty())
+        .then(|| ("console.plain_address", settings.plain_address.clone(), None));
+    for (setting, address, tls) in https.into_iter().chain(plain) {
+        if let Err(error) = listen(&address, tls) {
+            tracing::error!(%error, address, setting, "the console is not served; change that setting");
+        }
+    }
+}
+
+/// The board's certificate as it was last readable, and the coordinator's own until then.
+fn certificate(settings: ConsoleSettings, own: InUse, tasks: &Tasks) -> TlsSource {
+    let (sender, trusted) = watch::channel(None::<Arc<ServerConfig>>);
+    if !settings.certificate_file.as_os_str().is_empty() {
+        let last = watch::Sender::new(None);
+        let reload = move |_| {
+            let read =
+                |path: &PathBuf| fs::read(path).map_err(|error| format!("{}: {error}", path.display()));
+            let files =
+                read(&settings.certificate_file).and_then(|chain| Ok((chain, read(&settings.key_file)?)));
+            if last.send_replace(Some(files.clone())).as_ref() == Some(&files) {
+                return;
+            }
+            match files.and_then(|(chain, key)| {
+                link::https::server_config(&chain, &key).map_err(|error| error.to_string())
+            }) {
+                Ok(config) => drop(sender.send(Some(config))),
+                Err(error) => tracing::error!(
+                    error,
+                    "the console keeps its certificate; check console.certificate_file and console.key_file"
+                ),
+            }
+        };
+        reload(false);
+        tasks.spawn_periodic("console-certificate", READ_CERTIFICATE_EVERY, reload);
+    }
+    Box::new(move || trusted.borrow().clone().unwrap_or_else(|| own.now()))
+}

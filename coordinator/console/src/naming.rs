@@ -1,0 +1,138 @@
+//! What the console calls the statuses, orders and stages of an exam's result, the grounds of objections, and the halls' cases. Several pages share these words.
+
+use ops_api::operations::{
+    cases::CaseKind,
+    halls::Door,
+    objections::Ground,
+    publications::Stage,
+    results::{Counts, Hold, Status},
+};
+
+use crate::texts::{Text, t};
+
+pub(crate) trait Named: Copy {
+    /// Begins with a capital.
+    fn name(self) -> Text;
+}
+
+impl Named for CaseKind {
+    fn name(self) -> Text {
+        match self {
+            Self::UnfairMeans => t("cases.unfair_means"),
+            Self::Conduct => t("cases.conduct"),
+            Self::Illness => t("cases.illness"),
+            Self::Power => t("cases.power"),
+            Self::Network => t("cases.network"),
+            Self::Computer => t("cases.computer"),
+            Self::SatTwice => t("cases.sat_twice"),
+            Self::NotBegun => t("cases.not_begun"),
+            Self::Agreement => t("cases.agreement"),
+            Self::Speed => t("cases.speed"),
+            Self::Unlocked => t("cases.unlocked"),
+            Self::Unknown => t("cases.other"),
+        }
+    }
+}
+
+impl Named for Door {
+    fn name(self) -> Text {
+        match self {
+            Self::BegunAbsent => t("halls.begun_absent"),
+            Self::BegunUnmarked | Self::Unknown => t("halls.begun_unmarked"),
+            Self::NotBegun => t("halls.present_not_begun"),
+        }
+    }
+}
+
+impl Named for Status {
+    fn name(self) -> Text {
+        match self {
+            Self::Qualified => t("results.qualified"),
+            Self::NotQualified => t("results.not_qualified"),
+            Self::Scored => t("scores.scored"),
+            Self::Absent => t("common.absent_2"),
+            Self::Cancelled => t("results.cancelled"),
+            Self::Withheld => t("results.withheld"),
+            Self::Disqualified => t("results.disqualified"),
+            Self::Pending => t("results.pending"),
+        }
+    }
+}
+
+impl Named for Hold {
+    fn name(self) -> Text {
+        match self {
+            Self::Withhold => t("results.withhold"),
+            Self::Disqualify => t("results.disqualify"),
+            Self::Reinstate => t("results.reinstate"),
+        }
+    }
+}
+
+impl Named for Stage {
+    fn name(self) -> Text {
+        match self {
+            Self::Provisional => t("publications.provisional"),
+            Self::Interim => t("publications.interim"),
+            Self::Final => t("publications.final"),
+            Self::Correction => t("publications.correction"),
+        }
+    }
+}
+
+impl Named for Ground {
+    fn name(self) -> Text {
+        match self {
+            Self::Other => t("objections.ground_other"),
+            Self::WrongKey => t("objections.ground_wrong_key"),
+            Self::SeveralRight => t("objections.ground_several_right"),
+            Self::NoneRight => t("objections.ground_none_right"),
+            Self::Unclear => t("objections.ground_unclear"),
+            Self::Translation => t("objections.ground_translation"),
+            Self::OutOfSyllabus => t("objections.ground_out_of_syllabus"),
+            Self::Marks => t("objections.ground_marks"),
+            Self::Details => t("objections.ground_details"),
+            Self::Status => t("objections.ground_status"),
+        }
+    }
+}
+
+/// Each status that anybody has before or after, with both counts.
+pub(crate) fn compared(before: &Counts, after: &Counts) -> Vec<(Status, u32, u32)> {
+    let count = |counts: &Counts, status| counts.get(&status).copied().unwrap_or_default();
+    let all = Status::ALL.map(|status| (status, count(before, status), count(after, status)));
+    all.into_iter()
+        .filter(|(_, before, after)| before + after > 0)
+        .collect()
+}
+
+/// The part of an exam's address and the label of the link at which a blocker or a warning is mended.
+pub(crate) fn remedy(finding: &str) -> Option<(&'static str, Text)> {
+    let by_word = [
+        ("open case", "cases", t("cases.see_them")),
+        ("finish the marking", "result#papers", t("results.see_marking")),
+        ("reinstate", "orders", t("results.see_orders")),
+        ("rules", "rules", t("results.change_rules")),
+        ("category", "rules", t("results.change_rules")),
+        ("tie-break", "rules", t("results.change_rules")),
+    ];
+    let mut all = by_word.into_iter();
+    all.find_map(|(word, part, label)| finding.contains(word).then_some((part, label)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_warning_about_a_category_leads_to_the_rules() {
+        let toml = b"pass = '60%'\nrounding = 'exact'\ncategories = ['OPEN']";
+        let sizes = [(String::new(), 2), ("SC".to_owned(), 3)].into();
+        let warnings = results::summary::category_warnings(&results::Rules::from_toml(toml).unwrap(), &sizes);
+        let parts: Vec<_> = warnings
+            .iter()
+            .map(|warning| remedy(warning).unwrap().0)
+            .collect();
+        assert_eq!(parts, ["rules"; 3]);
+    }
+}

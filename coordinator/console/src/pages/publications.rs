@@ -1,0 +1,159 @@
+//! Publishing an exam's key or result, and the files by which others check a publication.
+
+use ops_api::operations::{
+    closings::ExportClosing,
+    exams::ExamRow,
+    portal::PortalRow,
+    publications::{
+        ExportCandidateFile, ExportPublication, ListPublications, NewPublication, PreviewPublication,
+        PublicationPreview, PublicationRow, Publish, Stage,
+    },
+};
+use results::publication::names;
+
+use super::{
+    closings::{confirmation, in_groups},
+    exams::has_closing,
+    portal::schedule::{self, Schedule, closing, delivery, is_live},
+    results::publication,
+};
+use crate::{
+    archive,
+    form::unreadable,
+    naming::{self, Named},
+    prelude::*,
+};
+
+#[derive(Template)]
+#[template(path = "publications/page.html")]
+struct Publications<'a> {
+    cx: &'a Context,
+    exam: &'a ExamRow,
+    /// The newest first.
+    rows: Vec<PublicationRow>,
+    schedule: &'a Schedule,
+    portals: Vec<PortalRow>,
+}
+
+#[derive(Template)]
+#[template(path = "publications/preview.html")]
+struct Preview<'a> {
+    cx: &'a Context,
+    exam_name: String,
+    publication: PublicationPreview,
+}
+
+pub(crate) async fn page(cx: Context) -> Outcome {
+    let schedule = &Schedule::named(&cx).await?;
+    let (exam, portals) = (&schedule.exam, schedule::portals(&cx, schedule).await?);
+    let mut rows = cx
+        .call(ListPublications {
+            exam: exam.name.clone(),
+        })
+        .await?;
+    rows.reverse();
+    let title = t("publications.of_title").with("title", &exam.title);
+    Reply::page(
+        title,
+        &Publications {
+            cx: &cx,
+            exam,
+            rows,
+            schedule,
+            portals,
+        },
+    )
+}
+
+/// The preview has a form of its own, so that Enter after the code asks the second officer.
+pub(crate) async fn publish(cx: Context) -> Outcome {
+    let (form, exam) = (&cx.form, cx.form.text("exam"));
+    let stage = match form.text("stage").as_str() {
+        "provisional" => Stage::Provisional,
+        "interim" => Stage::Interim,
+        "final" => Stage::Final,
+        "correction" => Stage::Correction,
+        other => return Err(unreadable(other)),
+    };
+    let body = NewPublication {
+        stage,
+        note: form.text("note"),
+        code: confirmation(form).code,
+    };
+    if form.has("confirmed") {
+        return Ok(Reply::decided("", &cx.call(Publish { exam, body }).await?));
+    }
+    let exam_name = exam.clone();
+    let publication = cx.call(PreviewPublication { exam, body }).await?;
+    Reply::fragment(&Preview {
+        cx: &cx,
+        exam_name,
+        publication,
+    })
+}
+
+/// Unpacked, it is the folder that `parikshactl verify` reads.
+pub(crate) async fn auditors_set(cx: Context) -> Outcome {
+    let exam = || cx.form.text("exam");
+    let PublicationRow { number, editions, .. } = publication(&cx, cx.form.get("number")?).await?;
+    let mut files = Vec::new();
+    for name in [
+        names::PROOF,
+        names::DECISIONS,
+        names::KEYS,
+        names::MARKS,
+        names::RESULTS,
+    ] {
+        let request = ExportPublication {
+            exam: exam(),
+            number,
+            file: name.into(),
+        };
+        files.push((name.to_owned(), cx.call(request).await?));
+    }
+    for number in 1..=editions {
+        for (file, ending) in [("proof", ".tlog-proof"), ("sheets", "-sheets.jsonl")] {
+            let request = ExportClosing {
+                exam: exam(),
+                number,
+                file: file.into(),
+            };
+            files.push((
+                format!("{}/{number}{ending}", names::SHEETS),
+                cx.call(request).await?,
+            ));
+        }
+    }
+    Ok(Reply::File(
+        format!("{}-publication-{number}.zip", exam()),
+        archive::zipped(files),
+    ))
+}
+
+pub(crate) async fn proof(cx: Context) -> Outcome {
+    let (exam, number) = (cx.form.text("exam"), cx.form.get("number")?);
+    let name = format!("{exam}-{number}-{}", names::PROOF);
+    let file = names::PROOF.into();
+    Ok(Reply::File(
+        name,
+        cx.call(ExportPublication { exam, number, file }).await?,
+    ))
+}
+
+pub(crate) async fn candidates_file(cx: Context) -> Outcome {
+    let (exam, number, candidate) = (
+        cx.form.text("exam"),
+        cx.form.get("number")?,
+        cx.form.get("candidate")?,
+    );
+    let name = format!("{exam}-{number}-{candidate}.tlog-proof");
+    Ok(Reply::File(
+        name,
+        cx.call(ExportCandidateFile {
+            exam,
+            number,
+            candidate,
+        })
+        .await?,
+    ))
+}

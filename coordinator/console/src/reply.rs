@@ -1,0 +1,77 @@
+//! What a page answers.
+
+use askama::Template;
+use ops_api::{Decided, Download};
+use service::ServiceError;
+
+use crate::texts::t;
+
+pub(crate) type Outcome = Result<Reply, ServiceError>;
+
+pub(crate) enum Reply {
+    Page(Page),
+    /// Stands in the place that the form names, or in a part of the page that loads later.
+    Fragment(String),
+    Redirect(&'static str),
+    /// The browser opens `to` and shows the message there. An empty `to` is the page that it is on.
+    Done {
+        to: String,
+        message: String,
+    },
+    /// Signs the browser in with this token, or out with an empty one.
+    Session(String),
+    File(String, Download),
+}
+
+/// The content of a page, without the layout.
+pub(crate) struct Page {
+    pub(crate) title: String,
+    pub(crate) html: String,
+}
+
+impl Reply {
+    pub(crate) fn page(title: impl Into<String>, template: &impl Template) -> Outcome {
+        Ok(Self::Page(Page {
+            title: title.into(),
+            html: render(template)?,
+        }))
+    }
+
+    pub(crate) fn fragment(template: &impl Template) -> Outcome {
+        render(template).map(Self::Fragment)
+    }
+
+    pub(crate) fn done(to: impl Into<String>, message: impl Into<String>) -> Self {
+        Self::Done {
+            to: to.into(),
+            message: message.into(),
+        }
+    }
+
+    pub(crate) fn decided(to: impl Into<String>, decided: &Decided) -> Self {
+        // A request that waits stands at the top of every page.
+        Self::done(
+            to,
+            if decided.done {
+                t("reply.done_what").with("what", &decided.what).into()
+            } else {
+                String::new()
+            },
+        )
+    }
+
+    pub(crate) fn workbook(name: &str, bytes: Result<Vec<u8>, export::Error>) -> Outcome {
+        let chunks = std::iter::once(Ok(bytes.map_err(ServiceError::fault)?));
+        Ok(Self::File(
+            format!("{name}.xlsx"),
+            Download::new(
+                "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+                chunks,
+            ),
+        ))
+    }
+}
+
+pub(crate) fn render(template: &impl Template) -> Result<String, ServiceError> {
+    template.render().map_err(ServiceError::fault)
+}

@@ -1,0 +1,172 @@
+//! The console's texts, from `console/texts/en.toml`. They are plain text: templates escape them with all that is filled in.
+
+use std::{collections::HashMap, fmt, sync::LazyLock};
+
+use papers::plural;
+
+static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| {
+    let pages: HashMap<String, HashMap<String, String>> =
+        toml::from_str(include_str!("../texts/en.toml")).expect("a test reads the texts");
+    pages
+        .into_iter()
+        .flat_map(|(page, texts)| {
+            texts
+                .into_iter()
+                .map(move |(key, text)| (format!("{page}.{key}"), text))
+        })
+        .collect()
+});
+
+/// A text with the values of its placeholders.
+#[derive(Clone)]
+pub(crate) struct Text {
+    key: &'static str,
+    values: Vec<(&'static str, String)>,
+}
+
+pub(crate) fn t(key: &'static str) -> Text {
+    Text {
+        key,
+        values: Vec::new(),
+    }
+}
+
+impl Text {
+    pub(crate) fn with(mut self, name: &'static str, value: impl fmt::Display) -> Self {
+        self.values.push((name, value.to_string()));
+        self
+    }
+
+    /// Fills `{count}`.
+    pub(crate) fn count(self, count: impl fmt::Display) -> Self {
+        self.with("count", count)
+    }
+
+    fn value(&self, name: &str) -> Option<&str> {
+        self.values
+            .iter()
+            .find(|(own, _)| *own == name)
+            .map(|(_, value)| value.as_str())
+    }
+
+    /// Writes what stands for `{name}` or `{name|one|many}`.
+    fn fill(&self, placeholder: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (name, forms) = placeholder.split_once('|').unwrap_or((placeholder, ""));
+        let value = self.value(name).unwrap_or(name);
+        match forms.split_once('|') {
+            Some((one, many)) => f.write_str(&plural::form(value, one, many).replace('#', value)),
+            None => f.write_str(value),
+        }
+    }
+}
+
+impl fmt::Display for Text {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let pattern = TEXTS.get(self.key).map_or(self.key, String::as_str);
+        // One pass, so that braces in a value stay as they are.
+        pattern
+            .split(['{', '}'])
+            .enumerate()
+            .try_for_each(|(index, piece)| {
+                if index % 2 == 0 {
+                    f.write_str(piece)
+                } else {
+                    self.fill(piece, f)
+                }
+            })
+    }
+}
+
+impl From<Text> for String {
+    fn from(text: Text) -> Self {
+        text.to_string()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{collections::BTreeSet, fs, path::Path};
+
+    use super::*;
+
+    fn sources(path: &Path) -> String {
+        match fs::read_dir(path) {
+            Ok(entries) => entries.map(|entry| sources(&entry.unwrap().path())).collect(),
+            Err(_) => fs::read_to_string(path).unwrap(),
+        }
+    }
+
+    #[test]
+    fn the_file_has_exactly_the_texts_that_are_used() {
+        let all = sources("src".as_ref()) + &sources("templates".as_ref());
+        let calls = all
+            .match_indices("t(")
+            .filter(|(at, _)| !all[..*at].ends_with(|sign: char| sign.is_alphanumeric() || sign == '"'));
+        let used: BTreeSet<_> = calls
+            .filter_map(|(at, _)| all[at + 2..].trim_start().strip_prefix('"')?.split('"').next())
+            .collect();
+        let defined: BTreeSet<_> = TEXTS.keys().map(String::as_str).collect();
+        assert_eq!(&used ^ &defined, BTreeSet::new());
+    }
+
+    #[test]
+    fn each_count_chooses_its_own_form() {
+        let seats = |count: u32, seats: u32| t("venues.count_with_seats").count(count).with("seats", seats);
+        assert_eq!(seats(1, 20).to_string(), "1 exam centre has 20 computers.");
+        assert_eq!(seats(2, 1).to_string(), "2 exam centres have 1 computer.");
+        assert_eq!(
+            [1, 3].map(|count| t("cases.see_count").count(count).to_string()),
+            ["See the case", "See 3 cases"]
+        );
+    }
+
+    /// Placeholders that name something, so that a word in -s after them is no counted noun.
+    const NOT_COUNTS: &str = "account district header item name number officer paper place sittings url";
+
+    fn is_among(word: &str, words: &str) -> bool {
+        words.split(' ').any(|one| one == word)
+    }
+
+    /// Whether a plural noun or verb is among the first three words, before the phrase ends.
+    fn begins_with_plural(words: &str) -> bool {
+        let phrase = words
+            .split(|sign: char| sign != ' ' && !sign.is_lowercase())
+            .next()
+            .unwrap();
+        phrase
+            .split_whitespace()
+            .take(3)
+            .take_while(|word| !is_among(word, "as does for has in is its s these to was with"))
+            .any(|word| {
+                is_among(word, "are have people were") || (word.ends_with('s') && !word.ends_with("ss"))
+            })
+    }
+
+    /// Whether every choice has two forms, and no count stands before a fixed plural.
+    fn agrees(pattern: &str) -> bool {
+        pattern.split('{').skip(1).all(|piece| {
+            let (placeholder, after) = piece.split_once('}').unwrap();
+            match placeholder.matches('|').count() {
+                0 => is_among(placeholder, NOT_COUNTS) || !begins_with_plural(after),
+                bars => bars == 2,
+            }
+        })
+    }
+
+    #[test]
+    fn no_count_stands_before_a_fixed_plural() {
+        for wrong in [
+            "{max} marks",
+            "{count} admit cards",
+            "{new} of them have none",
+            "{count|marks}",
+        ] {
+            assert!(!agrees(wrong), "{wrong}");
+        }
+        let wrong: Vec<_> = TEXTS.iter().filter(|(_, pattern)| !agrees(pattern)).collect();
+        assert!(
+            wrong.is_empty(),
+            "give both forms as en.toml describes, or add the placeholder to NOT_COUNTS: {wrong:#?}"
+        );
+    }
+}

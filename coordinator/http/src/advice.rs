@@ -1,0 +1,76 @@
+//! Remedies and alarms in the words of the command line, which is what most callers of the ops API have.
+
+use std::any::Any;
+
+use ops_api::{HostStatus, Status};
+use service::Remedy;
+
+/// Fills the field `alarms` of a result that holds a [`Status`]. The service fills only `alarm_details`.
+pub(crate) fn add_alarm_sentences(output: &mut dyn Any) {
+    if let Some(status) = output.downcast_mut::<Status>() {
+        status.write_command_line_alarms();
+    } else if let Some(host) = output.downcast_mut::<HostStatus>() {
+        host.centre.write_command_line_alarms();
+    }
+}
+
+/// A clause to follow an error's message.
+pub(crate) fn advice(remedy: &Remedy) -> String {
+    let list = |things: &str| format!("parikshactl {things} list shows them");
+    match remedy {
+        Remedy::GiveToken => "sign in with parikshactl login NAME. A program gives an approved token, or that of ops.json, as `Authorization: Bearer ...`".into(),
+Remedy::SignIn => "the command is parikshactl login NAME".into(),
+        Remedy::GiveCode => "give it with --code".into(),
+Remedy::ListAccounts => list("account"),
+Remedy::ListTokens => list("token"),
+Remedy::ResetAccount => "the command is parikshactl account reset".into(),
+        Remedy::InitCluster => "give pariksha-coordinator init, then run".into(),
+        Remedy::CheckStatus => "see `parikshactl status` if it stays so".into(),
+        Remedy::ListDistricts => list("district"),
+        Remedy::FindCandidate => "parikshactl candidate find takes a name or a roll number".into(),
+        Remedy::ListNodes => list("node"),
+        Remedy::ReplaceNode(name) => format!(
+            "`parikshactl node remove {name}` does that, and `node replace {name}` also invites the new one"
+        ),
+        Remedy::RemoveUndelivered => "to do so, add --undelivered".into(),
+        Remedy::ListCoordinators => list("coordinator"),
+        Remedy::InviteCoordinator => "give parikshactl coordinator invite".into(),
+        Remedy::RemoveCoordinator(id) => format!("give parikshactl coordinator remove {id}"),
+        Remedy::RenewCoordinator => "see `pariksha-coordinator renew`".into(),
+        Remedy::CheckUpgrade => "see `parikshactl upgrade show`".into(),
+        Remedy::FinishUpgrade => "the command is parikshactl upgrade finish".into(),
+        Remedy::CheckCa => "`parikshactl ca show` says what is left to do".into(),
+        Remedy::ListWebCertificates => list("web"),
+        Remedy::CheckWebRequests => "parikshactl web list says why".into(),
+        Remedy::ListPapers => list("paper"),
+        Remedy::ComparePaper => "the command is parikshactl paper compare".into(),
+        Remedy::ListOfficers => list("officer"),
+        Remedy::ListRequests => "parikshactl approval list shows what waits".into(),
+        Remedy::GiveOfficerToken => "sign in with parikshactl login, or give an officer's token with --officer-token FILE".into(),
+        Remedy::MakeOfficerSecret => "`parikshactl officer secret FILE` makes one and prints its hash".into(),
+        Remedy::AppointByHash(name) => format!(
+            "{name} runs `parikshactl officer secret FILE` and tells two officers the hash that it prints; each of them runs \
+             `parikshactl officer add {name} --secret-hash HASH`"
+        ),
+        Remedy::ListExams => list("exam"),
+        Remedy::ListVenues => list("venue"),
+        Remedy::ListSittings => list("sitting"),
+        Remedy::ListLostSittings => "`parikshactl sitting lost` lists them".into(),
+        Remedy::CloseLater => "give a later --closes".into(),
+        Remedy::GiveMinutes => "give that with --minutes".into(),
+        Remedy::Score(sitting) => format!("score it first (parikshactl result score {sitting})"),
+        Remedy::SeeExamResults(exam) => format!("the command is parikshactl exam results {exam}"),
+        Remedy::ListScoreSets(sitting) => {
+            format!("parikshactl result versions {sitting} lists what there is")
+        }
+        Remedy::ListMarkedItems(sitting) => {
+            format!("parikshactl marks status {sitting} lists the items marked by hand")
+        }
+        Remedy::ExportScripts => "`parikshactl marks export` writes it".into(),
+        Remedy::ImportMarksAs(name) => {
+            format!("to import it under the name in the file, give --marker \"{name}\"")
+        }
+        Remedy::OverwriteMarks => "to overwrite a correction, add --overwrite".into(),
+        Remedy::ListLogs => list("log"),
+    }
+}

@@ -1,0 +1,162 @@
+//! Serves every declared operation the same way: authenticate, decode, call the service, encode.
+
+use std::{
+    net::{Ipv4Addr, SocketAddr},
+    time::Duration,
+};
+
+use axum::{
+    RequestPartsExt, Router,
+    body::{Body, Bytes},
+    extract::{Query, RawPathParams, Request},
+    http::{HeaderValue, StatusCode, header, request::Parts},
+    middleware,
+    response::{IntoResponse, Response},
+    routing::{MethodFilter, on},
+};
+use cluster::blocking_stream::blocking_stream;
+use futures::future::BoxFuture;
+use ops_api::{
+    CA_HEADER, COORDINATORS_HEADER, Download, Method, OFFICER_HEADER, Output, Parameters, Permission, Reply,
+    Spec, Visit, WARNINGS_HEADER, download::JSON, operations,
+};
+use service::{Caller, Credentials, Handler, Service, ServiceError};
+
+use crate::{advice, body, problem::Problem};
+
+/// An operation without its types, so that one function serves them all.
+#[derive(Clone, Copy)]
+struct Route {
+    spec: Spec,
+    call: fn(Service, Caller, Parameters, Bytes) -> PendingReply,
+}
+
+type PendingReply = BoxFuture<'static, Result<Reply, ServiceError>>;
+
+struct Routes(Vec<Route>);
+
+/// The whole API. `read_timeout` is how long a request's body may pause.
+pub fn router(service: &Service, read_timeout: Duration) -> Router {
+    let mut routes = Routes(Vec::new());
+    operations::visit(&mut routes);
+    let mut router = Router::new();
+    for route in routes.0 {
+        let method = match route.spec.method {
+            Method::Get => MethodFilter::GET,
+            Method::Post => MethodFilter::POST,
+            Method::Delete => MethodFilter::DELETE,
+        };
+        let service = service.clone();
+        let handler = move |request| route.serve(service, request, read_timeout);
+        router = router.route(route.spec.path, on(method, handler));
+    }
+    router
+        .fallback(async || {
+            let detail = "there is nothing here; docs/reference/permissions.md lists the paths";
+            Problem::from(ServiceError::not_found(detail))
+        })
+        .method_not_allowed_fallback(async || {
+            let detail = "this path does not take that method; docs/reference/permissions.md lists them";
+            Problem::new(StatusCode::METHOD_NOT_ALLOWED, "method-not-allowed", detail)
+        })
+        .layer(middleware::from_fn(daemon::drain::drain_request_body))
+}
+
+impl<O: Handler> Visit<O> for Routes {
+    fn visit(&mut self) {
+        self.0.push(Route {
+            spec: O::SPEC,
+            call: |service, caller, parameters, body| {
+                Box::pin(async move {
+                    let mut output = service.call(caller, O::decode(&parameters, body)?).await?;
+                    advice::add_alarm_sentences(&mut output);
+                    output.into_reply().map_err(ServiceError::fault)
+                })
+            },
+        });
+    }
+}
+
+impl Route {
+    async fn serve(
+        self,
+        service: Service,
+        request: Request,
+        read_timeout: Duration,
+    ) -> Result<Response, Problem> {
+        let (mut head, body) = request.into_parts();
+        let caller = service.admit(credentials(&head), self.spec).await?;
+        let outcome = async {
+            let parameters = self.parameters(&mut head).await?;
+            let body = body::read(&service, body, self.spec, read_timeout).await?;
+            Ok::<_, Problem>(respond(
+                (self.call)(service.clone(), caller, parameters, body).await?,
+            ))
+        };
+        let mut response = outcome.await.into_response();
+        // A client learns from each response where the other coordinators are, and whether the CA was replaced.
+        if !matches!(self.spec.permission, Permission::Anyone | Permission::Host) {
+            set_header(&mut response, COORDINATORS_HEADER, service.urls().join(" "));
+            set_header(&mut response, CA_HEADER, service.ca_mark().unwrap_or_default());
+        }
+        Ok(response)
+    }
+
+    async fn parameters(&self, head: &mut Parts) -> Result<Parameters, ServiceError> {
+        let path = head.extract::<RawPathParams>().await;
+        let path = path.map_err(|error| ServiceError::bad_request(error.body_text()))?;
+        let query = Query::<Vec<(String, String)>>::try_from_uri(&head.uri);
+        let Query(mut all) = query.map_err(|error| ServiceError::bad_request(error.body_text()))?;
+        all.retain(|(name, _)| !self.spec.has_path_parameter(name));
+        all.extend(
+            path.iter()
+                .map(|(name, value)| (name.to_owned(), value.to_owned())),
+        );
+        Ok(Parameters(all))
+    }
+}
+
+fn credentials(head: &Parts) -> Credentials<'_> {
+    // A header that is not text is a wrong token, not an absent one.
+    let text = |name: &str| Some(head.headers.get(name)?.to_str().unwrap_or_default());
+    Credentials {
+        token: text(header::AUTHORIZATION.as_str()).and_then(|value| value.strip_prefix("Bearer ")),
+        officer_token: text(OFFICER_HEADER),
+        address: head
+            .extensions
+            .get()
+            .map_or(Ipv4Addr::UNSPECIFIED.into(), SocketAddr::ip),
+    }
+}
+
+fn respond(reply: Reply) -> Response {
+    let json = [(header::CONTENT_TYPE, JSON)];
+    match reply {
+        Reply::Empty => StatusCode::NO_CONTENT.into_response(),
+        Reply::Json(body) => (json, body).into_response(),
+        Reply::NotReady(body) => (StatusCode::SERVICE_UNAVAILABLE, json, body).into_response(),
+        Reply::Document(file) => ([(header::CONTENT_TYPE, file.media_type)], file.bytes).into_response(),
+        Reply::Download(download) => stream(download),
+    }
+}
+
+/// An error on the way breaks the connection off, so that half a file is never taken for a whole one.
+fn stream(download: Download) -> Response {
+    let body = Body::from_stream(blocking_stream(download.chunks));
+    let mut response = ([(header::CONTENT_TYPE, download.media_type)], body).into_response();
+    let warnings = download.warnings.iter();
+    let warnings: Vec<String> = warnings
+        .map(|(sitting, kind)| format!("{sitting}={}", kind.name()))
+        .collect();
+    set_header(&mut response, WARNINGS_HEADER, warnings.join(", "));
+    response
+}
+
+/// Leaves an empty value out.
+fn set_header(response: &mut Response, name: &'static str, value: String) {
+    if !value.is_empty()
+        && let Ok(value) = HeaderValue::try_from(value)
+    {
+        response.headers_mut().insert(name, value);
+    }
+}

@@ -1,0 +1,172 @@
+//! What the audit log says of candidates' personal data: who read it, and nothing of the data itself. A hash chain cannot forget a name.
+
+use daemon::Clock;
+use ops_api::{Operation, Parameters, Spec, operations as op};
+use state::{State, access::AccessCommand};
+
+use super::records::Recorded;
+use crate::{Caller, ErrorKind, Service, ServiceError};
+
+/// The operations that export or look up personal data, and what the log calls it.
+const READINGS: &[(Spec, &str)] = &[
+    (op::candidates::FindCandidates::SPEC, "search for candidates"),
+    (op::candidates::GetCandidate::SPEC, "one candidate"),
+    (op::cards::ReadCards::SPEC, "admit cards"),
+    (op::cases::GetCase::SPEC, "one case"),
+    (op::cases::ListCases::SPEC, "list of cases"),
+    (op::closings::ExportClosing::SPEC, "file of a closing"),
+    (op::closings::ListArrivals::SPEC, "arrivals after a closing"),
+    (op::closings::PreviewException::SPEC, "preview of an exception"),
+    (op::districts::GetBundle::SPEC, "bundle"),
+    (op::districts::ListCandidates::SPEC, "list of candidates"),
+    (op::results::ExplainResult::SPEC, "one result"),
+    (op::results::ExportExamResults::SPEC, "results of an exam"),
+    (op::results::ListExamResults::SPEC, "ranking of an exam"),
+    (op::results::PreviewOrder::SPEC, "preview of an order"),
+    (op::results::PreviewRules::SPEC, "preview of rules"),
+    (op::exams::ExportExam::SPEC, "list of an exam"),
+    (op::halls::ExportAttendance::SPEC, "file of attendance"),
+    (op::halls::GetAttendance::SPEC, "attendance"),
+    (op::logs::CheckReceipt::SPEC, "receipt"),
+    (op::logs::ExportFrames::SPEC, "frames"),
+    (op::objections::ExportEvidence::SPEC, "evidence of an objection"),
+    (op::objections::ListObjections::SPEC, "objections"),
+    (op::objections::OpenEvidence::SPEC, "evidence of an objection"),
+    (op::overview::ListTroubled::SPEC, "disturbed candidates"),
+    (op::papers::PreviewKey::SPEC, "marks that a key would change"),
+    (op::portal::ExportPortalFile::SPEC, "file for a portal"),
+    (
+        op::publications::ExportCandidateFile::SPEC,
+        "one candidate's file",
+    ),
+    (op::publications::ExportPublication::SPEC, "file of a publication"),
+    (
+        op::publications::PreviewPublication::SPEC,
+        "preview of a publication",
+    ),
+    (op::scores::CompareScores::SPEC, "changed marks"),
+    (op::scores::ExportMeritList::SPEC, "merit list"),
+    (op::scores::ExportResults::SPEC, "results"),
+    (op::scores::ExportTable::SPEC, "table of results"),
+    (op::scores::ListReviews::SPEC, "answers under review"),
+    (op::screening::OpenCasesForLeads::SPEC, "leads of a screening"),
+    (op::screening::ScreenExam::SPEC, "leads of a screening"),
+    (op::sittings::ExportAttempts::SPEC, "attempts"),
+];
+
+/// Further operations whose errors may quote a candidate's name or the like.
+const QUOTING: &[Spec] = &[
+    op::closings::AdmitException::SPEC,
+    op::districts::CheckRoster::SPEC,
+    op::districts::ImportRoster::SPEC,
+    op::districts::PreviewRoster::SPEC,
+    op::results::GiveOrder::SPEC,
+    op::registrations::CheckRegistrations::SPEC,
+    op::registrations::CorrectRegistration::SPEC,
+    op::registrations::ImportRegistrations::SPEC,
+    op::scores::CorrectResultNames::SPEC,
+    op::sittings::ReopenAttempt::SPEC,
+];
+
+/// The parameters that say whose data was read. No other reaches the log.
+const SUBJECTS: [&str; 12] = [
+    "candidate",
+    "district",
+    "exam",
+    "false_leads",
+    "file",
+    "list",
+    "log",
+    "number",
+    "sitting",
+    "sittings",
+    "table",
+    "venue",
+];
+
+/// The parameter with the words of a search. It tells one reading from another, and is never logged.
+pub(super) const SEARCH_WORDS: &str = "text";
+
+const SUBJECT_CHARS_MAX: usize = 250;
+
+impl Service {
+    /// Enters a successful operation in the audit log if it gave out personal data. The pages of one list, and a page of the console
+    /// that asks again, get one entry.
+    pub(crate) async fn audit_reading(&self, caller: &Caller, spec: Spec, parameters: &Parameters) {
+        let Some(what) = reading(spec) else { return };
+        let (by, what) = (caller.audit_name(), describe(what, parameters));
+        let words = parameters.0.iter().find(|(name, _)| name == SEARCH_WORDS);
+        let key = blake3::hash(format!("{by:?} {what:?} {words:?}").as_bytes());
+        if !self
+            .limits
+            .readings
+            .try_acquire(key, 1, self.clock.monotonic_ms())
+        {
+            return;
+        }
+        if !self.centre.read(State::keeps_access_records) {
+            tracing::info!(by, what, "personal data was read");
+        } else if self
+            .record(caller, AccessCommand::NoteReading(what.clone()))
+            .await
+            != Recorded::Yes
+        {
+            self.limits.readings.release(&key);
+            tracing::warn!(by, what, "personal data was read, and the audit log may lack it");
+        }
+    }
+}
+
+/// Why an operation was refused, in words that the audit log may keep.
+pub(super) fn reason(spec: Spec, error: &ServiceError) -> String {
+    let may_quote = reading(spec).is_some() || QUOTING.iter().any(|one| one.name == spec.name);
+    let why = match error.kind {
+        ErrorKind::Conflict if may_quote => "it contradicts what is stored",
+        ErrorKind::Invalid if may_quote => "a value is not allowed",
+        ErrorKind::NotFound if may_quote => "something that it names is not there",
+        // The others are about the caller, or give counts.
+        _ => return error.message.clone(),
+    };
+    let numbers = error.message.split("candidate ").skip(1).filter_map(|after| {
+        let digits = after.split(|sign: char| !sign.is_ascii_digit()).next()?;
+        digits.parse::<u32>().ok()
+    });
+    numbers.fold(why.to_owned(), |text, number| {
+        format!("{text}; candidate {number}")
+    })
+}
+
+fn reading(spec: Spec) -> Option<&'static str> {
+    let found = READINGS.iter().find(|(one, _)| one.name == spec.name);
+    found.map(|(_, what)| *what)
+}
+
+fn describe(what: &str, parameters: &Parameters) -> String {
+    let named = parameters
+        .0
+        .iter()
+        .filter(|(name, _)| SUBJECTS.contains(&name.as_str()));
+    let text = named.fold(what.to_owned(), |text, (name, value)| {
+        format!("{text}, {name} {value}")
+    });
+    text.chars()
+        .filter(|sign| !sign.is_control())
+        .take(SUBJECT_CHARS_MAX)
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_names_a_candidate_by_number_only() {
+        let error = ServiceError::conflict("the exam of candidate 27001 (Asha Kale) is not opened again");
+        assert_eq!(
+            reason(op::sittings::ReopenAttempt::SPEC, &error),
+            "it contradicts what is stored; candidate 27001"
+        );
+        let error = ServiceError::conflict("the name is taken");
+        assert_eq!(reason(op::districts::AddDistrict::SPEC, &error), error.message);
+    }
+}

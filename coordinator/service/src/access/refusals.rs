@@ -1,0 +1,106 @@
+//! Enters refused requests in the audit log.
+
+use std::time::Duration;
+
+use daemon::Clock;
+use ops_api::{Method, Parameters, Spec};
+use state::{Command, State};
+
+use super::personal_data::{self, SEARCH_WORDS};
+use crate::{Caller, ErrorKind, Service, ServiceError};
+
+/// The caller waits for the entry, so that the log has it before their next request.
+const WRITE_WITHIN: Duration = Duration::from_secs(1);
+
+const TEXT_CHARS_MAX: usize = 300;
+
+impl Service {
+    /// Returns the error. It is audited if somebody was not allowed to do something, or a change was rejected.
+    pub(crate) async fn audit_refusal(
+        &self,
+        caller: &Caller,
+        spec: Spec,
+        parameters: &Parameters,
+        error: ServiceError,
+    ) -> ServiceError {
+        let is_refusal = match error.kind {
+            ErrorKind::TokenInvalid
+            | ErrorKind::OfficerTokenInvalid
+            | ErrorKind::SignInRefused
+            | ErrorKind::Forbidden
+            | ErrorKind::RateLimited => true,
+            ErrorKind::Conflict
+            | ErrorKind::Invalid
+            | ErrorKind::InputHasErrors
+            | ErrorKind::Full
+            | ErrorKind::NotFound => spec.method != Method::Get,
+            ErrorKind::BadRequest
+            | ErrorKind::CodeNeeded
+            | ErrorKind::AwaitsApproval
+            | ErrorKind::TooLarge
+            | ErrorKind::TooSlow
+            | ErrorKind::Fault
+            | ErrorKind::OutcomeUnknown
+            | ErrorKind::Unavailable
+            | ErrorKind::Removed
+            | ErrorKind::DiskFull => false,
+        };
+        if !is_refusal || !self.centre.read(State::has_accounts) {
+            return error;
+        }
+        let Some(left_out) = self.limits.refusal(caller, spec.name, self.clock.monotonic_ms()) else {
+            return error;
+        };
+        // What is typed in place of a name may be a password.
+        let is_shown = |(name, value): &&(String, String)| {
+            name != SEARCH_WORDS
+                && (name != "account" || self.centre.read(|state| state.account(value).is_ok()))
+        };
+        let named: Vec<String> = parameters
+            .0
+            .iter()
+            .filter(is_shown)
+            .map(|(name, value)| format!("{name} {value}"))
+            .collect();
+        let reason = printable(&personal_data::reason(spec, &error));
+        let why = match left_out {
+            0 => reason,
+            count => format!("{reason} ({count} earlier refusals like it were over the rate limit)"),
+        };
+        let command = Command::NoteRefusal {
+            operation: words(spec.name),
+            subject: printable(&named.join(", ")),
+            why,
+        };
+        if !matches!(
+            tokio::time::timeout(WRITE_WITHIN, self.propose(caller, command)).await,
+            Ok(Ok(_))
+        ) {
+            tracing::warn!(
+                by = caller.audit_name(),
+                operation = spec.name,
+                "a refusal may be missing from the audit log"
+            );
+        }
+        error
+    }
+}
+
+/// `ChangeSitting` becomes `change sitting`.
+fn words(name: &str) -> String {
+    let spaced = name.chars().flat_map(|letter| {
+        letter
+            .is_uppercase()
+            .then_some(' ')
+            .into_iter()
+            .chain(letter.to_lowercase())
+    });
+    spaced.skip(1).collect()
+}
+
+fn printable(text: &str) -> String {
+    text.chars()
+        .filter(|sign| !sign.is_control())
+        .take(TEXT_CHARS_MAX)
+        .collect()
+}

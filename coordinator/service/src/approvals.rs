@@ -1,0 +1,130 @@
+//! Officers' approvals, given by naming the act or a pending request's id. The state counts them. What an approved act needs of a
+//! paper's key happens here, because the state cannot unwrap it.
+
+use cluster::keys::paper_key::{make_check, paper_key};
+use ops_api::{Decided, ShareRow, SharesMade, operations::approvals::RejectRequest};
+use protocol::{ids::PaperRef, shares};
+use state::{Act, ApprovalRow, Command, Decision, Outcome, Rejection};
+
+use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError};
+
+impl Handler for RejectRequest {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let officer = caller.officer().ok_or(Rejection::OfficerNeeded)?.to_owned();
+        let (act, request) = (pending(&service, &self.request)?.act, self.request);
+        let reason = self.body.reason.trim().to_owned();
+        propose(
+            &service,
+            &caller,
+            &act,
+            Command::RejectRequest {
+                request,
+                officer,
+                reason,
+            },
+        )
+        .await
+    }
+}
+
+pub(crate) fn pending(service: &Service, id: &str) -> Result<ApprovalRow, Rejection> {
+    let now = service.now();
+    service
+        .centre
+        .read(|state| state.pending_request(id, now).cloned())
+}
+
+/// Gives the caller's approval of an act: the first, the second, or the only one where there are no officers.
+pub(crate) async fn submit(service: &Service, caller: &Caller, act: Act) -> Result<SharesMade, ServiceError> {
+    let command = Command::Decide {
+        act: act.clone(),
+        officer: caller.officer().map(str::to_owned),
+    };
+    approve(service, caller, &act, command).await
+}
+
+/// The same for an act that deals no shares.
+pub(crate) async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
+    Ok(submit(service, caller, act).await?.decided)
+}
+
+/// Proposes a command that approves `act`, and carries the act out if that was enough.
+pub(crate) async fn approve(
+    service: &Service,
+    caller: &Caller,
+    act: &Act,
+    command: Command,
+) -> Result<SharesMade, ServiceError> {
+    let key = |paper| paper_key(&service.centre, &service.cluster_key, paper);
+    // First, so that a wrong cluster key is known before anybody's approval counts.
+    if let Act::Release(paper) | Act::Schedule { paper, .. } = *act {
+        key(paper)?;
+    } else if let Act::DealShares { paper, .. } = *act {
+        make_check(&service.centre, &key(paper)?, paper).await?;
+    }
+    let decided = propose(service, caller, act, command).await?;
+    let mut shares = Vec::new();
+    match *act {
+        Act::Release(paper) if decided.done => {
+            let key = key(paper)?;
+            service.propose(caller, Command::Release { paper, key }).await?;
+            service
+                .wait_until_applied(|state| state.is_released(paper).then_some(()))
+                .await?;
+            tracing::info!(%paper, "a paper's key was released");
+        }
+        Act::DealShares {
+            paper,
+            officers,
+            need,
+        } if decided.done => {
+            tracing::warn!(%paper, officers, need, "a paper's key was dealt to officers");
+            shares = deal(&key(paper)?, paper, officers, need)?;
+        }
+        // The state has done all that there is to do.
+        _ => {}
+    }
+    Ok(SharesMade { decided, shares })
+}
+
+async fn propose(
+    service: &Service,
+    caller: &Caller,
+    act: &Act,
+    command: Command,
+) -> Result<Decided, ServiceError> {
+    let (what, first) = match service.propose(caller, command).await? {
+        Outcome::Decided(Decision::Done { what }) => (what, None),
+        Outcome::Decided(Decision::Waits { what, first }) => (what, Some(first)),
+        _ => return Err(ServiceError::fault("a decision gave an unexpected answer")),
+    };
+    let (done, now) = (first.is_none(), service.now());
+    tracing::info!(by = caller.audit_name(), what, done, "a decision was recorded");
+    if done && service.centre.read(state::State::has_accounts) {
+        // An act of one person was never pending, so the wait below would not wait for it.
+        service.centre.is_up_to_date(APPLIED_WITHIN).await;
+    }
+    // So that the list of requests here is current. The decision stands even if this coordinator lags.
+    let applied = service.wait_until_applied(|state| {
+        let pending = state.pending_requests(now).find(|row| row.act == *act);
+        (pending.is_none() == done).then(|| pending.filter(|_| state.approves_by_id()).map(ApprovalRow::id))
+    });
+    Ok(Decided {
+        paper: act.paper().map(|paper| paper.to_string()),
+        what,
+        done,
+        first,
+        request: applied.await.ok().flatten(),
+    })
+}
+
+fn deal(key: &[u8; 32], paper: PaperRef, officers: u8, need: u8) -> Result<Vec<ShareRow>, ServiceError> {
+    let coefficients: Vec<[u8; 32]> = (1..need).map(|_| rand::random()).collect();
+    let dealt = shares::deal(key, paper, officers, rand::random(), &coefficients);
+    let dealt = dealt.map_err(|error| ServiceError::bad_request(error.to_string()))?;
+    let row = |share: &shares::Share| ShareRow {
+        number: share.number,
+        words: share.to_string(),
+    };
+    Ok(dealt.iter().map(row).collect())
+}

@@ -1,0 +1,68 @@
+//! Finding the venues that a request names, and naming many places in a few words.
+
+use std::collections::{BTreeSet, HashMap};
+
+use exams::fold;
+use protocol::{site::Site, wording::first_few};
+use state::State;
+
+use crate::{Remedy, ServiceError, query::district_name};
+
+/// Places or nodes that one warning names.
+const NAMED_MAX: usize = 8;
+
+/// Each name is that of one of `known`: alone if no other has it, or as `Pune/Modern College` or `Modern College (Pune)`.
+pub(super) fn find<'a>(
+    state: &State,
+    known: impl Iterator<Item = (Site, &'a str)>,
+    names: &[String],
+) -> Result<BTreeSet<Site>, ServiceError> {
+    let mut by_name = HashMap::<String, BTreeSet<Site>>::new();
+    for (site, venue) in known.filter(|_| !names.is_empty()) {
+        let district = district_name(state, site.district);
+        for name in [
+            venue,
+            &format!("{district}/{venue}"),
+            &format!("{venue} ({district})"),
+        ] {
+            by_name.entry(fold(name)).or_default().insert(site);
+        }
+    }
+    let unknown: Vec<_> = names
+        .iter()
+        .filter(|name| !by_name.contains_key(&fold(name)))
+        .collect();
+    if !unknown.is_empty() {
+        let unknown = some_of(
+            unknown
+                .into_iter()
+                .map(|name| format!("`{}`", name.escape_debug())),
+        );
+        return Err(
+            ServiceError::not_found(format!("this sitting has no exam centre {unknown}"))
+                .remedy(Remedy::ListVenues),
+        );
+    }
+    let only = |name: &String| {
+        let sites = &by_name[&fold(name)];
+        sites
+            .first()
+            .copied()
+            .filter(|_| sites.len() == 1)
+            .ok_or_else(|| {
+                let all = sites
+                    .iter()
+                    .map(|site| format!("`{}/{name}`", district_name(state, site.district)));
+                ServiceError::bad_request(format!(
+                    "several exam centres are called `{name}`; write one of {}",
+                    some_of(all)
+                ))
+            })
+    };
+    names.iter().map(only).collect()
+}
+
+/// The first few, and how many more there are.
+pub(super) fn some_of(all: impl IntoIterator<Item = String>) -> String {
+    first_few(all, NAMED_MAX)
+}

@@ -1,0 +1,152 @@
+//! A site's whole feed as a file ([`protocol::bundle`]). It holds exactly what the site's nodes would get by the line, so a paper's
+//! key only after the release. Making one changes nothing.
+
+use std::time::Duration;
+
+use cluster::{
+    keys::evidence,
+    sessions::{latest_preparations, visitors::Visitors},
+};
+use ops_api::{Download, download::BINARY, operations::districts::GetBundle};
+use protocol::{
+    bundle::{self, BundleError, Secrets, Snapshot},
+    feed::Document,
+    ids::{DistrictId, Revision},
+    site::Site,
+    time::Instant,
+};
+use state::{State, retirement::Audience};
+
+use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, districts};
+
+/// How long it may take to learn that this coordinator has all that was decided.
+const CURRENT_WITHIN: Duration = Duration::from_secs(5);
+
+/// The leader makes gates and check values a moment after a change. So often, and so many times, they are looked for.
+const SETTLE_PAUSE: Duration = Duration::from_millis(100);
+const SETTLE_TRIES: usize = 100;
+
+impl Handler for GetBundle {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        // Like an upload, it holds megabytes until it is through.
+        let place = service.upload_permit()?;
+        // The bundle's time says that it has all that was decided until then.
+        if !service.centre.is_up_to_date(CURRENT_WITHIN).await {
+            return Err(ServiceError::unavailable(
+                "this coordinator cannot tell whether it has the latest changes; a bundle needs a majority of the coordinators",
+            ));
+        }
+        let district = districts::find(&service, &self.district)?;
+        let site = service
+            .centre
+            .read(|state| site_meant(state, district, self.venue.as_deref()))?;
+        let keys = evidence::keys(&service.centre, &service.cluster_key).await?;
+        let secrets = Secrets {
+            signing: evidence::signing_secret(&keys, &service.cluster_key)?,
+            file_key: rand::random(),
+            ephemeral: rand::random(),
+        };
+        let snapshot = settled(&service, audience(&service, site)).await?;
+        let (name, revision) = (snapshot.district_name.clone(), snapshot.revision.0);
+        let pieces = blocking::run(move || bundle::write(snapshot, &keys.public, secrets)).await?;
+        let pieces = pieces.map_err(|error| match error {
+            BundleError::NoRecipients if site.venue.is_some() => ServiceError::conflict(format!(
+                "{name}: no node of this exam centre has joined yet, so nobody could read a bundle; set its nodes up first"
+            )),
+            _ => ServiceError::conflict(format!("{name}: {error}")),
+        })?;
+        tracing::info!(district = name, revision, "a bundle is made");
+        let pieces = pieces.map(move |piece| {
+            let _held_to_the_end = &place;
+            Ok(piece)
+        });
+        Ok(Download::new(BINARY, pieces))
+    }
+}
+
+fn site_meant(state: &State, district: DistrictId, venue: Option<&str>) -> Result<Site, ServiceError> {
+    let Some(venue) = venue.map(str::trim).filter(|venue| !venue.is_empty()) else {
+        return Ok(district.into());
+    };
+    let (site, name) = (
+        exams::Venue::site_named(district, venue),
+        state.site_name(district.into()),
+    );
+    if state.has_own_nodes(site) {
+        Ok(site)
+    } else if state.venue(district, venue).is_some() {
+        Err(ServiceError::conflict(format!(
+            "{venue} has no nodes of its own; the bundle of {name} has its candidates"
+        )))
+    } else {
+        Err(ServiceError::not_found(format!(
+            "{name} has no exam centre `{venue}`"
+        )))
+    }
+}
+
+/// One file serves all nodes of a site, so it has the past too while any of them may be too old to do without it. A venue's never are.
+fn audience(service: &Service, site: Site) -> Audience {
+    let said = latest_preparations(service.gateway.preparations());
+    let are_all_new = service.centre.read(|state| {
+        let mut joined = state.nodes_at(site).filter(|(_, row)| row.contact.is_some());
+        joined.all(|(node, _)| said.get(&node).is_some_and(|one| one.preparation.is_some()))
+    });
+    Audience {
+        site,
+        knows_retirement: are_all_new || site.venue.is_some(),
+    }
+}
+
+/// On a line, what the leader adds to a change follows within a second. A bundle without it would leave the nodes not ready, or unable to
+/// check officers' shares, until somebody travels again.
+async fn settled(service: &Service, audience: Audience) -> Result<Snapshot, ServiceError> {
+    for _ in 0..SETTLE_TRIES {
+        let (centre, now) = (service.centre.clone(), service.now());
+        let read = move |state: &State| {
+            is_settled(state, audience.site, now).then(|| snapshot(state, audience, now))
+        };
+        if let Some(snapshot) = blocking::run(move || centre.read(read)).await? {
+            return snapshot;
+        }
+        tokio::time::sleep(SETTLE_PAUSE).await;
+    }
+    Err(ServiceError::unavailable(
+        "the centre has not finished preparing this district's sittings; ask again",
+    )
+    .remedy(Remedy::CheckStatus))
+}
+
+fn is_settled(state: &State, site: Site, now: Instant) -> bool {
+    let unchecked = state.unchecked_papers();
+    let has_key = !state.has_accounts() || state.telephone_key(site).is_some();
+    let mut coming = state
+        .terms_in(site)
+        .filter(|terms| now < terms.closes() && state.sites_of(terms.planned).any(|other| other == site))
+        .map(|terms| terms.planned);
+    !state.lacks_retired(site.district, now)
+        && coming.all(|sitting| {
+            has_key && !unchecked.contains(&sitting.paper) && state.due_gate(sitting.id, site).is_none()
+        })
+}
+
+/// Read under one lock, so that it is the feed of one revision. The papers are shared with the state, not copied.
+fn snapshot(state: &State, audience: Audience, now: Instant) -> Result<Snapshot, ServiceError> {
+    let entries = state.feed(audience, Revision(0), usize::MAX);
+    let notices = entries.iter().filter_map(|entry| match &entry.document {
+        Document::Paper(notice) | Document::ElectivePaper(notice, _) => Some(notice),
+        _ => None,
+    });
+    let papers = notices.map(|notice| {
+        let sealed = state.blob(&notice.blob);
+        sealed.ok_or_else(|| ServiceError::fault(format!("the sealed paper {} is not here", notice.paper)))
+    });
+    Ok(Snapshot {
+        district: audience.site.district,
+        district_name: state.site_name(audience.site),
+        made: now,
+        revision: state.revision(),
+        papers: papers.collect::<Result<_, _>>()?,
+        entries,
+    })
+}

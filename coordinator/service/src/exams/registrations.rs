@@ -1,0 +1,174 @@
+//! Registrations, in chunks. Access codes pass through here in the clear once, under TLS, and become keyed hashes at once.
+
+use ops_api::{
+    InputError,
+    operations::registrations::{
+        CHUNK_MAX, CheckRegistrations, EntryChecked, ImportRegistrations, RegistrationEntry,
+        RegistrationsTaken, ReserveNumbers,
+    },
+};
+use protocol::exam::ExamId;
+use state::{
+    Outcome, State,
+    exam::{Entry, Exam, ExamCommand},
+};
+
+use super::{
+    checker::{Accepted, Checker, Fault, NOBODY},
+    command,
+};
+use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
+
+impl Handler for CheckRegistrations {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let all = check(&service, &lookup::exam(&service, &self.exam)?, self.body.entries).await?;
+        let refused = |(column, problem): Fault| EntryChecked {
+            error: Some((column.into(), problem)),
+            ..EntryChecked::default()
+        };
+        Ok(all
+            .into_iter()
+            .map(|one| one.map_or_else(refused, |accepted| accepted.checked))
+            .collect())
+    }
+}
+
+/// An entry's place in the chunk, from 1, is its line in the errors.
+impl Handler for ImportRegistrations {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = lookup::exam(&service, &self.exam)?;
+        let (mut entries, mut concerned, mut errors) = (Vec::new(), Vec::new(), Vec::new());
+        for (line, one) in (1..).zip(check(&service, &exam, self.body.entries).await?) {
+            let has_number = |one: Accepted| match one.entry.id {
+                NOBODY => Err((
+                    "number",
+                    "a new person needs a number; reserve numbers first".to_owned(),
+                )),
+                _ => Ok(one),
+            };
+            match one.and_then(has_number) {
+                Ok(one) => {
+                    entries.push(one.entry);
+                    concerned.extend(one.concerned);
+                }
+                Err((column, problem)) => errors.push(InputError {
+                    line,
+                    column: column.into(),
+                    problem,
+                }),
+            }
+        }
+        if !errors.is_empty() {
+            return Err(ServiceError::input(errors));
+        }
+        Ok(RegistrationsTaken {
+            concerned,
+            ..register(&service, &caller, exam.id(), entries).await?
+        })
+    }
+}
+
+impl Handler for ReserveNumbers {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        match service
+            .propose(&caller, command(ExamCommand::ReserveNumbers(self.count)))
+            .await?
+        {
+            Outcome::Numbers(first) => Ok(first),
+            _ => Err(ServiceError::fault("reserving numbers gave an unexpected answer")),
+        }
+    }
+}
+
+async fn check(
+    service: &Service,
+    exam: &Exam,
+    entries: Vec<RegistrationEntry>,
+) -> Result<Vec<Result<Accepted, Fault>>, ServiceError> {
+    if entries.len() > CHUNK_MAX {
+        return Err(ServiceError::bad_request(format!(
+            "at most {CHUNK_MAX} registrations a request; send them in chunks"
+        )));
+    }
+    let (service, exam) = (service.clone(), exam.clone());
+    blocking::run(move || {
+        service.centre.read(|state| {
+            let checker = Checker::new(state, &exam, service.now());
+            entries
+                .into_iter()
+                .map(|entry| checker.check_listed(entry))
+                .collect()
+        })
+    })
+    .await
+}
+
+/// This coordinator has applied them when it returns.
+pub(super) async fn register(
+    service: &Service,
+    caller: &Caller,
+    exam: ExamId,
+    entries: Vec<Entry>,
+) -> Result<RegistrationsTaken, ServiceError> {
+    write(
+        service,
+        caller,
+        ExamCommand::Register(exam, entries.clone()),
+        exam,
+        &entries,
+    )
+    .await
+}
+
+/// The same for a correction by hand.
+pub(super) async fn correct(
+    service: &Service,
+    caller: &Caller,
+    exam: ExamId,
+    entry: Entry,
+) -> Result<(), ServiceError> {
+    write(
+        service,
+        caller,
+        ExamCommand::Correct(exam, Box::new(entry.clone())),
+        exam,
+        &[entry],
+    )
+    .await
+    .map(drop)
+}
+
+async fn write(
+    service: &Service,
+    caller: &Caller,
+    change: ExamCommand,
+    exam: ExamId,
+    entries: &[Entry],
+) -> Result<RegistrationsTaken, ServiceError> {
+    let outcome = service.propose(caller, command(change)).await?;
+    let Outcome::Candidates {
+        added,
+        changed,
+        unchanged,
+    } = outcome
+    else {
+        return Err(ServiceError::fault("registering gave an unexpected answer"));
+    };
+    let are_applied = |state: &State| {
+        let timetable = state.timetable();
+        let is_applied = |Entry { id, code_hash, patch }: &Entry| {
+            let held = state.registered(exam, *id).map(|row| &row.registration);
+            held.is_some()
+                && state.patched(&timetable, (exam, *id), patch).ok().as_ref() == held
+                && code_hash.is_none_or(|new| state.code_hash(*id) == Some(new))
+        };
+        entries.iter().all(is_applied).then_some(())
+    };
+    service.wait_until_applied(are_applied).await?;
+    Ok(RegistrationsTaken {
+        added: added.into(),
+        changed: changed.into(),
+        unchanged: unchanged.into(),
+        concerned: Vec::new(),
+    })
+}

@@ -1,0 +1,270 @@
+//! What people and programs can do at the centre. Each operation of [`ops_api::operations`] has a [`Handler`] here: a function from a
+//! caller and a request to a result or a [`ServiceError`]. Handlers read the state and propose commands.
+//!
+//! Each module is a subject, but for five that all subjects use: `blocking`, `cache`, `caller`, `error` and `lookup`. Below the subjects
+//! are [`query`], [`scoring`], [`sheets`] and `portal_client`, which know no caller.
+//!
+//! Nothing here knows of HTTP or terminals. An error names its [`Remedy`] as a value, and each adapter puts that in its own words.
+
+mod access;
+mod approvals;
+pub mod blocking;
+mod cache;
+mod caller;
+mod candidates;
+mod cards;
+mod cases;
+mod certificates;
+mod changes;
+mod closings;
+mod countersign;
+mod districts;
+mod error;
+mod exams;
+mod logs;
+mod lookup;
+mod machines;
+mod marks;
+mod objections;
+mod papers;
+mod portal;
+mod portal_client;
+mod progress;
+pub mod query;
+mod requests;
+mod results;
+mod scores;
+pub mod scoring;
+pub mod sheets;
+mod sittings;
+mod status;
+mod venues;
+
+use std::{sync::Arc, time::Duration};
+
+use cluster::{
+    clock::CentreClock,
+    gateway::Gateway,
+    keys::{cluster_key::ClusterKey, own_certificates::OwnCertificates},
+    raft::{Centre, disk_nearly_full},
+};
+use daemon::{Clock, Metrics, Tasks};
+use link::https::InUse;
+use ops_api::Operation;
+use protocol::time::Instant;
+use state::{Command, Outcome, State};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+pub use self::{
+    access::{BrowserSession, Credentials, host_token},
+    caller::Caller,
+    error::{ErrorKind, Remedy, ServiceError},
+    status::alarms::RECOMMENDED_COORDINATORS,
+};
+use self::{
+    portal::PortalSync, results::ResultCaches, scoring::staleness::Staleness, sheets::Sheets,
+    status::metrics::Gauges,
+};
+
+/// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
+/// request here sees it. One that is catching up waits for as long as entries come.
+const APPLIED_WITHIN: Duration = Duration::from_secs(5);
+
+/// What a [`Service`] is built from.
+pub struct Deps {
+    /// Reads the state, and proposes commands.
+    pub centre: Centre,
+    /// Knows the nodes that are linked to this coordinator.
+    pub gateway: Gateway,
+    /// Decrypts the secrets in the state.
+    pub cluster_key: ClusterKey,
+    /// The time that the coordinators agree on.
+    pub clock: CentreClock,
+    /// This coordinator's certificates, which an operation can renew.
+    pub certificates: OwnCertificates,
+    /// The registry to which the service adds its gauges.
+    pub metrics: Metrics,
+    /// The most large files that may be in memory at once.
+    pub uploads_max: usize,
+    /// This coordinator's own address for operators.
+    pub own_url: String,
+}
+
+/// What every handler has. Clones share everything.
+#[derive(Clone)]
+pub struct Service {
+    centre: Centre,
+    gateway: Gateway,
+    cluster_key: ClusterKey,
+    clock: CentreClock,
+    certificates: OwnCertificates,
+    metrics: Metrics,
+    gauges: Gauges,
+    staleness: Staleness,
+    uploads: Arc<Semaphore>,
+    uploads_max: usize,
+    caches: Arc<cache::Caches>,
+    result_caches: Arc<ResultCaches>,
+    limits: Arc<access::limits::Limits>,
+    /// This coordinator's own address for operators.
+    own_url: Arc<str>,
+}
+
+/// Carries out one operation. Adapters go through [`Service::call`], which checks the caller's permission first.
+pub trait Handler: Operation {
+    /// Does the work for a caller who has the permission.
+    fn run(
+        self,
+        service: Service,
+        caller: Caller,
+    ) -> impl Future<Output = Result<Self::Output, ServiceError>> + Send;
+}
+
+impl Service {
+    /// Builds the service, and starts its tasks: evicting cached results, syncing the portals and writing answer sheets.
+    pub fn start(deps: Deps, tasks: &Tasks) -> Self {
+        let sheets = Sheets {
+            centre: deps.centre.clone(),
+            cluster_key: deps.cluster_key.clone(),
+        };
+        let service = Self {
+            gauges: Gauges::register(&deps.metrics),
+            staleness: Staleness::new(deps.centre.clone(), deps.cluster_key.clone()),
+            centre: deps.centre,
+            gateway: deps.gateway,
+            cluster_key: deps.cluster_key,
+            clock: deps.clock,
+            certificates: deps.certificates,
+            metrics: deps.metrics,
+            uploads: Arc::new(Semaphore::new(deps.uploads_max)),
+            uploads_max: deps.uploads_max,
+            caches: Arc::default(),
+            result_caches: Arc::default(),
+            limits: Arc::default(),
+            own_url: deps.own_url.into(),
+        };
+        let caches = service.result_caches.clone();
+        tasks.spawn_periodic("result-caches", Duration::from_mins(1), move |_| {
+            caches.evict_idle();
+        });
+        let portals = PortalSync::new(service.clone());
+        tasks.spawn("portal-sync", portals.run(tasks.child_token()));
+        tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
+        service
+    }
+
+    /// Carries out an operation, if the caller has the permission that it declares. Refusals and readings of personal data are audited.
+    pub async fn call<O: Handler>(&self, caller: Caller, request: O) -> Result<O::Output, ServiceError> {
+        let parameters = request.parameters();
+        let outcome = match self.authorize(&caller, O::SPEC.permission, &parameters).await {
+            Ok(()) => request.run(self.clone(), caller.clone()).await,
+            Err(error) => Err(error),
+        };
+        match outcome {
+            Ok(output) => {
+                self.audit_reading(&caller, O::SPEC, &parameters).await;
+                Ok(output)
+            }
+            Err(error) => Err(self.audit_refusal(&caller, O::SPEC, &parameters, error).await),
+        }
+    }
+
+    /// A place among the large files that may be in memory at once. It is free again when the permit is dropped.
+    pub fn upload_permit(&self) -> Result<OwnedSemaphorePermit, ServiceError> {
+        let permit = self.uploads.clone().try_acquire_owned();
+        permit.map_err(|_| ServiceError::unavailable("other large files are under way; try again"))
+    }
+
+    /// How many permits [`Self::upload_permit`] gives out at once.
+    pub fn uploads_max(&self) -> usize {
+        self.uploads_max
+    }
+
+    /// The HTTPS certificate of the ops API. The handle follows renewals.
+    pub fn certificate(&self) -> InUse {
+        self.certificates.served.clone()
+    }
+
+    /// The mark of the CA that clients should trust, once the first one has been replaced.
+    pub fn ca_mark(&self) -> Option<String> {
+        self.centre.read(|state| {
+            let cluster = state.authorities_before().and(state.cluster())?;
+            Some(ops_api::ca_mark(&cluster.ca_certificate))
+        })
+    }
+
+    /// Without a leader, nothing can be changed.
+    pub fn has_leader(&self) -> bool {
+        self.centre.leader().is_some() && self.centre.hears_majority()
+    }
+
+    /// The time that the coordinators agree on.
+    pub fn now(&self) -> Instant {
+        Instant(self.clock.wall_ms())
+    }
+
+    /// Where the ops APIs of all coordinators are, as far as it is known; this one's first.
+    pub fn urls(&self) -> Vec<String> {
+        let mut urls = vec![self.own_url.to_string()];
+        self.centre.read(|state| {
+            let serving = state
+                .coordinators()
+                .filter(|(id, row)| !row.removed && *id != self.centre.id());
+            urls.extend(serving.filter_map(|(id, _)| state.ops_url(id)));
+        });
+        urls
+    }
+
+    async fn propose(&self, caller: &Caller, command: Command) -> Result<Outcome, ServiceError> {
+        Ok(self.centre.propose(&caller.audit_name(), command).await?)
+    }
+
+    /// Refuses what needs accounts, changes or the audit log, before anybody reads a preview of it.
+    fn require_upgrade(&self) -> Result<(), ServiceError> {
+        if self.centre.read(State::has_accounts) {
+            return Ok(());
+        }
+        Err(
+            ServiceError::conflict("this is possible once the upgrade of the centre is finished")
+                .remedy(Remedy::FinishUpgrade),
+        )
+    }
+
+    /// Refuses what would fill a disk of the centre: every coordinator keeps all of it.
+    fn has_room(&self) -> Result<(), ServiceError> {
+        match self.centre.short_of_room().first() {
+            Some((id, space)) => Err(ServiceError::new(
+                ErrorKind::DiskFull,
+                format!(
+                    "nothing was taken: {}, then send it again",
+                    disk_nearly_full(*id, space)
+                ),
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// Waits until this coordinator's own state shows something: a change that was forwarded is applied here a moment
+    /// after its answer.
+    async fn wait_until_applied<T>(&self, look: impl Fn(&State) -> Option<T>) -> Result<T, ServiceError> {
+        let mut applied = self.centre.applied();
+        let seen = async {
+            loop {
+                applied.borrow_and_update();
+                if let Some(found) = self.centre.read(&look) {
+                    return Some(found);
+                }
+                applied.changed().await.ok()?;
+            }
+        };
+        let found = if let Ok(found) = tokio::time::timeout(APPLIED_WITHIN, seen).await {
+            found
+        } else {
+            self.centre.catch_up(APPLIED_WITHIN).await;
+            self.centre.read(&look)
+        };
+        found.ok_or_else(|| {
+            ServiceError::unavailable("the change was made, but this coordinator lags behind; ask again")
+        })
+    }
+}

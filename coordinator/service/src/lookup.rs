@@ -1,0 +1,42 @@
+//! The papers, exams and sittings that a request names.
+
+use protocol::ids::{PaperRef, SittingId};
+use state::{State, exam::Exam};
+
+use crate::{Remedy, Service, ServiceError};
+
+/// Reads a paper's version: `1v1`.
+pub(crate) fn paper_ref(text: &str) -> Result<PaperRef, ServiceError> {
+    text.parse().map_err(|_| {
+        ServiceError::bad_request(format!(
+            "`{text}` does not name a paper's version; write for example 1v1"
+        ))
+    })
+}
+
+/// The exam of this name.
+pub(crate) fn exam(service: &Service, name: &str) -> Result<Exam, ServiceError> {
+    service.centre.read(|state| exam_in(state, name).cloned())
+}
+
+pub(crate) fn exam_in<'a>(state: &'a State, name: &str) -> Result<&'a Exam, ServiceError> {
+    state
+        .exam_named(name)
+        .map_err(|why| ServiceError::not_found(why.to_string()).remedy(Remedy::ListExams))
+}
+
+/// Refuses a number that no sitting has.
+pub(crate) fn known_sitting(service: &Service, sitting: SittingId) -> Result<SittingId, ServiceError> {
+    let is_known = service.centre.read(|state| state.sitting(sitting).is_some());
+    is_known
+        .then_some(sitting)
+        .ok_or_else(|| unknown_sitting(sitting))
+}
+
+pub(crate) fn unknown_sitting(sitting: SittingId) -> ServiceError {
+    ServiceError::not_found(format!("there is no sitting {sitting}")).remedy(Remedy::ListSittings)
+}
+
+pub(crate) fn unknown_paper(paper: PaperRef) -> ServiceError {
+    ServiceError::not_found(format!("there is no paper {paper}")).remedy(Remedy::ListPapers)
+}

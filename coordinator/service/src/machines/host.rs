@@ -1,0 +1,77 @@
+//! What `doctor`, `upgrade` and `backup` ask of the coordinator on their machine.
+
+use cluster::keys::{authority, backup_file};
+use ops_api::{
+    AlarmKind, Download, HostStatus,
+    download::BINARY,
+    operations::monitoring::{GetBackup, GetHostStatus},
+};
+use protocol::sitting::Sitting;
+use upkeep::RestartBlocker;
+
+use crate::{Caller, Handler, Service, ServiceError, blocking, status};
+
+impl Handler for GetHostStatus {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let cluster = authority::cluster(&service.centre).map_err(ServiceError::unavailable)?;
+        let (mut centre, sessions) = tokio::join!(
+            status::without_candidates(&service),
+            status::all_sessions(&service)
+        );
+        // A node's incident names candidates and quotes what invigilators typed. Without them, the reminder would point at nothing.
+        centre.alarm_details.retain(|alarm| {
+            !matches!(
+                alarm.kind,
+                AlarmKind::NodeIncident { .. }
+                    | AlarmKind::Irregularity { .. }
+                    | AlarmKind::UnseenIncidents { .. }
+            )
+        });
+        let (id, now) = (service.centre.id().0, service.now());
+        let sits = sessions
+            .values()
+            .any(|node| node.counts.open > 0 && status::is_connected(node, now));
+        let mut restart_blockers = Vec::from_iter(sits.then_some(RestartBlocker::Sitting));
+        restart_blockers.extend(service.centre.read(|state| {
+            let held = state
+                .sittings()
+                .flat_map(|sitting| state.all_terms(sitting))
+                .filter(state::Terms::takes_place);
+            let found = held.filter_map(|terms| {
+                let window = Sitting {
+                    opens: terms.opens(),
+                    closes: terms.ends(),
+                    ..terms.planned.clone()
+                };
+                RestartBlocker::of_sitting(&window, now, || true)
+            });
+            found.min_by_key(|one| !matches!(one, RestartBlocker::Near(_)))
+        }));
+        let silent = centre.coordinators.iter().filter(|row| !row.up);
+        restart_blockers.extend(silent.map(|row| RestartBlocker::Alone(format!("coordinator {}", row.id))));
+        let position = centre.coordinators.iter().filter(|row| row.id < id).count();
+        restart_blockers.extend(RestartBlocker::of_turn(position, centre.coordinators.len(), now));
+        Ok(HostStatus {
+            id,
+            now,
+            level: service.centre.read(state::State::level),
+            key_fits: authority::opened(&cluster, &service.cluster_key).is_ok(),
+            centre,
+            restart_blockers,
+        })
+    }
+}
+
+/// All that this coordinator has applied, encrypted, while it goes on.
+impl Handler for GetBackup {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        // Under another key nobody could restore it.
+        authority::of_cluster(&service.centre, &service.cluster_key).map_err(ServiceError::conflict)?;
+        let centre = service.centre.clone();
+        let pieces = blocking::run(move || centre.backup()).await??;
+        Ok(Download::new(
+            BINARY,
+            backup_file::sealed(&service.cluster_key, pieces),
+        ))
+    }
+}

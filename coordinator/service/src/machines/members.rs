@@ -1,0 +1,209 @@
+//! Nodes and coordinators: listing, inviting and removing them.
+
+use std::time::Duration;
+
+use cluster::raft::MemberRole;
+use ops_api::{
+    JoinTokenMade,
+    operations::machines::{InviteCoordinator, InviteNode, ListNodes, RemoveCoordinator, RemoveNode},
+};
+use papers::plural;
+use protocol::{
+    hash::Hash,
+    ids::CoordinatorId,
+    wire::join::{JoinToken, Newcomer},
+};
+use state::{
+    Command, NewNewcomer, Outcome, SubjectCommand,
+    departures::{Departure, DepartureCommand},
+};
+
+use super::ca;
+use crate::{
+    Caller, ErrorKind, Handler, Remedy, Service, ServiceError, districts, logs::reconciliation, query,
+};
+
+/// How long a join token may be used: long enough to drive to the district.
+const TOKEN_LASTS: Duration = Duration::from_hours(7 * 24);
+
+impl Handler for ListNodes {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        Ok(service.centre.read(query::nodes))
+    }
+}
+
+impl Handler for InviteNode {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let district = districts::find(&service, &self.body.district)?;
+        let newcomer = NewNewcomer::NewNode {
+            name: self.body.name,
+            district,
+        };
+        token(&service, &caller, newcomer).await
+    }
+}
+
+impl Handler for InviteCoordinator {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        token(&service, &caller, NewNewcomer::NewCoordinator).await
+    }
+}
+
+/// Removes a node for good: it left, or was stolen.
+impl Handler for RemoveNode {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let name = self.node;
+        let found = service.centre.read(|state| {
+            let mut nodes = state.nodes();
+            let found = nodes
+                .find(|(id, row)| row.name.to_lowercase() == name.to_lowercase() || id.to_string() == name);
+            found.map(|(id, _)| id)
+        });
+        let node = found.ok_or_else(|| {
+            ServiceError::not_found(format!("there is no node {name}")).remedy(Remedy::ListNodes)
+        })?;
+        let lacking = reconciliation::undelivered(&service, node).await;
+        if lacking > 0 && !self.undelivered {
+            return Err(ServiceError::conflict(format!(
+                "nothing was removed: node {name} has {} that the centre lacks. Let it deliver {} first. If it never will, remove it all the same: should its disk be found, its answers can still be imported",
+                plural::counted(lacking, "record", "records"),
+                plural::form(lacking, "it", "them")
+            )).remedy(Remedy::RemoveUndelivered));
+        }
+        let (token_key, now) = (Hash(rand::random()), service.now());
+        if service
+            .centre
+            .read(|state| state.removal_needs_officer(node, now))
+        {
+            let request = ask_to_remove(&service, &caller, Departure { node, token_key }).await?;
+            let message = format!(
+                "the node is not removed yet: it is the last one of a district or exam centre that sits an exam now or within a day, so an officer must approve request {request}"
+            );
+            return Err(ServiceError::new(ErrorKind::AwaitsApproval, message).remedy(Remedy::ListRequests));
+        }
+        service
+            .propose(&caller, Command::RemoveNode { node, token_key })
+            .await?;
+        let is_gone = |state: &state::State| state.nodes().all(|(id, _)| id != node);
+        service
+            .wait_until_applied(|state| is_gone(state).then_some(()))
+            .await?;
+        Ok(())
+    }
+}
+
+/// Returns the id of the request, which may have waited already.
+async fn ask_to_remove(
+    service: &Service,
+    caller: &Caller,
+    departure: Departure,
+) -> Result<String, ServiceError> {
+    // The bare name, so that an engineer who is also an officer cannot approve it.
+    let asker = match caller {
+        Caller::Person(profile) => profile.name.clone(),
+        other => other.audit_name(),
+    };
+    let node = departure.node;
+    let ask = SubjectCommand::Departures(DepartureCommand::Ask { departure, asker });
+    service.propose(caller, Command::Subject(ask)).await?;
+    let now = service.now();
+    service
+        .wait_until_applied(|state| Some(state.removal_request(node, now)?.id()))
+        .await
+}
+
+/// The registry has it first: then nobody listens to it, and whoever leads takes it out of the voters. A leader cannot take itself out and
+/// tell of it, so another is elected for that.
+impl Handler for RemoveCoordinator {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let id = self.id;
+        let is_registered = |state: &state::State| {
+            state
+                .coordinators()
+                .any(|(known, row)| known == id && !row.removed)
+        };
+        if !service.centre.read(is_registered) {
+            return Err(ServiceError::not_found(format!("there is no coordinator {id}"))
+                .remedy(Remedy::ListCoordinators));
+        }
+        let members = service.centre.members();
+        let mut voters = members.iter().filter(|member| member.role == MemberRole::Voter);
+        if voters.all(|member| member.id == id) {
+            return Err(ServiceError::conflict(format!(
+                "coordinator {id} is the only one that votes; add another first"
+            ))
+            .remedy(Remedy::InviteCoordinator));
+        }
+        can_do_without(&service, id).await?;
+        service
+            .propose(&caller, Command::RemoveCoordinator { id })
+            .await?;
+        service
+            .wait_until_applied(|state| (!is_registered(state)).then_some(()))
+            .await?;
+        if service.centre.is_out(id).await {
+            return Ok(());
+        }
+        Err(ServiceError::unavailable(format!(
+            "coordinator {id} is removed and nobody listens to it, but it still counts among the voters, because too few of the others answer; start them"
+        )))
+    }
+}
+
+/// Refuses what would leave the centre without a majority that answers.
+async fn can_do_without(service: &Service, id: CoordinatorId) -> Result<(), ServiceError> {
+    let own = service.centre.id();
+    let others = service.centre.sessions_of_others().await;
+    let answer = |member: CoordinatorId| {
+        let mut others = others.iter();
+        member == own || others.any(|(other, sessions)| *other == member && sessions.is_some())
+    };
+    let left = service
+        .centre
+        .members()
+        .into_iter()
+        .filter(|member| member.id != id);
+    let (up, down): (Vec<CoordinatorId>, Vec<CoordinatorId>) =
+        left.map(|member| member.id).partition(|member| answer(*member));
+    if let Some(silent) = down.first()
+        && up.len() <= down.len()
+    {
+        return Err(ServiceError::conflict(format!(
+            "nothing was removed: coordinator {silent} does not answer, and without {id} the centre could not change anything any more. Start {silent} first, or remove it instead"
+        )));
+    }
+    Ok(())
+}
+
+async fn token(
+    service: &Service,
+    caller: &Caller,
+    newcomer: NewNewcomer,
+) -> Result<JoinTokenMade, ServiceError> {
+    let secret: [u8; 16] = rand::random();
+    let expires = service.now().plus_ms(TOKEN_LASTS.as_millis() as i64);
+    let command = Command::MakeJoin {
+        newcomer,
+        secret_hash: JoinToken::secret_hash(&secret),
+        expires,
+    };
+    let Outcome::Join(newcomer) = service.propose(caller, command).await? else {
+        return Err(ServiceError::fault(
+            "making a join token gave an unexpected answer",
+        ));
+    };
+    let token = JoinToken {
+        newcomer,
+        secret,
+        ca_fingerprint: Hash(*ca::held(service)?.1.fingerprint().as_bytes()),
+    };
+    let id = match newcomer {
+        Newcomer::Node(id) => u64::from(id.0),
+        Newcomer::Coordinator(id) => id.0,
+    };
+    Ok(JoinTokenMade {
+        token: token.to_string(),
+        id,
+        expires: expires.0,
+    })
+}

@@ -1,0 +1,127 @@
+//! The objections to one publication, with their answers. Reading them blocks, and holds the state's lock only for a few at a time.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
+
+use exams::portal::{Objection, QuestionAnswer, ResultAnswer};
+use protocol::{
+    exam::ExamId,
+    ids::{CandidateId, ItemNo, PaperRef},
+    time::Instant,
+};
+use state::portal::Answered;
+
+use crate::{Service, ServiceError, blocking, lookup};
+
+const READ_AT_ONCE: usize = 256;
+
+pub(crate) struct Round {
+    pub(super) service: Service,
+    pub(super) exam: ExamId,
+    /// The exam's short name.
+    pub(super) name: String,
+    pub(super) number: u32,
+    /// When the second officer approved the publication. It has the keys that were the newest then.
+    pub(super) published_at: Instant,
+    /// Of the exam's closed sittings.
+    pub(super) papers: BTreeMap<String, PaperRef>,
+    pub(super) answers: BTreeMap<(PaperRef, ItemNo), Answered<QuestionAnswer>>,
+}
+
+#[derive(Default)]
+pub(crate) struct Counts {
+    pub(crate) objections: u32,
+    pub(crate) unanswered: u32,
+}
+
+impl Round {
+    pub(crate) fn of(service: &Service, exam: ExamId, number: u32) -> Result<Self, ServiceError> {
+        let found = service.centre.read(|state| {
+            let known = state.exam(exam)?;
+            let closed = state.sittings_of(known).filter(|one| state.is_closed(one.id));
+            Some(Self {
+                service: service.clone(),
+                exam,
+                name: known.name.clone(),
+                number,
+                published_at: state
+                    .publications(exam)
+                    .find(|one| one.value.number == number)?
+                    .at,
+                papers: closed.map(|one| (one.paper.to_string(), one.paper)).collect(),
+                answers: state
+                    .question_answers(exam, number)
+                    .map(|(place, one)| (place, one.clone()))
+                    .collect(),
+            })
+        });
+        found.ok_or_else(|| ServiceError::not_found(format!("this exam has no publication {number}")))
+    }
+
+    /// Runs work on a thread that may block.
+    pub(crate) async fn with<T: Send + 'static>(
+        service: &Service,
+        (exam, number): (&str, u32),
+        work: impl FnOnce(&Self) -> Result<T, ServiceError> + Send + 'static,
+    ) -> Result<T, ServiceError> {
+        let round = Self::of(service, lookup::exam(service, exam)?.id(), number)?;
+        blocking::run(move || work(&round)).await?
+    }
+
+    /// Those that are not withdrawn, by candidate and item.
+    pub(crate) fn objections(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
+        self.objections_from(Bound::Unbounded)
+            .filter(|(_, one)| !one.is_withdrawn)
+    }
+
+    /// With the withdrawn ones.
+    pub(super) fn objections_from(
+        &self,
+        mut from: Bound<(CandidateId, ItemNo)>,
+    ) -> impl Iterator<Item = (CandidateId, Objection)> {
+        let chunks = std::iter::from_fn(move || {
+            let some: Vec<_> = self.service.centre.read(|state| {
+                let some = state
+                    .objections((self.exam, self.number), from)
+                    .take(READ_AT_ONCE);
+                some.map(|(id, one)| (id, one.clone())).collect()
+            });
+            let (id, last) = some.last()?;
+            from = Bound::Excluded((*id, last.place().1));
+            Some(some)
+        });
+        chunks.flatten().filter(|(_, one)| {
+            one.question
+                .as_ref()
+                .is_none_or(|question| self.papers.contains_key(&question.paper))
+        })
+    }
+
+    /// What the candidate gets to read.
+    pub(super) fn answer(&self, id: CandidateId, objection: &Objection) -> Option<ResultAnswer> {
+        let Some(question) = &objection.question else {
+            return self.service.centre.read(|state| {
+                let (of, one) = state.result_answers((self.exam, self.number), id).next()?;
+                (of == id).then(|| one.answer.clone())
+            });
+        };
+        let one = self
+            .answers
+            .get(&(*self.papers.get(&question.paper)?, question.item))?;
+        Some(one.answer.for_medium(&objection.medium))
+    }
+
+    pub(crate) fn counts(&self) -> Counts {
+        self.objections()
+            .fold(Counts::default(), |counts, (id, one)| Counts {
+                objections: counts.objections + 1,
+                unanswered: counts.unanswered + u32::from(self.answer(id, &one).is_none()),
+            })
+    }
+
+    pub(super) fn answered_papers(&self) -> BTreeSet<PaperRef> {
+        self.answers.keys().map(|(paper, _)| *paper).collect()
+    }
+}

@@ -1,0 +1,10 @@
+//! Papers from their import to their release, and who may read a sealed paper or its answer key. Correcting a key changes scores, so
+//! that is in `results`.
+
+pub(crate) mod answer_key;
+pub(crate) mod electives;
+pub(crate) mod publish;
+mod release;
+mod shares;
+pub(crate) mod unsealed;
+pub(crate) mod verdicts;

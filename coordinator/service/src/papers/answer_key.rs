@@ -1,0 +1,42 @@
+//! A paper's answer key, opened from where it lies wrapped. It must go nowhere but into a correction, a comparison or an answer to
+//! somebody who may read it.
+
+use cluster::keys::cluster_key::{ClusterKey, Secret};
+use papers::{AnswerKey, KeySet};
+use protocol::ids::{KeyVersion, PaperRef};
+
+use crate::{Service, ServiceError};
+
+/// The common key of a version, without its corrections by medium.
+pub(crate) fn of_version(
+    service: &Service,
+    paper: PaperRef,
+    version: KeyVersion,
+) -> Result<AnswerKey, ServiceError> {
+    Ok(set_of_version(service, paper, version)?.common)
+}
+
+/// A version with the keys of all mediums.
+pub(crate) fn set_of_version(
+    service: &Service,
+    paper: PaperRef,
+    version: KeyVersion,
+) -> Result<KeySet, ServiceError> {
+    let wrapped = service
+        .centre
+        .read(|state| Some(state.answer_key(paper, version)?.wrapped.clone()));
+    let wrapped = wrapped.ok_or_else(|| ServiceError::fault("the answer key is not held"))?;
+    open(&service.cluster_key, paper, &wrapped)
+}
+
+/// The keys that were wrapped.
+pub(crate) fn open(
+    cluster_key: &ClusterKey,
+    paper: PaperRef,
+    wrapped: &[u8],
+) -> Result<KeySet, ServiceError> {
+    let bytes = cluster_key
+        .unwrap(Secret::Answers(paper), wrapped)
+        .map_err(ServiceError::fault)?;
+    KeySet::from_bytes(&bytes).map_err(|error| ServiceError::conflict(error.to_string()))
+}

@@ -1,0 +1,136 @@
+//! Compares the electives of a sitting's candidates with its paper: when it is planned, and from then on, because rosters and papers change.
+
+use std::collections::BTreeMap;
+
+use ops_api::{Alarm, AlarmKind, OtherMaximum, Place, PlanWarning};
+use papers::AnswerKey;
+use protocol::{
+    choices::{Elective, Electives},
+    ids::{CandidateId, KeyVersion, PaperRef},
+    sitting::Sitting,
+};
+use rust_decimal::Decimal;
+use state::State;
+
+use super::answer_key;
+use crate::{Service, ServiceError};
+
+/// A roster with more unknown names has another fault, which the first show.
+const UNKNOWN_NAMED_MAX: usize = 10;
+
+/// Who chose each combination.
+type Groups = BTreeMap<Electives, Vec<CandidateId>>;
+
+pub(crate) fn plan_warnings(service: &Service, plan: &Sitting) -> Result<Vec<PlanWarning>, ServiceError> {
+    let (groups, offered) = service.centre.read(|state| {
+        (
+            groups(state, plan),
+            state.electives(plan.paper).cloned().unwrap_or_default(),
+        )
+    });
+    let mut unknown: BTreeMap<&Elective, Vec<CandidateId>> = BTreeMap::new();
+    for (chosen, candidates) in &groups {
+        for elective in chosen.iter().filter(|elective| !offered.0.contains_key(elective)) {
+            unknown.entry(elective).or_default().extend(candidates);
+        }
+    }
+    let unknown = unknown.into_iter().take(UNKNOWN_NAMED_MAX);
+    let mut warnings: Vec<_> = unknown
+        .map(|(elective, all)| PlanWarning::UnknownElective {
+            elective: elective.to_string(),
+            candidates: all.into(),
+        })
+        .collect();
+    if !offered.is_empty() {
+        warnings
+            .extend(other_maximum(&first_key(service, plan.paper)?, groups).map(PlanWarning::OtherMaximum));
+    }
+    Ok(warnings)
+}
+
+/// One for each sitting or reserve that has not closed. An unknown name alone is no alarm: it may be meant for another paper.
+pub(crate) async fn alarms(service: &Service) -> Vec<Alarm> {
+    let now = service.now();
+    let sittings: Vec<Sitting> = service.centre.read(|state| {
+        let is_ahead = |sitting| {
+            state
+                .all_terms(sitting)
+                .any(|terms| now < terms.closes() && !terms.is_cancelled() && !terms.is_withdrawn)
+        };
+        state
+            .sittings()
+            .filter(|sitting| state.electives(sitting.paper).is_some() && is_ahead(sitting))
+            .cloned()
+            .collect()
+    });
+    let mut alarms = Vec::new();
+    for sitting in sittings {
+        let compared = async {
+            Ok(other_maximum(
+                &first_key(service, sitting.paper)?,
+                service.centre.read(|state| groups(state, &sitting)),
+            ))
+        };
+        let place = Place::CENTRE.with_sitting(sitting.id.0, &sitting.title);
+        match service
+            .caches
+            .maxima
+            .get(sitting.id, service.feed_version(), compared)
+            .await
+        {
+            Ok(found) => alarms
+                .extend(Option::clone(&found).map(|other| Alarm::new(AlarmKind::OtherMaximum(other), place))),
+            Err(error) => {
+                tracing::warn!(sitting = %sitting.id, error = error.message, "electives could not be compared");
+            }
+        }
+    }
+    alarms
+}
+
+/// A correction may drop items, which no roster can mend.
+fn first_key(service: &Service, paper: PaperRef) -> Result<AnswerKey, ServiceError> {
+    answer_key::of_version(service, paper, KeyVersion(1))
+}
+
+fn groups(state: &State, sitting: &Sitting) -> Groups {
+    let mut groups: BTreeMap<&Electives, Vec<CandidateId>> = BTreeMap::new();
+    let exam = sitting.exam();
+    for one in state
+        .rostered(sitting)
+        .into_iter()
+        .filter_map(|id| state.entrant(exam, id))
+    {
+        groups
+            .entry(&state.choices_of(&one).electives)
+            .or_default()
+            .push(one.id);
+    }
+    groups
+        .into_iter()
+        .map(|(chosen, all)| (chosen.clone(), all))
+        .collect()
+}
+
+/// The usual maximum is the most frequent among those who get more than the common sections.
+fn other_maximum(key: &AnswerKey, groups: Groups) -> Option<OtherMaximum> {
+    let mut by_max: BTreeMap<Decimal, Vec<CandidateId>> = BTreeMap::new();
+    for (chosen, candidates) in groups {
+        by_max
+            .entry(key.max_for(&chosen).normalize())
+            .or_default()
+            .extend(candidates);
+    }
+    let common = key.max_for(&Electives::new());
+    let usual = by_max
+        .iter()
+        .filter(|(max, _)| **max > common)
+        .max_by_key(|(_, all)| all.len())
+        .map(|(max, _)| *max);
+    by_max.retain(|max, _| Some(*max) != usual);
+    (!by_max.is_empty()).then(|| OtherMaximum {
+        maxima: by_max.keys().map(ToString::to_string).collect(),
+        candidates: by_max.into_values().flatten().collect::<Vec<_>>().into(),
+        usual: usual.map(|max| max.to_string()),
+    })
+}

@@ -1,0 +1,99 @@
+//! The alarms about portals. They use what this coordinator's tasks found last, so that a status never waits for the internet.
+
+use std::{
+    collections::BTreeMap,
+    sync::{MutexGuard, PoisonError},
+};
+
+use exams::Stage;
+use ops_api::{Alarm, AlarmKind, Place};
+use protocol::time::Instant;
+use state::State;
+
+use crate::{Service, cache::PortalTask};
+
+/// A restored centre can have a problem with every file of a portal.
+const PROBLEMS_NAMED_MAX: usize = 3;
+
+/// A correction that goes live later than this counts as not scheduled: a far date must not silence the alarm.
+const CORRECTION_WITHIN_MS: i64 = 24 * 3_600_000;
+
+pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
+    let portals = service.centre.read(State::portal_board).portals;
+    if portals.is_empty() {
+        return Vec::new();
+    }
+    let troubled = portals.into_iter().filter_map(|portal| {
+        let problems: Vec<_> = problems(service, &portal.url)
+            .into_iter()
+            .take(PROBLEMS_NAMED_MAX)
+            .collect();
+        (!problems.is_empty()).then_some(AlarmKind::PortalTrouble {
+            url: portal.url,
+            problems,
+        })
+    });
+    let now = service.now();
+    let kinds = troubled.chain(service.centre.read(|state| unscheduled_corrections(state, now)));
+    kinds.map(|kind| Alarm::new(kind, Place::CENTRE)).collect()
+}
+
+/// What the portal's status shows. If that shows nothing, why the leader's last attempt failed.
+fn problems(service: &Service, url: &str) -> Vec<String> {
+    let seen = found(service, url, PortalTask::Watch);
+    if seen.is_empty() {
+        found(service, url, PortalTask::Sync)
+    } else {
+        seen
+    }
+}
+
+pub(super) fn found(service: &Service, url: &str, task: PortalTask) -> Vec<String> {
+    all(service)
+        .get(&(url.to_owned(), task))
+        .cloned()
+        .unwrap_or_default()
+}
+
+/// Replaces what a task found before, and logs the change.
+pub(super) fn note(service: &Service, url: &str, task: PortalTask, problems: Vec<String>) {
+    let (now, before) = (
+        problems.first().cloned(),
+        all(service).insert((url.to_owned(), task), problems),
+    );
+    match (now, before.is_some_and(|before| !before.is_empty())) {
+        (Some(why), false) => tracing::warn!(portal = url, why, "a portal has a problem"),
+        (None, true) => tracing::info!(portal = url, "a portal's problem is gone"),
+        (Some(_), true) | (None, false) => {}
+    }
+}
+
+pub(super) fn forget(service: &Service) {
+    all(service).clear();
+}
+
+fn all(service: &Service) -> MutexGuard<'_, BTreeMap<(String, PortalTask), Vec<String>>> {
+    service
+        .caches
+        .portal_problems
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
+}
+
+fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
+    let of_exam = |exam: &state::exam::Exam| {
+        let newest = &state
+            .publications(exam.id())
+            .rfind(|one| one.value.stage == Stage::Correction)?
+            .value;
+        state.timings(exam.id()).next()?;
+        let is_due = state.timings(exam.id()).any(|(number, timing)| {
+            number >= newest.number && timing.live_at.since_ms(now) <= CORRECTION_WITHIN_MS
+        });
+        (!is_due).then(|| AlarmKind::CorrectionNotScheduled {
+            exam: exam.name.clone(),
+            publication: newest.number,
+        })
+    };
+    state.exams().into_iter().filter_map(of_exam).collect()
+}

@@ -1,0 +1,204 @@
+//! From the state to the shapes of the ops API. Pure reads of one state; handlers call them under the state's lock, so
+//! each is bounded by what it names.
+
+pub(crate) mod halls;
+mod roster_index;
+mod sittings;
+
+use std::collections::BTreeMap;
+
+use ops_api::{
+    AttemptRow, ForkRow, FrameHex, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead, SubmissionRow,
+};
+use protocol::{
+    frame::Frame,
+    ids::{CandidateId, DistrictId, ItemNo, LogId},
+    merge::{LatePolicy, MergedAttempt, Register},
+    time::Instant,
+};
+use state::{Group, State};
+
+pub(crate) use self::{
+    roster_index::RosterIndex,
+    sittings::{count, district_terms, full_title, label, lost_sittings, sitting, sittings},
+};
+
+/// Candidates that are looked at under one lock of the state, so that applying never waits long.
+pub const CANDIDATES_AT_ONCE: usize = 500;
+
+/// A walk over a larger roster takes many seconds, because most of it is on the disk.
+const WALKED_WHOLE_MAX: usize = 1_000_000;
+
+const RECENT_MS: i64 = 180 * 86_400_000;
+
+/// Whom searches and hall sheets look at: everybody, except that a large roster leaves out the batches and exams that are long over.
+pub(crate) fn working_roster(state: &State, now: Instant) -> Vec<CandidateId> {
+    if state.candidate_count() + state.exam_people_count() <= WALKED_WHOLE_MAX {
+        state.candidate_ids()
+    } else {
+        state.candidate_ids_since(now.plus_ms(-RECENT_MS))
+    }
+}
+
+/// A district's name; its number where it has none.
+pub fn district_name(state: &State, id: DistrictId) -> String {
+    state
+        .district(id)
+        .map_or_else(|| id.to_string(), |row| row.name.clone())
+}
+
+/// How many candidates each batch has.
+pub(crate) fn batches(state: &State) -> BTreeMap<String, usize> {
+    let mut sizes = BTreeMap::new();
+    for cohort in state.cohorts() {
+        if let Group::Batch(batch) = cohort.group {
+            *sizes.entry(batch.to_owned()).or_default() += cohort.size();
+        }
+    }
+    sizes
+}
+
+/// All nodes, planned ones too (without addresses).
+pub(crate) fn nodes(state: &State) -> Vec<NodeRow> {
+    let row = |(id, row): (protocol::ids::NodeId, &state::NodeRow)| NodeRow {
+        id: id.0,
+        name: row.name.clone(),
+        district: district_name(state, row.district),
+        venue: state
+            .site_of_node(id)
+            .and_then(|site| state.venue_name(site))
+            .map(str::to_owned),
+        link_address: row
+            .contact
+            .as_ref()
+            .map(|contact| contact.link_address.clone())
+            .unwrap_or_default(),
+        candidate_url: row
+            .contact
+            .as_ref()
+            .map(|contact| contact.candidate_url.clone())
+            .unwrap_or_default(),
+    };
+    state.nodes().map(row).collect()
+}
+
+/// All published papers.
+pub(crate) fn papers(state: &State) -> Vec<PaperRow> {
+    let row = |(paper, row): (protocol::ids::PaperRef, &state::PaperRow)| PaperRow {
+        paper: paper.to_string(),
+        title: row.title.clone(),
+        items: row.outline.items.len() as u64,
+        bytes: u64::from(row.bytes),
+        blob: row.blob.to_string(),
+        released: state.is_released(paper),
+        key_version: row.key_version.0,
+        release_at: state
+            .schedule(paper)
+            .filter(|_| !state.is_released(paper))
+            .map(|row| row.at.0),
+        withdrawn: state.withdrawal(paper).is_some(),
+    };
+    state.papers().map(row).collect()
+}
+
+pub(crate) fn logs(state: &State) -> Vec<LogRow> {
+    state.watermarks().map(|(log, _)| log_row(state, log)).collect()
+}
+
+/// The evidence against a log, oldest first; a handful of frames.
+pub(crate) fn forks(state: &State, log: LogId) -> Vec<ForkRow> {
+    let row = |fork: &state::Fork| ForkRow {
+        at: fork.at.0,
+        by: fork.by.clone(),
+        first: fork.first.0,
+        last: Frame::parse(fork.bytes.clone()).map_or(fork.first.0, |frame| frame.last().0),
+        hash: fork.hash.to_string(),
+        frame: FrameHex(fork.bytes.to_vec()),
+    };
+    state.forks(log).map(row).collect()
+}
+
+fn log_row(state: &State, log: LogId) -> LogRow {
+    let counts = state.log_counts(&log);
+    LogRow {
+        log: log.to_string(),
+        node: log.node.0,
+        name: state
+            .node(log.node)
+            .map(|row| row.name.clone())
+            .unwrap_or_default(),
+        sequence: counts.watermark.sequence.0,
+        hash: counts.watermark.hash.to_string(),
+        frames: counts.frames,
+        answered: counts.answered,
+        unreadable: counts.unreadable,
+        forks: counts.forks,
+        signed_head: state.signed_head(&log).map(|signed| SignedHead {
+            sequence: signed.checkpoint.head.sequence.0,
+            hash: signed.checkpoint.head.hash.to_string(),
+            at: signed.checkpoint.at.0,
+        }),
+    }
+}
+
+/// An attempt as the API shows it.
+pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> AttemptRow {
+    let submission = attempt.submission().map(|submitted| SubmissionRow {
+        id: hex::encode(submitted.submission.id),
+        by: submitted.submission.by,
+        at: submitted.at.0,
+        digest: submitted.submission.digest.to_string(),
+        answered: submitted.submission.answered,
+    });
+    let aside = attempt.set_aside();
+    let out_of_reach = &aside.before | &attempt.overtaken();
+    let in_time = attempt.counting(LatePolicy::InTimeOnly);
+    let counting = attempt.counting(LatePolicy::CountLate);
+    let response = |item: &ItemNo| {
+        let register = counting.register(*item)?;
+        let place = |register: &Register| (register.epoch, register.seq);
+        let is_late = in_time.register(*item).map(place) != Some(place(register));
+        Some(response_row(*item, register, is_late))
+    };
+    AttemptRow {
+        candidate,
+        started: attempt.started.map(|start| start.at.0),
+        deadline: attempt.deadline().map(|deadline| deadline.0),
+        responses: attempt.items.keys().filter_map(response).collect(),
+        submission,
+        under_review: attempt.under_review().map(|item| item.0).collect(),
+        digest: in_time.digest().to_string(),
+        needs: protocol::needs::noted(attempt),
+        answered_after: aside.after.iter().map(|item| item.0).collect(),
+        answered_out_of_reach: out_of_reach.iter().map(|item| item.0).collect(),
+    }
+}
+
+fn response_row(item: ItemNo, register: &Register, late: bool) -> ResponseRow {
+    let content = register.decided();
+    ResponseRow {
+        item: item.0,
+        epoch: register.epoch,
+        seq: register.seq.0,
+        response: content.and_then(|content| content.response.clone()),
+        marked: content.is_some_and(|content| content.marked),
+        late,
+    }
+}
+
+/// A policy as it is shown.
+pub(crate) fn policy_name(policy: LatePolicy) -> &'static str {
+    match policy {
+        LatePolicy::InTimeOnly => "in-time-only",
+        LatePolicy::CountLate => "count-late",
+    }
+}
+
+/// A policy as it is asked for.
+pub(crate) fn policy_of(count_late: bool) -> LatePolicy {
+    if count_late {
+        LatePolicy::CountLate
+    } else {
+        LatePolicy::InTimeOnly
+    }
+}

@@ -1,0 +1,111 @@
+//! Compares two results of one exam, and warns of slips, for the officer who approves the change between them.
+
+use ops_api::{
+    CHANGES_NAMED_MAX,
+    operations::results::{ResultDifference, StatusChange},
+};
+use papers::plural;
+use protocol::ids::CandidateId;
+use results::{Row, Status};
+
+use super::view::View;
+use crate::{Service, ServiceError};
+
+/// The candidates that one warning names.
+const WARNED_OF_MAX: usize = 10;
+
+pub(super) fn between(before: &View, after: &View) -> ResultDifference {
+    let mut found = ResultDifference {
+        before: before.results.counts(),
+        ..ResultDifference::default()
+    };
+    // Those who lose most come first.
+    let mut named: [Vec<StatusChange>; 3] = Default::default();
+    for (place, (entry, new)) in after
+        .sheets
+        .table
+        .entries()
+        .iter()
+        .zip(&after.results.rows)
+        .enumerate()
+    {
+        let old = before
+            .sheets
+            .table
+            .place_of(entry.candidate)
+            .map(|place| &before.results.rows[place]);
+        let (from, marks_before) = (old.map(|old| old.status), old.and_then(Row::marks));
+        found.other_marks += u32::from(marks_before != new.marks());
+        if from == Some(new.status) {
+            continue;
+        }
+        let (did, does) = (from == Some(Status::Qualified), new.status == Status::Qualified);
+        found.other_status += 1;
+        found.no_longer_qualified += u32::from(did);
+        found.now_qualified += u32::from(does);
+        let list = &mut named[if did { 0 } else { 2 - usize::from(does) }];
+        if list.len() < CHANGES_NAMED_MAX {
+            list.push(StatusChange {
+                candidate: entry.candidate,
+                name: after.sheets.names[place].name.to_string(),
+                from,
+                to: new.status,
+                marks_before,
+                marks_after: new.marks(),
+            });
+        }
+    }
+    found.candidates = named.into_iter().flatten().take(CHANGES_NAMED_MAX).collect();
+    found
+}
+
+/// Warns of accepted objections to a result after which the candidate's sheet, status and marks are still the same. Blocks.
+pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<String>, ServiceError> {
+    let (exam, mut found) = (now.sheets.exam, Vec::new());
+    for number in 1..service.centre.read(|state| state.next_publication(exam)) {
+        let mut accepted: Vec<_> = service.centre.read(|state| {
+            let all = state.result_answers((exam, number), CandidateId(0));
+            all.filter(|(_, one)| one.answer.is_accepted)
+                .map(|(id, _)| id)
+                .collect()
+        });
+        if accepted.is_empty() {
+            continue;
+        }
+        let then = View::of(service, exam, Some(number))?;
+        let facts = |view: &View, id| {
+            let place = view.sheets.table.place_of(id)?;
+            let row = &view.results.rows[place];
+            Some((view.sheets.table.entries()[place].sheet, row.status, row.marks()))
+        };
+        accepted.retain(|id| facts(&then, *id) == facts(now, *id));
+        if !accepted.is_empty() {
+            let named: Vec<_> = accepted
+                .iter()
+                .take(WARNED_OF_MAX)
+                .map(ToString::to_string)
+                .collect();
+            found.push(format!(
+                "{} of the objections to publication {number} {} accepted, but nothing has changed for the candidate: {}",
+                accepted.len(),
+                plural::form(accepted.len(), "was", "were"),
+                named.join(", ")
+            ));
+        }
+    }
+    Ok(found)
+}
+
+/// Everybody reads a publication's note.
+pub(super) fn named_in_note(view: &View, note: &str) -> Option<String> {
+    // Shorter numbers are those of questions, days and years.
+    let numbers = note
+        .split(|sign: char| !sign.is_ascii_digit())
+        .filter(|digits| digits.len() > 4);
+    let id = numbers
+        .filter_map(|digits| digits.parse().ok())
+        .find(|id| view.sheets.table.place_of(*id).is_some())?;
+    Some(format!(
+        "the note has the number of candidate {id}, and everybody can read it on the portal"
+    ))
+}

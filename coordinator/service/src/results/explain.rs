@@ -1,0 +1,244 @@
+//! How one result came about, in the words of the candidate's own paper.
+
+use ops_api::operations::results::{ExplainResult, ExplainedQuestion, Explanation};
+use papers::{
+    answer_key::{question_words, response_words, words},
+    plural,
+};
+use protocol::paper::{Item, Paper};
+use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, keys, listed::day};
+
+use super::{handler::on_exam, view::View};
+use crate::{Caller, Handler, Service, ServiceError, lookup, papers::publish};
+
+impl Handler for ExplainResult {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        on_exam(&service, &self.exam, move |service, exam| {
+            let view = View::of(service, exam, self.publication)?;
+            let place = view.sheets.place_of(self.candidate)?;
+            let (entry, row) = (&view.sheets.table.entries()[place], &view.results.rows[place]);
+            let attempt = view.inputs.decisions.counting(entry);
+            let questions = attempt.map(|attempt| questions(service, &view, entry, attempt));
+            Ok(Explanation {
+                result: view.line(place),
+                sitting: attempt.map(|one| one.sitting),
+                seat: view.sheets.sheet(service, self.candidate)?.seat,
+                steps: [
+                    sheet_steps(service, &view, entry),
+                    mark_steps(&view, entry, row),
+                    status_steps(&view, entry, row),
+                ]
+                .concat(),
+                questions: questions.transpose()?.unwrap_or_default(),
+            })
+        })
+        .await
+    }
+}
+
+fn questions(
+    service: &Service,
+    view: &View,
+    entry: &Entry,
+    attempt: &Attempt,
+) -> Result<Vec<ExplainedQuestion>, ServiceError> {
+    let name = &view.inputs.decisions.sittings[&attempt.sitting].paper;
+    let paper: Paper = publish::opened(service, lookup::paper_ref(name)?)?;
+    let languages = [&[entry.medium.to_string()], paper.languages.as_slice()].concat();
+    let versions: Vec<_> = view.inputs.keys.iter().filter(|one| one.paper == *name).collect();
+    let scored = Scorer::new(&view.inputs)
+        .items(entry, attempt)
+        .map_err(ServiceError::fault)?;
+    let explained = scored.iter().filter_map(|one| {
+        let item = paper.items.iter().find(|item| item.no == one.item)?;
+        let answer = |given: &Option<_>| {
+            given
+                .as_ref()
+                .map(|given| response_words(item, given, &languages))
+        };
+        let mut notes = corrections(&versions, (item, &entry.medium), &languages);
+        notes.extend(decision(one));
+        Some(ExplainedQuestion {
+            item: one.item,
+            section: item.section.clone(),
+            question: question_words(item, &languages),
+            answer: one
+                .answers
+                .iter()
+                .filter_map(answer)
+                .collect::<Vec<_>>()
+                .join(" | "),
+            response: one.answers.iter().flatten().cloned().collect(),
+            key: words(item, one.key, &languages),
+            verdict: format!("{:?}", one.score.verdict).to_lowercase(),
+            marks: Points::of(one.score.marks),
+            notes,
+        })
+    });
+    Ok(explained.collect())
+}
+
+fn corrections(
+    versions: &[&keys::KeyVersion],
+    (item, medium): (&Item, &str),
+    languages: &[String],
+) -> Vec<String> {
+    let note = |pair: &[&keys::KeyVersion]| {
+        let [old, new] = [pair[0], pair[1]].map(|one| one.set.of_medium(medium).items.get(&item.no));
+        let (old, new) = old.zip(new).filter(|(old, new)| old != new)?;
+        let is_own = pair[1].set.common.items.get(&item.no) != Some(new);
+        let whom = if is_own {
+            format!(" for {}", papers::medium_names([medium]))
+        } else {
+            String::new()
+        };
+        let (when, before) = (day(pair[1].at), words(item, old, languages));
+        Some(format!(
+            "Corrected{whom} on {when}, in version {} of the key. Before: {before}.",
+            pair[1].version
+        ))
+    };
+    versions.windows(2).filter_map(note).collect()
+}
+
+fn decision(one: &ScoredItem<'_>) -> Vec<String> {
+    let Ruling { answer, marks } = one.ruling;
+    let chosen =
+        answer.map(|_| "Two devices disagreed, and officers decided which answer counts.".to_owned());
+    let given = marks
+        .filter(|marks| *marks == one.score.marks)
+        .map(|_| "People gave these marks.".to_owned());
+    chosen.into_iter().chain(given).collect()
+}
+
+/// Which sheet, and which of its attempts.
+fn sheet_steps(service: &Service, view: &View, entry: &Entry) -> Vec<String> {
+    let (sheets, decisions) = (&view.sheets, &view.inputs.decisions);
+    let mut steps = service.centre.read(|state| {
+        let own = state
+            .editions(sheets.exam)
+            .take(sheets.editions.len())
+            .filter(|row| row.has(entry.candidate));
+        let exceptions = own.filter_map(|row| Some((&row.edition, row.edition.exception.as_ref()?)));
+        let step = |(edition, one): (&exams::edition::Edition, &exams::edition::Exception)| {
+            format!(
+                "An exception changed the sheet on {}, by {}: {}",
+                day(edition.at),
+                edition.by,
+                one.reason
+            )
+        };
+        exceptions.map(step).collect::<Vec<_>>()
+    });
+    let counting = decisions.counting(entry).map(|one| one.sitting);
+    for attempt in &entry.attempts {
+        let id = attempt.sitting;
+        let facts = &decisions.sittings[&id];
+        let what = if facts.resit.is_empty() {
+            "sitting"
+        } else {
+            "the resit in sitting"
+        };
+        let fate = match decisions.cancellation(id, entry) {
+            Some(reason) => format!("does not count, because it was cancelled: {reason}"),
+            None if counting == Some(id) => "counts.".to_owned(),
+            None => "does not count, because a later one replaces it.".to_owned(),
+        };
+        steps.push(format!(
+            "The attempt in {what} {id}, on paper {}, {fate}",
+            facts.paper
+        ));
+    }
+    if entry.attempts.is_empty() {
+        steps.push("The sheet has no attempt.".into());
+    }
+    steps
+}
+
+/// From the total to the pass mark.
+fn mark_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
+    let Some(score) = &row.score else {
+        return Vec::new();
+    };
+    let rules = view.inputs.current_rules();
+    let mut steps = vec![format!("The answers bring {}.", score.marks)];
+    if score.undecided > 0 {
+        steps.push(format!(
+            "{} of them {} for a person, and {} nothing so far.",
+            score.undecided,
+            plural::form(score.undecided, "waits", "wait"),
+            plural::form(score.undecided, "brings", "bring")
+        ));
+    }
+    for one in &score.sections {
+        let name = &view.results.sections[usize::from(one.section)];
+        steps.extend(
+            one.missed
+                .map(|least| format!("Section {name} has {}, below its minimum of {least}.", one.marks)),
+        );
+    }
+    steps.extend(
+        row.equated
+            .map(|marks| format!("Equated to the base paper, that is worth {marks}.")),
+    );
+    if let (Some(needed), Some(pass), Some(rounding), Some(marks)) = (
+        row.needed,
+        rules.percent(row.relaxation),
+        rules.rounding,
+        row.marks(),
+    ) {
+        let category = if entry.category.is_empty() {
+            "none"
+        } else {
+            &entry.category
+        };
+        let disability = if entry.disability {
+            ", with a disability"
+        } else {
+            ""
+        };
+        steps.push(format!(
+            "The category is {category}{disability}, so the rule for {} applies.",
+            rules.group(row.relaxation)
+        ));
+        steps.push(format!(
+            "It asks for {pass} of {}. With the rounding {rounding}, that is {needed}.",
+            marks.max
+        ));
+    }
+    steps
+}
+
+fn status_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
+    let mut steps = Vec::new();
+    if entry.removed {
+        steps.push("The candidate had been taken out of the exam before it was closed.".to_owned());
+    }
+    for one in view.orders_of(entry.candidate) {
+        steps.push(format!(
+            "A {} was ordered on {}, by {}: {}",
+            one.kind,
+            day(one.at),
+            one.by,
+            one.reason
+        ));
+    }
+    if let Some(reason) = view
+        .inputs
+        .decisions
+        .why_cancelled(entry)
+        .filter(|_| row.status == Status::Cancelled)
+    {
+        steps.push(format!(
+            "The sitting was cancelled, and no resit has been closed since: {reason}"
+        ));
+    }
+    let rank = row.rank.filter(|_| row.is_declared());
+    let rank = rank.map(|rank| format!(", with rank {rank} of {}", view.results.ranked));
+    steps.push(format!(
+        "The status is {}{}.",
+        row.status,
+        rank.unwrap_or_default()
+    ));
+    steps
+}

@@ -1,0 +1,269 @@
+//! Gathers from the state what people have decided in an exam. Everything here blocks.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use papers::{AnswerKey, Key, KeySet};
+use protocol::{
+    amendment::Replacement,
+    exam::ExamId,
+    hash::Hash,
+    ids::{AttemptKey, CandidateId, ItemNo, KeyVersion, PaperRef, SittingId},
+    merge::LatePolicy,
+    site::Site,
+};
+use results::{Decisions, Inputs, Mark, Order, RulesVersion, Ruling, SittingFacts, keys};
+use state::State;
+
+use super::{sheets::Sheets, stored};
+use crate::{Service, ServiceError, lookup, query::CANDIDATES_AT_ONCE, scoring::scripts::Scripts};
+
+type Rulings = BTreeMap<(CandidateId, SittingId, ItemNo), Ruling>;
+
+/// The inputs as they are now. With `instead`, that key counts for its paper, and people's marks are scaled to it.
+pub(super) fn current(
+    service: &Service,
+    sheets: &Sheets,
+    instead: Option<&KeySet>,
+) -> Result<Inputs, ServiceError> {
+    let exam = sheets.exam;
+    let mut inputs = decided(service, exam)?;
+    let closed = sheets.manifest().sittings.iter();
+    inputs.decisions.sittings = service.centre.read(|state| {
+        closed
+            .map(|(id, one)| (*id, facts(state, sheets, *id, &one.paper)))
+            .collect()
+    });
+    inputs.keys = key_versions(service, sheets)?;
+    inputs.keys.extend(instead.map(|set| keys::KeyVersion {
+        paper: set.common.paper.to_string(),
+        version: u16::MAX,
+        at: service.now(),
+        line: String::new(),
+        set: set.clone(),
+    }));
+    let mut rulings = Rulings::new();
+    for (sitting, facts) in &inputs.decisions.sittings {
+        if let Some(set) = inputs.key(&facts.paper) {
+            add_rulings(service, sheets, (*sitting, &set.common), &mut rulings)?;
+        }
+    }
+    let mark = |((candidate, sitting, item), ruling)| Mark {
+        candidate,
+        sitting,
+        item,
+        ruling,
+        was: None,
+    };
+    inputs.marks = rulings.into_iter().map(mark).collect();
+    if let Some(previous) = stored::last(service, exam)? {
+        inputs.continue_from(&previous.inputs);
+    }
+    Ok(inputs)
+}
+
+/// Only the rules and the orders. An open exam has those too.
+pub(super) fn rules_and_orders(
+    service: &Service,
+    exam: ExamId,
+) -> Result<(Vec<RulesVersion>, Decisions), ServiceError> {
+    let mut inputs = decided(service, exam)?;
+    if let Some(previous) = stored::last(service, exam)? {
+        inputs.continue_from(&previous.inputs);
+    }
+    Ok((inputs.rules, inputs.decisions))
+}
+
+fn decided(service: &Service, exam: ExamId) -> Result<Inputs, ServiceError> {
+    let (rules, orders): (Vec<_>, Vec<_>) = service.centre.read(|state| {
+        (
+            state.rules_of(exam).cloned().collect(),
+            state.orders_of(exam).cloned().collect(),
+        )
+    });
+    let rules = rules.into_iter().map(|one| {
+        Ok(RulesVersion {
+            rules: serde_json::from_str(&one.value).map_err(ServiceError::fault)?,
+            by: one.by,
+            at: one.at,
+        })
+    });
+    let orders = orders.into_iter().map(|one| Order {
+        kind: one.value.kind,
+        candidates: one.value.candidates,
+        reason: one.value.reason,
+        by: one.by,
+        at: one.at,
+    });
+    Ok(Inputs {
+        rules: rules.collect::<Result<_, ServiceError>>()?,
+        decisions: Decisions {
+            salt: Hash(
+                service
+                    .cluster_key
+                    .mac("pariksha decisions salt v1", &exam.0.to_string())
+                    .into(),
+            ),
+            sittings: BTreeMap::new(),
+            orders: orders.collect(),
+        },
+        ..Inputs::default()
+    })
+}
+
+fn facts(state: &State, sheets: &Sheets, id: SittingId, paper: &str) -> SittingFacts {
+    let terms = || {
+        state
+            .sitting(id)
+            .into_iter()
+            .flat_map(|one| state.district_terms(one))
+    };
+    let cancelled = terms().filter_map(|terms| Some((terms.district, terms.amendment.cancelled.clone()?)));
+    let place = |site: Site| {
+        (
+            site.district,
+            exams::fold(state.venue_name(site).unwrap_or_default()),
+        )
+    };
+    let venues = state
+        .sitting(id)
+        .into_iter()
+        .flat_map(|one| state.venue_terms(one));
+    let cancelled_at = venues.filter_map(|terms| {
+        let (own, district) = (
+            &terms.amendment.cancelled,
+            &state.terms(terms.planned, terms.district).amendment.cancelled,
+        );
+        own.clone()
+            .filter(|_| own != district)
+            .map(|why| (place(terms.site), why))
+    });
+    let mut facts = SittingFacts {
+        paper: paper.to_owned(),
+        reserve_of: state.replacement(id).and_then(Replacement::reserve_of),
+        resit: state
+            .replacement(id)
+            .and_then(Replacement::candidates)
+            .cloned()
+            .unwrap_or_default(),
+        cancelled: cancelled.collect(),
+        cancelled_at: cancelled_at.collect(),
+        began_at: BTreeMap::new(),
+    };
+    if facts.cancelled.is_empty() && facts.cancelled_at.is_empty() {
+        return facts;
+    }
+    let original = state.original_of(id).map_or(id, |one| one.id);
+    let mut serving = BTreeMap::new();
+    for entry in sheets
+        .table
+        .entries()
+        .iter()
+        .filter(|entry| entry.attempt(id).is_some())
+    {
+        let seat = serving.entry((entry.district, &entry.venue));
+        let seat =
+            *seat.or_insert_with(|| state.site_serving(Some(sheets.exam), entry.district, &entry.venue));
+        let began = state
+            .began_at(original, entry.candidate)
+            .filter(|began| *began != seat);
+        let is_cancelled = |district, venue: &str| facts.cancellation(district, venue).is_some();
+        let differs = |(district, venue): &results::Place| {
+            is_cancelled(*district, venue) != is_cancelled(entry.district, &entry.venue)
+        };
+        if let Some(began) = began.map(place).filter(differs) {
+            facts.began_at.insert(entry.candidate, began);
+        }
+    }
+    facts
+}
+
+/// Each open key, from the version that its closing signed. The key of an unused reserve stays sealed.
+fn key_versions(service: &Service, sheets: &Sheets) -> Result<Vec<keys::KeyVersion>, ServiceError> {
+    let mut papers = BTreeMap::<PaperRef, (KeyVersion, u32)>::new();
+    for one in sheets
+        .editions
+        .iter()
+        .flat_map(|one| one.manifest.sittings.values())
+    {
+        papers
+            .entry(lookup::paper_ref(&one.paper)?)
+            .or_insert((one.key_version, 0))
+            .1 += one.attempts;
+    }
+    let mut versions = Vec::new();
+    for (paper, (first, attempts)) in papers {
+        match service.centre.read(|state| state.sealed_by_exam(paper)) {
+            Some(why) if attempts > 0 => return Err(ServiceError::forbidden(why)),
+            Some(_) => continue,
+            None => {}
+        }
+        let row = |number| {
+            service
+                .centre
+                .read(|state| Some((number, state.answer_key(paper, KeyVersion(number))?.clone())))
+        };
+        for (number, row) in (first.0..=u16::MAX).map_while(row) {
+            let line = service
+                .cluster_key
+                .key_line(paper, &row.wrapped)
+                .map_err(ServiceError::fault)?;
+            versions.push(keys::KeyVersion::new(number, row.since, line).map_err(ServiceError::fault)?);
+        }
+    }
+    Ok(versions)
+}
+
+/// Markers' marks and officers' decisions in one sitting.
+fn add_rulings(
+    service: &Service,
+    sheets: &Sheets,
+    (sitting, key): (SittingId, &AnswerKey),
+    rulings: &mut Rulings,
+) -> Result<(), ServiceError> {
+    const POLICY: LatePolicy = LatePolicy::InTimeOnly;
+    let decided = service.centre.read(|state| state.decided_candidates(sitting));
+    if decided.is_empty() && !key.items.values().any(|item| matches!(item.key, Key::ByHand)) {
+        return Ok(());
+    }
+    let loaded = Arc::new(service.centre.load_counted_blocking(sitting)?);
+    let scripts = Scripts::new(&loaded, &service.cluster_key, key);
+    for some in sheets.table.entries().chunks(CANDIDATES_AT_ONCE) {
+        service.centre.read(|state| {
+            for (id, attempt) in some
+                .iter()
+                .filter_map(|one| Some((one.candidate, one.attempt(sitting)?)))
+            {
+                for (item, _) in scripts.items() {
+                    if let [Some(response)] = &*attempt.answers(item)
+                        && let Some(marks) = scripts.mark_of(state, id, item, response)
+                    {
+                        rulings.entry((id, sitting, item)).or_default().marks = Some(marks.normalize());
+                    }
+                }
+            }
+        });
+    }
+    for candidate in decided
+        .into_iter()
+        .filter(|id| sheets.table.place_of(*id).is_some())
+    {
+        loaded.read(|state, attempts| {
+            let (given, resolved) = (attempts.get(candidate)?, attempts.counting(candidate, POLICY)?);
+            let of = AttemptKey { sitting, candidate };
+            for item in state.decided_items(of) {
+                let made = given
+                    .counting(POLICY)
+                    .register(item)
+                    .and_then(|held| state.decision(of, item, held));
+                if let Some(state::Ruling::Answer(place)) = made.map(|made| &made.decision.ruling) {
+                    rulings.entry((candidate, sitting, item)).or_default().answer = Some(*place);
+                }
+            }
+            for (item, marks) in scripts.marks(state, candidate, &resolved, POLICY) {
+                rulings.entry((candidate, sitting, item)).or_default().marks = Some(marks.normalize());
+            }
+            Some(())
+        });
+    }
+    Ok(())
+}

@@ -1,0 +1,114 @@
+//! A publication's files in the state: as gzipped JSON, in parts.
+
+use std::{io::Write as _, sync::Arc};
+
+use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use protocol::{exam::ExamId, hash::Hash};
+use results::{publication::Publication, summary::Counts};
+use serde::{Deserialize, Serialize};
+use state::{
+    Command, SubjectCommand,
+    results::{Draft, PART_BYTES_MAX, ResultCommand},
+};
+
+use crate::{Caller, Service, ServiceError, blocking};
+
+/// What a list shows of a publication without reading its files.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Brief {
+    pub(super) note: String,
+    pub(super) at: i64,
+    pub(super) editions: u32,
+    pub(super) candidates: u32,
+    pub(super) counts: Counts,
+}
+
+/// When the first officer asked for a publication, as its manifest has it.
+pub(crate) fn asked_at(row: &state::results::Publication) -> i64 {
+    serde_json::from_str::<Brief>(&row.summary).unwrap_or_default().at
+}
+
+/// The row of the publication with this number.
+pub(super) fn row(
+    service: &Service,
+    exam: ExamId,
+    number: u32,
+) -> Result<state::results::Publication, ServiceError> {
+    let found = service.centre.read(|state| {
+        let mut all = state.publications(exam);
+        all.find(|one| one.value.number == number)
+            .map(|one| one.value.clone())
+    });
+    found.ok_or_else(|| ServiceError::not_found(format!("this exam has no publication {number}")))
+}
+
+/// Reads a publication, or the draft that waits for its second officer. Blocks.
+pub(super) fn read(
+    service: &Service,
+    exam: ExamId,
+    row: &state::results::Publication,
+) -> Result<Arc<Publication>, ServiceError> {
+    service.result_caches.publications.get(row.root, || {
+        let bytes = service.centre.read(|state| state.publication_bytes(exam, row));
+        let bytes =
+            bytes.ok_or_else(|| ServiceError::conflict("another request has replaced this publication"))?;
+        let files = serde_json::from_reader(std::io::BufReader::new(GzDecoder::new(bytes.as_slice())));
+        Publication::read(files.map_err(ServiceError::fault)?).map_err(ServiceError::fault)
+    })
+}
+
+/// The newest publication of an exam. Blocks.
+pub(super) fn last(service: &Service, exam: ExamId) -> Result<Option<Arc<Publication>>, ServiceError> {
+    let row = service
+        .centre
+        .read(|state| Some(state.publications(exam).next_back()?.value.clone()));
+    row.map(|row| read(service, exam, &row)).transpose()
+}
+
+/// Makes it the exam's draft, and gives what a command needs to name it.
+pub(super) async fn write(
+    (service, caller): (&Service, &Caller),
+    exam: ExamId,
+    (publication, root): (Publication, Hash),
+) -> Result<state::results::Publication, ServiceError> {
+    service.has_room()?;
+    let Publication { files, manifest, .. } = publication;
+    let packed = blocking::run(move || {
+        let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
+        packer.write_all(&serde_json::to_vec(&files)?)?;
+        packer.finish()
+    });
+    let mut draft = Draft::default();
+    for part in packed.await?.map_err(ServiceError::fault)?.chunks(PART_BYTES_MAX) {
+        let command = ResultCommand::Draft {
+            exam,
+            after: draft,
+            part: part.to_vec().into(),
+        };
+        propose(service, caller, command).await?;
+        draft = draft.with(part);
+    }
+    let brief = Brief {
+        note: manifest.heading.note,
+        at: manifest.heading.at.0,
+        editions: manifest.editions.len() as u32,
+        candidates: manifest.candidates,
+        counts: manifest.counts,
+    };
+    Ok(state::results::Publication {
+        number: manifest.heading.number,
+        stage: manifest.heading.stage,
+        root,
+        draft,
+        summary: serde_json::to_string(&brief).map_err(ServiceError::fault)?,
+    })
+}
+
+pub(super) async fn propose(
+    service: &Service,
+    caller: &Caller,
+    command: ResultCommand,
+) -> Result<(), ServiceError> {
+    let command = Command::Subject(SubjectCommand::Results(command));
+    service.propose(caller, command).await.map(drop)
+}

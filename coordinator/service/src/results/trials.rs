@@ -1,0 +1,78 @@
+//! What officers try on a closed exam's sheets before they correct its key: the item analysis, and whose marks another key changes.
+
+use std::{cmp::Ordering, collections::BTreeMap};
+
+use ops_api::{CHANGES_NAMED_MAX, KeyEffect, MarksChange};
+use papers::{
+    KeySet,
+    analysis::{Analysis, ItemOrder},
+};
+use protocol::{exam::ExamId, ids::SittingId};
+use results::Status;
+
+use super::{inputs, sheets::Sheets, view::View};
+use crate::{Service, ServiceError};
+
+/// The sums of one sitting by this key, and how many have each whole number of marks. Blocks.
+pub(crate) fn analysis(
+    service: &Service,
+    (exam, sitting): (ExamId, SittingId),
+    key: &KeySet,
+    order: &ItemOrder,
+) -> Result<(Analysis, BTreeMap<i64, u32>), ServiceError> {
+    let sheets = Sheets::load(service, exam, None)?;
+    let inputs = inputs::current(service, &sheets, Some(key))?;
+    results::analysis::analyse(&sheets.table, &inputs, (sitting, &key.common), order)
+        .map_err(ServiceError::fault)
+}
+
+/// Whose marks and status this key would change, by the sitting that counts for them. Through equating it reaches other papers too. Blocks.
+pub(crate) fn key_effects(
+    service: &Service,
+    exam: ExamId,
+    key: &KeySet,
+) -> Result<Vec<KeyEffect>, ServiceError> {
+    let before = View::of(service, exam, None)?;
+    let after = View::new(
+        before.sheets.clone(),
+        inputs::current(service, &before.sheets, Some(key))?,
+    )?;
+    let (sheets, paper) = (&before.sheets, key.common.paper.to_string());
+    let mut effects = BTreeMap::<SittingId, KeyEffect>::new();
+    for (place, (old, new)) in before.results.rows.iter().zip(&after.results.rows).enumerate() {
+        let Some((from, to)) = old.score.as_ref().zip(new.score.as_ref()) else {
+            continue;
+        };
+        let (effect, from, to) = (effects.entry(to.sitting).or_default(), from.marks, to.marks);
+        *match to.total.cmp(&from.total) {
+            Ordering::Greater => &mut effect.gain,
+            Ordering::Less => &mut effect.lose,
+            Ordering::Equal => &mut effect.same,
+        } += 1;
+        let [did, does] = [old, new].map(|row| row.status == Status::Qualified);
+        effect.now_qualified += u64::from(does && !did);
+        effect.no_longer_qualified += u64::from(did && !does);
+        if (from.total != to.total || did != does) && effect.candidates.len() < CHANGES_NAMED_MAX {
+            let max = (from.max != to.max).then(|| format!("out of {} instead of {}", to.max, from.max));
+            let status = (did != does).then(|| format!("now {}", new.status));
+            effect.candidates.push(MarksChange {
+                candidate: sheets.table.entries()[place].candidate,
+                roll: sheets.names[place].roll().to_owned(),
+                name: sheets.names[place].name.to_string(),
+                from: Some(from.total.to_string()),
+                to: to.total.to_string(),
+                why: max.into_iter().chain(status).collect::<Vec<_>>().join("; "),
+            });
+        }
+    }
+    let named = effects.into_iter().filter_map(|(sitting, effect)| {
+        let closed = sheets.manifest().sittings.get(&sitting)?;
+        let title = closed.title.clone();
+        (closed.paper == paper || !effect.candidates.is_empty()).then_some(KeyEffect {
+            sitting,
+            title,
+            ..effect
+        })
+    });
+    Ok(named.collect())
+}

@@ -1,0 +1,48 @@
+//! Which set of scores a request is about.
+
+use protocol::ids::{KeyVersion, SittingId};
+use state::{ScoreSet, ScoreSetKey, State};
+
+use crate::{Remedy, Service, ServiceError, query::policy_of};
+
+/// Chooses a set of scores. What is left out matches any set.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct SetQuery {
+    /// By this version of the answer key.
+    pub(crate) key_version: Option<u16>,
+    /// With or without late answers.
+    pub(crate) count_late: Option<bool>,
+}
+
+/// The finished set that is meant: of several the one finished last.
+pub(crate) fn chosen(
+    service: &Service,
+    sitting: SittingId,
+    query: SetQuery,
+) -> Result<ScoreSetKey, ServiceError> {
+    let found = service.centre.read(|state| find(state, sitting, query));
+    found.ok_or_else(|| match query.key_version {
+        None => ServiceError::conflict(format!("sitting {sitting} is not scored yet"))
+            .remedy(Remedy::Score(sitting)),
+        Some(version) => ServiceError::conflict(format!(
+            "sitting {sitting} has no finished scores by answer key version {version}"
+        ))
+        .remedy(Remedy::ListScoreSets(sitting)),
+    })
+}
+
+fn find(state: &State, sitting: SittingId, query: SetQuery) -> Option<ScoreSetKey> {
+    let is_meant = |key: &ScoreSetKey| {
+        query
+            .key_version
+            .is_none_or(|version| key.key_version == KeyVersion(version))
+            && query.count_late.is_none_or(|late| key.policy == policy_of(late))
+    };
+    let finished = |(key, set): (ScoreSetKey, &ScoreSet)| Some((set.finished?, key));
+    state
+        .score_sets(sitting)
+        .filter(|(key, _)| is_meant(key))
+        .filter_map(finished)
+        .max()
+        .map(|(_, key)| key)
+}

@@ -1,0 +1,111 @@
+//! The rules of an item that people mark: its worth, now and under earlier versions of the key, and its tolerance. Every
+//! stored mark is read through them, so that all readers scale it alike.
+
+use std::collections::BTreeMap;
+
+use cluster::keys::cluster_key::{ClusterKey, Secret};
+use papers::{
+    AnswerKey, Marks,
+    manual::{self, Mark, Marking, WorthHistory},
+};
+use protocol::ids::{ItemNo, KeyVersion, PaperRef, SittingId};
+use state::{AnswerKeyRow, GivenMark, ScriptMarks, State};
+
+/// The rules of one item under one version of the key.
+#[derive(Debug, Clone)]
+pub(crate) struct ByHand {
+    /// What the item is worth.
+    pub(crate) max: Marks,
+    /// How far two markers may differ, out of the worth for which that was said.
+    pub(crate) tolerance: Mark,
+    pub(crate) worths: WorthHistory,
+}
+
+/// All versions of a sitting's answer key, copied out of the state so that they are opened without holding it.
+pub(crate) struct KeyVersions(Vec<(PaperRef, AnswerKeyRow)>);
+
+impl ByHand {
+    pub(super) fn new(
+        state: &State,
+        (sitting, item): (SittingId, ItemNo),
+        max: Marks,
+        worths: WorthHistory,
+    ) -> Self {
+        let mut rules = Self {
+            max,
+            tolerance: Mark {
+                marks: Marks::ZERO,
+                out_of: max,
+            },
+            worths,
+        };
+        let out_of = |_| Some(rules.first_worth(state, sitting, item));
+        let stored = state.tolerance(sitting, item);
+        if let Some(tolerance) = stored.and_then(|stored| Mark::parse(stored, out_of)) {
+            rules.tolerance = tolerance;
+        }
+        rules
+    }
+
+    /// What the item was worth when its marking began. A tolerance stored below command level 5 has neither a worth nor a
+    /// time; it is out of this worth, so that markers who agreed before a correction still do.
+    pub(crate) fn first_worth(&self, state: &State, sitting: SittingId, item: ItemNo) -> Marks {
+        if !self.worths.has_changed() {
+            return self.max;
+        }
+        let all = state.marked_scripts(sitting, item).flat_map(|(script, held)| {
+            let withdrawn = state.withdrawn_marks(sitting, item, script).iter();
+            held.given.iter().chain(withdrawn.map(|one| &one.given))
+        });
+        let first = all.min_by_key(|given| given.at);
+        first
+            .and_then(|given| self.mark(given))
+            .map_or(self.max, |mark| mark.out_of)
+    }
+
+    /// A stored mark with the worth that it was given out of.
+    pub(crate) fn mark(&self, given: &GivenMark) -> Option<Mark> {
+        self.worths.mark(&given.marks, given.at)
+    }
+
+    /// A mark as people are shown it, out of the present worth; empty if it says nothing about that worth.
+    pub(crate) fn shown(&self, mark: Option<Mark>) -> String {
+        let shown = mark.and_then(|mark| mark.shown(self.max));
+        shown.map(|marks| marks.to_string()).unwrap_or_default()
+    }
+
+    /// Where a script stands. Only marks come into the state; if one cannot be read, a moderator must look.
+    pub(crate) fn marking(&self, held: &ScriptMarks) -> Marking {
+        let markers: Option<Vec<Mark>> = held.markers().into_iter().map(|given| self.mark(given)).collect();
+        let moderator = held.moderation().and_then(|given| self.mark(given));
+        if markers.is_none() && moderator.is_none() {
+            tracing::error!("a mark in the state cannot be read");
+            return Marking::Differs;
+        }
+        manual::marking(&markers.unwrap_or_default(), moderator, self.tolerance, self.max)
+    }
+}
+
+impl KeyVersions {
+    pub(crate) fn of(state: &State, sitting: SittingId) -> Self {
+        let paper = state.sitting(sitting).map(|sitting| sitting.paper);
+        let version = |number| Some((paper?, state.answer_key(paper?, KeyVersion(number))?.clone()));
+        Self((1..=u16::MAX).map_while(version).collect())
+    }
+
+    /// What each item was worth, and since when. Nothing if a version does not open: no mark is scaled by a guess.
+    pub(crate) fn worths(&self, cluster_key: &ClusterKey) -> BTreeMap<ItemNo, WorthHistory> {
+        let mut worths: BTreeMap<ItemNo, WorthHistory> = BTreeMap::new();
+        for (paper, row) in &self.0 {
+            let bytes = cluster_key.unwrap(Secret::Answers(*paper), &row.wrapped).ok();
+            let Some(key) = bytes.and_then(|bytes| AnswerKey::from_bytes(&bytes).ok()) else {
+                tracing::error!(%paper, "a version of the answer key does not open");
+                return BTreeMap::new();
+            };
+            for (no, item) in &key.items {
+                worths.entry(*no).or_default().push(row.since, item.marks);
+            }
+        }
+        worths
+    }
+}

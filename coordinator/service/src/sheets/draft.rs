@@ -1,0 +1,279 @@
+//! What an edition's sheets are, before any is stored.
+//!
+//! The attempts in memory go on changing while they are read. So whoever has a record beyond the frozen heads is folded again from the
+//! frames on the disk, with just the records that count.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use exams::{
+    Registration,
+    edition::{Basis, Edition, Scope},
+    sheet::{Identity, Salts, Sheet, SheetAttempt},
+};
+use futures::{StreamExt as _, TryStreamExt as _, stream};
+use protocol::{
+    exam::ExamId,
+    hash::Hash,
+    ids::{CandidateId, LogId, Sequence, SittingId},
+    merge::LatePolicy,
+    record::Record,
+};
+use state::{
+    ReloadedAttempts,
+    closings::{SheetPart, StoredSheet},
+};
+
+use super::{SHEETS_AT_ONCE, SheetError, Sheets, corrections::NewCorrections};
+
+/// Attempts that are unpacked under one lock of the state.
+const READ_AT_ONCE: usize = 32;
+const THREADS: usize = 2;
+
+/// The attempts that an edition puts on its sheets; `None` takes one off.
+type Attempts = BTreeMap<CandidateId, Option<SheetAttempt>>;
+
+/// An edition with all that its sheets take from the logs.
+pub struct Draft {
+    pub(super) exam: ExamId,
+    pub(super) edition: Edition,
+    /// Whose sheets it may change, in ascending order.
+    pub candidates: Vec<CandidateId>,
+    attempts: BTreeMap<SittingId, Attempts>,
+    corrections: NewCorrections,
+}
+
+impl Sheets {
+    /// The edition need not be approved yet.
+    pub async fn draft(&self, exam: ExamId, edition: Edition) -> Result<Draft, SheetError> {
+        let scope = edition
+            .exception
+            .as_ref()
+            .map(|exception| exception.scope.clone());
+        let mut attempts = BTreeMap::new();
+        let [before, bases] = [None, Some(&edition)].map(|next| self.bases(exam, next));
+        let corrections = self
+            .centre
+            .read(|state| NewCorrections::of(state, [&before, &bases]));
+        for (sitting, basis) in bases {
+            let in_memory = match &scope {
+                None if edition.sittings.contains(&sitting) => self.attempts_now(sitting).await?,
+                None | Some(Scope::Details(_)) => continue,
+                Some(_) => Attempts::new(),
+            };
+            let scope = scope.clone();
+            let of_sitting = self.blocking(move |sheets| {
+                let who = match scope.as_ref().map(Scope::candidates) {
+                    Some(Some(named)) => named.clone(),
+                    Some(None) => sheets.touched(sitting, &basis, |log, sequence, record| {
+                        basis.admits(log, sequence, record)
+                    })?,
+                    None => sheets.touched(sitting, &basis, |_, _, _| true)?,
+                };
+                let mut all = in_memory;
+                all.extend(sheets.refold(sitting, &basis, &who)?);
+                Ok(all)
+            });
+            attempts.insert(sitting, of_sitting.await?);
+        }
+        let mut candidates: BTreeSet<_> = attempts.values().flat_map(Attempts::keys).copied().collect();
+        candidates.extend(scope.as_ref().and_then(Scope::candidates).into_iter().flatten());
+        if edition.number == 1 {
+            candidates.extend(
+                self.blocking(move |sheets| Ok(sheets.all_registered(exam)))
+                    .await?,
+            );
+        }
+        Ok(Draft {
+            exam,
+            edition,
+            candidates: candidates.into_iter().collect(),
+            attempts,
+            corrections,
+        })
+    }
+
+    /// What counts in each closed sitting, by the signed editions and then one more.
+    pub(crate) fn bases(&self, exam: ExamId, next: Option<&Edition>) -> BTreeMap<SittingId, Basis> {
+        self.centre.read(|state| {
+            let signed = state.editions(exam).filter(|row| row.signature().is_some());
+            let all: Vec<&Edition> = signed.map(|row| &row.edition).chain(next).collect();
+            let sittings = all.iter().flat_map(|one| &one.sittings);
+            sittings
+                .filter_map(|id| Some((*id, Basis::new(*id, all.iter().copied())?)))
+                .collect()
+        })
+    }
+
+    /// The attempts of a sitting as they are in memory.
+    pub(crate) async fn attempts_now(&self, sitting: SittingId) -> Result<Attempts, SheetError> {
+        let loaded = Arc::new(self.centre.load(sitting).await?);
+        let candidates = loaded.read(|_, attempts| attempts.candidates());
+        let pieces: Vec<Vec<CandidateId>> = candidates.chunks(SHEETS_AT_ONCE).map(<[_]>::to_vec).collect();
+        let read = stream::iter(pieces).map(|piece| {
+            let loaded = loaded.clone();
+            self.blocking(move |_| {
+                let unpacked = piece.chunks(READ_AT_ONCE).flat_map(|some| {
+                    loaded.read(|_, attempts| {
+                        some.iter()
+                            .filter_map(|id| Some((*id, attempts.get(*id)?)))
+                            .collect::<Vec<_>>()
+                    })
+                });
+                let on_sheets = unpacked
+                    .map(|(id, attempt)| (id, SheetAttempt::new(sitting, &attempt, LatePolicy::InTimeOnly)));
+                Ok(on_sheets
+                    .filter(|(_, attempt)| attempt.is_some())
+                    .collect::<Vec<_>>())
+            })
+        });
+        let all: Vec<_> = read.buffered(THREADS).try_concat().await?;
+        Ok(all.into_iter().collect())
+    }
+
+    /// Shows the records of a closed sitting that lie beyond its closing's heads. Blocks.
+    pub(crate) fn visit_later(
+        &self,
+        sitting: SittingId,
+        basis: &Basis,
+        mut visit: impl FnMut(&LogId, Sequence, &Record),
+    ) -> Result<(), SheetError> {
+        for (log, end) in self.centre.read(|state| state.heads_of(|one| one == sitting)).0 {
+            self.centre
+                .visit_frames(log, (basis.closing().heads.of(&log), end.sequence), |frame| {
+                    frame.visit(|sequence, record| {
+                        if let Some(record) = record.filter(|record| record.attempt.sitting == sitting) {
+                            visit(&log, sequence, &record);
+                        }
+                    });
+                })?;
+        }
+        Ok(())
+    }
+
+    /// Who has such a record beyond the closing's heads.
+    fn touched(
+        &self,
+        sitting: SittingId,
+        basis: &Basis,
+        is_wanted: impl Fn(&LogId, Sequence, &Record) -> bool,
+    ) -> Result<BTreeSet<CandidateId>, SheetError> {
+        let mut touched = BTreeSet::new();
+        self.visit_later(sitting, basis, |log, sequence, record| {
+            touched.extend(is_wanted(log, sequence, record).then_some(record.attempt.candidate));
+        })?;
+        Ok(touched)
+    }
+
+    /// Reads all logs of the sitting, because somebody who was moved has records in two districts.
+    fn refold(
+        &self,
+        sitting: SittingId,
+        basis: &Basis,
+        who: &BTreeSet<CandidateId>,
+    ) -> Result<Attempts, SheetError> {
+        let mut folded = ReloadedAttempts::new(sitting);
+        for (log, end) in basis.ends().into_iter().filter(|_| !who.is_empty()) {
+            if self.centre.read(|state| state.watermark(&log).sequence) < end {
+                return Err(SheetError::LogMissing(log));
+            }
+            self.centre.visit_frames(log, (Sequence(0), end), |frame| {
+                folded.add_if(frame, |sequence, record| {
+                    who.contains(&record.attempt.candidate) && basis.admits(&log, sequence, record)
+                });
+            })?;
+        }
+        let attempt = |id| SheetAttempt::new(sitting, &folded.get(id)?, basis.policy(id));
+        Ok(who.iter().map(|id| (*id, attempt(*id))).collect())
+    }
+
+    fn all_registered(&self, exam: ExamId) -> Vec<CandidateId> {
+        let mut all = Vec::new();
+        loop {
+            let (count, last) = (all.len(), all.last().copied().unwrap_or_default());
+            self.centre
+                .read(|state| all.extend(state.registered_after(exam, last).take(SHEETS_AT_ONCE)));
+            if all.len() == count {
+                return all;
+            }
+        }
+    }
+
+    /// A candidate's sheet that counts now, and the one that the draft puts in its place. `None` if it leaves it alone.
+    pub fn replaced(
+        &self,
+        draft: &Draft,
+        id: CandidateId,
+    ) -> Result<Option<(Option<Sheet>, Sheet, Identity)>, SheetError> {
+        let (before, sitting, row) = self.centre.read(|state| {
+            let row = state.registered(draft.exam, id);
+            let sitting = row.and_then(|row| state.sitting_of(draft.exam, &row.registration));
+            (state.sheet(draft.exam, id), sitting, row.cloned())
+        });
+        let before = before.map(|stored| stored.sheet()).transpose();
+        let before = before.map_err(|error| SheetError::Malformed(id, format!("cannot be read: {error}")))?;
+        let unknown = Registration::default();
+        let registration = row.as_ref().map_or(&unknown, |row| &row.registration);
+        let (mut sheet, identity) = Sheet::new(id, registration, self.salts(draft.exam, id));
+        (sheet.sitting, sheet.removed) = (sitting, row.as_ref().is_none_or(|row| row.removed.is_some()));
+        if let Some(before) = &before {
+            (sheet.attempts, sheet.removed) = (before.attempts.clone(), before.removed);
+            sheet.sitting = before.sitting;
+            let has_sat = |attempts: &Attempts| attempts.get(&id).is_some_and(Option::is_some);
+            // Only those who sat a resit have another seat.
+            if draft.edition.exception.is_some() || !draft.attempts.values().any(has_sat) {
+                (sheet.district, sheet.seat) = (before.district, before.seat.clone());
+                // The hall may have corrected it, which the registration does not show.
+                if !matches!(
+                    draft.edition.exception.as_ref().map(|one| &one.scope),
+                    Some(Scope::Details(_))
+                ) {
+                    sheet.medium.clone_from(&before.medium);
+                }
+            }
+        }
+        for (sitting, attempts) in &draft.attempts {
+            if let Some(attempt) = attempts.get(&id) {
+                sheet.set_attempt(*sitting, attempt.clone());
+            }
+        }
+        self.centre
+            .read(|state| draft.corrections.apply(state, &mut sheet));
+        // A hall's own entries are kept under a number that nobody has.
+        let is_nobody = row.is_none() && sheet.attempts.is_empty();
+        Ok((!is_nobody && before.as_ref() != Some(&sheet)).then_some((before, sheet, identity)))
+    }
+
+    /// The parts of these candidates' sheets that are not stored yet.
+    pub(super) fn missing_parts(
+        &self,
+        draft: &Draft,
+        candidates: &[CandidateId],
+    ) -> Result<Vec<SheetPart>, SheetError> {
+        let mut parts = Vec::new();
+        for id in candidates {
+            if let Some((_, sheet, identity)) = self.replaced(draft, *id)? {
+                let new = StoredSheet::new(&sheet, &identity);
+                if self
+                    .centre
+                    .read(|state| state.sheet_in(draft.exam, draft.edition.number, *id))
+                    .as_ref()
+                    != Some(&new)
+                {
+                    parts.extend(new.parts(*id));
+                }
+            }
+        }
+        Ok(parts)
+    }
+
+    fn salts(&self, exam: ExamId, id: CandidateId) -> Salts {
+        let salt = |context| Hash(self.cluster_key.mac(context, &format!("{} {id}", exam.0)).into());
+        Salts {
+            sheet: salt("pariksha sheet salt v1"),
+            name: salt("pariksha name salt v1"),
+        }
+    }
+}

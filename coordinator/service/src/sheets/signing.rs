@@ -1,0 +1,165 @@
+//! Ends an edition. The root is computed from the sheets as they are stored, so the signature covers what every coordinator will read.
+
+use std::collections::BTreeMap;
+
+use cluster::keys::cluster_key::ClusterKey;
+use exams::{
+    edition::{ClosedSitting, Edition, FORMAT, Manifest},
+    sheet::{Salts, Sheet},
+    tree::{self, Proof},
+};
+use protocol::{
+    exam::ExamId,
+    hash::Hash,
+    ids::{CandidateId, SittingId},
+};
+use state::{
+    State,
+    closings::{ClosingCommand, EditionRow, Signature, Stage},
+};
+
+use super::{SheetError, Sheets};
+
+/// How many sheets have an attempt in each sitting.
+type Sat = BTreeMap<SittingId, u32>;
+
+impl Sheets {
+    /// Signs an edition whose sheets are all stored. One that is being taken back is only checked against the signature that it has.
+    pub(crate) async fn sign(&self, exam: ExamId, number: u32, by: &str) -> Result<(), SheetError> {
+        let command = self.blocking(move |sheets| {
+            let row = sheets
+                .centre
+                .read(|state| state.edition(exam, number).cloned())
+                .ok_or(SheetError::Gone)?;
+            let (lines, sat) = sheets.read_stored(exam, &row)?;
+            let proof = match &row.stage {
+                Stage::Writing => sheets.new_proof(exam, &row.edition, lines, &sat)?,
+                Stage::TakingBack(proof) => Proof::verify(proof)?
+                    .check_sheets(lines)
+                    .map(|()| proof.clone())?,
+                Stage::Signed(..) => return Err(SheetError::Gone),
+            };
+            Ok(ClosingCommand::Sign {
+                exam,
+                number,
+                writes: row.writes,
+                signature: Signature {
+                    root: Proof::verify(&proof)?.root,
+                    mac: sheets.cluster_key.edition_mac(exam, number),
+                    proof,
+                },
+                sat: sat.into_keys().collect(),
+            })
+        });
+        self.propose(by, command.await?).await?;
+        tracing::info!(number, "an edition of answer sheets is signed");
+        Ok(())
+    }
+
+    fn read_stored(&self, exam: ExamId, row: &EditionRow) -> Result<(Vec<Vec<u8>>, Sat), SheetError> {
+        let (mut lines, mut sat) = (Vec::new(), Sat::new());
+        for id in row.candidates() {
+            let (line, sheet) = self
+                .checked(exam, row.edition.number, id)
+                .map_err(|why| SheetError::Malformed(id, why))?;
+            for attempt in sheet.attempts {
+                *sat.entry(attempt.sitting).or_default() += 1;
+            }
+            lines.push(line);
+        }
+        Ok((lines, sat))
+    }
+
+    /// The root does not cover the names, and results take them from the registrations. So both must be what the sheet's hash says.
+    /// The medium may differ from the registration's, because a hall can correct it.
+    fn checked(&self, exam: ExamId, number: u32, id: CandidateId) -> Result<(Vec<u8>, Sheet), String> {
+        let (stored, registered) = self.centre.read(|state| {
+            (
+                state.sheet_in(exam, number, id),
+                state.registered(exam, id).cloned(),
+            )
+        });
+        let stored = stored.ok_or("is incomplete")?;
+        let both = stored.sheet().and_then(|sheet| Ok((sheet, stored.identity()?)));
+        let (sheet, identity) = both.map_err(|error| format!("cannot be read: {error}"))?;
+        let salts = Salts {
+            sheet: sheet.salt,
+            name: identity.salt,
+        };
+        let (expected, named) = Sheet::new(
+            id,
+            &registered.map(|row| row.registration).unwrap_or_default(),
+            salts,
+        );
+        let facts = |one: &Sheet| {
+            (
+                one.candidate,
+                one.name_hash,
+                one.category.clone(),
+                one.disability,
+                one.date_of_birth.clone(),
+            )
+        };
+        if named != identity || facts(&expected) != facts(&sheet) {
+            return Err("does not fit its name or its registration; import the exam's list again, and use the files as they were exported".into());
+        }
+        Ok((stored.lines().0.to_vec(), sheet))
+    }
+
+    fn new_proof(
+        &self,
+        exam: ExamId,
+        edition: &Edition,
+        lines: Vec<Vec<u8>>,
+        sat: &Sat,
+    ) -> Result<String, SheetError> {
+        let key = self.cluster_key.board_key();
+        let manifest = self.centre.read(|state| {
+            let named = state.exam(exam)?;
+            Some(Manifest {
+                format: FORMAT,
+                exam: named.name.clone(),
+                title: named.settings.title.clone(),
+                board: named.settings.board.clone(),
+                edition: edition.clone(),
+                previous: state.sheets_root(exam),
+                sheets: lines.len() as u32,
+                sittings: closed_sittings(state, &self.cluster_key, exam, sat)?,
+                districts: state
+                    .districts()
+                    .map(|(id, row)| (id, row.name.clone()))
+                    .collect(),
+                key: key.public(),
+            })
+        });
+        let manifest = manifest.ok_or(SheetError::Gone)?;
+        Ok(tree::sign(&manifest, lines, &key)?)
+    }
+}
+
+fn closed_sittings(
+    state: &State,
+    cluster_key: &ClusterKey,
+    exam: ExamId,
+    sat: &Sat,
+) -> Option<BTreeMap<SittingId, ClosedSitting>> {
+    let closed = |id: &SittingId| {
+        let sitting = state.sitting(*id)?;
+        let paper = state.paper(sitting.paper)?;
+        let key = state.answer_key(sitting.paper, paper.key_version)?;
+        let one = ClosedSitting {
+            title: sitting.title.clone(),
+            paper: sitting.paper.to_string(),
+            sealed: paper.blob,
+            key_version: paper.key_version,
+            key_hash: Hash::sha256(cluster_key.key_line(sitting.paper, &key.wrapped).ok()?.as_bytes()),
+            attempts: sat.get(id).copied().unwrap_or_default(),
+        };
+        Some((*id, one))
+    };
+    state
+        .editions(exam)
+        .flat_map(|row| &row.edition.sittings)
+        .map(closed)
+        .collect()
+}

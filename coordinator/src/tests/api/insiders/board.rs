@@ -1,0 +1,384 @@
+//! A coordinator with two officers and an account for each role. Its two nodes are only logs, so a test chooses each record's time.
+
+use std::{collections::BTreeMap, fmt::Debug, ops::Range, sync::Mutex};
+
+use cluster::keys::{account_secrets, cluster_key::ClusterKey};
+use exams::sheet::Sheet;
+use protocol::{exam::ExamId, ids::LogId, role::Role, time::Instant, watermark::Watermark};
+use reqwest::Method;
+use serde_json::{Value, json};
+use state::{AccessChange, Act, Command, Credentials, Profile, State};
+
+use crate::harness::Cluster;
+
+pub(super) const PAPER: &str = "key,stem,a,b,c,d\nC,SECRET capital?,Pune,Nagpur,Mumbai,Nashik\n\
+    A,SECRET river?,Godavari,Krishna,Tapi,Bhima\nD,SECRET peak?,Salher,Torna,Rajgad,Kalsubai\n";
+pub(super) const ESSAY: &str = "kind,marks,stem\nessay,10,Write about teaching.\n";
+pub(super) const DROP_ALL: &str = "item,dropped\n1,yes\n2,yes\n3,yes\n";
+pub(super) const RIGHT: [u8; 3] = [3, 1, 4];
+pub(super) const WRONG: [u8; 3] = [1, 2, 1];
+
+pub(super) const ACCOUNTS: [(&str, Role); 10] = [
+    ("asha", Role::Officer),
+    ("bala", Role::Officer),
+    ("meena", Role::Marker),
+    ("nitin", Role::Marker),
+    ("viewer", Role::Viewer),
+    ("clerk", Role::District),
+    ("setter", Role::Content),
+    ("engineer", Role::Engineer),
+    ("auditor", Role::Auditor),
+    ("scraper", Role::Metrics),
+];
+const MINUTE: i64 = 60_000;
+
+/// The JSON or text of a success, or the text of an error.
+pub(super) type Reply = Result<Value, String>;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    Batch,
+    Exam,
+}
+
+pub(super) struct Board {
+    pub(super) cluster: Cluster,
+    pub(super) mode: Mode,
+    http: reqwest::Client,
+    tokens: BTreeMap<&'static str, String>,
+    /// Of Mumbai's node and of Pune's, each with its end and its last record's time.
+    pub(super) logs: Mutex<Vec<(LogId, Watermark, i64)>>,
+}
+
+#[track_caller]
+pub(super) fn refused<T: Debug>(reply: Result<T, String>, words: &str) {
+    let why = reply.unwrap_err();
+    assert!(why.contains(words), "{why} lacks `{words}`");
+}
+
+pub(super) fn tet() -> ExamId {
+    ExamId::of("tet")
+}
+
+impl Board {
+    /// With the sealed paper `1v1`, and in [`Mode::Exam`] with the exam `tet`.
+    pub(super) async fn with_paper(mode: Mode, paper: &str) -> Self {
+        let cluster = Cluster::start().await;
+        let mut logs = Vec::new();
+        for district in ["mumbai", "pune"] {
+            cluster
+                .post::<Value>("districts", json!({ "name": district }))
+                .await;
+            let token = cluster.node_token(&format!("{district}-1"), district).await;
+            logs.push((
+                cluster.join_node(&token).await.unwrap().log,
+                Watermark::default(),
+                0,
+            ));
+        }
+        let mut board = Self {
+            http: cluster.http(),
+            tokens: [("ops", cluster.context.token.clone())].into(),
+            logs: logs.into(),
+            cluster,
+            mode,
+        };
+        for (name, role) in ACCOUNTS {
+            board.add_account(name, role).await;
+        }
+        board.send("setter", "papers?title=TET", paper).await.unwrap();
+        if mode == Mode::Exam {
+            board
+                .post("asha", "exams", json!({ "name": "tet", "title": "TET" }))
+                .await
+                .unwrap();
+        }
+        board
+    }
+
+    /// Sitting 1 is open, and its paper released.
+    pub(super) async fn running(mode: Mode, paper: &str, people: &[u32]) -> Self {
+        Self::planned(mode, paper, people, -1..120).await
+    }
+
+    /// Sitting 1 has closed.
+    pub(super) async fn over(mode: Mode, paper: &str, people: &[u32]) -> Self {
+        Self::planned(mode, paper, people, -300..-240).await
+    }
+
+    /// All have handed in, an exam is closed, and sitting 1 is scored.
+    pub(super) async fn scored(mode: Mode, given: &[(u32, [u8; 3])]) -> Self {
+        let board = Self::running(mode, PAPER, &given.iter().map(|(id, _)| *id).collect::<Vec<_>>()).await;
+        for (id, given) in given {
+            board.sit(1, *id, *given).await;
+        }
+        board.finish().await;
+        board
+    }
+
+    async fn planned(mode: Mode, paper: &str, people: &[u32], minutes: Range<i64>) -> Self {
+        let board = Self::with_paper(mode, paper).await;
+        board.enrol(people, "real").await;
+        board.plan("asha", "1v1", "real", minutes).await.unwrap();
+        board.release("1v1").await;
+        board
+    }
+
+    /// Without a password or an app: the test makes the session itself.
+    async fn add_account(&mut self, name: &'static str, role: Role) {
+        let profile = Profile {
+            name: name.into(),
+            roles: [role].into(),
+            districts: (role == Role::District)
+                .then_some(protocol::ids::DistrictId(1))
+                .into_iter()
+                .collect(),
+            ..Profile::default()
+        };
+        let approvers = if role == Role::Officer {
+            vec![None]
+        } else {
+            vec![Some("asha"), Some("bala")]
+        };
+        for officer in approvers {
+            let (act, officer) = (
+                Act::Access(AccessChange::AddAccount(profile.clone())),
+                officer.map(str::to_owned),
+            );
+            self.propose(Command::Decide { act, officer }).await;
+        }
+        let account = || self.read(|state| state.account(name).unwrap().clone());
+        self.propose(Command::SetCredentials {
+            name: name.into(),
+            generation: account().generation,
+            credentials: Credentials {
+                password_hash: "none".into(),
+                wrapped_totp: None,
+            },
+        })
+        .await;
+        let key = ClusterKey::read(&self.cluster.path("cluster.key")).unwrap();
+        let session = account_secrets::session(&key, &account(), Instant(Self::now() + 600 * MINUTE));
+        self.tokens.insert(name, session);
+    }
+
+    pub(super) fn now() -> i64 {
+        daemon::Clock::wall_ms(&daemon::SystemClock)
+    }
+
+    pub(super) fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
+        self.cluster.running.centre().read(read)
+    }
+
+    pub(super) async fn propose(&self, command: Command) {
+        self.cluster
+            .running
+            .centre()
+            .propose("officer asha", command)
+            .await
+            .unwrap();
+    }
+
+    pub(super) async fn stop(self) {
+        drop(self.http);
+        self.cluster.stop().await;
+    }
+
+    /// `path` begins after the host.
+    pub(super) async fn bytes(
+        &self,
+        who: &str,
+        method: Method,
+        path: &str,
+        body: Vec<u8>,
+    ) -> Result<Vec<u8>, String> {
+        let request = self
+            .http
+            .request(method, format!("{}{path}", self.cluster.context.urls[0]));
+        let response = request
+            .bearer_auth(&self.tokens[who])
+            .body(body)
+            .send()
+            .await
+            .unwrap();
+        let (status, bytes) = (response.status(), response.bytes().await.unwrap());
+        if !status.is_success() {
+            return Err(format!("{status}: {}", String::from_utf8_lossy(&bytes)));
+        }
+        Ok(bytes.into())
+    }
+
+    pub(super) async fn ask(&self, who: &str, method: Method, path: &str, body: String) -> Reply {
+        let bytes = self.bytes(who, method, path, body.into()).await?;
+        Ok(serde_json::from_slice(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into()))
+    }
+
+    pub(super) async fn get(&self, who: &str, path: &str) -> Reply {
+        self.ask(who, Method::GET, &format!("/api/v1/{path}"), String::new())
+            .await
+    }
+
+    /// A file as the auditor gets it, byte for byte.
+    pub(super) async fn text(&self, path: &str) -> String {
+        let path = format!("/api/v1/{path}");
+        String::from_utf8(
+            self.bytes("auditor", Method::GET, &path, Vec::new())
+                .await
+                .unwrap(),
+        )
+        .unwrap()
+    }
+
+    pub(super) async fn send(&self, who: &str, path: &str, body: &str) -> Reply {
+        self.ask(who, Method::POST, &format!("/api/v1/{path}"), body.into())
+            .await
+    }
+
+    pub(super) async fn post(&self, who: &str, path: &str, body: Value) -> Reply {
+        self.send(who, path, &body.to_string()).await
+    }
+
+    /// The second officer reads and approves all that waits.
+    pub(super) async fn approve(&self) {
+        let waiting = self.get("bala", "approvals").await.unwrap();
+        assert_ne!(waiting, json!([]));
+        for request in waiting.as_array().unwrap() {
+            let path = format!("approvals/{}", request["id"].as_str().unwrap());
+            self.get("bala", &path).await.unwrap();
+            self.send("bala", &format!("{path}/approve"), "").await.unwrap();
+        }
+    }
+
+    pub(super) async fn release(&self, paper: &str) {
+        self.send("asha", &format!("papers/{paper}/release"), "")
+            .await
+            .unwrap();
+        self.approve().await;
+    }
+
+    /// Numbers from 100 on are in Pune.
+    pub(super) async fn enrol(&self, people: &[u32], batch: &str) {
+        let district = |id: u32| if id < 100 { 1 } else { 2 };
+        if self.mode == Mode::Exam {
+            let entry = |id: &u32| {
+                let patch = json!({ "name": format!("Teacher {id}"), "preferences": [district(*id)] });
+                json!({ "number": id, "access_code": protocol::roster::access_code(rand::random()), "patch": patch })
+            };
+            let entries: Vec<_> = people.iter().map(entry).collect();
+            self.post("asha", "exams/tet/registrations", json!({ "entries": entries }))
+                .await
+                .unwrap();
+            return;
+        }
+        let mut candidates = cluster::samples::candidates(people.iter().copied(), batch);
+        for one in &mut candidates {
+            (one.name, one.district.0) = (format!("Teacher {}", one.id), district(one.id.0));
+        }
+        self.propose(Command::Enrol { candidates }).await;
+    }
+
+    /// The window is in minutes from now.
+    pub(super) fn plan_body(mode: Mode, paper: &str, batch: &str, minutes: Range<i64>) -> Value {
+        let [opens, closes] = [minutes.start, minutes.end].map(|minutes| Self::now() + minutes * MINUTE);
+        let mut body = json!({ "paper": paper, "title": batch, "opens": opens, "closes": closes, "duration_ms": 30 * MINUTE, "districts": ["mumbai", "pune"] });
+        match mode {
+            Mode::Batch => body["batch"] = batch.into(),
+            Mode::Exam => body["exam"] = "tet".into(),
+        }
+        body
+    }
+
+    pub(super) async fn plan(&self, who: &str, paper: &str, batch: &str, minutes: Range<i64>) -> Reply {
+        self.post(who, "sittings", Self::plan_body(self.mode, paper, batch, minutes))
+            .await
+    }
+
+    pub(super) async fn close(&self) {
+        self.post("asha", "exams/tet/closing", json!({})).await.unwrap();
+        self.approve().await;
+        self.signed().await;
+    }
+
+    pub(super) async fn signed(&self) {
+        self.cluster
+            .until(|state| state.editions(tet()).next_back()?.signature().map(drop))
+            .await;
+    }
+
+    /// Closes an exam, and scores sitting 1.
+    pub(super) async fn finish(&self) {
+        if self.mode == Mode::Exam {
+            self.close().await;
+        }
+        self.score("bala", 1).await.unwrap();
+    }
+
+    pub(super) async fn except(&self, admit: Value) -> Result<(), String> {
+        let before = self.sheets();
+        self.post(
+            "asha",
+            "exams/tet/exceptions",
+            json!({ "admit": admit, "reason": "A real mistake" }),
+        )
+        .await?;
+        assert_eq!(self.sheets(), before, "one approval changes nothing");
+        self.approve().await;
+        self.signed().await;
+        Ok(())
+    }
+
+    pub(super) async fn score(&self, who: &str, sitting: u32) -> Reply {
+        self.post(who, &format!("sittings/{sitting}/score"), json!({}))
+            .await
+    }
+
+    /// Gives the only script of item 1 these marks.
+    pub(super) async fn mark(&self, who: &str, marker: &str, marks: u8) -> Reply {
+        let file = self
+            .get(who, &format!("sittings/1/scripts/1?marker={marker}"))
+            .await?;
+        let mut reader =
+            csv::Reader::from_reader(file.as_str().unwrap().trim_start_matches('\u{feff}').as_bytes());
+        let row: BTreeMap<String, String> = reader.deserialize().next().unwrap().unwrap();
+        let file = format!(
+            "sitting,item,script,marks,revision\n1,1,{},{marks},{}\n",
+            row["script"], row["revision"]
+        );
+        self.send(who, &format!("marks?marker={marker}"), &file).await
+    }
+
+    /// Sitting 1's as CSV, with its column of warnings.
+    pub(super) async fn results(&self) -> String {
+        self.get("bala", "sittings/1/results?format=csv")
+            .await
+            .unwrap()
+            .to_string()
+    }
+
+    pub(super) async fn totals(&self) -> Vec<String> {
+        let rows = self.get("bala", "sittings/1/results").await.unwrap();
+        rows.as_array()
+            .unwrap()
+            .iter()
+            .map(|row| row["total"].as_str().unwrap().to_owned())
+            .collect()
+    }
+
+    pub(super) async fn incidents(&self) -> String {
+        self.get("bala", "incidents").await.unwrap().to_string()
+    }
+
+    pub(super) fn audit(&self) -> String {
+        self.read(|state| format!("{:?}", state.audit_from(1).collect::<Vec<_>>()))
+    }
+
+    /// Those that count.
+    pub(super) fn sheets(&self) -> Vec<Sheet> {
+        self.read(|state| {
+            let holders = state.sheet_holders(tet()).into_iter();
+            holders
+                .map(|id| state.sheet(tet(), id).unwrap().sheet().unwrap())
+                .collect()
+        })
+    }
+}

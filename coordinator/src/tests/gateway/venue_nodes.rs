@@ -1,0 +1,194 @@
+//! What a venue's node gets beside its feed: its own bundle, and the places of those who come to it by mistake. And what a node gets of
+//! past sittings.
+
+use link::Connection;
+use protocol::{
+    bundle::{BundleReader, Part},
+    feed::{Document, DocumentKey, FeedEntry, HeldDocument},
+    hash::Hash,
+    ids::{CandidateId, DistrictId, Revision, SittingId},
+    time::Instant,
+    watermark::Watermark,
+    wire::{
+        centre::{FeedMessage, Open, Up},
+        preparation::{DrillOutcome, Preparation},
+        whereabouts::Whereabouts,
+    },
+};
+use state::{Command, SubjectCommand, retirement::RetirementCommand};
+
+use super::steps::{Linked, PAPER, open, receive, report, send};
+use crate::harness::{Cluster, Node};
+
+const PUNE: DistrictId = DistrictId(1);
+
+/// Two candidates of an exam, in two venues of Pune that have one seat each. Gives the district's node, and that of Modern College.
+async fn seated(cluster: &Cluster) -> (Node, Node) {
+    let applicants = cluster.file("list.csv", "number,name,district\n1,Asha,Pune\n2,Meera,Pune\n");
+    let venues = "district,venue,address,hall,seats\nPune,Modern College,Shivajinagar,Lab,1\nPune,Other School,Kothrud,Lab,1\n";
+    let (venues, paper) = (
+        cluster.file("venues.csv", venues),
+        cluster.file("paper.csv", PAPER),
+    );
+    let codes = cluster.path("codes.csv").display().to_string();
+    for command in [
+        "district add Pune".to_owned(),
+        "exam create tet --title TET".to_owned(),
+        format!("paper import {paper} --title Sample"),
+        "sitting create --exam tet --paper 1v1 --title Morning --opens +48h --closes +2h --duration 60m"
+            .to_owned(),
+        format!("roster import {applicants} --exam tet --codes {codes}"),
+        format!("venue import {venues}"),
+        "exam allot tet --seed 7 --spare 0".to_owned(),
+    ] {
+        assert_eq!(
+            cluster.ctl(&command.split(' ').collect::<Vec<_>>()).await,
+            0,
+            "{command}"
+        );
+    }
+    cluster.until(|state| state.has_site_keys().then_some(())).await;
+    let own = cluster.node_token("pune-1", "Pune").await;
+    let venues = cluster.venue_token("modern-1", "Pune", "Modern College").await;
+    (
+        cluster.join_node(&own).await.unwrap(),
+        cluster.join_node(&venues).await.unwrap(),
+    )
+}
+
+/// The recipients of a bundle, and the documents that this node reads in it.
+async fn bundle(cluster: &Cluster, flags: &[&str], node: &Node) -> (Vec<String>, Vec<Document>) {
+    let out = cluster.path("out.bundle").display().to_string();
+    assert_eq!(
+        cluster
+            .ctl(&[&["district", "bundle", "Pune", "--out", &out], flags].concat())
+            .await,
+        0
+    );
+    let credentials = node.joined.credentials.as_ref().unwrap();
+    let mut reader = BundleReader::open(std::fs::File::open(out).unwrap(), &credentials.cluster).unwrap();
+    let head = reader.head().clone();
+    let key = head
+        .key_for(&credentials.endorsement.endorsement, &node.signing)
+        .unwrap();
+    let mut documents = Vec::new();
+    while let Some(piece) = reader.next_piece().unwrap() {
+        if let Part::Document(entry) = piece.decrypt(&key).unwrap() {
+            documents.push(entry.document);
+        }
+    }
+    (
+        head.header.recipients.into_iter().map(|one| one.name).collect(),
+        documents,
+    )
+}
+
+/// The one candidate among these documents, and their venue.
+fn only_entrant(documents: &[Document]) -> (CandidateId, String) {
+    let entrants = documents.iter().flat_map(|document| match document {
+        Document::Entrants(page) => page.entrants.as_slice(),
+        _ => &[],
+    });
+    let [one] = entrants.collect::<Vec<_>>()[..] else {
+        panic!("not one candidate in {documents:?}")
+    };
+    (one.candidate.id, one.seat.hall.centre.clone())
+}
+
+async fn ask(link: &Connection, candidate: CandidateId, code_hash: Hash) -> Option<Whereabouts> {
+    receive(&mut open(link, Open::Whereabouts { candidate, code_hash }).await).await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_venue_gets_its_own_bundle_and_learns_another_seat_only_from_the_right_code() {
+    let cluster = Cluster::start().await;
+    let (district, venue) = seated(&cluster).await;
+    let (readers, documents) = bundle(&cluster, &["--venue", "modern college"], &venue).await;
+    let (own, at) = only_entrant(&documents);
+    assert_eq!(
+        (readers, at.as_str()),
+        (vec!["modern-1".to_owned()], "Modern College")
+    );
+    assert!(
+        documents
+            .iter()
+            .any(|one| one.key() == DocumentKey::Gate(SittingId(1)))
+    );
+    let (readers, documents) = bundle(&cluster, &[], &district).await;
+    let (other, at) = only_entrant(&documents);
+    assert_eq!(
+        (readers, at.as_str()),
+        (vec!["pune-1".to_owned()], "Other School")
+    );
+    assert!(!format!("{documents:?}").contains("modern-1"));
+    let out = cluster.path("refused.bundle").display().to_string();
+    for name in ["Other School", "Nowhere"] {
+        assert_ne!(
+            cluster
+                .ctl(&["district", "bundle", "Pune", "--venue", name, "--out", &out])
+                .await,
+            0
+        );
+    }
+
+    let link = cluster.link(&venue.identity).await.unwrap();
+    let code_of = |id| {
+        cluster
+            .running
+            .centre()
+            .read(|state| state.code_hash(id))
+            .unwrap()
+    };
+    let told = ask(&link, other, code_of(other)).await.unwrap();
+    let told = [told.district, told.venue, told.address, told.hall, told.seat];
+    assert_eq!(told, ["Pune", "Other School", "Kothrud", "Lab", "1"]);
+    for (id, hash) in [
+        (other, code_of(own)),
+        (own, code_of(own)),
+        (CandidateId(99), Hash::ZERO),
+    ] {
+        assert_eq!(ask(&link, id, hash).await, None);
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_retired_sitting_is_not_called_lost_and_leaves_bundles_once_the_nodes_are_known_to_be_new() {
+    let Linked { cluster, node, link } = Linked::start().await;
+    let centre = cluster.running.centre().clone();
+    let past = cluster::samples::sitting("Past", Instant(0), Instant(60_000));
+    centre.propose("test", past).await.unwrap();
+    let past = DocumentKey::Sitting(SittingId(2));
+    cluster.until(|state| state.has_site_keys().then_some(())).await;
+    let held = centre.read(|state| state.feed(PUNE, Revision(0), usize::MAX));
+    let review = SubjectCommand::Retirement(RetirementCommand::Review(PUNE));
+    centre.propose("test", Command::Subject(review)).await.unwrap();
+
+    let mut stream = open(&link, Open::Follow(held.iter().map(HeldDocument::of).collect())).await;
+    let mut came: Vec<FeedEntry> = Vec::new();
+    loop {
+        match receive(&mut stream).await {
+            FeedMessage::Instead(entry) | FeedMessage::Entry(entry) => came.push(*entry),
+            FeedMessage::Gone(keys) => panic!("{keys:?} are called lost"),
+            FeedMessage::AsOf(_) | FeedMessage::UpToDate(_) => break,
+        }
+    }
+    let retires = |entry: &FeedEntry| matches!(&entry.document, Document::Retired(list) if list.covers(past));
+    assert!(came.iter().any(retires));
+
+    let has_past = async || {
+        bundle(&cluster, &[], &node)
+            .await
+            .1
+            .iter()
+            .any(|one| one.key() == past)
+    };
+    assert!(has_past().await, "the node may be of 0.4");
+    let mut said = Preparation::default();
+    said.drill = Some(DrillOutcome::new(Instant(5), vec![node.log.node], None, true));
+    let mut stream = open(&link, Open::Ship).await;
+    send(&mut stream, &Up::Preparation(said)).await;
+    report(&mut stream, &node, Watermark::default()).await;
+    assert!(!has_past().await);
+    cluster.stop().await;
+}

@@ -5,7 +5,6 @@
 //! [`keys`] has the cluster's secrets, and [`clock`] the time that a majority agrees on.
 
 pub mod accept;
-pub mod blocking_stream;
 pub mod clock;
 pub mod gateway;
 pub mod keys;

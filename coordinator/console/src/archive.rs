@@ -7,7 +7,7 @@ use std::{
     sync::{Arc, Mutex, MutexGuard, PoisonError},
 };
 
-use cluster::blocking_stream::ChunkError;
+use daemon::blocking::ChunkError;
 use ops_api::Download;
 use zip::{
     CompressionMethod, ZipWriter,

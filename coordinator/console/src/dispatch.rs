@@ -15,7 +15,7 @@ use axum::{
     response::{Html, IntoResponse, Redirect, Response},
     routing::{MethodFilter, get, on},
 };
-use cluster::blocking_stream::blocking_stream;
+use daemon::blocking::blocking_stream;
 use export::preview::PageFiles;
 use futures::future::BoxFuture;
 use ops_api::{Method, Permission, Spec};

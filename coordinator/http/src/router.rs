@@ -14,7 +14,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::{MethodFilter, on},
 };
-use cluster::blocking_stream::blocking_stream;
+use daemon::blocking::blocking_stream;
 use futures::future::BoxFuture;
 use ops_api::{
     CA_HEADER, COORDINATORS_HEADER, Download, Method, OFFICER_HEADER, Output, Parameters, Permission, Reply,

@@ -15,9 +15,7 @@ pub(crate) type Rows = Result<Vec<Vec<String>>, ChunkError>;
 
 /// Does what may take a while.
 pub async fn run<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, ServiceError> {
-    tokio::task::spawn_blocking(work)
-        .await
-        .map_err(ServiceError::fault)
+    daemon::blocking::spawn(work).await.map_err(ServiceError::fault)
 }
 
 /// A list in pieces of so many.

@@ -20,7 +20,8 @@ mod warnings;
 
 use std::collections::BTreeSet;
 
-use cluster::{blocking_stream::ChunkError, raft::LoadedSitting};
+use cluster::raft::LoadedSitting;
+use daemon::blocking::ChunkError;
 use ops_api::{
     Download, Scored,
     download::NDJSON,

@@ -196,7 +196,7 @@ impl Sheets {
         work: impl FnOnce(&Self) -> Result<T, SheetError> + Send + 'static,
     ) -> Result<T, SheetError> {
         let sheets = self.clone();
-        let done = tokio::task::spawn_blocking(move || work(&sheets)).await;
+        let done = daemon::blocking::spawn(move || work(&sheets)).await;
         done.unwrap_or_else(|error| Err(SheetError::Failed(error.to_string())))
     }
 }

@@ -14,6 +14,7 @@
 //! request that they refuse, so that the client reads the reason; ports on loopback ask [`local_user`] who is there. A daemon
 //! restarts itself with [`reexec()`].
 
+pub mod blocking;
 pub mod clock;
 pub mod drain;
 pub mod generated_docs;

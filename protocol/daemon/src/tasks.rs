@@ -12,14 +12,12 @@ mod tests;
 
 use std::any::Any;
 use std::collections::BTreeMap;
-use std::future::{Future, poll_fn};
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
-use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::task::Poll;
 use std::time::Duration;
 
+use futures::{FutureExt, future::BoxFuture};
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 use tokio_util::sync::CancellationToken;
@@ -96,7 +94,11 @@ impl Tasks {
         F: Future + Send + 'static,
         F::Output: TaskResult,
     {
-        self.start(name, Weight::Critical, future);
+        self.start(
+            name,
+            Weight::Critical,
+            Box::pin(future.map(TaskResult::into_ended)),
+        );
     }
 
     /// Runs a critical task that has nothing to finish: it is dropped where it stands when the daemon stops.
@@ -116,7 +118,7 @@ impl Tasks {
             let mut is_last = false;
             loop {
                 let work = Arc::clone(&work);
-                let done = tokio::task::spawn_blocking(move || work(is_last)).await;
+                let done = crate::blocking::spawn(move || work(is_last)).await;
                 if let Some(panic) = done.err().and_then(|error| error.try_into_panic().ok()) {
                     resume_unwind(panic);
                 }
@@ -135,7 +137,7 @@ impl Tasks {
         F: Future + Send + 'static,
         F::Output: TaskResult,
     {
-        self.start(name, Weight::Brief, future);
+        self.start(name, Weight::Brief, Box::pin(future.map(TaskResult::into_ended)));
     }
 
     /// Runs a critical thread for work that blocks. It must watch a token itself: a thread cannot be ended from
@@ -203,15 +205,12 @@ impl Tasks {
         self.join(grace).await
     }
 
+    /// Takes a boxed future, so that tokio's task code is compiled once instead of once for each caller.
     #[expect(
         clippy::disallowed_methods,
         reason = "this is the place that the ban points to"
     )]
-    fn start<F>(&self, name: &str, weight: Weight, future: F)
-    where
-        F: Future + Send + 'static,
-        F::Output: TaskResult,
-    {
+    fn start(&self, name: &str, weight: Weight, future: BoxFuture<'static, Ended>) {
         let watched = self.enter(name, weight);
         let id = watched.id;
         let body = async move {
@@ -348,19 +347,9 @@ fn abandon(stragglers: Vec<Entry>) -> Vec<String> {
 }
 
 /// Runs `future` to its end and turns a panic into a value. The future is not polled again after a panic.
-async fn catch_panic<F>(future: F) -> Ended
-where
-    F: Future,
-    F::Output: TaskResult,
-{
-    let mut future = pin!(future);
-    poll_fn(
-        |context| match catch_unwind(AssertUnwindSafe(|| future.as_mut().poll(context))) {
-            Ok(poll) => poll.map(TaskResult::into_ended),
-            Err(payload) => Poll::Ready(Ended::Panicked(panic_text(payload.as_ref()))),
-        },
-    )
-    .await
+async fn catch_panic(future: BoxFuture<'static, Ended>) -> Ended {
+    let caught = AssertUnwindSafe(future).catch_unwind().await;
+    caught.unwrap_or_else(|payload| Ended::Panicked(panic_text(payload.as_ref())))
 }
 
 fn panic_text(payload: &(dyn Any + Send)) -> String {

@@ -1,5 +1,6 @@
 //! A frames stream: a log as the centre has it, for a node that lost its disk or a district that lost a node.
 
+use daemon::blocking::blocking_stream;
 use futures::TryStreamExt as _;
 use link::FramedStream;
 use protocol::{
@@ -9,7 +10,6 @@ use protocol::{
 };
 
 use super::{Gateway, ServeError, access};
-use crate::blocking_stream::blocking_stream;
 
 /// Bytes of frames in one message. A node keeps whole messages only, so a slow line that breaks loses at most this.
 const FRAMES_BYTES: usize = 64 * 1024;

@@ -8,9 +8,10 @@
 use std::io::{self, Read};
 
 use anyhow::{Context, Result, anyhow, ensure};
+use daemon::blocking::ChunkError;
 use papers::wrap;
 
-use crate::{blocking_stream::ChunkError, keys::cluster_key::ClusterKey};
+use crate::keys::cluster_key::ClusterKey;
 
 const MAGIC: &[u8; 18] = b"pariksha backup 1\n";
 

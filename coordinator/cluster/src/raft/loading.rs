@@ -24,7 +24,7 @@ impl Centre {
     /// Loads a sitting's attempts and scores if they are evicted, and pins them until the guard is dropped.
     pub async fn load(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
         let centre = self.clone();
-        let loading = tokio::task::spawn_blocking(move || centre.load_blocking(sitting));
+        let loading = daemon::blocking::spawn(move || centre.load_blocking(sitting));
         loading.await.map_err(|_| StateDiskError::Stopped)?
     }
 
@@ -36,7 +36,7 @@ impl Centre {
     /// The attempts that count for results: a closed sitting's answer sheets, or else as [`Self::load`].
     pub async fn load_counted(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
         let centre = self.clone();
-        let loading = tokio::task::spawn_blocking(move || centre.load_counted_blocking(sitting));
+        let loading = daemon::blocking::spawn(move || centre.load_counted_blocking(sitting));
         loading.await.map_err(|_| StateDiskError::Stopped)?
     }
 
@@ -109,7 +109,7 @@ impl Centre {
             };
             if tries_left > 0 {
                 let centre = self.clone();
-                if let Err(error) = tokio::task::spawn_blocking(move || centre.evict_unused()).await {
+                if let Err(error) = daemon::blocking::spawn(move || centre.evict_unused()).await {
                     tracing::warn!(%error, "a closed exam could not be evicted");
                 }
             }
@@ -119,7 +119,7 @@ impl Centre {
     async fn repeat(&self, pause: Duration, evict: impl Fn(&Self) + Copy + Send + 'static) {
         loop {
             let centre = self.clone();
-            if let Err(error) = tokio::task::spawn_blocking(move || evict(&centre)).await {
+            if let Err(error) = daemon::blocking::spawn(move || evict(&centre)).await {
                 tracing::warn!(%error, "what is unused could not be evicted");
             }
             tokio::time::sleep(pause).await;

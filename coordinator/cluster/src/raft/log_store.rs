@@ -113,7 +113,7 @@ impl LogStore {
             }
             write(&mut store.lock())
         };
-        tokio::task::spawn_blocking(write)
+        daemon::blocking::spawn(write)
             .await
             .unwrap_or_else(|error| Err(WalError::Failed(error.to_string())))
     }
@@ -128,7 +128,7 @@ impl LogStore {
         }
         let store = self.clone();
         // A write may hold the log for as long as the disk takes.
-        let reading = tokio::task::spawn_blocking(move || {
+        let reading = daemon::blocking::spawn(move || {
             let found = store.lock().find(range, bytes_max);
             found.read()
         });

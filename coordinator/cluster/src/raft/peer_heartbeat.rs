@@ -168,7 +168,7 @@ impl Centre {
     async fn remember(&self) {
         let members: BTreeSet<_> = self.members().into_iter().map(|member| member.id).collect();
         let (others, now) = (self.inner.others.clone(), self.now());
-        let kept = tokio::task::spawn_blocking(move || others.keep(&members, now)).await;
+        let kept = daemon::blocking::spawn(move || others.keep(&members, now)).await;
         if let Ok(Err(error)) = kept {
             tracing::warn!(%error, "what is known of the other coordinators cannot be written down");
         }

@@ -106,7 +106,7 @@ async fn answer(
         PeerRequest::ProposeAll { by, commands } => centre.propose_for_another(&by, commands).await,
         PeerRequest::Frames { log, from } => {
             let centre = centre.clone();
-            let read = tokio::task::spawn_blocking(move || centre.frames(log, from, FRAMES_BYTES)).await;
+            let read = daemon::blocking::spawn(move || centre.frames(log, from, FRAMES_BYTES)).await;
             match read {
                 Ok(Ok(frames)) => {
                     PeerResponse::Frames(frames.iter().map(|frame| frame.bytes().clone()).collect())
@@ -207,7 +207,7 @@ async fn receive(centre: &Centre, bytes: u64, stream: &mut FramedStream) -> anyh
             "a piece of the snapshot is empty or too long"
         );
         received += piece.len() as u64;
-        spool = tokio::task::spawn_blocking(move || spool.append(&piece).map(|()| spool)).await??;
+        spool = daemon::blocking::spawn(move || spool.append(&piece).map(|()| spool)).await??;
     }
     Ok(spool)
 }
@@ -228,7 +228,7 @@ async fn install(
     offer: SnapshotOffer,
     mut spool: Spool,
 ) -> Result<Vote, String> {
-    let decoded = tokio::task::spawn_blocking(move || (logs_of(&mut spool), spool));
+    let decoded = daemon::blocking::spawn(move || (logs_of(&mut spool), spool));
     let (logs, spool) = decoded.await.map_err(|error| error.to_string())?;
     let logs = logs.map_err(|error| error.to_string())?;
     let holders = holders(centre.id(), sender, &offer.meta);
@@ -296,7 +296,7 @@ async fn fetch(
         at = Watermark::after(last);
         fetched += frames.len() as u64;
         let state_disk = centre.inner.machine.state_disk().clone();
-        tokio::task::spawn_blocking(move || state_disk.put_frames(&frames))
+        daemon::blocking::spawn(move || state_disk.put_frames(&frames))
             .await
             .map_err(|error| error.to_string())?
             .map_err(|error| error.to_string())?;

@@ -290,7 +290,7 @@ async fn open(
     eviction_policy: EvictionPolicy,
     has_seeds: bool,
 ) -> Result<Opened, StartError> {
-    let opening = tokio::task::spawn_blocking(move || {
+    let opening = daemon::blocking::spawn(move || {
         let io = |source| StartError::Io {
             path: data.clone(),
             source,

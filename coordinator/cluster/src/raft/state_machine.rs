@@ -276,7 +276,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 impl RaftSnapshotBuilder<TypeConfig> for Machine {
     async fn build_snapshot(&mut self) -> Result<Snapshot, StorageError> {
         let machine = self.clone();
-        let made = tokio::task::spawn_blocking(move || machine.mark_snapshot()).await;
+        let made = daemon::blocking::spawn(move || machine.mark_snapshot()).await;
         Ok(made.map_err(|error| StorageIoError::write_snapshot(None, AnyError::new(&error)))?)
     }
 }
@@ -296,7 +296,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
         let machine = self.clone();
-        let applied = tokio::task::spawn_blocking(move || machine.apply_entries(entries)).await;
+        let applied = daemon::blocking::spawn(move || machine.apply_entries(entries)).await;
         let failed = |error: &dyn Display| {
             self.core.failure.raise(error);
             StorageIoError::write_state_machine(AnyError::error(error))
@@ -319,7 +319,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
         snapshot: Box<Spool>,
     ) -> Result<(), StorageError> {
         let (machine, meta) = (self.clone(), meta.clone());
-        let installed = tokio::task::spawn_blocking(move || machine.install(&meta, *snapshot)).await;
+        let installed = daemon::blocking::spawn(move || machine.install(&meta, *snapshot)).await;
         let failed = |error: &dyn Display| {
             self.core.failure.raise(error);
             StorageIoError::write_snapshot(None, AnyError::error(error))

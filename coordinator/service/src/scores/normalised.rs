@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster::{blocking_stream::ChunkError, raft::LoadedScores};
+use cluster::raft::LoadedScores;
+use daemon::blocking::ChunkError;
 use ops_api::{ScoreWarning, WarningKind, operations::scores::ExportMeritList, tables::NORMALISED};
 use papers::normalise::{self, Placed, Sat};
 use protocol::ids::SittingId;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use cluster::blocking_stream::ChunkError;
+use daemon::blocking::ChunkError;
 use import::spreadsheet::Writer;
 use ops_api::{Download, tables::RESPONSES};
 use papers::scoring::{ItemScore, Verdict, decode_items};

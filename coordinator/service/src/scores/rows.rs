@@ -2,7 +2,7 @@
 
 use std::iter;
 
-use cluster::blocking_stream::ChunkError;
+use daemon::blocking::ChunkError;
 use ops_api::{Download, ResultRow, download::JSON, tables::RESULTS};
 use papers::{
     AnswerKey,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster::blocking_stream::ChunkError;
+use daemon::blocking::ChunkError;
 use ops_api::{
     ChangedItem, ChangedRow, Download, ScoreSetRow, ScoreWarning,
     download::NDJSON,

@@ -1,9 +1,32 @@
-//! Turns a blocking iterator into a stream, for responses too long to build at once: only one chunk is in memory at a time.
+//! Runs work that blocks on tokio's threads for it: one closure, or an iterator whose chunks are sent while they are made.
+
+use std::any::Any;
 
 use futures::{Stream, stream};
+use tokio::task::{JoinError, JoinHandle};
+
+type AnyOutput = Box<dyn Any + Send>;
 
 /// Why a piece could not be made.
 pub type ChunkError = Box<dyn std::error::Error + Send + Sync>;
+
+/// Like [`tokio::task::spawn_blocking`], but tokio's task code is compiled once instead of once for each closure.
+pub fn spawn<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> impl Future<Output = Result<T, JoinError>> + Send {
+    join(spawn_boxed(Box::new(move || Box::new(work()))))
+}
+
+fn spawn_boxed(work: Box<dyn FnOnce() -> AnyOutput + Send>) -> JoinHandle<AnyOutput> {
+    tokio::task::spawn_blocking(work)
+}
+
+async fn join<T: 'static>(task: JoinHandle<AnyOutput>) -> Result<T, JoinError> {
+    Ok(*task
+        .await?
+        .downcast()
+        .expect("`spawn` boxed a value of this type"))
+}
 
 /// Gives the pieces in their order. Each is made on a thread that may wait for the disk, once the one before was taken. The
 /// first error is the last that comes.
@@ -16,7 +39,7 @@ where
 {
     stream::try_unfold(pieces, |mut pieces| async {
         let making = move || (pieces.next(), pieces);
-        let (piece, pieces) = tokio::task::spawn_blocking(making).await?;
+        let (piece, pieces) = spawn(making).await?;
         let piece = piece.transpose().map_err(Into::into)?;
         Ok(piece.map(|piece| (piece, pieces)))
     })
@@ -27,6 +50,13 @@ mod tests {
     use futures::StreamExt as _;
 
     use super::*;
+
+    #[tokio::test]
+    async fn work_gives_its_result_or_its_panic() {
+        assert_eq!(spawn(|| "done").await.unwrap(), "done");
+        let failed = spawn::<()>(|| panic!("broken")).await.unwrap_err();
+        assert_eq!(failed.into_panic().downcast_ref(), Some(&"broken"));
+    }
 
     #[tokio::test]
     async fn pieces_come_in_their_order_and_none_after_an_error() {

@@ -8,14 +8,14 @@ mod text;
 pub(crate) mod venues;
 
 use protocol::{ids::CoordinatorId, time::Instant, wire::renewal::URGENT_DAYS};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use self::venues::{TroubledVenue, VenueCause};
 use crate::OtherMaximum;
 
 /// Something that a person should look at.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Alarm {
     /// What is wrong, with the data of that kind.
     #[serde(flatten)]
@@ -30,7 +30,8 @@ pub struct Alarm {
 }
 
 /// How soon somebody must act.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Severity {
     /// Nothing is broken, but somebody should know.
@@ -42,7 +43,8 @@ pub enum Severity {
 }
 
 /// What an alarm concerns. Without any field it is the centre as a whole.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Place {
     /// The Raft id of the coordinator.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -62,7 +64,8 @@ pub struct Place {
 }
 
 /// A reference to a district, a node or a sitting.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Named {
     /// Its number in the rest of the API.
     pub id: u32,
@@ -71,7 +74,8 @@ pub struct Named {
 }
 
 /// What is wrong. Later versions add kinds, so a client must accept one that it does not know.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum AlarmKind {
     /// An incident: a node's log arrived in a way that it should not.
@@ -305,12 +309,13 @@ pub enum AlarmKind {
     },
     /// A kind of a later version, with its fields as they came.
     #[serde(untagged)]
-    #[schemars(skip)]
+    #[cfg_attr(test, schemars(skip))]
     Unknown(serde_json::Map<String, serde_json::Value>),
 }
 
 /// What was wrong with a node's log.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum LogFault {
     /// It has two histories: its disk was restored or altered.
@@ -328,7 +333,8 @@ pub enum LogFault {
 }
 
 /// Why a machine still uses a certificate that ends soon.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum CertificateCause {
     /// The machine did not renew its link certificate.

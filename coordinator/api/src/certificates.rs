@@ -1,7 +1,6 @@
 //! The cluster's CA and the machines' certificates.
 
 use protocol::{hash::Hash, wire::renewal::Renewed};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The header of each answer, once the CA was replaced, with the [`ca_mark`] of what tools should trust.
@@ -13,7 +12,8 @@ pub fn ca_mark(pem: &str) -> String {
 }
 
 /// The CA that issues, and who has its certificates.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaState {
     /// SHA-256 of its certificate.
     pub fingerprint: String,
@@ -28,7 +28,8 @@ pub struct CaState {
 }
 
 /// How long a machine's certificates last.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaMachine {
     /// A node's name, or `coordinator N`.
     pub name: String,
@@ -39,14 +40,16 @@ pub struct CaMachine {
 }
 
 /// Whom a tool trusts.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Trusted {
     /// The certificates of the trusted CAs, as PEM.
     pub ca: String,
 }
 
 /// The answer to a request that was carried from a node.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NodeRenewed {
     /// The node's name.
     pub node: String,

@@ -1,10 +1,10 @@
 //! What a change of a roster or a registration does to an exam that is open.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Somebody who sits an exam while their entry changes.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Concerned {
     /// The number on the admit card.
     pub candidate: u32,
@@ -19,7 +19,8 @@ pub struct Concerned {
 }
 
 /// What a changed entry does to an exam that is open.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum OnExam {
     /// The change of district waits until it is over.

@@ -3,13 +3,13 @@
 use std::fmt;
 
 use protocol::{ids::CandidateId, wording::and_more};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 const NAMED_MAX: usize = 20;
 
 /// A group of candidates that may be too large to list.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NamedCandidates {
     /// How many there are.
     pub count: usize,
@@ -18,7 +18,8 @@ pub struct NamedCandidates {
 }
 
 /// Candidates whose electives give another maximum than most have.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OtherMaximum {
     /// The candidates whose maximum differs.
     pub candidates: NamedCandidates,

@@ -1,11 +1,11 @@
 //! The cluster's public key, imports of exported logs, checks of receipts, as JSON.
 
 use protocol::receipt_text::ReceiptForm;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Who the cluster is to others.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ClusterRow {
     /// What people call it.
     pub name: String,
@@ -16,7 +16,8 @@ pub struct ClusterRow {
 }
 
 /// What a node last signed as the end of its log.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SignedHead {
     /// The sequence of the log's last record.
     pub sequence: u64,
@@ -27,7 +28,8 @@ pub struct SignedHead {
 }
 
 /// What became of a part of an exported log.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ImportedPart {
     /// The log's id, `<node>-<incarnation>`.
     pub log: String,
@@ -40,14 +42,16 @@ pub struct ImportedPart {
 }
 
 /// A receipt to be checked.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReceiptQuestion {
     /// As the candidate has it.
     pub receipt: ReceiptForm,
 }
 
 /// What the centre says of a receipt.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReceiptAnswer {
     /// Whether the node signed exactly this.
     pub genuine: bool,

@@ -1,12 +1,12 @@
 //! Incidents: events that the centre keeps for ever. Each is an alarm until a person has seen it.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Alarm;
 
 /// A fault in a node's log, or something that staff did at a node.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct IncidentRow {
     /// Identifies it when it is marked as seen. A fault that recurs gets a new id.
     pub id: String,
@@ -20,7 +20,8 @@ pub struct IncidentRow {
 }
 
 /// Incidents that a person has seen.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SeeIncidents {
     /// Ids that are unknown or were seen before are ignored.
     pub ids: Vec<String>,

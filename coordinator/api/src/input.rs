@@ -2,11 +2,11 @@
 
 use import::{ImportErrors, RowError};
 use protocol::wording::and_more;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A line of an input file that cannot be taken.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct InputError {
     /// The line, from 1; 0 for the file as a whole.
     pub line: u64,

@@ -1,7 +1,6 @@
 //! Corrected answer keys: what a correction would do, and what it did.
 
 use protocol::ids::{CandidateId, SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Decided, InputError};
@@ -10,7 +9,8 @@ use crate::{Decided, InputError};
 pub const CHANGES_NAMED_MAX: usize = 1_000;
 
 /// A corrected answer key.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyCorrected {
     /// The paper's version, such as `1v1`.
     pub paper: String,
@@ -40,7 +40,8 @@ pub struct KeyCorrected {
 }
 
 /// A sitting that must be scored again for a corrected key to count.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScoreAgain {
     /// The sitting's number.
     pub sitting: SittingId,
@@ -49,7 +50,8 @@ pub struct ScoreAgain {
 }
 
 /// What a correction would do; nothing was changed.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyPreview {
     /// The paper's version, such as `1v1`.
     pub paper: String,
@@ -68,7 +70,8 @@ pub struct KeyPreview {
 }
 
 /// What is right for an item before and after, in the question's own words.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyChange {
     /// `item 7`, or `section Physics`; by medium, `item 7, only in Urdu` or `item 7, except in Urdu`.
     pub what: String,
@@ -81,7 +84,8 @@ pub struct KeyChange {
 }
 
 /// Whose marks another key changes in a sitting, by the answers that the centre has.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyEffect {
     /// A sitting that uses the paper.
     pub sitting: SittingId,
@@ -104,7 +108,8 @@ pub struct KeyEffect {
 }
 
 /// A candidate's total before and after.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MarksChange {
     /// The number on the admit card.
     pub candidate: CandidateId,

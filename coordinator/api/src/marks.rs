@@ -1,11 +1,11 @@
 //! Manual marks as JSON.
 
 use protocol::ids::{ItemNo, SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// How far the marking of one item is.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MarkingRow {
     /// The item's number in the paper.
     pub item: ItemNo,
@@ -30,7 +30,8 @@ pub struct MarkingRow {
 }
 
 /// How a file of marks was taken.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MarksTaken {
     /// New ones, and changes of mind.
     pub taken: u64,
@@ -50,7 +51,8 @@ pub struct MarksTaken {
 }
 
 /// An item as it was asked in one sitting.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingItem {
     /// The sitting's number.
     pub sitting: SittingId,
@@ -59,7 +61,8 @@ pub struct SittingItem {
 }
 
 /// A mark that counts in place of another. Both are out of what the item is worth now.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ChangedMark {
     /// The item that the script answers.
     pub item: ItemNo,
@@ -72,7 +75,8 @@ pub struct ChangedMark {
 }
 
 /// What came of withdrawing a person's marks.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MarksWithdrawn {
     /// The name as the centre has it.
     pub marker: String,
@@ -85,7 +89,8 @@ pub struct MarksWithdrawn {
 }
 
 /// A question as plain text, for the people who mark it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MarkedQuestion {
     /// The question in each language of the paper, the main one first.
     pub question: Vec<String>,
@@ -96,7 +101,8 @@ pub struct MarkedQuestion {
 }
 
 /// How far two markers may differ for an item.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetTolerance {
     /// The item's number in the paper.
@@ -106,7 +112,8 @@ pub struct SetTolerance {
 }
 
 /// One answer for a marker, without its candidate.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScriptToMark {
     /// Names it when its mark is given.
     pub ticket: String,
@@ -125,7 +132,8 @@ pub struct ScriptToMark {
 }
 
 /// The mark for one answer.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewMark {
     /// As it came with the answer.

@@ -1,10 +1,10 @@
 //! Releases, withdrawals, shares and officers as JSON.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// What came of an approval.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Decided {
     /// The paper's version, where it is about one.
     pub paper: Option<String>,
@@ -20,7 +20,8 @@ pub struct Decided {
 }
 
 /// When a paper is to be released.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ScheduleRequest {
     /// The time of the release.
@@ -28,7 +29,8 @@ pub struct ScheduleRequest {
 }
 
 /// Why a paper is to be withdrawn.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WithdrawRequest {
     /// Why, as candidates are told.
@@ -36,7 +38,8 @@ pub struct WithdrawRequest {
 }
 
 /// Shares to be made.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MakeShares {
     /// For how many officers.
@@ -46,7 +49,8 @@ pub struct MakeShares {
 }
 
 /// One officer's share. A secret.
-#[derive(Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ShareRow {
     /// The share's number, from 1.
     pub number: u8,
@@ -61,7 +65,8 @@ impl std::fmt::Debug for ShareRow {
 }
 
 /// Shares that were made; none while the approval waits.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SharesMade {
     /// What came of the approval.
     pub decided: Decided,
@@ -70,7 +75,8 @@ pub struct SharesMade {
 }
 
 /// An officer to be added.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AddOfficer {
     /// It must differ from other officers' by more than capitals and blanks.
@@ -82,7 +88,8 @@ pub struct AddOfficer {
 }
 
 /// A person who may approve releases, or once could.
-#[derive(Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OfficerRow {
     /// As approvals and the audit log show it.
     pub name: String,

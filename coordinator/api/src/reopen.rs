@@ -1,10 +1,10 @@
 //! Opening an exam again from the centre.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// Which exam of a sitting.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Reopen {
     /// The number on the admit card.
@@ -17,7 +17,8 @@ pub struct Reopen {
 }
 
 /// What came of it.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReopenOrdered {
     /// The candidate's name, to check that the number was right.
     pub name: String,

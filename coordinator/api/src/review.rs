@@ -4,11 +4,11 @@ use protocol::{
     ids::{CandidateId, ItemNo, SittingId},
     response::Response,
 };
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// An item of one attempt that no rule can score.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReviewRow {
     /// Whose attempt it is.
     pub candidate: CandidateId,
@@ -25,7 +25,8 @@ pub struct ReviewRow {
 }
 
 /// One of the answers among which a person decides.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReviewAnswer {
     /// Names this answer in a decision. No other answer ever gets the same id.
     pub id: String,
@@ -42,7 +43,8 @@ pub struct ReviewAnswer {
 }
 
 /// A decision that was made.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DecisionRow {
     /// The id of the answer that counts.
     pub answer: String,
@@ -57,7 +59,8 @@ pub struct DecisionRow {
 }
 
 /// Decides an answer under review.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Decide {
     /// Whose attempt it is.
@@ -75,7 +78,8 @@ pub struct Decide {
 }
 
 /// Corrects names in the results of one sitting; at most 500 at once.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CorrectNames {
     /// Those who have no attempt in the sitting are skipped.
@@ -83,7 +87,8 @@ pub struct CorrectNames {
 }
 
 /// One candidate's right name. What is left out stays as it is.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NameCorrection {
     /// The number on the admit card.
@@ -100,7 +105,8 @@ pub struct NameCorrection {
 }
 
 /// A name and roll number as results show them.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ShownName {
     /// The name as it is shown.
     pub name: String,
@@ -109,7 +115,8 @@ pub struct ShownName {
 }
 
 /// One result that was to be renamed.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NameChange {
     /// The number on the admit card.
     pub candidate: CandidateId,
@@ -120,7 +127,8 @@ pub struct NameChange {
 }
 
 /// What a correction of names did.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NamesCorrected {
     /// Results that show another name or roll number now.
     pub corrected: Vec<NameChange>,
@@ -133,7 +141,8 @@ pub struct NamesCorrected {
 }
 
 /// A past sitting of some candidates whose name or roll number a roster changes.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PastSitting {
     /// It has closed or was scored.
     pub sitting: SittingId,

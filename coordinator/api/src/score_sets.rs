@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use papers::analysis::ItemReport;
 use protocol::ids::{CandidateId, ItemNo, SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::ScoreWarning;
 
 /// One set of scores of a sitting.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScoreSetRow {
     /// By which version of the answer key.
     pub key_version: u16,
@@ -31,7 +31,8 @@ pub struct ScoreSetRow {
 }
 
 /// A candidate whose score differs between two sets; one line of the NDJSON.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ChangedRow {
     /// The number on the admit card.
     pub candidate: CandidateId,
@@ -48,7 +49,8 @@ pub struct ChangedRow {
 }
 
 /// An item whose marks differ.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ChangedItem {
     /// The item's number in the paper.
     pub item: ItemNo,
@@ -59,7 +61,8 @@ pub struct ChangedItem {
 }
 
 /// The item analysis of a set of scores.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AnalysisRow {
     /// The sitting that was analysed.
     pub sitting: SittingId,

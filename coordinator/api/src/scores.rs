@@ -4,13 +4,13 @@ use protocol::{
     ids::{CandidateId, SittingId},
     needs::Needs,
 };
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{MarksChange, ScoreWarning};
 
 /// How a sitting is to be scored.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct ScoreRequest {
     /// Whether responses count that came after the deadline.
@@ -18,7 +18,8 @@ pub struct ScoreRequest {
 }
 
 /// What a scoring did.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Scored {
     /// The sitting that was scored.
     pub sitting: SittingId,
@@ -43,7 +44,8 @@ pub struct Scored {
 }
 
 /// One candidate's result in one set of scores.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ResultRow {
     /// The number on the admit card.
     pub candidate: CandidateId,
@@ -98,7 +100,8 @@ pub struct ResultRow {
 }
 
 /// One response of a merged attempt.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ResponseRow {
     /// The item's number in the paper.
     pub item: u16,
@@ -115,7 +118,8 @@ pub struct ResponseRow {
 }
 
 /// A submission that stands.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SubmissionRow {
     /// The id in the candidate's receipt, in hexadecimal digits.
     pub id: String,
@@ -130,7 +134,8 @@ pub struct SubmissionRow {
 }
 
 /// A merged attempt; one line of the NDJSON.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AttemptRow {
     /// The number on the admit card.
     pub candidate: CandidateId,
@@ -158,7 +163,8 @@ pub struct AttemptRow {
 }
 
 /// The reconciliation of a sitting.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Reconciliation {
     /// The sitting that was checked.
     pub sitting: SittingId,
@@ -175,7 +181,8 @@ pub struct Reconciliation {
 }
 
 /// One district of a reconciliation.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReconciledDistrict {
     /// The district's number, which never changes.
     pub id: u16,
@@ -204,7 +211,8 @@ pub struct ReconciledDistrict {
 }
 
 /// What does not fit for one candidate.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Difference {
     /// Whose; 0 for the district as a whole.
     pub candidate: u32,

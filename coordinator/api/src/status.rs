@@ -1,12 +1,12 @@
 //! The centre at a glance, as JSON.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Alarm;
 
 /// The centre at a glance.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Status {
     /// The id of the Raft leader; null during an election.
     pub leader: Option<u64>,
@@ -32,7 +32,8 @@ impl Status {
 }
 
 /// How far the candidates of a district are, in the sittings that closed less than 12 hours ago or have not closed.
-#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateCounts {
     /// All who are on the roster.
     pub registered: u64,
@@ -45,7 +46,8 @@ pub struct CandidateCounts {
 }
 
 /// How far the candidates of one sitting are. `not_begun`, `open` and `handed_in` add up to `expected`.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingCounts {
     /// Those whom the sitting is for.
     pub expected: u64,
@@ -70,7 +72,8 @@ impl std::ops::AddAssign for SittingCounts {
 }
 
 /// One sitting in one district.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingAttendance {
     /// Those who sit a reserve paper count under its original.
     pub sitting: u32,
@@ -83,7 +86,8 @@ pub struct SittingAttendance {
 }
 
 /// How a node or district is linked to the centre.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Wan {
     /// It reported within the last 10 seconds.
@@ -95,7 +99,8 @@ pub enum Wan {
 }
 
 /// A district at a glance.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictStatus {
     /// The number by which rosters and sittings refer to it.
     pub id: u16,
@@ -119,7 +124,8 @@ pub struct DistrictStatus {
 }
 
 /// A venue with its own nodes at a glance.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenueStatus {
     /// As it was imported.
     pub name: String,
@@ -141,7 +147,8 @@ impl DistrictStatus {
 }
 
 /// A node at a glance.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NodeStatus {
     /// Given by the centre, and never given twice.
     pub id: u32,
@@ -177,7 +184,8 @@ pub struct NodeStatus {
 }
 
 /// A coordinator, as the one that answers sees it.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CoordinatorRow {
     /// Its Raft id, which is never used again.
     pub id: u64,

@@ -1,6 +1,5 @@
 //! The end of an upgrade, and what operators' tools learn of the coordinators on the way.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// The header of each answer that says where the ops APIs of all coordinators are, with blanks between them.
@@ -10,7 +9,8 @@ pub const COORDINATORS_HEADER: &str = "pariksha-coordinators";
 pub const REMOVED: &str = "coordinator-removed";
 
 /// Whether the centre uses all that its version can do.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct UpgradeState {
     /// Whether it does. Until then every machine can go back to the version before.
     pub finished: bool,
@@ -22,7 +22,8 @@ pub struct UpgradeState {
 }
 
 /// A node in an upgrade.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct UpgradeNode {
     /// As the list of nodes has it.
     pub name: String,
@@ -31,7 +32,8 @@ pub struct UpgradeNode {
 }
 
 /// A coordinator in an upgrade.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct UpgradeRow {
     /// The coordinator's Raft id.
     pub id: u64,

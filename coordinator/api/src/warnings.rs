@@ -1,13 +1,13 @@
 //! What whoever reads a set of scores must know before relying on it.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// On every table and stream of scores: `sitting=kind` for each warning, with commas between. Absent if there is none.
 pub const WARNINGS_HEADER: &str = "pariksha-warnings";
 
 /// One warning about the scores of a sitting.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScoreWarning {
     /// What it is about, for programs.
     pub kind: WarningKind,
@@ -18,7 +18,8 @@ pub struct ScoreWarning {
 }
 
 /// What a warning is about. The first five make scores out of date.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum WarningKind {
     /// The answer key has a newer version.

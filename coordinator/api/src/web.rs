@@ -1,10 +1,10 @@
 //! Certificates that browsers trust.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// A node, what it asks for, and what it has.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct WebRow {
     /// The name of the node that needs the certificate.
     pub node: String,
@@ -19,7 +19,8 @@ pub struct WebRow {
 }
 
 /// A certificate for a node.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WebChain {
     /// The node's certificate and those above it, PEM.

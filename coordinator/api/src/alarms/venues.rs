@@ -1,7 +1,6 @@
 //! Trouble at venues that have their own nodes. There may be hundreds at once, so one alarm stands for all of a district with one cause.
 
 use protocol::wording::first_few;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Severity;
@@ -10,7 +9,8 @@ use super::Severity;
 const NAMED_MAX: usize = 3;
 
 /// What is wrong at a venue, the most urgent first. All but the last two concern a sitting that is open, or opens within 30 minutes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum VenueCause {
     /// No node has joined, or each that is heard lacks the paper.
@@ -36,7 +36,8 @@ pub enum VenueCause {
 }
 
 /// One venue among those of an alarm.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct TroubledVenue {
     /// As it was imported.
     pub name: String,

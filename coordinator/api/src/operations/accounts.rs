@@ -3,7 +3,6 @@
 use std::{collections::BTreeSet, fmt};
 
 use protocol::role::Role;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Decided, operation::operations};
@@ -74,7 +73,8 @@ operations! {
 }
 
 /// A password, code or token. It is never written to a log.
-#[derive(Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(transparent)]
 pub struct Secret(pub String);
 
@@ -85,7 +85,8 @@ impl fmt::Debug for Secret {
 }
 
 /// What a person signs in with.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SignInForm {
     /// As the person chose it.
@@ -95,7 +96,8 @@ pub struct SignInForm {
 }
 
 /// What activates an account.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Activation {
     /// All parts of the invitation, in any order. An officer who was added by a secret gives that secret.
@@ -107,7 +109,8 @@ pub struct Activation {
 }
 
 /// A password and its successor.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPassword {
     /// The one that holds now.
@@ -117,7 +120,8 @@ pub struct NewPassword {
 }
 
 /// How far a sign-in has come.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SignedIn {
     /// Null while an officer's code is missing.
     pub session: Option<Session>,
@@ -126,7 +130,8 @@ pub struct SignedIn {
 }
 
 /// A person's session, which every coordinator accepts.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Session {
     /// To be sent as a bearer token.
     pub token: Secret,
@@ -137,7 +142,8 @@ pub struct Session {
 }
 
 /// Who an account or token stands for, and what it may do.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Profile {
     /// At most 64 bytes. It stands in the audit log, and cannot be changed.
     pub name: String,
@@ -152,7 +158,8 @@ pub struct Profile {
 }
 
 /// What changes of a profile. What is left out stays.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ProfileEdit {
     /// Empty for none.
@@ -164,7 +171,8 @@ pub struct ProfileEdit {
 }
 
 /// An account or a named token.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AccountRow {
     /// With its districts by name.
     #[serde(flatten)]
@@ -178,7 +186,8 @@ pub struct AccountRow {
 }
 
 /// Whom the centre takes the caller for.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CallerRow {
     /// The operators' token is called `ops`.
     #[serde(flatten)]
@@ -188,7 +197,8 @@ pub struct CallerRow {
 }
 
 /// What one officer tells an invited person.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct InvitationPart {
     /// The name under which they activate the account.
     pub account: String,
@@ -201,7 +211,8 @@ pub struct InvitationPart {
 }
 
 /// A named token to be added.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewToken {
     /// Even with the role `officer`, a token approves nothing.
@@ -211,7 +222,8 @@ pub struct NewToken {
 }
 
 /// The wanted state of strict mode.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Strict {
     /// Switching it on needs two officers with activated accounts.

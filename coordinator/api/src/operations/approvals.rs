@@ -1,6 +1,5 @@
 //! Requests of one officer that wait for a second.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -34,7 +33,8 @@ operations! {
 }
 
 /// Why somebody does something.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Reason {
     /// One line of at most 390 bytes.
@@ -42,7 +42,8 @@ pub struct Reason {
 }
 
 /// What one officer has asked for, with everything that the second agrees to.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PendingRequest {
     /// Names this request alone. Asking for the same again gives another id.
     pub id: String,

@@ -7,7 +7,6 @@ use protocol::{
     needs::Needs,
     record::SubmittedBy,
 };
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -52,7 +51,8 @@ operations! {
 }
 
 /// The result of a search.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidatesFound {
     /// At most 50: matches of number or roll number first, then of the name as typed, then of names that sound alike.
     pub candidates: Vec<CandidateRow>,
@@ -61,7 +61,8 @@ pub struct CandidatesFound {
 }
 
 /// Who has a candidate number, or had it last.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateRow {
     /// The number on the admit card.
     pub number: CandidateId,
@@ -78,7 +79,8 @@ pub struct CandidateRow {
 }
 
 /// What the centre knows of one candidate.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateRecord {
     /// As a search gives them.
     #[serde(flatten)]
@@ -119,7 +121,8 @@ fn yes() -> bool {
 }
 
 /// One candidate in one sitting.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateExam {
     /// As the list of sittings numbers it.
     pub sitting: SittingId,
@@ -159,7 +162,7 @@ pub struct CandidateExam {
     /// Their time by its parts: `duration_ms`, plus `roster_ms`, `entitled_ms`, `lost_ms`, `board_ms` and `late_start_ms`, less `cut_ms`.
     /// Null unless they began or still can.
     #[serde(default)]
-    #[schemars(with = "Option<std::collections::BTreeMap<String, u32>>")]
+    #[cfg_attr(test, schemars(with = "Option<std::collections::BTreeMap<String, u32>>"))]
     pub time: Option<TimeParts>,
     /// Null unless they began although marked absent, or were marked present and never began.
     #[serde(default)]
@@ -170,7 +173,8 @@ pub struct CandidateExam {
 }
 
 /// How far a candidate is in a sitting.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum ExamStatus {
     /// They can still begin, now or later.
@@ -193,7 +197,8 @@ pub enum ExamStatus {
 }
 
 /// One step of a candidate's exam.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamEvent {
     /// By the clock of the node that recorded it.
     pub at: i64,
@@ -203,7 +208,8 @@ pub struct ExamEvent {
 }
 
 /// The steps of an exam that have a time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum ExamEventKind {
     /// Only the first sign-in is listed.

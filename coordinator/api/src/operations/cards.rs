@@ -5,7 +5,6 @@ use std::{collections::BTreeMap, fmt};
 
 use papers::cards::AdmitCard;
 use protocol::ids::{CandidateId, SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::operation::operations;
@@ -34,7 +33,8 @@ operations! {
 }
 
 /// Whose cards are wanted: the people of some exams, or those of one sitting.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
 pub struct CardSelection {
     /// The exams' names. Somebody who is in several gets one card.
@@ -50,7 +50,8 @@ pub struct CardSelection {
 }
 
 /// Who gets a card.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CardPlan {
     /// By district and venue. Everybody stands once, at the venue of their earliest selected exam.
     pub venues: Vec<VenueCards>,
@@ -59,7 +60,8 @@ pub struct CardPlan {
 }
 
 /// The people of one venue.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenueCards {
     /// The district's name.
     pub district: String,
@@ -73,7 +75,8 @@ pub struct VenueCards {
 }
 
 /// Some people of a plan.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CardsWanted {
     /// As in the selection.
@@ -83,7 +86,8 @@ pub struct CardsWanted {
 }
 
 /// The access codes that the caller has of one person.
-#[derive(Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CardCodes {
     /// The number of the candidate whose card it is.
@@ -93,7 +97,8 @@ pub struct CardCodes {
 }
 
 /// One person's card as the centre knows it now.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CardRow {
     /// Without the access code, and with an address to sign in at only where a venue has its own nodes. It has no exams if they have nothing to sit.
     pub card: AdmitCard,
@@ -106,7 +111,8 @@ pub struct CardRow {
 }
 
 /// A card that was made.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CardMade {
     /// The number of the candidate whose card it is.

@@ -8,7 +8,6 @@ use protocol::{
     ids::{CandidateId, SittingId},
     wording::and_more,
 };
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Decided, operation::operations};
@@ -42,7 +41,8 @@ operations! {
 }
 
 /// One page of cases.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaseList {
     /// How many are open, on all pages.
     pub open: u64,
@@ -55,7 +55,8 @@ pub struct CaseList {
 }
 
 /// One thing for the board to decide on.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Case {
     /// Such as `7-2-5e1ca07b33d0`.
     pub id: String,
@@ -90,7 +91,8 @@ pub struct Case {
 }
 
 /// What a case is about: what the halls report, the gravest first, then the leads, and last the leaves.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum CaseKind {
     /// A written report with witnesses.
@@ -121,7 +123,8 @@ pub enum CaseKind {
 }
 
 /// What a report of unfair means says beside what happened.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaseReport {
     /// What was found or taken from the candidate.
     pub found: String,
@@ -134,7 +137,8 @@ pub struct CaseReport {
 }
 
 /// A candidate of a case.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CasePerson {
     /// The number on the admit card.
     pub number: CandidateId,
@@ -147,7 +151,8 @@ pub struct CasePerson {
 }
 
 /// What the board did about a case. Of several candidates, it is what happened to the first.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaseDecision {
     /// What came of it.
     pub outcome: CaseOutcome,
@@ -162,7 +167,8 @@ pub struct CaseDecision {
 }
 
 /// How a case ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum CaseOutcome {
     /// A resit names them, and is not cancelled.
@@ -181,7 +187,8 @@ pub enum CaseOutcome {
 }
 
 /// Cases from which nothing follows.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Dismissal {
     /// The ids of at most 200 open cases.
@@ -191,7 +198,8 @@ pub struct Dismissal {
 }
 
 /// How many cases of one kind are open in one sitting and district.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OpenCases {
     /// For a reserve, its original.
     pub sitting: SittingId,

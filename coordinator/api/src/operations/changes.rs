@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::ids::{CandidateId, ItemNo, SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::sittings::{DistrictTerms, SittingRow};
@@ -40,7 +39,8 @@ operations! {
 }
 
 /// A change to a sitting.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeRequest {
     /// What happens to the sitting.
@@ -58,7 +58,8 @@ pub struct ChangeRequest {
 }
 
 /// What the board can do to a sitting.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Change {
     /// Moves the whole window, before it opens. A scheduled release moves with the paper's first opening.
@@ -96,7 +97,8 @@ pub enum Change {
 }
 
 /// A resit to be planned. It has the original's duration.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResitRequest {
     /// Each must be a candidate of the original.
@@ -121,7 +123,8 @@ pub struct ResitRequest {
 }
 
 /// What a change or a resit would do now. Counts are of what the nodes have delivered.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Preview {
     /// The request in words.
     pub what: String,
@@ -153,7 +156,8 @@ impl Preview {
 }
 
 /// A sitting and its candidates in one district, or at one exam centre. A district's counts include its exam centres.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictState {
     /// Its times and paper there.
     #[serde(flatten)]
@@ -167,7 +171,8 @@ pub struct DistrictState {
 }
 
 /// Something that does not forbid a change.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PreviewWarning {
     /// What it is about, for programs.
     pub kind: PreviewWarningKind,
@@ -176,7 +181,8 @@ pub struct PreviewWarning {
 }
 
 /// What a preview warns of.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum PreviewWarningKind {
     /// Another sitting needs the same candidates or halls then.
@@ -207,7 +213,8 @@ pub enum PreviewWarningKind {
 }
 
 /// A sitting with all that happened to it.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingDetail {
     /// For a reserve, this is its original.
     pub sitting: SittingRow,
@@ -225,7 +232,8 @@ pub struct SittingDetail {
 }
 
 /// One approved change.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RevisionRow {
     /// When it took effect.
     pub at: i64,
@@ -238,7 +246,8 @@ pub struct RevisionRow {
 }
 
 /// A notice, and whom it reached.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NoticeRow {
     /// When it was sent.
     pub at: i64,
@@ -253,7 +262,8 @@ pub struct NoticeRow {
 }
 
 /// What to read out to one district, or to one exam centre.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct TelephoneCode {
     /// No other district's nodes accept it.
     pub district: String,

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use protocol::ids::{CandidateId, SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Decided, Download, NamedCandidates, Upload, operation::operations};
@@ -60,7 +59,8 @@ operations! {
 }
 
 /// Shows that the officer is at the screen now.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Confirmation {
     /// The code that their app shows. An officer without an account, and the operators' token, have none.
@@ -68,7 +68,8 @@ pub struct Confirmation {
 }
 
 /// What a closing would find now.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ClosingPreview {
     /// Why it is not possible now; null if it is.
     pub refusal: Option<String>,
@@ -94,7 +95,8 @@ pub struct ClosingPreview {
 }
 
 /// A node that is not heard, or has not delivered everything.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MissingNode {
     /// The node's name.
     pub node: String,
@@ -107,7 +109,8 @@ pub struct MissingNode {
 }
 
 /// A closing or an exception.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct EditionRow {
     /// From 1 within the exam.
     pub number: u32,
@@ -138,7 +141,8 @@ pub struct EditionRow {
 }
 
 /// How far an edition is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum EditionStage {
     /// The centre is writing its sheets.
@@ -150,7 +154,8 @@ pub enum EditionStage {
 }
 
 /// What is kept of a closed exam and does not count.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Arrivals {
     /// What was recorded before the closing, and delivered after it. An exception for the district admits it.
     pub districts: Vec<DistrictArrival>,
@@ -161,7 +166,8 @@ pub struct Arrivals {
 }
 
 /// Logs of one district that arrived after the closing.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictArrival {
     /// The district's name.
     pub district: String,
@@ -172,7 +178,8 @@ pub struct DistrictArrival {
 }
 
 /// One attempt that went on after the closing.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AttemptArrival {
     /// Whose attempt it is.
     pub candidate: CandidateId,
@@ -191,7 +198,8 @@ pub struct AttemptArrival {
 }
 
 /// An exception to be admitted.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewException {
     /// What counts from then on.
@@ -201,7 +209,8 @@ pub struct NewException {
 }
 
 /// What an exception admits.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Admit {
     /// What the nodes of this district, by name or number, recorded until the closing.
@@ -215,7 +224,8 @@ pub enum Admit {
 }
 
 /// What is null stays as it is.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewDetails {
     /// Whose details change.
@@ -239,7 +249,8 @@ pub struct NewDetails {
 }
 
 /// What an exception would do. It says nothing of right and wrong.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExceptionPreview {
     /// What it admits, in English.
     pub what: String,
@@ -250,7 +261,8 @@ pub struct ExceptionPreview {
 }
 
 /// How one sheet would change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SheetChange {
     /// Whose sheet it is.
     pub candidate: CandidateId,
@@ -261,7 +273,8 @@ pub struct SheetChange {
 }
 
 /// Sittings by batch for an exam to adopt.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Adoption {
     /// The numbers of the sittings; those that belong with them are added.

@@ -1,7 +1,6 @@
 //! Districts and their candidates.
 
 use protocol::{choices::Electives, needs::Needs};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::candidates::CandidateRow;
@@ -59,7 +58,8 @@ operations! {
 }
 
 /// What a district is to be called.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DistrictName {
     /// Its name, unique in the state.
@@ -67,7 +67,8 @@ pub struct DistrictName {
 }
 
 /// A district, with how many candidates and nodes it has.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictRow {
     /// Given by the centre, from 1. It never changes.
     pub id: u16,
@@ -90,7 +91,8 @@ impl DistrictRow {
 }
 
 /// One candidate of a roster upload.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RosterEntry {
     /// The number on the admit card.
@@ -135,7 +137,8 @@ pub struct RosterEntry {
 }
 
 /// A chunk of a roster, at most 500 candidates; taken whole or not at all.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RosterChunk {
     /// What an entry leaves out of a registered candidate stays.
@@ -143,7 +146,8 @@ pub struct RosterChunk {
 }
 
 /// What stands against importing a chunk.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RosterChecked {
     /// `line` is the place in the chunk, from 1.
     pub errors: Vec<InputError>,
@@ -160,7 +164,8 @@ pub struct RosterChecked {
 }
 
 /// What became of a chunk.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RosterTaken {
     /// How many entries were taken; 0 in a preview.
     pub imported: u64,
@@ -173,7 +178,8 @@ pub struct RosterTaken {
 }
 
 /// A page of the registered candidates, by number.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Registered {
     /// At most 5,000; never with an access code.
     pub candidates: Vec<RosterEntry>,

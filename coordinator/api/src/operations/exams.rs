@@ -2,7 +2,6 @@
 
 use exams::allot::Reason;
 use protocol::{choices::Electives, ids::SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Download, NamedCandidates, SittingRow, operation::operations};
@@ -63,7 +62,8 @@ operations! {
 }
 
 /// An exam to be created.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewExam {
     /// Such as `tet-1`: 1 to 40 small letters, digits, `-`, `_` and `.`. It never changes.
@@ -77,7 +77,8 @@ pub struct NewExam {
 }
 
 /// What is null stays as it is.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ExamChange {
     /// What candidates see it called.
@@ -92,7 +93,8 @@ pub struct ExamChange {
 }
 
 /// The settings with which Safe Exam Browser opens one node's exam page. The other nodes of that exam centre or district take them too.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SebFile {
     /// The district's name.
     pub district: String,
@@ -111,7 +113,8 @@ pub struct SebFile {
 }
 
 /// What people register for, and get one result in.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamRow {
     /// By what commands name it.
     pub name: String,
@@ -139,7 +142,8 @@ pub struct ExamRow {
 }
 
 /// The first thing that an exam lacks.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum ExamStep {
     /// Nobody is registered.
@@ -169,7 +173,8 @@ pub enum ExamStep {
 }
 
 /// One exam, with what takes a walk over its registrations.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamDetail {
     /// As the list of exams has it.
     #[serde(flatten)]
@@ -187,7 +192,8 @@ pub struct ExamDetail {
 }
 
 /// Something that is wrong for some of an exam's candidates.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamProblem {
     /// The kind of problem, for programs that must not parse `what`.
     pub kind: ExamProblemKind,
@@ -198,7 +204,8 @@ pub struct ExamProblem {
 }
 
 /// The kinds of [`ExamProblem`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum ExamProblemKind {
     /// They cannot sit: they have no district, or no sitting there that takes place.
@@ -227,7 +234,8 @@ pub enum ExamProblemKind {
 }
 
 /// How full a venue is in one sitting.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenueFill {
     /// The district's name.
     pub district: String,
@@ -244,7 +252,8 @@ pub struct VenueFill {
 }
 
 /// The officer's part in a draw.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Draw {
     /// The same seed, registrations, sittings and venues give the same seats.
@@ -254,7 +263,8 @@ pub struct Draw {
 }
 
 /// A draw that was made.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DrawRow {
     /// What it was made with.
     pub seed: u64,
@@ -267,7 +277,8 @@ pub struct DrawRow {
 }
 
 /// What a draw gives.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Allotment {
     /// What it is made with.
     pub seed: u64,
@@ -288,7 +299,8 @@ pub struct Allotment {
 }
 
 /// Candidates who have no seat, for one reason and in one place.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct UnseatedGroup {
     /// Why they have no seat, for programs that must not parse `why`.
     pub reason: Reason,
@@ -301,7 +313,8 @@ pub struct UnseatedGroup {
 }
 
 /// Whose seats are taken back. Without a district and a venue: everybody's.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Unseat {
     /// Only those of this district, by name or number.
@@ -311,7 +324,8 @@ pub struct Unseat {
 }
 
 /// What came of taking seats back.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Unseated {
     /// How many have no seat now.
     pub unseated: u64,

@@ -6,7 +6,6 @@ use protocol::{
     hall::Hall,
     ids::{CandidateId, SittingId},
 };
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Download, operation::operations};
@@ -38,7 +37,8 @@ operations! {
 }
 
 /// Which code is replaced, and why.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewHallCode {
     /// As its sheet has it, such as `Modern College, Hall 3`. Its own name is enough if no other hall has that. Empty for those without a hall.
@@ -51,7 +51,8 @@ pub struct NewHallCode {
 }
 
 /// What the board should look at in a sitting's attendance, as far as the nodes have delivered.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Attendance {
     /// How many began without being marked present. A hall that marks nobody is left out.
     pub unchecked_count: u64,
@@ -64,7 +65,8 @@ pub struct Attendance {
 }
 
 /// A candidate and where they sat, after the hall's corrections.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AttendanceRow {
     /// The number on the admit card.
     pub number: CandidateId,
@@ -81,7 +83,8 @@ pub struct AttendanceRow {
 }
 
 /// What a hall corrected of one registration.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CorrectionRow {
     /// Whose it is.
     #[serde(flatten)]
@@ -93,7 +96,8 @@ pub struct CorrectionRow {
 }
 
 /// One thing that happened to a candidate in the hall.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallEntry {
     /// By the clock of the node that recorded it.
     pub at: i64,
@@ -102,7 +106,8 @@ pub struct HallEntry {
 }
 
 /// How a hall's mark and a candidate's exam disagree.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Door {
     /// They began, and are marked absent.
@@ -128,7 +133,8 @@ impl fmt::Display for Door {
 }
 
 /// The sheets that were asked for.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallSheets {
     /// By district, day and hall.
     pub sheets: Vec<HallSheet>,
@@ -137,7 +143,8 @@ pub struct HallSheets {
 }
 
 /// What an invigilator needs in one hall on one day.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallSheet {
     /// The district's name.
     pub district: String,
@@ -158,7 +165,8 @@ pub struct HallSheet {
 }
 
 /// A sitting in one hall.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallExam {
     /// The title of the sitting.
     pub title: String,
@@ -169,7 +177,8 @@ pub struct HallExam {
 }
 
 /// What one hall has reported for a sitting.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallReport {
     /// Centre and hall, by the present roster and the halls' corrections. Empty for those who have neither.
     pub name: String,

@@ -1,6 +1,5 @@
 //! The nodes' logs, and proofs made from them. `{log}` is `<node>-<incarnation>`.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -54,7 +53,8 @@ operations! {
 }
 
 /// A log as the centre holds it.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct LogRow {
     /// The log's id, `<node>-<incarnation>`.
     pub log: String,
@@ -79,7 +79,8 @@ pub struct LogRow {
 }
 
 /// A frame of another history than the one that is held, kept as evidence.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ForkRow {
     /// When it came, in milliseconds since 1970 (UTC).
     pub at: i64,
@@ -96,9 +97,10 @@ pub struct ForkRow {
 }
 
 /// A frame's bytes, as hexadecimal digits in JSON.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(try_from = "String", into = "String")]
-#[schemars(with = "String")]
+#[cfg_attr(test, schemars(with = "String"))]
 pub struct FrameHex(pub Vec<u8>);
 
 impl From<FrameHex> for String {

@@ -1,7 +1,6 @@
 //! Nodes and coordinators: joining, leaving, certificates, upgrades.
 
 use protocol::{ids::CoordinatorId, wire::renewal::RenewalRequest};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -92,7 +91,8 @@ operations! {
 }
 
 /// A join token to be made for a node.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MakeNodeToken {
     /// The node's name, e.g. `mumbai-1`.
@@ -102,7 +102,8 @@ pub struct MakeNodeToken {
 }
 
 /// Which exam centres get their own nodes.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct VenuesToInvite {
     /// Their district, by name or number.
@@ -118,7 +119,8 @@ pub struct VenuesToInvite {
 }
 
 /// What one machine of an exam centre needs to join. Whoever has it can join as that node.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NodeInvitation {
     /// The id that the node will have.
     pub id: u32,
@@ -139,7 +141,8 @@ pub struct NodeInvitation {
 }
 
 /// A one-time join token. Shown once: the centre keeps only a hash of its secret.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct JoinTokenMade {
     /// What the newcomer's `join` command takes.
     pub token: String,
@@ -150,7 +153,8 @@ pub struct JoinTokenMade {
 }
 
 /// A node. Its addresses are empty until it has joined.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NodeRow {
     /// Given by the centre, and never used again.
     pub id: u32,

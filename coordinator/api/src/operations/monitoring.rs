@@ -1,7 +1,6 @@
 //! How the system is doing.
 
 use protocol::time::Instant;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use upkeep::RestartBlocker;
 
@@ -42,7 +41,8 @@ operations! {
 }
 
 /// Whether a coordinator can serve requests.
-#[derive(Debug, Clone, JsonSchema)]
+#[derive(Debug, Clone)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Readiness {
     /// It knows its cluster and a leader.
     pub ready: bool,
@@ -70,7 +70,8 @@ impl Output for Readiness {
 }
 
 /// A coordinator and its centre, without personal data. The command that reads it may be of the next version.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HostStatus {
     /// The coordinator that answers.
     pub id: u64,
@@ -84,6 +85,6 @@ pub struct HostStatus {
     pub centre: Status,
     /// Why this coordinator should not restart now.
     #[serde(rename = "hindrances")]
-    #[schemars(with = "Vec<serde_json::Value>")]
+    #[cfg_attr(test, schemars(with = "Vec<serde_json::Value>"))]
     pub restart_blockers: Vec<RestartBlocker>,
 }

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 pub use exams::portal::{Evidence, EvidenceKind, Ground, KeyRemedy, QuestionAnswer, ResultAnswer};
 use papers::analysis::ItemReport;
 use protocol::ids::{CandidateId, ItemNo, SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Document, Upload, operation::operations};
@@ -73,7 +72,8 @@ operations! {
 }
 
 /// All objections to one question of one paper.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectedQuestion {
     /// Such as `1v1`.
     pub paper: String,
@@ -94,7 +94,8 @@ pub struct ObjectedQuestion {
 }
 
 /// A question in one language.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct QuestionText {
     /// The language's code.
     pub language: String,
@@ -105,7 +106,8 @@ pub struct QuestionText {
 }
 
 /// The objections to one question from one medium.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MediumObjections {
     /// The code of a language; empty for those who chose none.
     pub medium: String,
@@ -120,7 +122,8 @@ pub struct MediumObjections {
 }
 
 /// An answer to the objections to a question, and what it does to the key.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct GivenAnswer {
     /// As it was given, with the codes of its mediums.
     pub answer: QuestionAnswer,
@@ -135,7 +138,8 @@ pub struct GivenAnswer {
 }
 
 /// Up to [`OBJECTIONS_PER_PAGE`] objections.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectionPage {
     /// In all pages.
     pub total: u32,
@@ -144,7 +148,8 @@ pub struct ObjectionPage {
 }
 
 /// One objection. Its text is a stranger's: show it as text.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectionRow {
     /// Null in the list of one question.
     pub candidate: Option<CandidateId>,
@@ -175,7 +180,8 @@ pub struct ObjectionRow {
 }
 
 /// What came of some encrypted lists.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ObjectionsImported {
     /// Objections that the centre lacked, or had in an older version.
     pub new: u32,

@@ -3,7 +3,6 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use protocol::{hall::TimeParts, ids::SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -38,7 +37,8 @@ operations! {
 }
 
 /// The exam day at one moment.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Overview {
     /// When it was computed.
     pub at: i64,
@@ -86,7 +86,8 @@ impl Overview {
 }
 
 /// An alarm that somebody must deal with.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Problem {
     /// Made of its kind and place, so it is the same at every coordinator.
     pub id: String,
@@ -97,7 +98,8 @@ pub struct Problem {
 }
 
 /// A sitting and its course.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Progress {
     /// For the role `district`, it has no `notices` and no `named`.
     pub detail: SittingDetail,
@@ -109,7 +111,8 @@ pub struct Progress {
 }
 
 /// A candidate whose exam was disturbed, as far as the nodes' records tell.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Troubled {
     /// As a search gives them.
     pub candidate: CandidateRow,
@@ -126,6 +129,6 @@ pub struct Troubled {
     pub devices: usize,
     /// Their time by its parts, as a candidate's record has it. Null unless they began.
     #[serde(default)]
-    #[schemars(with = "Option<std::collections::BTreeMap<String, u32>>")]
+    #[cfg_attr(test, schemars(with = "Option<std::collections::BTreeMap<String, u32>>"))]
     pub time: Option<TimeParts>,
 }

@@ -1,6 +1,5 @@
 //! Papers, their answer keys, and the officers who release them. `{paper}` is a paper's version, such as `1v1`.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -99,7 +98,8 @@ operations! {
 }
 
 /// A paper's published version.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PaperRow {
     /// As commands name it, `1v1`.
     pub paper: String,
@@ -124,7 +124,8 @@ pub struct PaperRow {
 }
 
 /// How a sealed paper differs from a file of questions.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PaperCompared {
     /// The paper's version, such as `1v1`.
     pub paper: String,
@@ -136,7 +137,8 @@ pub struct PaperCompared {
 }
 
 /// A paper that was imported, with the findings about its file.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PaperImported {
     /// The paper as the list shows it.
     #[serde(flatten)]

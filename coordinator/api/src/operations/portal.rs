@@ -5,7 +5,6 @@
 use std::collections::BTreeMap;
 
 use exams::Stage;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Download, operation::operations};
@@ -54,7 +53,8 @@ operations! {
 }
 
 /// A portal as an engineer describes it.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPortal {
     /// Where candidates and the centre reach it, such as `https://results.example.org`. Certificates print it, so it must last. Only a
@@ -72,7 +72,8 @@ pub struct NewPortal {
 }
 
 /// Names a portal.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PortalAddress {
     /// As it was invited.
@@ -80,7 +81,8 @@ pub struct PortalAddress {
 }
 
 /// What `pariksha-portal setup` asks for.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PortalInvitation {
     /// The portal's address in its normal form.
     pub url: String,
@@ -91,7 +93,8 @@ pub struct PortalInvitation {
 }
 
 /// A portal, and what it said just now.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PortalRow {
     /// Identifies it.
     pub url: String,
@@ -112,7 +115,8 @@ pub struct PortalRow {
 }
 
 /// A file that every portal should have.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PortalFile {
     /// Such as `tet-1.3.portal`.
     pub name: String,
@@ -125,7 +129,8 @@ pub struct PortalFile {
 }
 
 /// One file at one portal.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PortalFileRow {
     /// With the centre's revision, or with the portal's if the centre lacks the file.
     pub file: PortalFile,
@@ -134,7 +139,8 @@ pub struct PortalFileRow {
 }
 
 /// Whether a portal has a file.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum PortalFileState {
     /// It has checked and installed it.
@@ -148,7 +154,8 @@ pub enum PortalFileState {
 }
 
 /// The times of a publication as an officer sets them.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewTiming {
     /// Null keeps the time that it has, and otherwise means now. A past time means now too.
@@ -160,7 +167,8 @@ pub struct NewTiming {
 }
 
 /// The times that were set.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Scheduled {
     /// When the portals begin to show it.
     pub live_at: i64,
@@ -171,7 +179,8 @@ pub struct Scheduled {
 }
 
 /// A publication, as far as the portals are concerned.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScheduledPublication {
     /// From 1 within the exam.
     pub number: u32,
@@ -188,7 +197,8 @@ pub struct ScheduledPublication {
 }
 
 /// A notice as an officer writes it.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewNotice {
     /// Plain text of up to 2,000 characters, by language: `mr`, `hi`, `en` or `ur`. Empty ones are left out, and one is enough.
@@ -196,7 +206,8 @@ pub struct NewNotice {
 }
 
 /// A notice on the portals.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NoticeRow {
     /// When it was posted, which also identifies it.
     pub id: i64,

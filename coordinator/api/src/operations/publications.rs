@@ -2,7 +2,6 @@
 
 pub use exams::Stage;
 use protocol::ids::CandidateId;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::results::{Counts, ResultDifference, Summary};
@@ -41,7 +40,8 @@ operations! {
 }
 
 /// A publication as an officer asks for it.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPublication {
     /// What it declares.
@@ -55,7 +55,8 @@ pub struct NewPublication {
 }
 
 /// What a publication would declare.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PublicationPreview {
     /// The number that it would get.
     pub number: u32,
@@ -76,7 +77,8 @@ pub struct PublicationPreview {
 }
 
 /// A publication that two officers approved.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PublicationRow {
     /// From 1 within the exam.
     pub number: u32,

@@ -2,7 +2,6 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::operation::operations;
@@ -17,7 +16,8 @@ operations! {
 }
 
 /// The venues in which candidates of a coming sitting are seated. Until seats are given, or a sitting is planned, all venues count.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReadinessReport {
     /// When it was computed.
     pub at: i64,
@@ -30,7 +30,8 @@ pub struct ReadinessReport {
 }
 
 /// One district's venues.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictReadiness {
     /// As the list of districts has it.
     pub name: String,
@@ -45,7 +46,8 @@ pub struct DistrictReadiness {
 }
 
 /// Somebody to call.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Contact {
     /// The name of their account.
     pub name: String,
@@ -54,7 +56,8 @@ pub struct Contact {
 }
 
 /// One group of nodes.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SiteReadiness {
     /// The name of their venue; null for the district's own.
     pub venue: Option<String>,
@@ -68,7 +71,8 @@ pub struct SiteReadiness {
 }
 
 /// What a group of nodes can lack, in the order in which it is put right.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Gap {
     /// Candidates depend on the district's own nodes, and none was invited.

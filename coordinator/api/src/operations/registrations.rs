@@ -7,7 +7,6 @@ use protocol::{
     ids::{CandidateId, SittingId},
     needs::Needs,
 };
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Concerned, operation::operations};
@@ -42,7 +41,8 @@ operations! {
 }
 
 /// Some rows of a list.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RegistrationChunk {
     /// The rows of one request, at most 500. Send a longer list in several.
@@ -50,7 +50,8 @@ pub struct RegistrationChunk {
 }
 
 /// One person in one exam, as a list names them.
-#[derive(Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RegistrationEntry {
     /// May be left out where the application number is known. A check needs none for a new person either.
@@ -62,7 +63,8 @@ pub struct RegistrationEntry {
 }
 
 /// What importing one entry would do.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts about one entry")]
 pub struct EntryChecked {
     /// The number that the entry gave, or that its application number has. Null for a new person without one.
@@ -94,7 +96,8 @@ pub struct EntryChecked {
 }
 
 /// One field of a registration, as text.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FieldChange {
     /// Such as `name` or `seat`.
     pub field: String,
@@ -105,7 +108,8 @@ pub struct FieldChange {
 }
 
 /// What became of a chunk.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RegistrationsTaken {
     /// New in this exam.
     pub added: u64,
@@ -118,7 +122,8 @@ pub struct RegistrationsTaken {
 }
 
 /// A correction of one candidate.
-#[derive(Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Correction {
     /// Left out: each exam of theirs that is not over, or else their newest. A sitting, a seat and electives are of one exam.
@@ -133,7 +138,8 @@ pub struct Correction {
 }
 
 /// What a correction did, or would do.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Corrected {
     /// By the name of each exam that it is about.
     pub changes: Vec<(String, Vec<FieldChange>)>,
@@ -146,7 +152,8 @@ pub struct Corrected {
 }
 
 /// One person in one exam. Each text is empty for none.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RegistrationRow {
     /// The exam's short name, such as `tet-1`.
     pub exam: String,
@@ -201,7 +208,8 @@ impl std::fmt::Debug for Correction {
 }
 
 /// Why a candidate is off the roster.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Removal {
     /// When they were removed.
     pub at: i64,

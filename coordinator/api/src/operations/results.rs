@@ -9,7 +9,6 @@ pub use results::{
     OutOf, PaperGroup, Points, Rules, Status,
     summary::{Counts, PassMark, Summary},
 };
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Decided, Download, operation::operations};
@@ -85,7 +84,8 @@ operations! {
 }
 
 /// One version of an exam's rules.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RulesRow {
     /// All of them, and not only what changed.
     pub rules: Rules,
@@ -96,7 +96,8 @@ pub struct RulesRow {
 }
 
 /// What rules would do. Until the exam is closed it has only `before`, `after` and the warnings about categories.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RulesPreview {
     /// The rules that count now, on one line in English.
     pub before: String,
@@ -111,7 +112,8 @@ pub struct RulesPreview {
 }
 
 /// How one result differs from another.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ResultDifference {
     /// The counts of the earlier one.
     pub before: Counts,
@@ -128,7 +130,8 @@ pub struct ResultDifference {
 }
 
 /// One candidate's status before and after.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct StatusChange {
     /// The number on the admit card.
     pub candidate: CandidateId,
@@ -145,7 +148,8 @@ pub struct StatusChange {
 }
 
 /// An order as the first officer asks for it.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewOrder {
     /// What it does.
@@ -161,7 +165,8 @@ pub struct NewOrder {
 }
 
 /// Whom an order would concern.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OrderPreview {
     /// What it does.
     pub kind: Hold,
@@ -174,7 +179,8 @@ pub struct OrderPreview {
 }
 
 /// An order that two officers approved.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OrderRow {
     /// What it did.
     pub kind: Hold,
@@ -191,7 +197,8 @@ pub struct OrderRow {
 }
 
 /// One line of the list. The withheld, the disqualified and those without an attempt have no marks.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExamResult {
     /// The number on the admit card.
     pub candidate: CandidateId,
@@ -228,7 +235,8 @@ pub struct ExamResult {
 }
 
 /// What one section brought.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SectionResult {
     /// As the paper has it.
     pub name: String,
@@ -239,7 +247,8 @@ pub struct SectionResult {
 }
 
 /// How one result came about.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Explanation {
     /// As the list has it.
     pub result: ExamResult,
@@ -255,7 +264,8 @@ pub struct Explanation {
 }
 
 /// One question of one attempt.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExplainedQuestion {
     /// Its number in the paper, and not the place at which the candidate saw it.
     pub item: ItemNo,

@@ -1,7 +1,6 @@
 //! Screening a closed exam's answer sheets for copying. It gives leads for a committee, never verdicts.
 
 use protocol::ids::{CandidateId, SittingId};
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::cases::{CaseKind, CaseOutcome};
@@ -25,7 +24,8 @@ operations! {
 }
 
 /// What was compared, and what stands out.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Screening {
     /// Those with an attempt that counts.
     pub candidates: u64,
@@ -44,7 +44,8 @@ pub struct Screening {
 }
 
 /// Candidates whom a committee should look at.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Lead {
     /// `agreement` or `speed`.
     pub kind: CaseKind,
@@ -63,7 +64,8 @@ pub struct Lead {
 }
 
 /// The case that some candidates of a lead have, or would get.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct LeadCase {
     /// Such as `7-2-s5e1ca07b33d0`.
     pub id: String,
@@ -76,7 +78,8 @@ pub struct LeadCase {
 }
 
 /// One pair, or one working time.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Finding {
     /// One for speed, and two for agreement. The figures do not say who copied from whom.
     pub people: Vec<SeatedPerson>,
@@ -91,7 +94,8 @@ pub struct Finding {
 }
 
 /// A candidate as their answer sheet has them.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SeatedPerson {
     /// The number on the admit card.
     pub number: CandidateId,
@@ -104,7 +108,8 @@ pub struct SeatedPerson {
 }
 
 /// How well two candidates' answers agree.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Agreement {
     /// The questions of single choice that both answered.
     pub compared: u32,
@@ -117,7 +122,8 @@ pub struct Agreement {
 }
 
 /// How fast somebody was.
-#[derive(Debug, Clone, Copy, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Speed {
     /// From their start to their last answer.
     pub seconds: u32,

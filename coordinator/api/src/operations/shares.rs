@@ -1,6 +1,5 @@
 //! Shares of a paper's key that belong to accounts. Nobody sees more than their own.
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Decided, ShareRow, operation::operations};
@@ -20,7 +19,8 @@ operations! {
 }
 
 /// Who is to hold the shares.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewDealing {
     /// The names of 2 to 16 activated accounts, each once. The first gets share 1.
@@ -30,7 +30,8 @@ pub struct NewDealing {
 }
 
 /// A paper's latest dealing to accounts.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DealingRow {
     /// The paper's version, such as `1v1`.
     pub paper: String,
@@ -45,7 +46,8 @@ pub struct DealingRow {
 }
 
 /// The account that one share belongs to.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HolderRow {
     /// As the list of accounts spells it.
     pub account: String,
@@ -56,7 +58,8 @@ pub struct HolderRow {
 }
 
 /// The caller's share. A secret.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OwnShare {
     /// The paper's version, such as `1v1`.
     pub paper: String,

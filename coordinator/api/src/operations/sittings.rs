@@ -1,7 +1,6 @@
 //! Sittings and their attempts.
 
 use protocol::ids::SittingId;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{Download, NamedCandidates, OtherMaximum, Reopen, ReopenOrdered, operation::operations};
@@ -47,7 +46,8 @@ operations! {
 }
 
 /// A sitting to be created.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateSitting {
     /// The paper's version, `1v1`.
@@ -80,7 +80,8 @@ pub struct CreateSitting {
 }
 
 /// A new plan for a sitting. What is null stays as it is.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Replan {
     /// What people call it.
@@ -97,7 +98,8 @@ pub struct Replan {
 }
 
 /// One paper, offered to some districts within a window of time.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingRow {
     /// Given by the centre, from 1.
     pub id: u32,
@@ -148,7 +150,8 @@ pub struct SittingRow {
 }
 
 /// A sitting in one district or at one exam centre, after the board's changes.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictTerms {
     /// The district's name.
     pub district: String,
@@ -186,7 +189,8 @@ impl DistrictTerms {
 }
 
 /// A sitting that was just planned.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PlannedSitting {
     /// As the list of sittings has it.
     #[serde(flatten)]
@@ -197,7 +201,8 @@ pub struct PlannedSitting {
 }
 
 /// Something in a plan that would cost candidates time, or their exam.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum PlanWarning {
     /// The window is shorter than the duration, so nobody gets the full time.

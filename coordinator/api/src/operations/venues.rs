@@ -1,7 +1,6 @@
 //! Exam centres and their halls. All exams share them.
 
 use exams::Venue;
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{InputError, operation::operations};
@@ -32,7 +31,8 @@ operations! {
 }
 
 /// A venue with its district's name.
-#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenueRow {
     /// As the list of districts has it.
     pub district_name: String,
@@ -41,7 +41,8 @@ pub struct VenueRow {
 }
 
 /// What an import of venues did, or would do.
-#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenuesImported {
     /// Venues that were not known.
     pub added: u32,

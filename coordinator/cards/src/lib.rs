@@ -1,6 +1,6 @@
 //! Admit cards as PDF: a page for each person with their name, number and access code, where and when they sit each exam, what to
 //! do, and a QR code with the address where they sign in. The program `pariksha-cards` reads cards from its input with a
-//! [`papers::cards::CardReader`] and writes files; `parikshactl roster cards` runs it. It is a program of its own so that servers do not
+//! [`card_format::CardReader`] and writes files; `parikshactl roster cards` runs it. It is a program of its own so that servers do not
 //! carry a typesetter, and so that building them does not wait for one.
 //!
 //! The way of a card: [`making::Making`] reads it, every character of it is looked up in the [`fonts::Fonts`], [`press::Press`] makes a

@@ -3,6 +3,7 @@
 
 use std::{io, path::PathBuf, process::ExitCode};
 
+use card_format::CardReader;
 use cards::{
     fonts::Fonts,
     making::Making,
@@ -10,7 +11,6 @@ use cards::{
     press::{CARDS_PER_DOCUMENT_MAX, Press},
 };
 use clap::Parser;
-use papers::cards::CardReader;
 
 /// Makes admit cards as PDF from what `parikshactl roster cards` hands to it.
 #[derive(Debug, Parser)]

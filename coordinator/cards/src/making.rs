@@ -13,7 +13,7 @@ use std::{
     thread,
 };
 
-use papers::cards::{AdmitCard, CardReader, Filing, Heading, JobError};
+use card_format::{AdmitCard, CardReader, Filing, Heading, JobError};
 use serde::Serialize;
 
 use crate::{

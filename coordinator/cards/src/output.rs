@@ -9,7 +9,7 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-use papers::cards::Filing;
+use card_format::Filing;
 
 const OWNER_ALONE: u32 = 0o600;
 const FOLDER_OWNER_ALONE: u32 = 0o700;

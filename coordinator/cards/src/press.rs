@@ -6,7 +6,7 @@ mod world;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use papers::cards::{AdmitCard, CardText, Heading, qr, words};
+use card_format::{AdmitCard, CardText, Heading, qr, words};
 use typst::{
     Library, LibraryExt, diag::SourceDiagnostic, ecow::EcoVec, foundations::Bytes, layout::PagedDocument,
     syntax::Source, utils::LazyHash,

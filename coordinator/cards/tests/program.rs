@@ -7,7 +7,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use papers::cards::{AdmitCard, Card, CardWriter, Filing, Heading, Job, Language, Sheet};
+use card_format::{AdmitCard, Card, CardWriter, Filing, Heading, Job, Language, Sheet};
 
 const NAMES: [&str; 5] = [
     "ज्ञानेश्वरी कुलकर्णी",

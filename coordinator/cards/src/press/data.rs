@@ -1,6 +1,6 @@
 //! A batch as the form reads it.
 
-use papers::cards::{
+use card_format::{
     AdmitCard, CardText, Heading, qr,
     words::{self, Words},
 };

@@ -1,4 +1,4 @@
-use papers::cards::{CardExam, CardTimes, Filing, Language};
+use card_format::{CardExam, CardTimes, Filing, Language};
 
 use super::*;
 

@@ -7,7 +7,6 @@
 
 pub mod analysis;
 pub mod answer_key;
-pub mod cards;
 pub mod difference;
 mod key_set;
 pub mod manual;
@@ -20,6 +19,7 @@ pub mod seal;
 pub mod wrap;
 
 pub use answer_key::{AnswerKey, ItemKey, Key};
+pub use card_format as cards;
 pub use key_set::{KeySet, medium_names};
 pub use qti::{
     marks::{self, Marks},

@@ -1,6 +1,6 @@
 //! What a card says in each language, in the words of the page on which candidates sign in.
 
-use crate::cards::Language;
+use crate::Language;
 use serde::Serialize;
 
 /// Instructions that every card has unless the job brings its own.

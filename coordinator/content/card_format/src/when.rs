@@ -2,7 +2,7 @@
 
 use jiff::{Timestamp, Zoned, tz::TimeZone};
 
-use crate::cards::words::Words;
+use crate::words::Words;
 
 const ZONE: &str = "Asia/Kolkata";
 
@@ -17,7 +17,7 @@ pub fn shown(ms: i64, words: &Words) -> Option<String> {
     ))
 }
 
-pub(super) fn in_india(ms: i64) -> Option<Zoned> {
+pub(crate) fn in_india(ms: i64) -> Option<Zoned> {
     Some(
         Timestamp::from_millisecond(ms)
             .ok()?
@@ -26,7 +26,7 @@ pub(super) fn in_india(ms: i64) -> Option<Zoned> {
 }
 
 /// Such as `31 January 2027`.
-pub(super) fn day(at: &Zoned, words: &Words) -> Option<String> {
+pub(crate) fn day(at: &Zoned, words: &Words) -> Option<String> {
     let month = words
         .months
         .get(usize::try_from(at.month()).ok()?.checked_sub(1)?)?;
@@ -35,10 +35,15 @@ pub(super) fn day(at: &Zoned, words: &Words) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use crate::cards::Language;
+    use crate::Language;
 
     use super::*;
-    use crate::cards::words;
+    use crate::words;
+
+    #[test]
+    fn the_zone_is_the_centres() {
+        assert_eq!(ZONE, protocol::india::ZONE);
+    }
 
     #[test]
     fn a_moment_is_told_in_indias_time_and_the_cards_words() {

@@ -3,6 +3,8 @@
 //! with one sitting for all its cards; a [`CardReader`] reads both.
 //!
 //! Cards hold access codes in the clear, so `Debug` prints none, and they go through a pipe, never over a disk or a command line.
+//!
+//! This crate uses no other of ours, because the workspace of `pariksha-cards` builds it and its dependencies a second time.
 
 mod admit_card;
 mod job;

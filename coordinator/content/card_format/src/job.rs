@@ -78,13 +78,13 @@ impl Job {
     }
 }
 
-pub(super) fn line_out(out: &mut impl Write, value: &impl Serialize) -> io::Result<()> {
+pub(crate) fn line_out(out: &mut impl Write, value: &impl Serialize) -> io::Result<()> {
     let mut line = serde_json::to_vec(value)?;
     line.push(b'\n');
     out.write_all(&line)
 }
 
-pub(super) fn line_in<T: DeserializeOwned>(
+pub(crate) fn line_in<T: DeserializeOwned>(
     from: &mut impl BufRead,
     line: usize,
 ) -> Result<Option<T>, JobError> {

@@ -3,29 +3,29 @@
 use super::Language;
 
 /// `{…}` stands for a value.
-pub(super) struct Phrases {
-    pub(super) application: &'static str,
-    pub(super) date: &'static str,
-    pub(super) report: &'static str,
-    pub(super) begins: &'static str,
-    pub(super) ends: &'static str,
-    pub(super) begins_from: &'static str,
-    pub(super) ends_by: &'static str,
-    pub(super) venue: &'static str,
-    pub(super) venue_address: &'static str,
-    pub(super) hall: &'static str,
-    pub(super) medium: &'static str,
-    pub(super) subjects: &'static str,
-    pub(super) not_announced: &'static str,
-    pub(super) fixed: &'static str,
-    pub(super) window: &'static str,
-    pub(super) extra: &'static str,
-    pub(super) zone: &'static str,
+pub(crate) struct Phrases {
+    pub(crate) application: &'static str,
+    pub(crate) date: &'static str,
+    pub(crate) report: &'static str,
+    pub(crate) begins: &'static str,
+    pub(crate) ends: &'static str,
+    pub(crate) begins_from: &'static str,
+    pub(crate) ends_by: &'static str,
+    pub(crate) venue: &'static str,
+    pub(crate) venue_address: &'static str,
+    pub(crate) hall: &'static str,
+    pub(crate) medium: &'static str,
+    pub(crate) subjects: &'static str,
+    pub(crate) not_announced: &'static str,
+    pub(crate) fixed: &'static str,
+    pub(crate) window: &'static str,
+    pub(crate) extra: &'static str,
+    pub(crate) zone: &'static str,
     /// The names of the days of the week, from Monday on.
-    pub(super) weekdays: [&'static str; 7],
+    pub(crate) weekdays: [&'static str; 7],
 }
 
-pub(super) fn of(language: Language) -> &'static Phrases {
+pub(crate) fn of(language: Language) -> &'static Phrases {
     match language {
         Language::English => &ENGLISH,
         Language::Marathi => &MARATHI,
@@ -34,32 +34,35 @@ pub(super) fn of(language: Language) -> &'static Phrases {
 }
 
 /// The name of a medium in the card's language, so that a card needs no further script. An unknown code stays as it is.
-pub(super) fn medium(code: &str, language: Language) -> &str {
-    let devanagari = MEDIUMS.iter().find(|(known, ..)| *known == code);
-    match (language, devanagari) {
-        (Language::Marathi, Some((_, name, _))) | (Language::Hindi, Some((_, _, name))) => name,
-        _ => protocol::language::Language::named(code).map_or(code, |known| known.english_name),
-    }
+pub(crate) fn medium(code: &str, language: Language) -> &str {
+    let names = MEDIUMS
+        .iter()
+        .find(|(known, ..)| known.eq_ignore_ascii_case(code));
+    names.map_or(code, |(_, english, marathi, hindi)| match language {
+        Language::English => english,
+        Language::Marathi => marathi,
+        Language::Hindi => hindi,
+    })
 }
 
-/// By code, in Marathi and in Hindi.
-const MEDIUMS: [(&str, &str, &str); 16] = [
-    ("en", "इंग्रजी", "अंग्रेज़ी"),
-    ("mr", "मराठी", "मराठी"),
-    ("hi", "हिंदी", "हिंदी"),
-    ("ur", "उर्दू", "उर्दू"),
-    ("bn", "बंगाली", "बांग्ला"),
-    ("gu", "गुजराती", "गुजराती"),
-    ("sd", "सिंधी", "सिंधी"),
-    ("kn", "कन्नड", "कन्नड़"),
-    ("te", "तेलुगू", "तेलुगु"),
-    ("ta", "तमिळ", "तमिल"),
-    ("ml", "मल्याळम", "मलयालम"),
-    ("pa", "पंजाबी", "पंजाबी"),
-    ("or", "ओडिया", "ओड़िया"),
-    ("as", "आसामी", "असमिया"),
-    ("sa", "संस्कृत", "संस्कृत"),
-    ("kok", "कोकणी", "कोंकणी"),
+/// Each medium's code, and its name in English, Marathi and Hindi.
+const MEDIUMS: [(&str, &str, &str, &str); 16] = [
+    ("en", "English", "इंग्रजी", "अंग्रेज़ी"),
+    ("mr", "Marathi", "मराठी", "मराठी"),
+    ("hi", "Hindi", "हिंदी", "हिंदी"),
+    ("ur", "Urdu", "उर्दू", "उर्दू"),
+    ("bn", "Bengali", "बंगाली", "बांग्ला"),
+    ("gu", "Gujarati", "गुजराती", "गुजराती"),
+    ("sd", "Sindhi", "सिंधी", "सिंधी"),
+    ("kn", "Kannada", "कन्नड", "कन्नड़"),
+    ("te", "Telugu", "तेलुगू", "तेलुगु"),
+    ("ta", "Tamil", "तमिळ", "तमिल"),
+    ("ml", "Malayalam", "मल्याळम", "मलयालम"),
+    ("pa", "Punjabi", "पंजाबी", "पंजाबी"),
+    ("or", "Odia", "ओडिया", "ओड़िया"),
+    ("as", "Assamese", "आसामी", "असमिया"),
+    ("sa", "Sanskrit", "संस्कृत", "संस्कृत"),
+    ("kok", "Konkani", "कोकणी", "कोंकणी"),
 ];
 
 static ENGLISH: Phrases = Phrases {

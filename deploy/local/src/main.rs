@@ -1,4 +1,6 @@
 //! The whole system on one machine; or, as a child of itself, one of its programs.
+//!
+//! Only this file names those programs. The system tests use [`local`], so an edit of the centre does not compile them again.
 
 use std::{ffi::OsString, process::ExitCode};
 
@@ -6,8 +8,16 @@ use local::role::Role;
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
-    match Role::asked_for(arguments.get(1..).unwrap_or_default()) {
-        Some((role, role_arguments)) => role.play(role_arguments.into_iter()),
-        None => local::cli::main_from(arguments),
+    let Some((role, role_arguments)) = Role::asked_for(arguments.get(1..).unwrap_or_default()) else {
+        return local::cli::main_from(arguments, |arguments, advise| {
+            ctl::exit_code_with(arguments, page::plain, advise)
+        });
+    };
+    let arguments = role.enter(role_arguments);
+    match role {
+        Role::Node => node::cli::main_from(arguments),
+        Role::Coordinator => coordinator::cli::main_from(arguments, page::plain),
+        Role::Portal => portal::cli::main_from(arguments),
+        Role::Ctl => ctl::main_from(arguments, page::plain),
     }
 }

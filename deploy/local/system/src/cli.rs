@@ -185,12 +185,15 @@ fn wrong_usage(message: impl std::fmt::Display) -> ! {
     clap::Error::raw(clap::error::ErrorKind::InvalidValue, format!("{message}\n")).exit()
 }
 
+/// Runs `parikshactl` in this process, and gives its exit code. It calls the function after the failure of a command that needs the centre.
+pub type RunCtl = fn(Vec<OsString>, &dyn Fn()) -> u8;
+
 /// Runs the program.
-pub fn main_from(arguments: Vec<OsString>) -> ExitCode {
+pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     let parsed = Arguments::parse_from(arguments);
     if let Some(Verb::Ctl { mut arguments }) = parsed.command {
         let data = take_data(&mut arguments).unwrap_or(parsed.data);
-        return ctl(&data, arguments);
+        return ctl(&data, arguments, run_ctl);
     }
     // A running system says itself on which ports it is.
     let plan = Plan::of_directory(&parsed.data, PORT_BASE);
@@ -214,10 +217,10 @@ pub fn main_from(arguments: Vec<OsString>) -> ExitCode {
 }
 
 /// Some commands of `parikshactl` need no system, so its absence is only said after one has failed that does.
-fn ctl(data: &Path, arguments: Vec<OsString>) -> ExitCode {
+fn ctl(data: &Path, arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     let arguments =
         std::iter::once("parikshactl".into()).chain(Role::Ctl.with_data(Some(data.to_owned()), arguments));
-    ExitCode::from(ctl::exit_code_with(arguments, page::plain, || {
+    ExitCode::from(run_ctl(arguments.collect(), &|| {
         if !Plan::of_directory(data, PORT_BASE).control_socket().exists() {
             daemon::telemetry::say(format_args!("pariksha: {}", control::none_runs(data)));
         }

@@ -9,13 +9,15 @@ use std::{
 };
 
 use anyhow::bail;
-use coordinator::config::{self, CONFIG_FILE, CoordinatorSettings, Overrides};
 use tokio::time::Instant;
 
 use crate::{
     invocation::to_type,
     plan::{PORT_BASE, PORT_BASE_MAX, Plan, Transport},
 };
+
+/// A coordinator's settings, in its data directory.
+const CONFIG_FILE: &str = "coordinator.toml";
 
 /// How long programs of a system that was killed may take to end and leave their ports.
 const LEAVING_MAX: Duration = Duration::from_secs(15);
@@ -41,11 +43,9 @@ pub(crate) fn first(data: &Path, wanted: Option<u16>) -> anyhow::Result<u16> {
 fn first_of_system(data: &Path) -> Option<u16> {
     let coordinators = Plan::of_directory(data, 0).coordinators();
     coordinators.iter().find_map(|coordinator| {
-        // Named, so that one without settings does not count with the usual ones.
-        let file = coordinator.data.join(CONFIG_FILE);
-        let layers = config::layers(&coordinator.data, Some(&file), &Overrides::default()).ok()?;
-        let settings: CoordinatorSettings = layers.load().ok()?;
-        let link: SocketAddr = settings.link.address.parse().ok()?;
+        let text = std::fs::read_to_string(coordinator.data.join(CONFIG_FILE)).ok()?;
+        let settings: toml::Table = text.parse().ok()?;
+        let link: SocketAddr = settings.get("link")?.get("address")?.as_str()?.parse().ok()?;
         // In a plan that begins at 0, a port is its distance from the first.
         link.port().checked_sub(coordinator.link.port())
     })

@@ -11,7 +11,7 @@ use protocol::ids::{CandidateId, ItemNo};
 use crate::plan::DISTRICTS;
 
 /// The sample paper, in the columns that `parikshactl paper import` takes.
-pub const PAPER: &str = include_str!("../sample/paper.csv");
+pub const PAPER: &str = include_str!("../../sample/paper.csv");
 
 /// The title under which the sample paper is published.
 pub(crate) const PAPER_TITLE: &str = "Sample paper";

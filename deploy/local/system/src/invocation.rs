@@ -8,7 +8,7 @@ pub(crate) const DATA_DEFAULT: &str = "data/local";
 
 /// The line to type for a command to the system in `data`; an empty command starts it.
 pub(crate) fn to_type(data: &Path, command: &str) -> String {
-    let name = env!("CARGO_PKG_NAME");
+    let name = "pariksha";
     // Cargo says to what it runs which package that is.
     if std::env::var_os("CARGO_PKG_NAME").is_some_and(|package| package == name) {
         let program = std::env::current_exe().unwrap_or_default();

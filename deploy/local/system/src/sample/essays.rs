@@ -8,7 +8,7 @@ use rand::{Rng, SeedableRng, rngs::StdRng};
 
 use crate::teacher::Given;
 
-pub(crate) const PAPER: &str = include_str!("../../sample/essay-paper.csv");
+pub(crate) const PAPER: &str = include_str!("../../../sample/essay-paper.csv");
 
 /// The right option of each question. The paper's key for question 5 is wrong on purpose, for the item analysis to find.
 const RIGHT: [u8; 10] = [2, 1, 4, 3, 2, 2, 3, 1, 4, 2];

@@ -6,7 +6,6 @@ use std::{
     io::Read,
     os::unix::ffi::OsStrExt,
     path::PathBuf,
-    process::ExitCode,
 };
 
 use crate::plan::Plan;
@@ -76,8 +75,8 @@ impl Role {
         arguments
     }
 
-    /// Plays the role with the arguments that follow it.
-    pub fn play(self, arguments: impl Iterator<Item = OsString>) -> ExitCode {
+    /// Prepares this process for the role, and gives the role's whole command line.
+    pub fn enter(self, arguments: Vec<OsString>) -> Vec<OsString> {
         if std::env::var_os(PIPE_VARIABLE).is_some() {
             end_with_parent();
         }
@@ -87,13 +86,7 @@ impl Role {
             Self::Portal => "pariksha-portal",
             Self::Ctl => "parikshactl",
         };
-        let arguments: Vec<OsString> = std::iter::once(name.into()).chain(arguments).collect();
-        match self {
-            Self::Node => node::cli::main_from(arguments),
-            Self::Coordinator => coordinator::cli::main_from(arguments, page::plain),
-            Self::Portal => portal::cli::main_from(arguments),
-            Self::Ctl => ctl::main_from(arguments, page::plain),
-        }
+        std::iter::once(name.into()).chain(arguments).collect()
     }
 }
 

@@ -6,6 +6,7 @@ mod custody;
 mod insiders;
 mod many_venues;
 mod officers;
+mod papers;
 mod sittings;
 mod slow_line;
 

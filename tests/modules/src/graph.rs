@@ -20,10 +20,32 @@ pub(crate) struct Modules(BTreeMap<Path, Source>);
 type Uses = BTreeMap<String, BTreeMap<String, String>>;
 
 impl Modules {
-    /// Reads the sources below a folder; those for tests alone are left out.
+    /// Reads the sources below a folder.
     pub(crate) fn read(folder: &File) -> io::Result<Self> {
         let mut all = BTreeMap::new();
         collect(folder, &Vec::new(), &mut all)?;
+        Ok(Self(all))
+    }
+
+    /// The modules that have a file but no `mod`. The compiler never sees them, so their tests never run.
+    pub(crate) fn undeclared(&self) -> Vec<String> {
+        let is_undeclared = |path: &&Path| {
+            path.split_last().is_some_and(|(name, parent)| {
+                self.0
+                    .get(parent)
+                    .is_some_and(|source| !source.declared.contains(name))
+            })
+        };
+        self.0
+            .keys()
+            .filter(is_undeclared)
+            .map(|path| path.join("::"))
+            .collect()
+    }
+
+    /// Leaves out the modules that only tests have.
+    pub(crate) fn without_tests(self) -> Self {
+        let Self(mut all) = self;
         let for_tests: Vec<Path> = all
             .iter()
             .flat_map(|(path, source): (&Path, &Source)| {
@@ -34,7 +56,7 @@ impl Modules {
             })
             .collect();
         all.retain(|path, _| !for_tests.iter().any(|test| path.starts_with(test)));
-        Ok(Self(all))
+        Self(all)
     }
 
     /// Every circle: where it is, and its steps.
@@ -136,6 +158,10 @@ fn collect(folder: &File, path: &Path, all: &mut BTreeMap<Path, Source>) -> io::
                 collect(&file, &below, all)?;
             }
         } else if file.extension().is_some_and(|ending| ending == "rs") {
+            // Beside a library, `main.rs` is the root of another crate.
+            if name == "main" && file.with_file_name("lib.rs").exists() {
+                continue;
+            }
             let is_root = path.is_empty() && matches!(name.as_str(), "lib" | "main");
             let module = if is_root { Vec::new() } else { below };
             all.insert(module, Source::read(&fs::read_to_string(&file)?));
@@ -195,6 +221,17 @@ mod tests {
         let circles = both.circles();
         assert_eq!(circles.len(), 1);
         assert_eq!(circles[0].1[0], "a uses b: a::deep names crate::b::g");
+    }
+
+    #[test]
+    fn a_file_without_its_mod_is_found() {
+        let all = modules(&[
+            ("", "#[cfg(test)] mod tests;"),
+            ("tests", "pub mod a; // mod b;"),
+            ("tests::a", ""),
+            ("tests::b", ""),
+        ]);
+        assert_eq!(all.undeclared(), ["tests::b"]);
     }
 
     #[test]

@@ -1,5 +1,5 @@
-//! Says where modules of a package use each other in a circle, and which dependencies no source names; fails if there is any. Called by
-//! `tests/run check` with the packages' manifests. It reads paths and imports, not types.
+//! Says where modules of a package use each other in a circle, and which files and dependencies no source names; fails if there is any.
+//! Called by `tests/run check` with the packages' manifests. It reads paths and imports, not types.
 
 mod dependencies;
 mod graph;
@@ -38,7 +38,15 @@ fn look(manifest: &Path) -> io::Result<usize> {
     if !sources.is_dir() {
         return Ok(unused.len());
     }
-    let circles = Modules::read(&sources)?.circles();
+    let modules = Modules::read(&sources)?;
+    let undeclared = modules.undeclared();
+    for module in &undeclared {
+        println!(
+            "{}: nothing declares {module}; add its `mod`, or remove the file",
+            sources.display()
+        );
+    }
+    let circles = modules.without_tests().circles();
     for (place, steps) in &circles {
         println!(
             "{}: modules in {place} use each other in a circle; move what they share to a module of its own",
@@ -48,5 +56,5 @@ fn look(manifest: &Path) -> io::Result<usize> {
             println!("    {step}");
         }
     }
-    Ok(unused.len() + circles.len())
+    Ok(unused.len() + undeclared.len() + circles.len())
 }

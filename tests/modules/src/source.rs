@@ -14,6 +14,8 @@ pub(crate) struct Source {
     pub(crate) imports: BTreeMap<String, Path>,
     /// Paths, as written.
     pub(crate) paths: BTreeSet<Path>,
+    /// The names of all modules that it declares.
+    pub(crate) declared: BTreeSet<String>,
     /// Modules in files of their own that are built for tests alone.
     pub(crate) for_tests: BTreeSet<String>,
 }
@@ -22,6 +24,10 @@ impl Source {
     pub(crate) fn read(text: &str) -> Self {
         let tokens = tokens(text);
         let mut source = Self::default();
+        let declarations = tokens.windows(2).filter(|pair| shown(&pair[0]) == "mod");
+        source
+            .declared
+            .extend(declarations.map(|pair| shown(&pair[1]).to_owned()));
         let mut at = 0;
         while at < tokens.len() {
             at = source.next(&tokens, at);

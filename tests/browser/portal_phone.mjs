@@ -32,7 +32,7 @@ export const note = (name, value) => writeFileSync(NOTES, JSON.stringify({ ...no
 
 /** The portal's own texts in a language. */
 export function sayIn(language) {
-  const folder = new URL(`../../node/web/portal/locales/${language}/`, import.meta.url);
+  const folder = new URL(`../../coordinator/portal/page/locales/${language}/`, import.meta.url);
   return speaker(Object.assign({}, ...readdirSync(folder).map((name) => JSON.parse(readFileSync(new URL(name, folder), "utf8")))));
 }
 

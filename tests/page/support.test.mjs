@@ -44,8 +44,9 @@ test("scripts use only what every browser has that is let in", () => {
 });
 
 test("styles use only what every good browser has", () => {
-  const files = readdirSync(path("node/web"), { recursive: true }).filter((name) => name.endsWith(".css"));
-  const uses = files.flatMap((name) => styleUses(read(`node/web/${name}`), name));
+  const files = ["node/web", "coordinator/portal/page"]
+    .flatMap((folder) => readdirSync(path(folder), { recursive: true }).map((name) => `${folder}/${name}`));
+  const uses = files.filter((name) => name.endsWith(".css")).flatMap((name) => styleUses(read(name), name));
   assert.ok(uses.some(({ feature }) => feature === "css.properties.display.grid"), "the styles were not read");
   assert.deepEqual(complaints(uses, GOOD), []);
 });

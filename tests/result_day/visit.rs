@@ -114,9 +114,9 @@ impl Visit {
 
 /// The page, the files that it names, its texts, and the board's notices.
 fn paths() -> Result<Vec<String>> {
-    let index = page::portal::FILES.iter().find(|file| file.name == "index.html");
+    let index = portal_page::FILES.iter().find(|file| file.name == "index.html");
     let index = std::str::from_utf8(index.context("the portal has no page")?.plain)?;
-    let folder = format!("/{}/", page::portal::VERSION);
+    let folder = format!("/{}/", portal_page::VERSION);
     let named = index.split('"').filter(|value| value.starts_with(&folder));
     let mut paths: Vec<_> = std::iter::once("/").chain(named).map(String::from).collect();
     paths.extend(["en", "mr"].map(|language| format!("{folder}locales/{language}.json")));

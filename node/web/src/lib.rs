@@ -1,8 +1,6 @@
 //! The candidates' page as files: scripts, one stylesheet, the texts of each language. A node serves them to candidates,
 //! `parikshactl paper preview` shows papers with the same. What is wrong with the sources (a text that a language lacks, a
-//! module that is imported and not there) fails the build of this crate; see `build/main.rs`.
-
-pub mod portal;
+//! module that is imported and not there) fails the build of this crate; see `build.rs`.
 
 /// A file of the page, compressed when it was built.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -17,7 +15,7 @@ pub struct File {
     pub brotli: Option<&'static [u8]>,
 }
 
-include!(concat!(env!("OUT_DIR"), "/page_files.rs"));
+include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
 /// The modules that a document starts, as one file.
 pub const START: &str = "js/app.js";
@@ -48,10 +46,6 @@ pub fn plain(name: &str) -> Option<&'static [u8]> {
 pub fn words(language: &str) -> Option<&'static File> {
     file(&format!("locales/{language}.json"))
 }
-
-#[cfg(test)]
-#[path = "../build/bundler.rs"]
-mod bundler;
 
 #[cfg(test)]
 mod tests;

@@ -7,10 +7,7 @@ use hyper::{
     header::{self, HeaderMap, HeaderName, HeaderValue},
     http::request::Parts,
 };
-use page::{
-    File,
-    portal::{CONTENT_SECURITY_POLICY, FILES, VERSION},
-};
+use portal_page::{CONTENT_SECURITY_POLICY, FILES, File, VERSION};
 use protocol::hash::Hash;
 
 use super::reply::{self, Reply};

@@ -121,7 +121,7 @@ fn titles_of(paper: &Paper) -> Titles {
     for item in &paper.items {
         titles.entry(item.section.clone()).or_insert_with(|| {
             let mut names = paper.section_names(&item.section);
-            names.retain(|language, _| page::LANGUAGES.contains(&language.as_str()));
+            names.retain(|language, _| portal_page::LANGUAGES.contains(&language.as_str()));
             names
         });
     }

@@ -10,7 +10,7 @@ use std::{
 
 use exams::Stage;
 use flate2::read::GzDecoder;
-use page::portal::{CONTENT_SECURITY_POLICY, FILES, VERSION};
+use portal_page::{CONTENT_SECURITY_POLICY, FILES, VERSION};
 use protocol::{ids::CandidateId, paper::Paper};
 use tempfile::TempDir;
 use tokio_rustls::rustls::{

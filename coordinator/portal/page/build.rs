@@ -1,0 +1,106 @@
+//! Makes the portal's page of this folder, and of what it takes from the exam page: modules, styles and texts.
+
+use std::{
+    collections::BTreeMap,
+    env, fs,
+    path::{Path, PathBuf},
+};
+
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use bundler::{
+    Failed, Files, Later, Plan, SCRIPTS, Words, embed, hash, languages, listed, scripts, style, written,
+};
+use sha2::{Digest, Sha256};
+
+const PLAN: Plan = Plan {
+    // All that leads to a result.
+    start: "portal/js/app.js",
+    // What the portal shows questions with.
+    parts: "portal/js/parts.js",
+    later: Later::AfterPartsIfNeeded,
+    standalone: &[],
+    own_prefix: "portal/",
+};
+
+/// The path from this folder to the exam page.
+const EXAM_PAGE: &str = "../../../node/web/";
+/// The exam page's styles that the portal builds on.
+const STYLES: [&str; 3] = ["css/1_base.css", "css/2_exam.css", "css/6_direction.css"];
+
+fn main() -> Result<(), Failed> {
+    for own in ["js", "css", "locales", "index.html", "busy.html"] {
+        println!("cargo::rerun-if-changed={own}");
+    }
+    for borrowed in ["js", "locales"].into_iter().chain(STYLES) {
+        println!("cargo::rerun-if-changed={EXAM_PAGE}{borrowed}");
+    }
+    let root = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
+    let exam_page = root.join(EXAM_PAGE);
+    let (mut files, maps) = scripts(&sources(&root, &exam_page)?, &PLAN)?;
+    files.extend(texts(&root, &languages(&exam_page)?, &files)?);
+    let mut styles = STYLES.map(|name| exam_page.join(name)).to_vec();
+    styles.extend(listed(&root.join("css"), "css")?);
+    files.insert("app.css".to_owned(), style(&styles)?);
+    files.extend(maps);
+
+    let version = hash(&serde_json::to_string(&files)?);
+    let index = fs::read_to_string(root.join("index.html"))?;
+    let busy = fs::read_to_string(root.join("busy.html"))?;
+    let policy = policy(&busy)?;
+    files.insert("index.html".to_owned(), index.replace("{{version}}", &version));
+    files.insert("busy.html".to_owned(), busy);
+    let constants = format!(
+        "/// The folder of all files but the two documents. It changes whenever one of them does.\n\
+         pub const VERSION: &str = {version:?};\n\
+         /// The header's value for both documents.\n\
+         pub const CONTENT_SECURITY_POLICY: &str = {policy:?};\n"
+    );
+    embed(&files, &constants)
+}
+
+/// The modules of both pages as they are served: the exam page's in `js/`, the portal's in `portal/js/`. There the exam page is one
+/// folder up, so imports from it are shortened to match.
+fn sources(root: &Path, exam_page: &Path) -> Result<Files, Failed> {
+    let mut sources = written(exam_page, "js")?;
+    sources.retain(|name, _| !SCRIPTS.contains(&name.as_str()));
+    for (name, text) in written(root, "js")? {
+        sources.insert(
+            format!("{}{name}", PLAN.own_prefix),
+            text.replace(EXAM_PAGE, "../"),
+        );
+    }
+    Ok(sources)
+}
+
+/// Each language's file: the portal's own texts, and those of the exam page that its scripts name.
+fn texts(root: &Path, exam_texts: &BTreeMap<String, Words>, scripts: &Files) -> Result<Files, Failed> {
+    let mut own = languages(root)?;
+    let mut files = Files::new();
+    for (language, borrowed) in exam_texts {
+        let mut words = own
+            .remove(language)
+            .ok_or_else(|| format!("locales/{language} is missing"))?;
+        for (name, text) in borrowed {
+            let quoted = format!("\"{name}\"");
+            let is_named = scripts.values().any(|script| script.contains(&quoted));
+            if is_named && words.insert(name.clone(), text.clone()).is_some() {
+                return Err(format!("locales: the exam page has a text {quoted} too").into());
+            }
+        }
+        files.insert(format!("locales/{language}.json"), serde_json::to_string(&words)?);
+    }
+    Ok(files)
+}
+
+/// Allows the portal's own files, and the one style within `busy.html`, which must not need a second request.
+fn policy(busy: &str) -> Result<String, Failed> {
+    let (style, _) = busy
+        .split_once("<style>")
+        .and_then(|(_, rest)| rest.split_once("</style>"))
+        .ok_or("busy.html has no style")?;
+    let style = STANDARD.encode(Sha256::digest(style));
+    Ok(format!(
+        "default-src 'none'; script-src 'self'; style-src 'self' 'sha256-{style}'; connect-src 'self'; \
+         img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+    ))
+}

@@ -1,0 +1,113 @@
+// A candidate's exams, and one of them: the provisional key or the result, the objections, the proof file.
+import { h } from "../../../../node/web/js/dom.js";
+import { languageName } from "../../../../node/web/js/question/languages.js";
+import { news } from "./notices.js";
+import { RESULT, canObject, closingOf, objectionTo } from "./objecting.js";
+import { back, badge, download, facts, folded, link, outcome, quoted, stageLine, way } from "./pieces.js";
+import { TONES, resultOf } from "./result.js";
+
+/**
+ * @import {MyExam} from "./api.js"
+ * @import {View} from "./view.js"
+ */
+
+/**
+ * Most have one exam, and see it at once.
+ * @param {View} view
+ */
+export async function showExams(view) {
+  const { say } = view;
+  const exams = await view.exams();
+  if (exams.length === 1) return showExam(view, exams[0].exam);
+  const line = (/** @type {MyExam} */ { exam, title, publication, result }) => way("exam", ["exam", exam], title, [
+    say(`stage.${publication.stage}`), " ",
+    result?.publication.number === publication.number && badge(TONES[result.status], say(`status.${result.status}`)),
+  ]);
+  return view.show(
+    h("h1", {}, say("exam.mine")), h("p", { class: "lead" }, h("bdi", {}, exams[0]?.person.name)), exams.map(line), news(view));
+}
+
+/**
+ * @param {View} view
+ * @param {string} name
+ */
+export async function showExam(view, name) {
+  const { say } = view;
+  const exam = await view.exam(name);
+  const isProvisional = exam.publication.stage === "provisional";
+  view.show(
+    (await view.exams()).length > 1 && back([], say("exam.mine")),
+    h("h1", {}, h("bdi", {}, exam.title)),
+    h("p", { class: "lead" }, h("bdi", {}, exam.person.name), " · ", h("bdi", {}, String(exam.person.number))),
+    isProvisional && provisionalOf(view, exam),
+    exam.result && resultOf(view, exam, exam.result),
+    !isProvisional && exam.has_sheet && way("sheet", ["sheet", name], say("sheet.title")),
+    objectionsOf(view, exam),
+    !isProvisional && secondRoundOf(view, exam),
+    h("div", { class: "more no-print" }, folded("person", say("exam.details"), personOf(view, exam)), proofOf(view, exam)),
+    news(view),
+  );
+}
+
+/**
+ * @param {View} view
+ * @param {MyExam} exam
+ */
+function provisionalOf(view, exam) {
+  const { say } = view;
+  const { publication, cancellation } = exam;
+  const title = (/** @type {string} */ name) => h("h2", {}, say(name));
+  const without = () => (cancellation
+    ? outcome("warn", title("your.cancelled"), h("p", { class: "hint" }, say("result.reason")), quoted(cancellation), h("p", {}, say("advice.cancelled")))
+    : outcome("plain", title("exam.noSheet"), h("p", {}, say("advice.absent"))));
+  const open = link("sheet", ["sheet", exam.exam], say("exam.openSheet"), { class: "button main" });
+  return h("section", {},
+    stageLine(view, publication),
+    exam.has_sheet ? [outcome("plain", title("exam.provisional"), h("p", {}, say("exam.provisionalLead")), open), closingOf(view, exam)] : without(),
+    publication.note && h("div", { class: "posted" }, h("p", { class: "hint" }, say("exam.note")), quoted(publication.note)));
+}
+
+/**
+ * @param {View} view
+ * @param {MyExam} exam
+ */
+function objectionsOf({ say }, { exam, objections }) {
+  if (objections.length === 0) return null;
+  const accepted = objections.filter(({ answer }) => answer?.is_accepted).length;
+  const waiting = objections.filter(({ answer }) => !answer).length;
+  const counts = Object.entries({ accepted, rejected: objections.length - accepted - waiting, waiting });
+  const told = counts.filter(([, count]) => count > 0).map(([state, count]) => `${say(`answer.${state}`)}: ${count}`);
+  return way("objections", ["objections", exam], say("object.mine"), told.join(" · "));
+}
+
+/**
+ * @param {View} view
+ * @param {MyExam} exam
+ */
+function secondRoundOf(view, exam) {
+  const isOffered = canObject(exam, RESULT) && !objectionTo(exam, RESULT);
+  return [closingOf(view, exam), isOffered && link("object", ["object", exam.exam], view.say("object.toResult"), { class: "button" })];
+}
+
+/**
+ * @param {View} view
+ * @param {MyExam} exam
+ */
+function personOf({ say }, { person }) {
+  return facts([
+    [say("person.name"), person.name], [say("person.mother"), person.mothers_name], [say("candidateNumber"), String(person.number)],
+    [say("roll"), person.roll], [say("person.category"), person.category],
+    [say("person.disability"), person.has_disability && say("person.yes")], [say("medium"), person.medium && languageName(person.medium)],
+  ]);
+}
+
+/**
+ * @param {View} view
+ * @param {MyExam} exam
+ */
+function proofOf(view, { exam, person, result }) {
+  const { say } = view;
+  return folded("proof", say("proof.title"),
+    h("p", {}, say(result ? "proof.proves" : "proof.provesSheet")), h("p", {}, say("proof.provesNot")), h("p", {}, say("proof.use")),
+    download(view, say("proof.download"), `${exam}-${person.number}.tlog-proof`, () => view.askMine([exam, "proof"], { isFile: true })));
+}

@@ -1,0 +1,86 @@
+// What anybody sees: notices, publications, their summaries and what the board signed.
+import { h } from "../../../../node/web/js/dom.js";
+import { countOf, timeOf } from "./format.js";
+import { noticeOf } from "./notices.js";
+import { back, code, download, facts, folded, quoted, stageLine, way } from "./pieces.js";
+import { TONES } from "./result.js";
+import { pathOf } from "./routes.js";
+
+/**
+ * @import {Counts, ExamView, PassMark, PublicationView, Status} from "./api.js"
+ * @import {View} from "./view.js"
+ */
+
+/** @param {View} view */
+export async function showPublic(view) {
+  const { say, language } = view;
+  const { notices, exams } = await view.board();
+  const examOf = (/** @type {ExamView} */ { exam, title, publications, next_at: next }) => h("section", {},
+    h("h2", {}, h("bdi", {}, title)),
+    next !== null && h("p", { class: "notice" }, say("public.next", { time: timeOf(next, language) })),
+    publications.map(({ number, stage, live_at: at }) => way("publication", ["publication", exam, number], say(`stage.${stage}`), timeOf(at, language))));
+  view.show(
+    h("h1", {}, say("public.title")),
+    exams.length > 0 ? exams.map(examOf) : h("p", {}, say("public.nothing")),
+    notices.length > 0 && h("section", {}, h("h2", {}, say("public.notices")), notices.map((notice) => noticeOf(view, notice))),
+  );
+}
+
+/**
+ * @param {View} view
+ * @param {string} exam
+ * @param {string} number
+ */
+export async function showPublication(view, exam, number) {
+  const { say, language } = view;
+  const path = pathOf(["exams", exam, number]);
+  /** @type {[PublicationView, import("./api.js").BoardView]} */
+  const [publication, board] = await Promise.all([view.ask(path), view.board()]);
+  const { title, heading, root, papers, pass_marks: passMarks } = publication;
+  const newest = board.exams.find((one) => one.exam === exam)?.publications[0];
+  const until = heading.objections_until;
+  view.show(
+    back(["public"], say("public.title")),
+    h("h1", {}, h("bdi", {}, title)), stageLine(view, heading),
+    newest && newest.number > heading.number && way("newest", ["publication", exam, newest.number], say("public.newer"), say(`stage.${newest.stage}`)),
+    heading.note && h("div", { class: "posted" }, h("p", { class: "hint" }, say("exam.note")), quoted(heading.note)),
+    until !== null && facts([[say("public.until"), timeOf(until, language)]]),
+    papers.map((paper) => way("key", ["key", exam, number, paper], say("public.keyOf", { paper }))),
+    summaryOf(view, publication),
+    passMarks.length > 0 && [h("h2", {}, say("public.passMarks")), passMarks.map((mark) => passMarkOf(view, mark))],
+    passMarks.some((one) => passMarks.some(({ group, max }) => group === one.group && max !== one.max)) && h("p", {}, say("public.maxima")),
+    h("h2", {}, say("public.signed")), h("p", {}, say("public.signedLead")),
+    h("div", { class: "long-facts" }, facts([[say("public.root"), code(root)], [say("public.boardKey"), code(board.key)]])),
+    download(view, say("public.download"), `${exam}-publication-${number}.tlog-proof`, () => view.ask(`${path}/proof`, { isFile: true })),
+  );
+}
+
+/**
+ * @param {View} view
+ * @param {PublicationView} publication
+ */
+function summaryOf({ say }, { candidates, counts, districts }) {
+  const statuses = /** @type {Status[]} */ (Object.keys(TONES)).filter((status) => counts[status]);
+  const cells = (/** @type {Counts} */ own) => statuses.map((status) => h("td", {}, countOf(own[status] ?? 0)));
+  const lines = Object.entries(districts).map(([name, own]) => h("tr", {}, h("th", { scope: "row" }, h("bdi", {}, name || "–")), cells(own)));
+  const names = [say("public.district"), ...statuses.map((status) => say(`status.${status}`))];
+  return [
+    h("h2", {}, say("public.summary")),
+    facts([
+      [say("public.candidates"), countOf(candidates)],
+      ...statuses.map((status) => /** @type {[string, string]} */ ([say(`status.${status}`), countOf(counts[status] ?? 0)])),
+    ]),
+    lines.length > 0 && folded("districts", say("public.districts"),
+      h("div", { class: "wide-table", tabindex: 0, role: "group", "aria-label": say("public.districts") },
+        h("table", {}, h("thead", {}, h("tr", {}, names.map((name) => h("th", { scope: "col" }, name)))), h("tbody", {}, lines)))),
+  ];
+}
+
+/**
+ * @param {View} view
+ * @param {PassMark} mark
+ */
+function passMarkOf({ say }, { group, pass, max, needed }) {
+  return h("div", { class: "posted" }, h("b", {}, h("bdi", { lang: "en" }, group)),
+    h("div", {}, say("public.passMark", { needed, max, pass })));
+}

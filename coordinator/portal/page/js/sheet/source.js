@@ -1,0 +1,48 @@
+// Fetches sheets and papers, once for a visit, and decides in which language they are read.
+import { pathOf } from "../routes.js";
+import { rowsOf } from "./rows.js";
+
+/**
+ * @import {Paper} from "../../../../../node/web/js/question/paper.js"
+ * @import {Say} from "../../../../../node/web/js/question/ask.js"
+ * @import {MyExam, MySheet} from "../api.js"
+ * @import {View} from "../view.js"
+ *
+ * What questions are shown with; `language` is theirs, and not the page's.
+ * @typedef {{say: Say, paper: Paper, language: string}} Reader
+ */
+
+/**
+ * @param {View} view
+ * @param {string} exam
+ * @param {number | string} publication
+ * @param {string} name
+ * @returns {Promise<Paper>}
+ */
+export function paperOf(view, exam, publication, name) {
+  const path = pathOf(["exams", exam, publication, "papers", name]);
+  return view.visit.remembered(path, () => view.ask(path));
+}
+
+/**
+ * The first of the languages that the paper has, as in the hall.
+ * @param {View} view
+ * @param {Paper} paper
+ * @param {(string | undefined)[]} wanted
+ * @returns {Reader}
+ */
+export function readerOf({ say, language: own }, paper, wanted) {
+  return { say, paper, language: [...wanted, own].find((each) => each && paper.languages.includes(each)) ?? paper.languages[0] };
+}
+
+/**
+ * @param {View} view
+ * @param {MyExam} exam
+ * @param {string} [language] instead of their medium
+ */
+export async function sheetOf(view, { exam, publication, person, objections }, language) {
+  /** @type {MySheet} */
+  const sheet = await view.visit.remembered(`sheet ${exam} ${publication.number}`, () => view.askMine([exam, "sheet"]));
+  const paper = await paperOf(view, exam, sheet.publication, sheet.paper);
+  return { sheet, rows: rowsOf(paper, sheet, objections), reader: readerOf(view, paper, [language, person.medium]) };
+}

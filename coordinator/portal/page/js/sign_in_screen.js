@@ -1,0 +1,52 @@
+// Signing in with the number and the access code of the admit card. It stands in the place of any screen that needs it.
+import { button, byId, h } from "../../../../node/web/js/dom.js";
+import { codeProblem, plainCode, plainNumber } from "../../../../node/web/js/lobby/sign_in_screen.js";
+import { NAMES } from "../../../../node/web/js/words.js";
+import { news } from "./notices.js";
+import { complaint, folded, guarded } from "./pieces.js";
+import { isRefused } from "./requests.js";
+
+/** @import {View} from "./view.js" */
+
+/**
+ * @param {View} view
+ * @param {string} [notice] why the candidate must sign in again
+ */
+export function showSignIn(view, notice) {
+  const { say, shell, visit } = view;
+  const { element, tell } = complaint();
+  // What was typed stays when another language draws the form anew.
+  const field = (/** @type {string} */ id, /** @type {Record<string, string>} */ props) => h("input", {
+    id, type: "text", dir: "ltr", required: true, spellcheck: "false", autocomplete: "off", "aria-describedby": element.id,
+    value: /** @type {HTMLInputElement | null} */ (document.getElementById(id))?.value ?? "", ...props,
+  });
+  const candidate = field("candidate", { inputmode: "numeric" });
+  const secret = field("code", { autocapitalize: "characters", autocorrect: "off", "aria-describedby": `code-hint ${element.id}` });
+  const signIn = async () => {
+    const [number, code] = [plainNumber(candidate.value), plainCode(secret.value)];
+    if (number === null) return tell(say("numberNeeded"), candidate);
+    const problem = codeProblem(code);
+    if (problem) return tell(say(problem), secret);
+    try {
+      visit.signIn({ number, code }, await view.ask("me", { who: { number, code } }));
+    } catch (error) {
+      if (isRefused(error, "sign-in")) return tell(say("home.refused"), secret);
+      throw error;
+    }
+    return shell.redraw();
+  };
+  const languages = Object.entries(NAMES).map(([lang, name]) =>
+    button(`language-${lang}`, name, () => shell.choose(lang), { lang, "aria-pressed": String(lang === view.language) }));
+  byId("top").classList.add("signing-in");
+  view.show(
+    h("div", { class: "languages", role: "group", "aria-label": say("language") }, languages),
+    h("h1", {}, say("home.title")),
+    notice ? h("p", { class: "notice" }, notice) : h("p", { class: "lead" }, say("home.lead")),
+    h("form", { class: "stack", novalidate: true, submit: guarded(view, tell, signIn) },
+      h("label", {}, say("candidateNumber"), candidate),
+      h("label", {}, say("accessCode"), secret, h("span", { class: "hint", id: "code-hint" }, say("accessCodeHint"))),
+      element, h("button", { class: "main", type: "submit" }, say("signIn"))),
+    folded("lost", say("home.lost"), h("p", {}, say("home.lostAdvice")), h("p", {}, say("home.secret"))),
+    news(view),
+  );
+}

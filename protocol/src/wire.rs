@@ -5,7 +5,7 @@
 //! |---|---|---|---|
 //! | node, coordinator | node | [`centre::Open`] | by its kind |
 //! | node, node of the same site | either | [`peer::Open`] | by its kind |
-//! | coordinator, coordinator | either | the coordinators' own messages (`coordinator/raft`) | |
+//! | coordinator, coordinator | either | the coordinators' own messages (`cluster::raft`) | |
 //! | newcomer, coordinator | newcomer, without certificate | [`join::JoinRequest`] | [`join::JoinAnswer`] |
 //! | member, coordinator | member, without showing its certificate | [`renewal::RenewalRequest`] | [`renewal::RenewalAnswer`] |
 //! | anybody, coordinator | anybody, without showing a certificate | [`probe::Probe`] | [`probe::ProbeAnswer`] |

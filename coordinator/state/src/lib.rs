@@ -4,7 +4,7 @@
 //! Time, secrets and hashes come in with the command, ids come from counters, and
 //! every map is ordered, so that each coordinator that applies the same commands holds the same rows byte for byte.
 //!
-//! The shell (`coordinator/raft`) commits [`Effects::rows`], [`Effects::frames`] and its own "last applied" in one durable
+//! The shell (`cluster::raft`) commits [`Effects::rows`], [`Effects::frames`] and its own "last applied" in one durable
 //! batch. At a start it gives the rows to [`State::restore_paged`] and then each stored frame to [`State::refold`]: merged
 //! attempts are never persisted, frames are the truth and a fold rebuilds them. A snapshot is [`State::rows`]; it names the
 //! frames by the watermark rows and the receiver fetches the frames that it lacks.

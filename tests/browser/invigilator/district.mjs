@@ -7,6 +7,7 @@ import { CONSOLE, Candidate, atNode, both, ctl, eventually, file, inIndia, local
 
 export const NAMES = ["mumbai-1", "mumbai-2"];
 export const NODES = [27, 28].map((offset) => `http://localhost:${Number(new URL(CONSOLE).port) + offset}`);
+const OPERATORS = [37, 38].map((offset) => `http://127.0.0.1:${Number(new URL(CONSOLE).port) + offset}`);
 export const [SITTING, SHORT, CODE] = [7, 8, "7K2M-9QXD-4HTB-6WRC"];
 const GIVEN = "Asha Imran Kavita Prakash Santosh Swati Rohini Nilesh Archana Hemant".split(" ");
 const FAMILY = "Patil Shaikh Mane Shinde Jadhav Wagh".split(" ");
@@ -50,9 +51,18 @@ const beat = (one) => one.call("attempt/heartbeat", {});
 setInterval(() => beating.forEach((one) => beat(one).catch(() => beat(one)).catch(() => {})), 5_000).unref();
 
 export const statusOf = async (name) => JSON.parse(await atNode(name, "status", "--json"));
+/** Polls the nodes' operator ports, which costs less than a process for each look. */
 export const bothCopy = () => eventually(async () => {
-  for (const { durability, peers, log } of await Promise.all(NAMES.map(statusOf))) assert.deepEqual([durability, peers[0].copied], ["district", log.head]);
+  for (const operator of OPERATORS) {
+    const { durability, peers, log } = await (await fetch(`${operator}/status`)).json();
+    assert.deepEqual([durability, peers[0].copied], ["district", log.head]);
+  }
 });
+
+/** Only the whole system can have the sample, and an idle node costs processor time too. */
+export async function killUnusedNodes() {
+  for (const name of ["nagpur-1", "nashik-1", "aurangabad-1"]) await local("kill", name);
+}
 
 export async function codeOf(hall, daysAhead = 0) {
   const day = inIndia(Date.now() + daysAhead * 86_400_000).slice(0, 10);
@@ -70,6 +80,7 @@ export async function ask(node, token, address, body) {
 export async function prepare() {
   const samples = (await ctl("sitting", "list")).filter((one) => one.closes > Date.now() && !one.reserve_of);
   for (const { id } of samples) await both("sitting", "change", id, "--cancel", "--districts", "all", "--reason", "The nodes are needed");
+  await killUnusedNodes();
   const rows = Object.values(seats).map(({ candidate, name, seat }) => `${candidate},MUM-${candidate - 698_000},"${name}",Mumbai,tet,${CODE},Ruia College,Hall 3,${seat}`);
   const header = "number,roll,name,district,batch,access_code,centre,hall,seat";
   await ctl("roster", "import", file("halls.csv", [header, ...rows, `700100,MUM-2100,Anil Gawade,Mumbai,short,${CODE},Ruia College,Hall 4,A1`]));

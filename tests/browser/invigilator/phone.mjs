@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import { MARKUP } from "../console/desk.mjs";
 import { Candidate, PROGRAM, ctl, eventually, file, inIndia, local, path } from "../console/system.mjs";
 import { withDevices } from "../page.mjs";
-import { CODE, NAMES, NODES, Sitter, ask, beating, bothCopy, statusOf } from "./district.mjs";
+import { CODE, NAMES, NODES, Sitter, ask, beating, bothCopy, killUnusedNodes, statusOf } from "./district.mjs";
 import { Phone, findings } from "./tablet.mjs";
 
 const [MINUTE, DAY] = [60_000, 86_400_000];
@@ -48,6 +48,7 @@ const tokenOf = (phone) => phone.page.evaluate(() => JSON.parse(localStorage.hal
 const rowOf = (phone, { name }) => phone.page.locator("tr", { hasText: name });
 
 async function prepare() {
+  await killUnusedNodes();
   const rows = ROSTER.map(([seat, name, batch, medium, subject, extra = 0, hall = ROOM], n) =>
     [710_001 + n, `MUM-${3001 + n}`, name, "Mumbai", batch, CODE, "Kirti College", hall, seat, medium, subject, extra].join());
   await ctl("roster", "import", file("room.csv", ["number,roll,name,district,batch,access_code,centre,hall,seat,medium,electives,extra_minutes_per_hour", ...rows]));

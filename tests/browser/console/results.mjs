@@ -1,8 +1,8 @@
 // Two officers take two exams from the closing to the final result, and reckoning.mjs comes to the same lists.
 // Commands only set the exams up, wait for the districts, and play the auditor.
 //
-// Each closing and each publication takes a fresh code, and an app shows one in 30 seconds. That sets the pace, so the second exam has its
-// interim result and its resit only in the long form.
+// Each closing and each publication takes a fresh code, and an app shows one in 30 seconds. That sets the pace, so the second exam has the
+// whole cycle only in the long form. The short form keeps what the first exam lacks: rules before the closing, absentees, and no rounding.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -19,14 +19,16 @@ import { Candidate, DISTRICTS, ctl, eventually, file, inIndia, local, nodeOf, pa
 
 const MINUTE = 60_000;
 const [PEOPLE, QUESTIONS] = [40, 20];
+/** Candidates are dealt to these in turn. cases.mjs needs every fifth in Mumbai. */
+const HOMES = FULL ? DISTRICTS : ["Mumbai", "Pune", "Pune", "Pune", "Pune"];
 const CATEGORIES = ["OPEN", "SC", "OPEN", "OBC", "ST", "OPEN", "EWS"];
 const ROUNDINGS = { "marks-down": "Yes: the marks needed are rounded down", exact: "No: nothing is rounded" };
 const RELAXED = [{ pass: 55, categories: ["SC", "ST", "OBC"], disability: true }, { pass: 50, categories: ["ST"] }];
 
 /** A resit, and the closing of an exam with absentees, must wait for the end of the sitting. So that comes after two to three minutes. */
 const EXAMS = [
-  { name: "tet-1", title: `First TET ${MARKUP}`, first: 700_001, rounding: "marks-down", section: "Pedagogy", absent: 0, isWhole: true },
-  { name: "tet-2", title: "Second TET", first: 800_001, rounding: "exact", section: "Language", absent: 2, isWhole: FULL },
+  { name: "tet-1", title: `First TET ${MARKUP}`, first: 700_001, rounding: "marks-down", section: "Pedagogy", absent: 0 },
+  { name: "tet-2", title: "Second TET", first: 800_001, rounding: "exact", section: "Language", absent: 2 },
 ].map(({ rounding, section, ...exam }) => ({ ...exam, rules: { pass: 60, relaxed: RELAXED, rounding, section }, orders: new Map() }));
 
 /** Pages are looked at in the first exam. */
@@ -52,7 +54,7 @@ async function anExam(exam, index) {
   exam.people = Array.from({ length: PEOPLE }, (_, n) => ({
     number: first + n,
     name: n === 1 ? `Asha ${MARKUP}` : `Teacher ${first + n}`,
-    district: DISTRICTS[n % 5],
+    district: HOMES[n % 5],
     category: CATEGORIES[n % 7],
     disability: n % 12 === 5,
     medium: ["en", "mr", "ur"][n % 3],
@@ -211,6 +213,7 @@ const reckoned = (exam) => reckon(exam.people, exam.rules, exam.orders);
 
 /** Leaves the officer at that publication's result. */
 async function hasTheList(officer, exam, number, expected) {
+  for (const status of ["qualified", "not-qualified"]) assert.ok(expected.some((row) => row.status === status), status);
   await officer.page.goto(`/exams/${exam.name}/publications`);
   await officer.follow("The declared list", `#publication-${number}`);
   const declared = csv(await officer.download("CSV"));
@@ -263,26 +266,32 @@ async function theCycle(officers, exam) {
   await publish(officers, exam, "Provisional key");
   await theCorrections(officers, exam);
   if (exam === EXAMS[0]) await theRules(officers, exam, "Reach it");
-  const interim = exam.isWhole && [await publish(officers, exam, "Interim result", ["Changes and exceptions that it lists"]), reckoned(exam)];
+  const interim = [await publish(officers, exam, "Interim result", ["Changes and exceptions that it lists"]), reckoned(exam)];
   await order(officers, exam, "Withhold", exam.people.slice(10, 30));
   await order(officers, exam, "Reinstate", exam.people.slice(10, 25));
   await order(officers, exam, "Disqualify", [exam.people[7]]);
   await look(second, exam, "orders");
   if (exam === EXAMS[0]) await afterTheOrders(officers, exam);
-  if (exam.isWhole) await theResit(officers, exam);
-  const [final, expected] = [await publish(officers, exam, "Final result", interim ? [`Compared with publication ${interim[0]}`] : []), reckoned(exam)];
-  for (const status of ["qualified", "not-qualified"]) assert.ok(expected.some((row) => row.status === status), status);
+  await theResit(officers, exam);
+  const [final, expected] = [await publish(officers, exam, "Final result", [`Compared with publication ${interim[0]}`]), reckoned(exam)];
 
   // What was decided since has not changed the interim list.
-  if (interim) await hasTheList(first, exam, ...interim);
+  await hasTheList(first, exam, ...interim);
   await hasTheList(first, exam, final, expected);
   await theBoardsFiles(first, exam);
   await theRanking(first, exam, expected);
   await theAuditor(second, exam, final);
 }
 
+/** The corrections drop questions. Without them, every pass mark would be a whole number. */
+async function theShortCycle(officers, exam) {
+  await close(officers, exam, 1);
+  await theCorrections(officers, exam);
+  await hasTheList(officers[0], exam, await publish(officers, exam, "Final result"), reckoned(exam));
+}
+
 test("two officers declare the results of two exams, and another program comes to the same lists", () => withDevices(async ({ device }) => {
-  for (const name of DISTRICTS) await ctl("district", "rename", name.toLowerCase(), name);
+  for (const name of new Set(HOMES)) await ctl("district", "rename", name.toLowerCase(), name);
   await anExamWithCopying();
   for (const [index, exam] of EXAMS.entries()) await anExam(exam, index);
   await inTheHall(EXAMS[0]);
@@ -290,7 +299,7 @@ test("two officers declare the results of two exams, and another program comes t
   const officers = await firstOfficers(device);
   await theCycle(officers, EXAMS[0]);
   await theRules(officers, EXAMS[1], "once the exam is closed");
-  await theCycle(officers, EXAMS[1]);
+  await (FULL ? theCycle : theShortCycle)(officers, EXAMS[1]);
   await officers[0].go("Results");
   await officers[0].look("results-of-exams");
   await officers[0].follow(EXAMS[1].title, "#page");

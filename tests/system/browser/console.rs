@@ -74,12 +74,11 @@ async fn browser_declares_two_results_from_the_console() -> Result<()> {
     if !super::is_ready() {
         return Ok(());
     }
-    run_in(
-        &Cluster::whole().coordinators(1).start().await?,
-        "results.mjs",
-        &[],
-    )
-    .await
+    let mut machines = Cluster::whole().coordinators(1);
+    if !tests::is_full() {
+        machines = machines.districts(&["mumbai", "pune"]);
+    }
+    run_in(&machines.start().await?, "results.mjs", &[]).await
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -9,7 +9,7 @@ import { Person } from "../person.mjs";
 import { eventually, learns } from "../waiting.mjs";
 import { isDrawn, isGoodInUrdu, isLeftOf, picture } from "./glyphs.mjs";
 import { ENGLISH_ONLY, MEDIUMS, OPTIONS, URDU_ONLY, digits, nineMediumsCsv, stemOf } from "./nine.mjs";
-import { LANGUAGES, sectionsIn, writePaperTwo } from "./paper_two.mjs";
+import { LANGUAGES, QUESTIONS, sectionsIn, writePaperTwo } from "./paper_two.mjs";
 
 const CODE = "7K2M-9QXD-4HTB-6WRC";
 const NODES = ["mumbai-1", "mumbai-2"];
@@ -232,7 +232,7 @@ async function sitsPaperTwo(person, { medium, electives, wrongEvery }) {
   for (const elective of electives) await page.locator("[data-choices]").getByText(elective).waitFor();
   await picture(page, `two-${medium}-lobby`);
   await person.until("item");
-  assert.equal(await person.count(), 150);
+  assert.equal(await person.count(), QUESTIONS);
   assert.deepEqual(await page.locator(".sections button > :first-child").allTextContents(), sections.map(({ name }) => name));
   for (const [at, written] of sections.flatMap(({ questions }) => questions).entries()) {
     const seen = await page.evaluate(readQuestion);
@@ -257,8 +257,8 @@ test("candidates sit Paper II from Word files, and get the key's scores on one m
     const folder = fileWith("paper-two");
     await writePaperTwo(folder, await (await device()).newPage());
     const choices = [
-      { medium: "ur", electives: ["lang1-urdu", "lang2-english", "science"], wrongEvery: 10, total: 135 },
-      { medium: "mr", electives: ["lang1-marathi", "lang2-urdu", "social"], wrongEvery: 5, total: 120 },
+      { medium: "ur", electives: ["lang1-urdu", "lang2-english", "science"], wrongEvery: 10, total: FULL ? 135 : 27 },
+      { medium: "mr", electives: ["lang1-marathi", "lang2-urdu", "social"], wrongEvery: 5, total: FULL ? 120 : 24 },
       { medium: "en", electives: ["lang1-english", "lang2-marathi", "science"], wrongEvery: 3, total: 100 },
     ];
     const { sitting, people } = await open("two", folder, "questions", FULL ? choices : choices.slice(0, 2));
@@ -272,6 +272,7 @@ test("candidates sit Paper II from Word files, and get the key's scores on one m
 });
 
 test("a paper of 1,000 questions is shown to its end, and scored", async () => {
+  const answers = FULL ? 20 : 3;
   const rows = Array.from({ length: 1_000 }, (_, at) => `A,What is twice ${at + 1}?,${2 * at + 2},${2 * at + 3}`);
   const { sitting, people } = await open("long", fileWith("long.csv", ["key,stem,a,b", ...rows].join("\n")), "all", [{}]);
   await withDevices(async ({ device }) => {
@@ -279,12 +280,12 @@ test("a paper of 1,000 questions is shown to its end, and scored", async () => {
     const { page } = person;
     await person.until("item");
     await person.press("[data-do=read-paper]");
-    await page.locator("[data-do=to-question]").nth(980).click();
+    await page.locator("[data-do=to-question]").nth(1_000 - answers).click();
     const begun = performance.now();
-    for (let left = 20; left > 0; left -= 1) await page.evaluate(chooseAndGoOn, 0);
-    console.log(`an answer and the next of 1,000 questions take ${Math.round((performance.now() - begun) / 20)} ms`);
+    for (let left = answers; left > 0; left -= 1) await page.evaluate(chooseAndGoOn, 0);
+    console.log(`an answer and the next of 1,000 questions take ${Math.round((performance.now() - begun) / answers)} ms`);
     await allSaved(page);
     await handsIn(person);
   });
-  assert.deepEqual(await meritList(sitting), [[people[0].candidate, 20, 1]]);
+  assert.deepEqual(await meritList(sitting), [[people[0].candidate, answers, 1]]);
 });

@@ -2,8 +2,11 @@
 // A question is {stem, options} in Markdown, with the right option first. A text in three languages has | between them.
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
+import { FULL } from "../full.mjs";
 
 export const LANGUAGES = ["en", "mr", "ur"];
+/** How many questions each candidate gets. */
+export const QUESTIONS = FULL ? 150 : 30;
 const NAMES = { en: "english", mr: "marathi", ur: "urdu" };
 
 const THINKERS = [
@@ -94,6 +97,10 @@ function social(language) {
   ];
 }
 
+/** The short form has a fifth of each section, with every pattern of question in it. These are their places, by the section's length. */
+const SHORT_PLACES = { 30: [0, 1, 2, 4, 12, 29], 60: [0, 1, 2, 3, 4, 20, 21, 47, 50, 51, 55, 59] };
+const shortened = (questions) => (FULL ? questions : SHORT_PLACES[questions.length].map((at) => questions[at]));
+
 /** The sections of one language's file. */
 export const sectionsIn = (language) => [
   { name: "Pedagogy|अध्यापनशास्त्र|فن تدریس", make: pedagogy },
@@ -103,7 +110,7 @@ export const sectionsIn = (language) => [
   { name: "Social Studies|सामाजिक शास्त्र|سماجی علوم", make: social, elective: "social" },
 ].map(({ name, make, ...section }) => ({
   ...section, language, name: pick(language, name),
-  questions: make(language).map((each) => ({ ...each, language, stem: pick(language, each.stem), passage: pick(language, each.passage ?? "") })),
+  questions: shortened(make(language)).map((each) => ({ ...each, language, stem: pick(language, each.stem), passage: pick(language, each.passage ?? "") })),
 }));
 
 /** Word numbers the questions. It numbers the English options too; the Marathi ones are typed on one line, the Urdu ones on four. */

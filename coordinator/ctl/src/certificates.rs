@@ -7,6 +7,7 @@ use ops_api::{
     CaState, Trusted, ca_mark,
     operations::machines::{FinishCaReplacement, FollowCa, GetCa, RenewNode, ReplaceCa},
 };
+use papers::plural::counted;
 use protocol::wire::renewal::RenewalRequest;
 
 use super::{
@@ -82,7 +83,7 @@ pub(super) fn days(left: Option<i64>) -> String {
     match left {
         None => "?".into(),
         Some(..0) => "ENDED".into(),
-        Some(days) => format!("{days} days"),
+        Some(days) => counted(days, "day", "days"),
     }
 }
 

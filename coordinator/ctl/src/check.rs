@@ -16,6 +16,7 @@ use import::{
         files::{Checked, CheckedFile, Siblings},
     },
 };
+use papers::plural::counted;
 use protocol::wording::and_more;
 
 use super::{
@@ -156,12 +157,12 @@ fn text(checked: &Checked) -> String {
     let mut parts = vec![table(&header, rows)];
     parts.extend(checked.files.iter().filter_map(reasons));
     parts.push(format!(
-        "{} files imported, {} in part, {} refused, {} passed over; {} items, {} of them deliverable today",
-        checked.imported,
+        "{} imported, {} in part, {} refused, {} passed over; {}, {} of them deliverable today",
+        counted(checked.imported, "file", "files"),
         checked.partly_imported,
         checked.refused,
         checked.skipped,
-        checked.items,
+        counted(checked.items, "item", "items"),
         checked.deliverable
     ));
     parts.join("\n\n")

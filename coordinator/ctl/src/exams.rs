@@ -10,6 +10,7 @@ use ops_api::operations::exams::{
     AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExportExam, GetExam, ListExams, ListSebFiles,
     NewExam, PreviewAllotment, Unseat, UnseatCandidates, UpdateExam,
 };
+use papers::plural::counted;
 
 pub(super) use self::arguments::ExamCommand;
 use self::arguments::{AllotOptions, Among, ExportOptions, SebOptions};
@@ -159,8 +160,8 @@ fn show_allotment(exam: &str, allotment: &Allotment, output: &Output) -> Result<
     }
     if allotment.outdated_cards > 0 {
         output.warn(&format!(
-            "{} admit cards lack the new seat; make those again",
-            allotment.outdated_cards
+            "{} the new seat; make those again",
+            counted(allotment.outdated_cards, "admit card lacks", "admit cards lack")
         ));
     }
     Ok(())
@@ -180,7 +181,9 @@ async fn unseat(
         body: Unseat { district, venue },
     };
     let done = output.spin("taking seats back", client.call(request)).await?;
-    output.show(&done, |done| format!("{} seats were taken back", done.unseated))?;
+    output.show(&done, |done| {
+        format!("{} taken back", counted(done.unseated, "seat was", "seats were"))
+    })?;
     if done.outdated_cards.count > 0 {
         output.warn(&format!(
             "the admit cards of {} have the old seat; make them again after the next draw",

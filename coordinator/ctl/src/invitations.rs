@@ -13,6 +13,7 @@ use ops_api::{
         RemoveCoordinator, RemoveNode,
     },
 };
+use papers::plural::counted;
 use protocol::{ids::CoordinatorId, wire::invitation::Invitation};
 use upkeep::prompt::{EXTENSION, STICK_FOLDER};
 
@@ -131,7 +132,11 @@ fn show_sheet(all: &[NodeInvitation], out: Option<&Path>, output: &Output) -> Re
         )?;
     }
     output.show(&all, |all| match out {
-        Some(file) => format!("{} invitations are in {}", all.len(), file.display()),
+        Some(file) => format!(
+            "{} in {}",
+            counted(all.len(), "invitation is", "invitations are"),
+            file.display()
+        ),
         None => table(
             &["exam centre", "node", "invitation"],
             all.iter()

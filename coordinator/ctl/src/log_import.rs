@@ -4,6 +4,7 @@
 use std::path::Path;
 
 use ops_api::operations::logs::{GetCluster, ImportLog};
+use papers::plural::counted;
 use protocol::{cluster::ClusterKeys, ids::Sequence};
 use serde::Serialize;
 use store::exported::{Exported, ExportedError, Step};
@@ -40,12 +41,17 @@ pub(super) async fn run(path: &Path, client: &Client, output: &Output) -> Result
     output.show(&logs, |logs| {
         let line = |log: &ImportedLog| match log.after.saturating_sub(log.before) {
             0 => format!(
-                "log {}: nothing new in {} frames; the centre held it up to sequence {} already",
-                log.log, log.frames, log.before
+                "log {}: nothing new in {}; the centre held it up to sequence {} already",
+                log.log,
+                counted(log.frames, "frame", "frames"),
+                log.before
             ),
             _ => format!(
-                "log {}: {} frames; the centre held it up to sequence {}, now up to {}",
-                log.log, log.frames, log.before, log.after
+                "log {}: {}; the centre held it up to sequence {}, now up to {}",
+                log.log,
+                counted(log.frames, "frame", "frames"),
+                log.before,
+                log.after
             ),
         };
         logs.iter().map(line).collect::<Vec<_>>().join("\n")

@@ -12,6 +12,7 @@ use ops_api::{
         ChangeTolerance, ExportScripts, GetMarkedQuestion, GetMarkingStatus, ImportMarks, WithdrawMarks,
     },
 };
+use papers::plural::counted;
 use protocol::ids::{ItemNo, SittingId};
 
 use super::{
@@ -277,10 +278,10 @@ async fn import(request: ImportMarks, client: &Client, output: &Output) -> Resul
     }
     output.show(&taken, |taken| {
         format!(
-            "{} marks taken, {} given before, {} lines without marks{}",
-            taken.taken,
+            "{} taken, {} given before, {} without marks{}",
+            counted(taken.taken, "mark", "marks"),
             taken.unchanged,
-            taken.empty,
+            counted(taken.empty, "line", "lines"),
             changes("these marks were replaced", &taken.changed)
         )
     })
@@ -293,11 +294,15 @@ async fn withdraw(request: WithdrawMarks, client: &Client, output: &Output) -> R
     output.show(&done, |done| {
         let moderations = match done.moderations {
             0 => String::new(),
-            count => format!(", and with them {count} marks of moderators, whose responses no longer have two markers"),
+            count => format!(
+                ", and with them {} of moderators, whose responses no longer have two markers",
+                counted(count, "mark", "marks")
+            ),
         };
         format!(
-            "item {item}: {} marks of {} withdrawn{moderations}{}\nan exam's result follows at once; the scores of sitting {sitting} change when you score it again",
-            done.withdrawn,
+            "item {item}: {} of {} withdrawn{moderations}{}\n\
+             an exam's result follows at once; the scores of sitting {sitting} change when you score it again",
+            counted(done.withdrawn, "mark", "marks"),
             done.marker,
             changes("these earlier marks count again", &done.changed)
         )

@@ -13,6 +13,7 @@ use ops_api::{
     operations::papers::{ImportPaper, ListPapers},
     paper_file,
 };
+use papers::plural::counted;
 
 use arguments::KeyCommand;
 pub(super) use arguments::PaperCommand;
@@ -154,7 +155,10 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
         body,
     });
     let imported: PaperImported = output.spin("importing and sealing the paper", work).await?;
-    let heading = format!("{} lines were left out:", imported.skipped.len());
+    let heading = format!(
+        "{} left out:",
+        counted(imported.skipped.len(), "line was", "lines were")
+    );
     output.left_out(&heading, &imported.skipped);
     output.list("look at these:", &imported.warnings);
     output.show(&imported, |imported| papers(std::slice::from_ref(&imported.row)))

@@ -11,6 +11,7 @@ use std::path::PathBuf;
 use export::preview::PageFiles;
 use import::format::Format;
 use ops_api::InputError;
+use papers::plural::counted;
 use serde::Serialize;
 
 use self::{questions::Questions, server::Server};
@@ -54,7 +55,11 @@ async fn preview(questions: Questions, page: PageFiles, output: &Output) -> Resu
     };
     output.list("not shown, because it cannot be delivered:", &started.refused);
     output.show(&started, |started| {
-        format!("{} questions at {}\nCtrl-C ends.", started.items, started.address)
+        format!(
+            "{} at {}\nCtrl-C ends.",
+            counted(started.items, "question", "questions"),
+            started.address
+        )
     })?;
     server
         .run(async {

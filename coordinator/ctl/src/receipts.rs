@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use ops_api::{ReceiptAnswer, ReceiptQuestion, operations::logs::CheckReceipt};
+use papers::plural::counted;
 use protocol::{
     cluster::ClusterKeys,
     receipt::{ReceiptFault, SignedReceipt},
@@ -54,11 +55,11 @@ pub(super) fn verify(file: &Path, cluster_key: &str, output: &Output) -> Result<
     });
     output.show(&said, |_| {
         format!(
-            "genuine: node {} signed that candidate {} handed in {} answers of paper {} in sitting {}\n\
+            "genuine: node {} signed that candidate {} handed in {} of paper {} in sitting {}\n\
              reference {}, digest {}",
             receipt.log.node,
             receipt.attempt.candidate,
-            receipt.answered,
+            counted(receipt.answered, "answer", "answers"),
             receipt.paper,
             receipt.attempt.sitting,
             receipt.reference(),

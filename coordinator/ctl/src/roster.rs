@@ -27,6 +27,7 @@ use ops_api::{
     Concerned, InputError, NamesCorrected, Operation, PastSitting, RosterChunk, RosterTaken,
     operations::districts::{ImportRoster, ListDistricts, PreviewRoster},
 };
+use papers::plural::counted;
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX, wording::and_more};
 
 pub(super) use self::arguments::RosterCommand;
@@ -155,14 +156,17 @@ async fn import_roster(flags: Import, client: &Client, output: &Output) -> Resul
 
 fn show(done: &ImportReport, output: &Output) -> Result<(), Failure> {
     output.list(
-        &format!("{} lines were left out:", done.skipped.len()),
+        &format!(
+            "{} left out:",
+            counted(done.skipped.len(), "line was", "lines were")
+        ),
         &done.skipped,
     );
     output.show(done, |done| {
         let codes = done.codes_file.as_ref().map_or(String::new(), |path| {
             let made = format!(
-                "; {} access codes were made: see {}",
-                done.codes_made,
+                "; {} made: see {}",
+                counted(done.codes_made, "access code was", "access codes were"),
                 path.display()
             );
             let kept = match done.codes_kept {
@@ -178,7 +182,13 @@ fn show(done: &ImportReport, output: &Output) -> Result<(), Failure> {
             .corrected_results
             .iter()
             .map(|(sitting, names)| past::described(*sitting, names));
-        let lines = [format!("{} candidates imported{codes}", done.imported), changes];
+        let lines = [
+            format!(
+                "{} imported{codes}",
+                counted(done.imported, "candidate", "candidates")
+            ),
+            changes,
+        ];
         lines.into_iter().chain(corrected).collect::<Vec<_>>().join("\n")
     })
 }
@@ -226,11 +236,15 @@ fn described(difference: &Difference, concerned: &[Concerned]) -> String {
         .iter()
         .partition(|change| change.is_only_access_code());
     let mut lines = vec![format!(
-        "{} new, {} changed, {} unchanged; {} registered candidates are not in the file and stay as they are",
+        "{} new, {} changed, {} unchanged; {} as they are",
         difference.new.len(),
         changed.len(),
         difference.unchanged + only_codes.len() as u64,
-        difference.not_in_file
+        counted(
+            difference.not_in_file,
+            "registered candidate is not in the file and stays",
+            "registered candidates are not in the file and stay"
+        )
     )];
     for change in changed.iter().take(CHANGES_SHOWN_MAX) {
         let fields: Vec<String> = change.fields.iter().map(FieldChange::describe).collect();
@@ -370,8 +384,8 @@ fn make_codes(
     let made = access_codes::assign(rows, |number| options.replace_codes || !known.has(number));
     if !made.is_empty() && options.codes.is_none() {
         return Err(Failure::Usage(format!(
-            "{} candidates need an access code: say with --codes OUT.csv where to write them",
-            made.len()
+            "{} an access code: say with --codes OUT.csv where to write them",
+            counted(made.len(), "candidate needs", "candidates need")
         )));
     }
     Ok(made)

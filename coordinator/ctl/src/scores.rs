@@ -15,6 +15,7 @@ use ops_api::{
     Decide, NameCorrection, Reconciliation, ScoreRequest, Scored, WarningKind,
     operations::scores::{ExportMeritList, ExportResults, Reconcile, ScoreSitting},
 };
+use papers::plural::counted;
 use protocol::{ids::SittingId, wording::and_more};
 
 pub(crate) use self::arguments::ResultCommand;
@@ -160,15 +161,18 @@ async fn score(
 
 fn tallied(scored: &Scored) -> String {
     let mut text = format!(
-        "sitting {}: {} attempts scored with answer key version {}, {} of them with items to be reviewed",
-        scored.sitting, scored.scored, scored.key_version, scored.under_review
+        "sitting {}: {} scored with answer key version {}, {} of them with items to be reviewed",
+        scored.sitting,
+        counted(scored.scored, "attempt", "attempts"),
+        scored.key_version,
+        scored.under_review
     );
     if scored.changed > 0 {
         // Writing to a string cannot fail.
         let _ = write!(
             text,
-            "\n{} candidates have other marks than before:",
-            scored.changed
+            "\n{} other marks than before:",
+            counted(scored.changed, "candidate has", "candidates have")
         );
     }
     for change in scored.changes.iter().take(CHANGES_SHOWN_MAX) {

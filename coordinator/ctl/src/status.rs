@@ -4,6 +4,7 @@ use ops_api::{
     DistrictStatus, NodeStatus, SittingAttendance, SittingCounts, Status, Wan,
     operations::monitoring::GetStatus,
 };
+use papers::plural::counted;
 
 use super::{
     certificates,
@@ -60,8 +61,8 @@ fn venues(districts: &[DistrictStatus]) -> String {
             .count()
     };
     format!(
-        "{} venues have their own nodes: {} of {} nodes are heard, {} not ready, {} on a slow line. `parikshactl readiness` says more\n",
-        venues.len(),
+        "{} own nodes: {} of {} nodes are heard, {} not ready, {} on a slow line. `parikshactl readiness` says more\n",
+        counted(venues.len(), "venue has its", "venues have their"),
         count(|node| node.wan == Wan::Connected),
         count(|_| true),
         count(|node| !node.not_ready.is_empty()),
@@ -95,8 +96,10 @@ fn slow_lines(districts: &[DistrictStatus]) -> String {
         let waiting =
             Some(node.acknowledged.saturating_sub(node.delivered)).filter(|answers| *answers > 0)?;
         Some(format!(
-            "slow line: {}: {waiting} answers wait; {}\n",
-            node.name, node.slow_line?
+            "slow line: {}: {}; {}\n",
+            node.name,
+            counted(waiting, "answer waits", "answers wait"),
+            node.slow_line?
         ))
     });
     lines.collect()
@@ -188,8 +191,8 @@ fn district_wan(district: &DistrictStatus) -> String {
         .count();
     match (district.nodes.len(), district.venues.len()) {
         (_, 0) => own,
-        (0, all) => format!("{heard} of {all} venues"),
-        (_, all) => format!("{own}; {heard} of {all} venues"),
+        (0, all) => format!("{heard} of {}", counted(all, "venue", "venues")),
+        (_, all) => format!("{own}; {heard} of {}", counted(all, "venue", "venues")),
     }
 }
 

@@ -8,6 +8,7 @@ use lists::{
     venue_file::VenueFile,
 };
 use ops_api::operations::venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported};
+use papers::plural::counted;
 
 use super::{
     client::Client,
@@ -74,8 +75,8 @@ pub(super) async fn run(command: VenueCommand, client: &Client, output: &Output)
             output.show(&done, |done| imported(done, &read))?;
             if done.outdated_cards > 0 {
                 output.warn(&format!(
-                    "this changes the address on {} admit cards; make those again",
-                    done.outdated_cards
+                    "this changes the address on {}; make those again",
+                    counted(done.outdated_cards, "admit card", "admit cards")
                 ));
             }
             if dry_run {
@@ -130,7 +131,9 @@ fn imported(done: &VenuesImported, file: &VenueFile) -> String {
         ..
     } = done;
     format!(
-        "venues: {added} new, {changed} changed, {unchanged} unchanged; they have {halls} halls and {seats} computers"
+        "venues: {added} new, {changed} changed, {unchanged} unchanged; they have {} and {}",
+        counted(halls, "hall", "halls"),
+        counted(seats, "computer", "computers")
     )
 }
 

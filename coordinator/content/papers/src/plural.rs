@@ -1,4 +1,4 @@
-//! English words that agree with a count, for the console's texts and the messages that its pages show.
+//! English words that agree with a count, for the console's texts, the service's messages and `parikshactl`.
 //!
 //! Audit entries, alarms and exported tables must keep their released wording, so they do not use this.
 

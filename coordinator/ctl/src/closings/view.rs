@@ -6,6 +6,7 @@ use ops_api::{
         Arrivals, AttemptArrival, ClosingPreview, EditionRow, EditionStage, ExceptionPreview, MissingNode,
     },
 };
+use papers::plural::{counted, form};
 use protocol::wording::and_more;
 
 use super::folder::{Verified, VerifiedEdition};
@@ -20,10 +21,10 @@ const SHOWN_MAX: usize = 50;
 pub(crate) fn closing(preview: &ClosingPreview) -> String {
     let mut lines = Vec::from_iter((!preview.sittings.is_empty()).then(|| {
         format!(
-            "the closing covers sittings {}: {} registered, {} attempts",
+            "the closing covers sittings {}: {} registered, {}",
             joined(&preview.sittings, ", "),
             preview.registered,
-            preview.attempts
+            counted(preview.attempts, "attempt", "attempts")
         )
     }));
     let findings: [(&str, &NamedCandidates, &str); 3] = [
@@ -70,17 +71,24 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
 
 fn missing_node(one: &MissingNode) -> String {
     let what = match (one.is_heard, one.undelivered) {
-        (true, count) => format!("has {count} records that the centre lacks"),
+        (true, count) => format!(
+            "has {} that the centre lacks",
+            counted(count, "record", "records")
+        ),
         (false, 0) => "is not heard, and may hold more answers".to_owned(),
-        (false, count) => format!("is not heard, and has at least {count} records that the centre lacks"),
+        (false, count) => format!(
+            "is not heard, and has at least {} that the centre lacks",
+            counted(count, "record", "records")
+        ),
     };
     format!("WARNING: node {} in {} {what}", one.node, one.district)
 }
 
 pub(crate) fn exception(preview: &ExceptionPreview) -> String {
     let mut lines = vec![format!(
-        "admitting {} changes {} answer sheets",
-        preview.what, preview.changed
+        "admitting {} changes {}",
+        preview.what,
+        counted(preview.changed, "answer sheet", "answer sheets")
     )];
     // Details come 500 at most, and an officer must see every name that changes.
     let is_long = preview.changed > 500;
@@ -131,9 +139,9 @@ pub(super) fn editions(rows: &[EditionRow]) -> String {
 pub(super) fn roots(rows: &[EditionRow]) -> String {
     let root = |row: &EditionRow| {
         Some(format!(
-            "edition {}: {} sheets, root {}",
+            "edition {}: {}, root {}",
             row.number,
-            row.sheets,
+            counted(row.sheets, "sheet", "sheets"),
             row.root.as_ref()?
         ))
     };
@@ -151,8 +159,11 @@ pub(super) fn arrivals(exam: &str, arrivals: &Arrivals) -> String {
     let mut lines = Vec::new();
     for one in &arrivals.districts {
         lines.push(format!(
-            "{}: {} answers of {} candidates were recorded before the closing, and delivered after it",
-            one.district, one.answers, one.candidates
+            "{}: {} of {} {} recorded before the closing, and delivered after it",
+            one.district,
+            counted(one.answers, "answer", "answers"),
+            counted(one.candidates, "candidate", "candidates"),
+            form(one.answers, "was", "were")
         ));
         lines.push(command(format!("--logs \"{}\"", one.district)));
     }
@@ -203,11 +214,11 @@ pub(super) fn verified(verified: &Verified) -> String {
             (false, _) => "the signature holds",
         };
         format!(
-            "edition {}: {what}, by {} on {}\n  {} sheets, root {}\n  {checked}",
+            "edition {}: {what}, by {} on {}\n  {}, root {}\n  {checked}",
             one.number,
             printable(&one.by),
             times::shown(one.at),
-            one.sheets,
+            counted(one.sheets, "sheet", "sheets"),
             one.root
         )
     };

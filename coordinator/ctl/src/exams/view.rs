@@ -1,6 +1,7 @@
 //! Exams and allotments as text.
 
 use ops_api::operations::exams::{Allotment, ExamDetail, ExamRow, ExamStep, SebFile, VenueFill};
+use papers::plural::counted;
 
 use crate::{output::table, sittings, times};
 
@@ -77,12 +78,15 @@ pub(super) fn detail(detail: &ExamDetail) -> String {
     let mut lines = vec![
         format!("exam {}, {}", exam.name, exam.title),
         format!(
-            "{}; candidates report {} minutes before a sitting opens",
-            exam.board, exam.report_before_minutes
+            "{}; candidates report {} before a sitting opens",
+            exam.board,
+            counted(exam.report_before_minutes, "minute", "minutes")
         ),
         format!(
-            "{} registered, {} seated, {} admit cards made",
-            exam.registered, exam.seated, exam.cards
+            "{} registered, {} seated, {} made",
+            exam.registered,
+            exam.seated,
+            counted(exam.cards, "admit card", "admit cards")
         ),
     ];
     if exam.needs_lock {
@@ -145,8 +149,9 @@ pub(super) fn allotment(allotment: &Allotment) -> String {
         ..
     } = allotment;
     let mut lines = Vec::from_iter((!allotment.venues.is_empty()).then(|| venues(&allotment.venues)));
+    let (get, keep) = (counted(seated, "gets", "get"), counted(kept, "keeps", "keep"));
     lines.push(format!(
-        "seed {seed}, {spare_percent}% spare: {seated} get a seat, {elsewhere} of them outside their first choice; {kept} keep theirs"
+        "seed {seed}, {spare_percent}% spare: {get} a seat, {elsewhere} of them outside their first choice; {keep} theirs"
     ));
     lines.extend(allotment.unseated.iter().map(|group| {
         let district = if group.district.is_empty() {

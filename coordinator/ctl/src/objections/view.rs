@@ -5,7 +5,7 @@ use ops_api::operations::objections::{
     GivenAnswer, Ground, KeyRemedy, MediumObjections, ObjectedQuestion, ObjectionPage, ObjectionRow,
     ResultAnswer,
 };
-use papers::medium_names;
+use papers::{medium_names, plural::counted};
 
 use crate::{
     output::{printable, quoted, table},
@@ -78,9 +78,9 @@ pub(super) fn question(one: &ObjectedQuestion) -> String {
 
 fn of_medium(of: &MediumObjections) -> Vec<String> {
     let heading = format!(
-        "\n{}: {} objections, {} with evidence",
+        "\n{}: {}, {} with evidence",
         medium(&of.medium),
-        of.objections,
+        counted(of.objections, "objection", "objections"),
         of.with_evidence
     );
     let grounds = of.grounds.iter();
@@ -139,7 +139,9 @@ pub(super) fn page(page: &ObjectionPage, skip: Option<u32>) -> String {
     let end = first + page.rows.len();
     let last_line = match total {
         0 => "there are no objections".to_owned(),
-        _ if page.rows.is_empty() => format!("there are only {total} objections"),
+        _ if page.rows.is_empty() => {
+            format!("the list has only {}", counted(total, "objection", "objections"))
+        }
         _ if end < total => format!(
             "objections {} to {end} of {total}; for the next, add --skip {end}",
             first + 1

@@ -3,6 +3,7 @@
 
 use import::{KeepOrder, summary::Summary};
 use ops_api::{InputError, input_errors};
+use papers::plural::counted;
 use serde::Serialize;
 
 use super::input::Input;
@@ -58,10 +59,10 @@ fn text(summary: &Summary) -> String {
         .collect();
     let mut lines = vec![
         format!(
-            "{} items ({}), {} marks{}",
-            summary.items,
+            "{} ({}), {}{}",
+            counted(summary.items, "item", "items"),
             kinds.join(", "),
-            summary.marks,
+            counted(&summary.marks, "mark", "marks"),
             if summary.electives.is_empty() {
                 ""
             } else {
@@ -75,15 +76,26 @@ fn text(summary: &Summary) -> String {
     }
     for (elective, (items, marks)) in &summary.electives {
         lines.push(match elective.as_str() {
-            "" => format!("for everybody: {items} items, {marks} marks"),
-            _ => format!("elective {elective}: {items} items, {marks} marks"),
+            "" => format!(
+                "for everybody: {}, {}",
+                counted(items, "item", "items"),
+                counted(marks, "mark", "marks")
+            ),
+            _ => format!(
+                "elective {elective}: {}, {}",
+                counted(items, "item", "items"),
+                counted(marks, "mark", "marks")
+            ),
         });
     }
     if summary.marked_by_hand > 0 {
-        lines.push(format!("{} items are marked by hand", summary.marked_by_hand));
+        lines.push(format!(
+            "{} marked by hand",
+            counted(summary.marked_by_hand, "item is", "items are")
+        ));
     }
     if summary.pictures > 0 {
-        lines.push(format!("{} pictures", summary.pictures));
+        lines.push(counted(summary.pictures, "picture", "pictures"));
     }
     lines.push(match summary.shuffled {
         "" => "every candidate gets the questions in the file's order".to_owned(),

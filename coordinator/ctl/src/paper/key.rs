@@ -4,6 +4,7 @@ use ops_api::{
     KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain, Upload,
     operations::papers::{CorrectKey, PreviewKey},
 };
+use papers::plural::counted;
 use protocol::wording::and_more;
 
 use crate::{client::Client, failure::Failure, output::Output};
@@ -46,8 +47,12 @@ fn correction(corrected: &KeyCorrected) -> String {
         return crate::release::summary(waits);
     }
     let done = format!(
-        "paper {}: version {} of the answer key, {} rows changed something; {} items are dropped, {} are a bonus.",
-        corrected.paper, corrected.key_version, corrected.changed, corrected.dropped, corrected.bonus
+        "paper {}: version {} of the answer key, {} changed something; {} dropped, {} a bonus.",
+        corrected.paper,
+        corrected.key_version,
+        counted(corrected.changed, "row", "rows"),
+        counted(corrected.dropped, "item is", "items are"),
+        counted(corrected.bonus, "is", "are")
     );
     if let Some(exam) = &corrected.exam {
         let own = match papers::medium_names(&corrected.mediums).as_str() {
@@ -110,7 +115,10 @@ pub(crate) fn key_effect(effect: &KeyEffect) -> String {
         candidates,
     } = effect;
     let counts = format!(
-        "sitting {sitting}, {title}: {gain} candidates gain marks, {lose} lose some, {same} keep theirs"
+        "sitting {sitting}, {title}: {} marks, {} some, {} theirs",
+        counted(gain, "candidate gains", "candidates gain"),
+        counted(lose, "loses", "lose"),
+        counted(same, "keeps", "keep")
     );
     let named = candidates.iter().take(NAMED_MAX).map(marks_change);
     let mut lines = vec![counts];

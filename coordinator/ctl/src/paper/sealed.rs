@@ -13,6 +13,7 @@ use ops_api::{
     operations::papers::{ComparePaper, ExportPaper},
     paper_file,
 };
+use papers::plural::counted;
 
 use super::input;
 use crate::{
@@ -193,7 +194,8 @@ fn write(exported: &ExportedPaper, options: &ProofOptions<'_>, output: &Output) 
         let questions = exported.paper.items.len();
         let key = if has_key { "" } else { ", without the answer key" };
         format!(
-            "{questions} questions are in {}{key}; open it in a browser and print it",
+            "{} in {}{key}; open it in a browser and print it",
+            counted(questions, "question is", "questions are"),
             options.out.display()
         )
     })

@@ -6,6 +6,7 @@ use export::access_codes;
 use import::mapping::ColumnMapping;
 use lists::application_file::{ApplicationFile, ExamSummary, Known, Options, Plan, Summary};
 use ops_api::{Concerned, InputError, operations::registrations::FieldChange};
+use papers::plural::counted;
 use protocol::wording::and_more;
 use serde::Serialize;
 
@@ -119,7 +120,10 @@ impl Checked {
             let needed = self.plan.summary.codes_needed;
             show(
                 &self.report(),
-                &format!("nothing was imported; an import would make {needed} access codes"),
+                &format!(
+                    "nothing was imported; an import would make {}",
+                    counted(needed, "access code", "access codes")
+                ),
                 output,
             )?;
         }
@@ -162,7 +166,8 @@ impl Checked {
         match codes_file {
             None if codes_made > 0 => {
                 return Err(Failure::Usage(format!(
-                    "{codes_made} candidates need an access code: say with --codes OUT.csv where to write them"
+                    "{} an access code: say with --codes OUT.csv where to write them",
+                    counted(codes_made, "candidate needs", "candidates need")
                 )));
             }
             // Before numbers are reserved, which are never given back.
@@ -198,12 +203,20 @@ impl Checked {
             })?;
         bar.finish_and_clear();
         output.list(
-            &format!("{} lines were left out:", self.plan.errors.len()),
+            &format!(
+                "{} left out:",
+                counted(self.plan.errors.len(), "line was", "lines were")
+            ),
             &self.plan.errors,
         );
         let imported = self.plan.summary.people;
-        let codes =
-            codes_file.map(|path| format!("; {codes_made} access codes were made: see {}", path.display()));
+        let codes = codes_file.map(|path| {
+            format!(
+                "; {} made: see {}",
+                counted(codes_made, "access code was", "access codes were"),
+                path.display()
+            )
+        });
         let report = Report {
             imported,
             codes_made,
@@ -213,7 +226,11 @@ impl Checked {
         };
         show(
             &report,
-            &format!("{imported} candidates imported{}", codes.unwrap_or_default()),
+            &format!(
+                "{} imported{}",
+                counted(imported, "candidate", "candidates"),
+                codes.unwrap_or_default()
+            ),
             output,
         )
     }
@@ -244,8 +261,12 @@ fn show(report: &Report<'_>, heading: &str, output: &Output) -> Result<(), Failu
         lines.extend(summary.exams.iter().flat_map(of_exam));
         lines.extend((summary.for_other_exams > 0).then(|| {
             format!(
-                "{} rows are for other exams, and are skipped",
-                summary.for_other_exams
+                "{} skipped",
+                counted(
+                    summary.for_other_exams,
+                    "row is for another exam, and is",
+                    "rows are for other exams, and are"
+                )
             )
         }));
         lines.extend(report.concerned.iter().map(|one| {
@@ -291,7 +312,12 @@ fn of_exam(summary: &ExamSummary) -> Vec<String> {
         ..
     } = summary;
     let mut lines = vec![format!(
-        "{exam}: {new} new, {changed} changed, {unchanged} unchanged; {not_in_file} registered candidates are not in the file and stay as they are"
+        "{exam}: {new} new, {changed} changed, {unchanged} unchanged; {} as they are",
+        counted(
+            not_in_file,
+            "registered candidate is not in the file and stays",
+            "registered candidates are not in the file and stay"
+        )
     )];
     let fields: Vec<String> = summary
         .fields

@@ -4,6 +4,7 @@ use ops_api::{
     Decide, DecisionRow, ReviewRow,
     operations::scores::{DecideReview, ListReviews},
 };
+use papers::plural::counted;
 use protocol::ids::SittingId;
 
 use super::{sets, warnings};
@@ -82,7 +83,7 @@ fn decision(made: &DecisionRow, max: &str) -> String {
     let marks = made.marks.as_ref();
     let what = marks.map_or_else(
         || "counts".to_owned(),
-        |marks| format!("gets {marks} of {max} marks"),
+        |marks| format!("gets {marks} of {}", counted(max, "mark", "marks")),
     );
     format!(
         "  decided {}: answer {answer} {what}. Reason: {reason}",

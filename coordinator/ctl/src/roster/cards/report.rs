@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use export::cards::{LeftOut, Tally};
 use ops_api::InputError;
+use papers::plural::counted;
 use protocol::{ids::CandidateId, wording::and_more};
 use serde::Serialize;
 
@@ -64,14 +65,18 @@ fn described(options: &CardsOptions, made: &CardsMade<'_>) -> String {
     if made.cards == 0 && made.not_typeset.is_empty() {
         return "no card is outdated; none were made".to_owned();
     }
-    let mut parts = vec![format!("{} cards made", made.cards)];
+    let mut parts = vec![format!("{} made", counted(made.cards, "card", "cards"))];
     if made.without_seat > 0 {
         parts.push(format!("{} of them have no seat", made.without_seat));
     }
     if made.not_of_this_sitting > 0 && options.sitting.is_some() && !options.is_narrowed() {
         parts.push(format!(
-            "{} candidates of the file do not sit this sitting",
-            made.not_of_this_sitting
+            "{} not sit this sitting",
+            counted(
+                made.not_of_this_sitting,
+                "candidate of the file does",
+                "candidates of the file do"
+            )
         ));
     }
     let paths = made.files.iter().chain(options.each.then_some(&options.out));

@@ -9,7 +9,7 @@ use bytes::{Buf, Bytes, BytesMut};
 /// The version of the messages that we send.
 pub const MESSAGE_VERSION: u8 = 1;
 
-/// A message whose payload is packed ([`crate::packing`]): only on links of protocol version 2 and later.
+/// A message whose payload is packed ([`crate::compression`]): only on links of protocol version 2 and later.
 pub(crate) const MESSAGE_VERSION_PACKED: u8 = 2;
 
 /// The versions of messages that we read: plain and packed ones.

@@ -1,5 +1,5 @@
 //! Copies between the two nodes: a stream for each own log, the question which logs the other holds, and the fetching of
-//! what nobody pushes. Follows `log::replicate`; a frame leaves before it is on the own disk, and nothing is confirmed
+//! what nobody pushes. Follows the node's `peers::replication`; a frame leaves before it is on the own disk, and nothing is confirmed
 //! before it is on the other.
 
 use std::collections::BTreeMap;

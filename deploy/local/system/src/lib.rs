@@ -1,7 +1,7 @@
 //! The whole system on one machine: three coordinators, six nodes in five districts and a portal as real child processes, with a
 //! relay on every way between node and centre, and between the nodes of a district, that can be cut and healed.
 //!
-//! What runs is what runs in production: this binary executes itself as `pariksha-node`, `pariksha-coordinator`, `pariksha-portal` and
+//! What runs is what runs in production: the program `pariksha` executes itself as `pariksha-node`, `pariksha-coordinator`, `pariksha-portal` and
 //! `parikshactl` ([`role`]). The parts: [`plan`] says who there is, `ports` where, `preflight` prepares the directory,
 //! [`relay`] carries the lines and [`line`] spoils them, [`process`] owns the children, `ctl` asks the centre, [`setup`]
 //! makes the cluster, [`seed`] brings the [`sample`] into an empty one, [`system`] owns it all, [`control`] takes

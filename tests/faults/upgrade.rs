@@ -239,10 +239,9 @@ async fn exams_wait_for_the_upgrade_from_format_3() -> anyhow::Result<()> {
         cluster: &cluster,
         running: BTreeMap::new(),
     };
-    for names in &TURNS[..3] {
+    for names in TURNS {
         machines.change(names, pariksha()).await?;
     }
-    machines.change(&["mumbai-1"], pariksha()).await?;
     let running = machines.running;
     cluster.program.clone_from(pariksha());
     let cluster = &cluster;

@@ -162,24 +162,8 @@ impl Checked {
             return Err(self.refusal("nothing was imported"));
         }
         let codes_made = self.plan.summary.codes_needed;
-        let codes_file = codes.filter(|_| codes_made > 0);
-        match codes_file {
-            None if codes_made > 0 => {
-                return Err(Failure::Usage(format!(
-                    "{} an access code: say with --codes OUT.csv where to write them",
-                    counted(codes_made, "candidate needs", "candidates need")
-                )));
-            }
-            // Before numbers are reserved, which are never given back.
-            Some(path) if path.exists() => {
-                return Err(Failure::Usage(format!(
-                    "{} exists{}",
-                    path.display(),
-                    super::CODES_KEPT
-                )));
-            }
-            Some(_) | None => {}
-        }
+        // This comes before numbers are reserved, because they are never given back.
+        let codes_file = new_codes_file(codes, codes_made)?;
         self.plan.prepare(client).await?;
         if let Some(path) = codes_file {
             write_codes_file(
@@ -246,6 +230,23 @@ impl Checked {
             skipped,
             concerned: Vec::new(),
         }
+    }
+}
+
+/// Returns the file for new access codes, if any are needed. Refuses a file that exists.
+fn new_codes_file(path: Option<&Path>, codes_needed: usize) -> Result<Option<&Path>, Failure> {
+    match path {
+        _ if codes_needed == 0 => Ok(None),
+        None => Err(Failure::Usage(format!(
+            "{} an access code: say with --codes OUT.csv where to write them",
+            counted(codes_needed, "candidate needs", "candidates need")
+        ))),
+        Some(path) if path.exists() => Err(Failure::Usage(format!(
+            "{} exists{}",
+            path.display(),
+            super::CODES_KEPT
+        ))),
+        Some(path) => Ok(Some(path)),
     }
 }
 

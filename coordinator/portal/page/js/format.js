@@ -1,4 +1,5 @@
 // Times and numbers as people read them: in India's time zone whatever the phone's is, and in Latin digits, as on the exam page. Pure.
+import { TIME_ZONE } from "../../../../node/web/js/india.js";
 
 /**
  * @param {number} ms
@@ -6,7 +7,7 @@
  * @param {Intl.DateTimeFormatOptions} options
  */
 const inIndia = (ms, language, options) =>
-  new Intl.DateTimeFormat([`${language}-IN-u-nu-latn`, "en-IN"], { timeZone: "Asia/Kolkata", ...options }).format(ms);
+  new Intl.DateTimeFormat([`${language}-IN-u-nu-latn`, "en-IN"], { timeZone: TIME_ZONE, ...options }).format(ms);
 
 /**
  * @param {number} ms

@@ -3,9 +3,9 @@
 import { saveAs } from "../device/save_as.js";
 import { isInSeb } from "../device/seb.js";
 import { button, h, setText, show } from "../dom.js";
+import { TIME_ZONE } from "../india.js";
 import { fileOffer } from "./file_offer.js";
 
-const ZONE = "Asia/Kolkata";
 /** An answer that takes as long is worth a word. */
 const SLOW_MS = 2_000;
 /** The first sentence of a receipt, where the candidate did not hand in. */
@@ -91,7 +91,7 @@ function showReceived(room) {
 function facts({ say, attempt, session, language }) {
   const { submitted, title, sitting } = attempt.record;
   const at = new Intl.DateTimeFormat(`${language}-IN-u-nu-latn`, {
-    dateStyle: "long", timeStyle: "medium", hourCycle: "h23", timeZone: ZONE,
+    dateStyle: "long", timeStyle: "medium", hourCycle: "h23", timeZone: TIME_ZONE,
   });
   const row = (/** @type {string} */ name, /** @type {string} */ value, props = {}) =>
     [h("dt", {}, say(name)), h("dd", props, value)];

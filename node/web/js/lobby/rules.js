@@ -1,12 +1,10 @@
 // What the lobby decides. Pure: time and chance come in as arguments.
+import { OFFSET_MINUTES, TIME_ZONE } from "../india.js";
 
 /** Sealed papers of a hall are fetched over so long while the opening is far. */
 const SPREAD_MS = 60_000;
 /** When less is left until the opening, the paper is fetched at once. */
 const NEAR_MS = 120_000;
-/** All districts are in one time zone. */
-const TIME_ZONE = "Asia/Kolkata";
-const ZONE_MINUTES = 330;
 
 /**
  * @typedef {object} Sitting
@@ -78,7 +76,7 @@ export function paperDelay(opensInMs, random = Math.random) {
  */
 export const isSameDay = (one, other) => dayOf(one) === dayOf(other);
 
-const dayOf = (/** @type {number} */ instant) => Math.floor((instant + ZONE_MINUTES * 60_000) / 86_400_000);
+const dayOf = (/** @type {number} */ instant) => Math.floor((instant + OFFSET_MINUTES * 60_000) / 86_400_000);
 
 /**
  * The day and hour of an instant, with latin digits in every language.
@@ -105,5 +103,5 @@ function formatted(instant, language, day) {
   const text = new Date(instant).toLocaleString(`${language}-IN-u-nu-latn`, {
     ...day, timeZone: TIME_ZONE, hour: "2-digit", minute: "2-digit", hourCycle: "h23",
   });
-  return new Date(instant).getTimezoneOffset() === -ZONE_MINUTES ? text : `${text} IST`;
+  return new Date(instant).getTimezoneOffset() === -OFFSET_MINUTES ? text : `${text} IST`;
 }

@@ -1,6 +1,6 @@
 //! Who is linked to this coordinator and what each node last said of itself. What counts is in the state; this is what
 //! status pages show. Written by the ship streams, read by the ops API and, over the coordinators' own link, by the other
-//! coordinators. `app::session_store` carries it over restarts.
+//! coordinators. `coordinator::app::session_store` carries it over restarts.
 
 pub mod visitors;
 

@@ -4,7 +4,8 @@
 //! Each module is a subject, but for five that all subjects use: `blocking`, `cache`, `caller`, `error` and `lookup`. Below the subjects
 //! are [`query`], [`scoring`], [`sheets`] and `portal_client`, which know no caller.
 //!
-//! Nothing here knows of HTTP or terminals. An error names its [`Remedy`] as a value, and each adapter puts that in its own words.
+//! No operation knows of HTTP or terminals; only `portal_client` calls another server. An error names its [`Remedy`] as a value, and
+//! each adapter puts that in its own words.
 
 mod access;
 mod approvals;

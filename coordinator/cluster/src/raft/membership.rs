@@ -1,6 +1,6 @@
 //! Who votes: making a registered coordinator a learner and then a voter, taking one out, and a newcomer's own asking
 //! to be admitted. A wiped voter of an earlier version is never let back under its old id: it may have forgotten votes and
-//! entries that were counted, and does not ask for them as [`super::guard`] does.
+//! entries that were counted, and does not ask for them as [`super::rollback_guard`] does.
 
 use std::{
     collections::{BTreeMap, BTreeSet},

@@ -1,5 +1,5 @@
 //! The peer heartbeat: every second or two each coordinator tells the others how it is, and hears how they are. One that has just started
-//! learns here whether its disk is an older copy, or a copy of one that runs; [`super::guard`] says what it may do meanwhile.
+//! learns here whether its disk is an older copy, or a copy of one that runs; [`super::rollback_guard`] says what it may do meanwhile.
 
 use std::{
     collections::BTreeSet,

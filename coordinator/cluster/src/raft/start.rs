@@ -1,7 +1,7 @@
 //! Opening what this coordinator has and setting Raft going. Called once, by the app, before the front door opens.
 //!
 //! A coordinator whose log or state was emptied or damaged begins with nothing and takes everything from the others; what it had
-//! agreed to it asks of them ([`super::guard`]). One that knows no others does not start: nobody has what it lacks. A mark beside the
+//! agreed to it asks of them ([`super::rollback_guard`]). One that knows no others does not start: nobody has what it lacks. A mark beside the
 //! log says that there was one.
 
 use std::{

@@ -1,5 +1,5 @@
 //! What somebody typed, in the form in which it is compared with what a key accepts: **what looks the same is the same**,
-//! whatever keyboard made it. One rule for every kind of question; [`papers::scoring`] and [`crate`] use it.
+//! whatever keyboard made it. One rule for every kind of question; `papers::scoring` and [`crate`] use it.
 //!
 //! Keyboards and programs write one word in several ways: a vowel sign in two pieces, a joiner more or less, curly quotes,
 //! digits of another script. Words that look different stay different, and capitals are the caller's to judge.

@@ -1,4 +1,4 @@
-//! The status of single nodes. The whole of it with many venues is tested in `http::tests::venues`.
+//! The status of single nodes. The whole of it with many venues is tested in `coordinator/src/tests/api/many_venues.rs`.
 
 use protocol::time::Instant;
 

@@ -90,7 +90,7 @@ impl State {
             Command::RecordScores { .. }
             | Command::RecordScoreInputs { .. }
             | Command::DecideReview { .. }
-            | Command::CorrectNames { .. } => self.decide_results(stamped, changes),
+            | Command::CorrectNames { .. } => self.decide_scores(stamped, changes),
             Command::SetEvidenceKeys(keys) => self.evidence.set_keys(keys, changes),
             Command::NoteHead(signed) => Ok(self.note_head(signed, at, changes)),
             Command::AssignMarks { .. } | Command::WithdrawMarks { .. } | Command::SetTolerance { .. } => {

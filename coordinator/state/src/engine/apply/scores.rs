@@ -16,7 +16,7 @@ use crate::{
 };
 
 impl State {
-    pub(super) fn decide_results(
+    pub(super) fn decide_scores(
         &mut self,
         stamped: &Stamped,
         changes: &mut Changes,

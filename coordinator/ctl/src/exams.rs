@@ -156,7 +156,10 @@ fn show_allotment(exam: &str, allotment: &Allotment, output: &Output) -> Result<
         .map(|group| group.candidates.count)
         .sum();
     if unseated > 0 {
-        output.warn(&format!("{unseated} candidates of {exam} get no seat; mend the reasons and draw again, which seats only them"));
+        output.warn(&format!(
+            "{} no seat in {exam}; mend the reasons and draw again, which seats only them",
+            counted(unseated, "candidate gets", "candidates get")
+        ));
     }
     if allotment.outdated_cards > 0 {
         output.warn(&format!(

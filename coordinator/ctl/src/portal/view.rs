@@ -6,6 +6,7 @@ use ops_api::operations::{
     objections::ObjectionsImported,
     portal::{PortalFileState, PortalRow, ScheduledPublication},
 };
+use papers::plural::counted;
 use protocol::wording::and_more;
 
 use crate::{
@@ -108,8 +109,9 @@ pub(super) fn collected(exams: &BTreeMap<String, ObjectionsImported>) -> String 
     }
     let line = |(exam, done): (&String, &ObjectionsImported)| {
         let counts = format!(
-            "exam {exam}: {} objections are new or changed, and {} were known",
-            done.new, done.known
+            "exam {exam}: {} new or changed, and {} known",
+            counted(done.new, "objection is", "objections are"),
+            counted(done.known, "was", "were")
         );
         let named = done.unreadable.iter().take(NAMED_MAX);
         let named = named.map(ToString::to_string).collect::<Vec<_>>().join(", ");

@@ -345,8 +345,8 @@ fn of_exam(summary: &ExamSummary) -> Vec<String> {
     );
     lines.extend((summary.other_names > 0).then(|| {
         format!(
-            "  {} are spelt otherwise in another exam or the roster:",
-            summary.other_names
+            "  {} spelt otherwise in another exam or the roster:",
+            counted(summary.other_names, "name is", "names are")
         )
     }));
     let spellings = summary.other_name_examples.iter().take(EXAMPLES_SHOWN_MAX);

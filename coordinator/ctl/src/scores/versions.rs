@@ -1,6 +1,7 @@
 //! `parikshactl result versions` and `compare`.
 
 use ops_api::{ChangedItem, ChangedRow, ScoreSetRow, operations::scores::CompareScores};
+use papers::plural::{counted, form};
 use protocol::ids::SittingId;
 
 use super::{
@@ -77,7 +78,9 @@ pub(super) async fn compare(
         }
     }
     output.note(&format!(
-        "{changed} candidates of sitting {sitting} have other marks by answer key version {to} than by {from}"
+        "{} of sitting {sitting} {} other marks by answer key version {to} than by {from}",
+        counted(changed, "candidate", "candidates"),
+        form(changed, "has", "have")
     ));
     let all = list(sitting, client).await?;
     if let (Some(before), Some(after)) = (select(&all, Some(from)), select(&all, Some(to))) {

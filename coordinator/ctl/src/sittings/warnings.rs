@@ -1,6 +1,7 @@
 //! The centre's warnings about a plan, with the commands that help.
 
 use ops_api::{PlanWarning, SittingRow, operations::sittings::FindSharedSeats};
+use papers::plural::counted;
 use protocol::language::Language;
 
 use crate::{client::Client, output::Output, times};
@@ -70,10 +71,12 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
             example,
             candidates,
         } => format!(
-            "{seats} seats have two people at once, such as {example}. Give other seats to some of {candidates}"
+            "{} two people at once, such as {example}. Give other seats to some of {candidates}",
+            counted(seats, "seat has", "seats have")
         ),
         PlanWarning::NeedsAllotment { candidates } => format!(
-            "{candidates} candidates have several sittings in their district, and sit none until: parikshactl exam allot {}",
+            "{} several sittings in their district, and cannot sit until: parikshactl exam allot {}",
+            counted(candidates, "candidate has", "candidates have"),
             row.exam.as_deref().unwrap_or("EXAM")
         ),
         PlanWarning::OutdatedCards { candidates } => {

@@ -6,7 +6,7 @@
 //! | [`package`] | where a package puts things, and its service |
 //! | [`finding`] | what a check says, with its remedy |
 //! | [`machine`], [`centre`] | the checks of this machine, and of its way to the centre |
-//! | [`network`] | the networks that this machine is plugged into |
+//! | [`network`], [`firewall`] | the networks that this machine is plugged into, and whether it lets them in |
 //! | [`prompt`] | what only a person knows: the invitation, an address |
 //! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
 //! | [`setting`], [`bundle`] | changing one setting; all that an engineer needs, in one file |
@@ -14,6 +14,7 @@
 pub mod bundle;
 pub mod centre;
 pub mod finding;
+pub mod firewall;
 pub mod machine;
 pub mod network;
 pub mod package;
@@ -23,6 +24,7 @@ pub mod setting;
 mod system;
 pub mod upgrade;
 pub mod versions;
+mod volatile;
 
 pub use finding::{Finding, Findings, Verdict};
 pub use package::Package;

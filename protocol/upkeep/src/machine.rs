@@ -14,7 +14,13 @@ use protocol::{
     wire::renewal::{ALARM_DAYS, URGENT_DAYS, days_until},
 };
 
-use crate::{finding::Finding, network, package::Package, system::run};
+use crate::{
+    finding::{Finding, Verdict},
+    network,
+    package::Package,
+    system::run,
+    volatile,
+};
 
 /// With less room the programs refuse new things, or soon will.
 const FREE_BYTES_MIN: u64 = 256 << 20;
@@ -31,22 +37,59 @@ const WRITE_MAX: Duration = Duration::from_millis(50);
 /// Each candidate's connection is an open file.
 const OPEN_FILES_MIN: u64 = 16_384;
 
-/// What `statfs` says of a file system in memory.
-const TMPFS: u64 = 0x0102_1994;
+/// The subject of the finding that a folder will not outlast a restart.
+pub const VOLATILE: &str = "storage";
 
-/// The room and the speed of the disk on which `data` lies, or will.
+/// The room and the speed of the disk on which `data` lies, or will. That it will not outlast a restart is a warning.
 pub fn disk(data: &Path) -> Vec<Finding> {
-    let there = data
-        .ancestors()
+    let mut findings = node_disk(data);
+    for finding in findings.iter_mut().filter(|finding| finding.subject == VOLATILE) {
+        finding.verdict = Verdict::Warning;
+    }
+    findings
+}
+
+/// The same for a node, where that is a fault: its disk may have the only copy of an answer.
+pub fn node_disk(data: &Path) -> Vec<Finding> {
+    let mut findings = storage(data);
+    if findings.iter().all(|finding| finding.verdict != Verdict::Fault) {
+        findings.push(speed(nearest(data)));
+    }
+    findings
+}
+
+/// The room on that disk, and whether it outlasts a restart. It writes nothing, so it may be asked during an exam.
+pub fn storage(data: &Path) -> Vec<Finding> {
+    let there = nearest(data);
+    let volatile = volatile::cause(there).map(|cause| {
+        let said = format!(
+            "{} {cause}, so a restart or a power cut loses everything. Turn off what resets this machine, or mount a disk there.",
+            there.display()
+        );
+        Finding::fault(VOLATILE, said, find_mount(there))
+    });
+    [space(there)].into_iter().chain(volatile).collect()
+}
+
+fn nearest(data: &Path) -> &Path {
+    data.ancestors()
         .find(|path| path.exists())
-        .unwrap_or(Path::new("."));
+        .unwrap_or(Path::new("."))
+}
+
+fn find_mount(there: &Path) -> String {
+    format!("findmnt --target {}", there.display())
+}
+
+fn space(there: &Path) -> Finding {
     let place = there.display();
-    let look = format!("findmnt --target {place}");
-    let stat = match rustix::fs::statvfs(there) {
-        Ok(stat) => stat,
-        Err(error) => return vec![Finding::fault("disk", format!("{place}: {error}."), look)],
+    let free = match rustix::fs::statvfs(there) {
+        Ok(stat) => stat.f_bavail.saturating_mul(stat.f_frsize),
+        Err(error) => return Finding::fault("disk", format!("{place}: {error}."), find_mount(there)),
     };
-    let free = stat.f_bavail.saturating_mul(stat.f_frsize);
+    if free >= FREE_BYTES_RECOMMENDED {
+        return Finding::good("space", format!("{} GiB are free.", free >> 30));
+    }
     let mount = run("findmnt", &["-n", "-o", "TARGET", "--target", &place.to_string()]);
     let mount = mount
         .ok()
@@ -60,20 +103,15 @@ pub fn disk(data: &Path) -> Vec<Finding> {
         free >> 20
     );
     if free < FREE_BYTES_MIN {
-        return vec![Finding::fault("space", left, largest)];
-    }
-    let space = if free < FREE_BYTES_RECOMMENDED {
-        Finding::warning("space", left, largest)
+        Finding::fault("space", left, largest)
     } else {
-        Finding::good("space", format!("{} GiB are free.", free >> 30))
-    };
-    let is_memory = rustix::fs::statfs(there).is_ok_and(|stat| stat.f_type as u64 == TMPFS);
-    let speed = match write_time(there) {
-        _ if is_memory => Finding::warning(
-            "disk",
-            format!("{place} lies in memory: a power cut would take everything. Use a disk."),
-            look,
-        ),
+        Finding::warning("space", left, largest)
+    }
+}
+
+fn speed(there: &Path) -> Finding {
+    let (place, look) = (there.display(), find_mount(there));
+    match write_time(there) {
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Finding::fault(
             "disk",
             format!("This user may not write to {place}. Give the command as root:"),
@@ -91,8 +129,7 @@ pub fn disk(data: &Path) -> Vec<Finding> {
             "disk",
             format!("A write takes {:.1} ms.", time.as_secs_f64() * 1000.0),
         ),
-    };
-    vec![space, speed]
+    }
 }
 
 /// The median time of a small write that waits for the disk.
@@ -271,7 +308,6 @@ pub fn silent_service(package: Package, ports: impl FnOnce() -> Vec<Finding>) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::finding::Verdict;
 
     #[test]
     fn a_port_that_is_taken_is_a_fault_with_a_remedy() {

@@ -132,11 +132,16 @@ fn plain_text(status: StatusCode, sentence: &str) -> Response {
 /// Keeps what the centre is told of this node's readiness true.
 async fn report_readiness_loop(service: Service, diagnostics: Option<DiagnosticsDeps>) {
     loop {
-        let drill = diagnostics.as_ref().and_then(|deps| deps.drills.outcome());
-        service
-            .deps()
-            .ship
-            .set_readiness(service.not_ready(), service.health(), service.preparation(drill));
+        let drill = diagnostics.as_ref().and_then(|deps| deps.drills.last());
+        let (drill, addresses) = drill.map(|kept| (kept.outcome, kept.addresses)).unzip();
+        let checkup = service.checkup(drill.as_ref().map(|one| one.at).zip(addresses.flatten()));
+        let ship = &service.deps().ship;
+        ship.set_readiness(
+            service.not_ready(),
+            service.health(),
+            service.preparation(drill),
+            checkup,
+        );
         tokio::time::sleep(REPORT_EVERY).await;
     }
 }

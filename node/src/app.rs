@@ -69,6 +69,7 @@ pub struct App {
     log: Log,
     ends: RestartCauses,
     service: Service,
+    diagnostics: admin::DiagnosticsDeps,
 }
 
 /// Where it listens, with the real ports.
@@ -177,7 +178,7 @@ impl App {
         let deps = admin::Deps {
             service: service.clone(),
             relocator: Some(relocator),
-            diagnostics: Some(diagnostics),
+            diagnostics: Some(diagnostics.clone()),
             metrics,
         };
         let operator = admin::start(&settings.operator, deps, &tasks).await?;
@@ -192,12 +193,22 @@ impl App {
             log: attempts.log().clone(),
             ends,
             service,
+            diagnostics,
         })
     }
 
     /// What staff can do here.
     pub fn service(&self) -> &Service {
         &self.service
+    }
+
+    /// Starts the task with which the node examines itself. Its checks are those of the command `doctor`.
+    pub fn start_checkups<F>(&self, checkups: impl FnOnce(Service, admin::DiagnosticsDeps) -> F)
+    where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        let checkups = checkups(self.service.clone(), self.diagnostics.clone());
+        self.tasks.spawn_endless("checkups", checkups);
     }
 
     /// Where it listens.
@@ -341,7 +352,8 @@ fn backend_of(
         metrics,
         settings.http.clone(),
     )
-    .with_uplink(network.uplink.clone());
+    .with_uplink(network.uplink.clone())
+    .with_contacts(network.peers.contacts().clone());
     match &own.maker {
         Some(maker) => backend.endorsed(maker.credentials().endorsement.clone()),
         None => backend,

@@ -202,6 +202,11 @@ impl Feed {
         }
     }
 
+    /// Whether the centre has removed the node whose data this is. For a command, like [`Self::peek`].
+    pub fn was_removed(data: &Path) -> bool {
+        data.join("feed/removed").exists()
+    }
+
     /// What is known now. Cheap: one lock that is held for a pointer's copy.
     pub fn catalogue(&self) -> Arc<Catalogue> {
         Arc::clone(

@@ -3,6 +3,7 @@
 
 pub mod acceptor;
 pub mod drill;
+pub mod first_contact;
 pub mod gossip;
 pub mod links;
 pub mod occupant;

@@ -145,6 +145,10 @@ struct Shared {
     limiter: RateLimiter<(Option<HallId>, Operation)>,
     wrong_codes: RateLimiter<IpAddr>,
     was_not_ready: AtomicBool,
+    /// What the last checkup found; `None` before the first.
+    faults: Mutex<Option<Vec<String>>>,
+    /// Since when this node has been waiting for an older peer, in monotonic time.
+    awaits_since_ms: Mutex<Option<u64>>,
     unfinished: Mutex<hall::Unfinished>,
     /// Held from the check that a seat is free until its entry is written.
     seating: tokio::sync::Mutex<()>,
@@ -163,6 +167,8 @@ impl Service {
                 limiter: RateLimiter::new(60_000),
                 wrong_codes: RateLimiter::new(60_000),
                 was_not_ready: AtomicBool::default(),
+                faults: Mutex::default(),
+                awaits_since_ms: Mutex::default(),
                 unfinished: Mutex::default(),
                 seating: tokio::sync::Mutex::default(),
                 scanner: Arc::default(),

@@ -7,6 +7,7 @@ pub mod clock_sync;
 pub mod cursor;
 pub mod deliveries;
 mod lag;
+mod peer_ends;
 mod reporter;
 mod session;
 mod shipper;
@@ -24,7 +25,7 @@ use protocol::{
     ids::{LogId, NodeId, Sequence},
     time::Instant,
     watermark::Watermark,
-    wire::{centre::Health, preparation::Preparation},
+    wire::{centre::Health, checkup::Checkup, preparation::Preparation},
 };
 use serde::{Deserialize, Serialize};
 use store::frames::FrameReader;
@@ -94,14 +95,15 @@ pub struct WanStatus {
     pub backlog: Option<Backlog>,
 }
 
-/// Why the node is not ready, its health, and how it is prepared.
-type Readiness = (Vec<String>, Health, Preparation);
+/// Why the node is not ready, its health, how it is prepared, and what its doctor finds once it has looked.
+type Readiness = (Vec<String>, Health, Preparation, Option<Checkup>);
 
 /// What is known of deliveries. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Ship {
     status: watch::Receiver<WanStatus>,
     deliveries: Arc<RwLock<Deliveries>>,
+    peer_ends: peer_ends::PeerEnds,
     not_ready: Arc<watch::Sender<Option<Readiness>>>,
 }
 
@@ -121,6 +123,7 @@ impl Ship {
         Self {
             status: watch::channel(status).1,
             deliveries: Arc::new(RwLock::new(Deliveries::new(own, 0))),
+            peer_ends: peer_ends::PeerEnds::default(),
             not_ready: Arc::default(),
         }
     }
@@ -155,9 +158,20 @@ impl Ship {
         deliveries.set_linked_peers(peers);
     }
 
+    /// A peer has said where its logs end. The centre is told if that peer has no link of its own.
+    pub fn set_peer_log_ends(&self, ends: protocol::wire::centre::LogEnds) {
+        self.peer_ends.insert(ends);
+    }
+
     /// Has the centre told why this node is not ready (nothing when it is), and its health. Told again on every new stream.
-    pub fn set_readiness(&self, reasons: Vec<String>, health: Health, preparation: Preparation) {
-        let now = Some((reasons, health, preparation));
+    pub fn set_readiness(
+        &self,
+        reasons: Vec<String>,
+        health: Health,
+        preparation: Preparation,
+        checkup: Option<Checkup>,
+    ) {
+        let now = Some((reasons, health, preparation, checkup));
         self.not_ready.send_if_modified(|current| {
             let is_new = *current != now;
             *current = now;

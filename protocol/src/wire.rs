@@ -12,6 +12,7 @@
 
 pub mod centre;
 pub mod chain;
+pub mod checkup;
 pub mod invitation;
 pub mod join;
 pub mod peer;

@@ -227,7 +227,7 @@ async fn rolling_upgrade_from_the_newest_release() -> anyhow::Result<()> {
     roll(&released, async |_| Ok(())).await.map(drop)
 }
 
-/// The newest release has today's command level and link version, so only an older one shows what waits for an upgrade.
+/// Exams came with format 4, so only an older release shows that they wait for an upgrade.
 #[tokio::test(flavor = "multi_thread")]
 async fn exams_wait_for_the_upgrade_from_format_3() -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;

@@ -244,6 +244,8 @@ impl Shipper {
     async fn ship(&mut self, connection: &Connection) -> Result<Refusal> {
         let (mut send, mut recv) = connection.open().await?.packed()?.split();
         send.send_message(&Open::Ship).await?;
+        // As a real node, it names its logs first. Only then do its reports confirm a sitting.
+        send.send_message(&Up::Logs(vec![self.generator.log])).await?;
         for batch in &self.unacknowledged {
             send.send_message(&batch.message).await?;
         }

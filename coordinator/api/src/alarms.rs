@@ -307,6 +307,13 @@ pub enum AlarmKind {
         /// By name. There is at least one.
         venues: Vec<TroubledVenue>,
     },
+    /// A sitting has ended, and a district's own nodes have not confirmed that they have delivered all answers.
+    AnswersOutstanding {
+        /// How many could be affected.
+        candidates: u64,
+        /// Which nodes and which candidates, in English.
+        detail: String,
+    },
     /// A kind of a later version, with its fields as they came.
     #[serde(untagged)]
     #[cfg_attr(test, schemars(skip))]
@@ -392,6 +399,7 @@ impl AlarmKind {
             | Self::CutBeforeStart { .. }
             | Self::CutWhileSitting { .. }
             | Self::NoAnswers { .. }
+            | Self::AnswersOutstanding { .. }
             | Self::PaperNotReleased { .. }
             | Self::SittingNotDelivered { .. } => Severity::Critical,
             Self::LogIncident { .. }

@@ -11,6 +11,7 @@ pub mod cards;
 pub mod cases;
 pub mod changes;
 pub mod closings;
+pub mod deliveries;
 pub mod districts;
 pub mod exams;
 pub mod halls;
@@ -43,7 +44,7 @@ where
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
-    V: readiness::Visitor + screening::Visitor,
+    V: readiness::Visitor + screening::Visitor + deliveries::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
@@ -60,6 +61,7 @@ where
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);
     changes::Visitor::visit_all(visitor);
+    deliveries::Visitor::visit_all(visitor);
     halls::Visitor::visit_all(visitor);
     cases::Visitor::visit_all(visitor);
     scores::Visitor::visit_all(visitor);

@@ -17,6 +17,9 @@ pub struct Status {
     /// By sitting and district, for those that take place and closed less than 12 hours ago or have not closed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sittings: Vec<SittingAttendance>,
+    /// The sites that have not delivered a sitting that has ended. Those that are written off stay listed for a week.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub outstanding: Vec<crate::operations::deliveries::OutstandingSite>,
     /// One English sentence for each of `alarm_details`, in the same order, with the commands that help.
     pub alarms: Vec<String>,
     /// What a person should look at. Absent if there is nothing, and from coordinators before 0.2.0.
@@ -59,6 +62,17 @@ pub struct SittingCounts {
     pub open: u64,
     /// By themselves, by an invigilator or by the deadline.
     pub handed_in: u64,
+    /// Those of `not_begun` whose site has not delivered the sitting. They may well have sat.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub not_begun_undelivered: u64,
+    /// The same among `open`.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub open_undelivered: u64,
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 impl std::ops::AddAssign for SittingCounts {
@@ -68,6 +82,8 @@ impl std::ops::AddAssign for SittingCounts {
         self.waiting += other.waiting;
         self.open += other.open;
         self.handed_in += other.handed_in;
+        self.not_begun_undelivered += other.not_begun_undelivered;
+        self.open_undelivered += other.open_undelivered;
     }
 }
 

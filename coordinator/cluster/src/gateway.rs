@@ -5,11 +5,13 @@
 
 pub mod access;
 mod blob;
+pub mod bundle;
 mod feed;
 mod frames;
 mod heads;
 mod introduction;
 mod join;
+mod log_ends;
 mod lost;
 mod metrics;
 mod place;
@@ -30,11 +32,14 @@ use protocol::{
     feed::EXAMS_SINCE,
     ids::{NodeId, Revision},
     time::Instant,
-    wire::centre::{HEALTH_SINCE, Open},
+    wire::{
+        centre::{HEALTH_SINCE, Open},
+        checkup::CHECKUP_SINCE,
+    },
 };
 use serde::{Deserialize, Serialize};
 use tokio::{
-    sync::{Mutex, watch},
+    sync::{Mutex, Semaphore, watch},
     task::JoinSet,
 };
 
@@ -42,13 +47,18 @@ use crate::{
     clock::{CentreClock, ClockReading},
     keys::cluster_key::ClusterKey,
     raft::Centre,
-    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession, Sessions, visitors::Visitors},
+    sessions::{
+        NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession, Sessions, visitors::Visitors,
+    },
 };
 use metrics::{Counted, GatewayMetrics};
 pub use ship::entries;
 
 /// How often it is looked whether a linked node is still a member.
 const STILL_MEMBER_EVERY: Duration = Duration::from_secs(1);
+
+/// A node opens its first stream as soon as it has read that it is admitted.
+const ADMITTED_WITHIN: Duration = Duration::from_secs(2);
 
 /// What a node is told that was removed.
 const REMOVED: &str = "this node was removed from the cluster; join the machine with a new token";
@@ -90,6 +100,7 @@ pub struct Gateway {
 struct Inner {
     centre: Centre,
     sessions: Sessions,
+    delivered_until: log_ends::DeliveredUntil,
     cluster_key: ClusterKey,
     clock: CentreClock,
     settings: GatewaySettings,
@@ -99,6 +110,9 @@ struct Inner {
     throttle: throttle::Throttle,
     /// Counts each node's questions for [`whereabouts`].
     questions: RateLimiter<NodeId>,
+    /// Counts each node's requests for a [`bundle`].
+    bundle_requests: RateLimiter<NodeId>,
+    bundle_places: Semaphore,
     /// The state's revision. Feeds wait for this, and not for each entry: most entries are frames, which concern no feed.
     revision: watch::Sender<Revision>,
     /// When it was proved last that this coordinator is up to date, or not.
@@ -127,6 +141,7 @@ impl Gateway {
     ) -> Self {
         let sessions = Sessions::default();
         let inner = Inner {
+            delivered_until: log_ends::DeliveredUntil::default(),
             centre,
             sessions,
             cluster_key,
@@ -137,6 +152,8 @@ impl Gateway {
             pool: pool::Pool::new(),
             pieces: blob::Pieces::default(),
             questions: RateLimiter::new(60_000),
+            bundle_requests: RateLimiter::new(60_000),
+            bundle_places: Semaphore::new(bundle::BUNDLES_MAX),
             revision: watch::Sender::default(),
             proved: Mutex::default(),
         };
@@ -180,6 +197,8 @@ impl Gateway {
     async fn serve_node(self, node: NodeId, connection: Connection) {
         if self.inner.centre.read(|state| state.has_left(node)) {
             tracing::warn!(%node, remote = %connection.remote_address(), "a node that was removed is sent away");
+            // A close that overtakes the word of admission looks like a failed dial, and the node would never learn of its removal.
+            let _ = tokio::time::timeout(ADMITTED_WITHIN, connection.accept_stream()).await;
             return connection.dismiss(REMOVED);
         }
         let is_unknown = access::district_of(&self.inner.centre, node).is_none();
@@ -200,13 +219,7 @@ impl Gateway {
         tracing::info!(%node, remote = %connection.remote_address(), "a node is linked");
         let mut streams = JoinSet::new();
         let version = connection.protocol_version();
-        if version < HEALTH_SINCE {
-            // It may have gone back to an earlier program: what the later one said is not kept true.
-            self.inner.sessions.set_health(node, None, self.now());
-        }
-        if version < EXAMS_SINCE {
-            self.inner.sessions.set_preparation(node, None, self.now());
-        }
+        self.forget_later_reports(node, version);
         for (open, stream) in opened {
             streams.spawn(self.clone().serve_opened(node, version, open, stream));
         }
@@ -242,6 +255,20 @@ impl Gateway {
         }
     }
 
+    /// A node may have gone back to an earlier program, which does not keep true what the later one said.
+    fn forget_later_reports(&self, node: NodeId, version: u16) {
+        let (sessions, now) = (&self.inner.sessions, self.now());
+        if version < HEALTH_SINCE {
+            sessions.set_health(node, None, now);
+        }
+        if version < EXAMS_SINCE {
+            sessions.set_preparation(node, None, now);
+        }
+        if version < CHECKUP_SINCE {
+            sessions.set_checkup(node, None, now);
+        }
+    }
+
     /// `version` is that of the protocol on the node's link.
     async fn serve_stream(self, node: NodeId, version: u16, mut stream: FramedStream) {
         match self.first_message(&mut stream).await {
@@ -252,12 +279,13 @@ impl Gateway {
 
     async fn serve_opened(self, node: NodeId, version: u16, open: Open, stream: FramedStream) {
         let served = match open {
-            Open::Ship => self.ship(node, stream).await,
+            Open::Ship => self.ship(node, version, stream).await,
             Open::Feed { after } => self.feed(node, after, version, stream).await,
             Open::Follow(held) => self.follow(node, held, version, stream).await,
             Open::Blob { hash, offset } => self.blob(hash, offset, stream).await,
             Open::Frames { log, from } => self.frames(node, log, from, stream).await,
             Open::Logs => self.logs(node, stream).await,
+            Open::Bundle => self.bundle(node, stream).await,
             // It is known.
             Open::Introduce(_) | Open::IntroduceAt(_) => Ok(()),
             Open::Whereabouts { candidate, code_hash } => {
@@ -322,5 +350,9 @@ impl Visitors for Gateway {
 
     fn preparations(&self) -> Vec<NodePreparation> {
         self.inner.sessions.preparations()
+    }
+
+    fn checkups(&self) -> Vec<NodeCheckup> {
+        self.inner.sessions.checkups()
     }
 }

@@ -15,6 +15,7 @@ use protocol::{
     time::Instant,
     wire::{
         centre::{Counts, HEALTH_SITTINGS_MAX, Health, REASON_BYTES_MAX, REASONS_MAX, Report},
+        checkup::Checkup,
         preparation::{DrillOutcome, Preparation},
     },
 };
@@ -75,6 +76,17 @@ pub struct NodePreparation {
     pub preparation: Option<Preparation>,
 }
 
+/// What a node's doctor last found. The latest counts, as with [`NodeReasons`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeCheckup {
+    /// The node that said it.
+    pub node: NodeId,
+    /// When it said so.
+    pub told: Instant,
+    /// None where it linked with a program that does not say it.
+    pub checkup: Option<Checkup>,
+}
+
 /// The last words of all nodes, whichever coordinator heard them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionSnapshot {
@@ -85,6 +97,9 @@ pub struct SessionSnapshot {
     /// Each node's last report on how it is prepared.
     #[serde(default)]
     pub preparations: Vec<NodePreparation>,
+    /// What each node's doctor last found.
+    #[serde(default)]
+    pub checkups: Vec<NodeCheckup>,
 }
 
 /// All sessions of this coordinator. Clones are the same book. Bounded by the number of registered nodes: only they link.
@@ -98,6 +113,8 @@ pub struct Sessions {
     health: Arc<Mutex<BTreeMap<NodeId, NodeHealth>>>,
     /// Like `health`, it includes what other coordinators were told.
     preparations: Arc<Mutex<BTreeMap<NodeId, NodePreparation>>>,
+    /// Like `health`, it includes what other coordinators were told.
+    checkups: Arc<Mutex<BTreeMap<NodeId, NodeCheckup>>>,
     /// Sessions from before this coordinator's start, and of the others. They have no links.
     remembered: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
 }
@@ -220,6 +237,17 @@ impl Sessions {
         locked(&self.preparations).values().cloned().collect()
     }
 
+    /// A node said what its doctor finds, or linked with a program that cannot; bounded, whatever it sends.
+    pub fn set_checkup(&self, node: NodeId, checkup: Option<Checkup>, told: Instant) {
+        let checkup = checkup.map(Checkup::bounded);
+        locked(&self.checkups).insert(node, NodeCheckup { node, told, checkup });
+    }
+
+    /// The last checkup of each node, linked or not.
+    pub fn checkups(&self) -> Vec<NodeCheckup> {
+        locked(&self.checkups).values().cloned().collect()
+    }
+
     /// All sessions, by node; before them those that are remembered, and what nodes said last of other logs. [`freshest`] makes
     /// one of each node's.
     pub fn list(&self) -> Vec<NodeSession> {
@@ -248,8 +276,14 @@ impl Sessions {
             .into_values()
             .chain(snapshot.preparations);
         *preparations = latest_preparations(said.filter(|one| is_valid(one.node, one.told)));
+        let mut checkups = locked(&self.checkups);
+        let said = std::mem::take(&mut *checkups)
+            .into_values()
+            .chain(snapshot.checkups);
+        *checkups = latest_checkups(said.filter(|one| is_valid(one.node, one.told)));
         SessionSnapshot {
             sessions: sessions.into_values().collect(),
+            checkups: checkups.values().cloned().collect(),
             preparations: preparations.values().cloned().collect(),
             health: health.values().cloned().collect(),
         }
@@ -319,6 +353,13 @@ pub fn latest_preparations(
     said.into_iter().map(|one| (one.node, one)).collect()
 }
 
+/// Of several checkups that a node has reported, the latest.
+pub fn latest_checkups(said: impl IntoIterator<Item = NodeCheckup>) -> BTreeMap<NodeId, NodeCheckup> {
+    let mut said: Vec<NodeCheckup> = said.into_iter().collect();
+    said.sort_by_key(|one| one.told);
+    said.into_iter().map(|one| (one.node, one)).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use protocol::{
@@ -370,6 +411,11 @@ mod tests {
                 told: Instant(at),
                 preparation: None,
             }],
+            checkups: vec![NodeCheckup {
+                node,
+                told: Instant(at),
+                checkup: None,
+            }],
         };
         let sessions = Sessions::default();
         for (at, kept) in [(50, 50), (70, 70), (60, 70), (9_000, 70)] {
@@ -378,6 +424,7 @@ mod tests {
             assert_eq!((known.last_heard, known.links), (Instant(kept), 0));
             assert_eq!(sessions.health()[0].told, Instant(kept));
             assert_eq!(sessions.preparations()[0].told, Instant(kept));
+            assert_eq!(sessions.checkups()[0].told, Instant(kept));
         }
         assert_eq!(
             sessions.remember(SessionSnapshot::default(), |_, _| false),

@@ -57,10 +57,17 @@ impl Counts {
         } else {
             old_part(overview, sitting, district)
         };
-        // The two may have been counted a moment apart.
+        // A site that has not delivered may be old too. The two counts may have been made a moment apart.
+        let delivered = |of: SittingCounts| {
+            (
+                of.open - of.open_undelivered,
+                of.not_begun - of.not_begun_undelivered,
+            )
+        };
+        let ((open, not_begun), (old_open, old_not_begun)) = (delivered(counts), delivered(old));
         let (open, not_begun) = (
-            counts.open.saturating_sub(old.open),
-            counts.not_begun.saturating_sub(old.not_begun),
+            open.saturating_sub(old_open),
+            not_begun.saturating_sub(old_not_begun),
         );
         self.not_known += counts.expected - counts.handed_in - open - not_begun;
         self.sitting += open;

@@ -28,6 +28,7 @@ impl Named for CaseKind {
             Self::NotBegun => t("cases.not_begun"),
             Self::Agreement => t("cases.agreement"),
             Self::Speed => t("cases.speed"),
+            Self::SatElsewhere => t("cases.sat_elsewhere"),
             Self::Unlocked => t("cases.unlocked"),
             Self::Unknown => t("cases.other"),
         }
@@ -55,6 +56,7 @@ impl Named for Status {
             Self::Withheld => t("results.withheld"),
             Self::Disqualified => t("results.disqualified"),
             Self::Pending => t("results.pending"),
+            Self::NotReceived => t("results.not_received"),
         }
     }
 }

@@ -120,6 +120,7 @@ fn the_day_and_after() -> Vec<Route> {
         Post "/sittings/new", sittings::PlanSitting => sittings::plan::plan;
         Post "/sittings/{sitting}/replan", sittings::ReplanSitting => sittings::plan::replan;
         Get "/sittings/{sitting}", overview::GetProgress => sittings::page;
+        Post "/sittings/{sitting}/write-off", deliveries::WriteOff => sittings::write_off;
         Get "/sittings/{sitting}/codes", changes::ListCodes => changes::codes;
         Post "/sittings/{sitting}/change", changes::ChangeSitting => changes::change;
         Get "/sittings/{sitting}/trouble", overview::ListTroubled => changes::trouble;

@@ -121,7 +121,8 @@ mod tests {
     }
 
     /// Placeholders that name something, so that a word in -s after them is no counted noun.
-    const NOT_COUNTS: &str = "account district header item name number officer paper place sittings url";
+    const NOT_COUNTS: &str =
+        "account district header item name number officer paper place sitting sittings url";
 
     fn is_among(word: &str, words: &str) -> bool {
         words.split(' ').any(|one| one == word)

@@ -271,6 +271,7 @@ fn exam(exam: &CandidateExam, current_name: &str) -> String {
     let status = match exam.status {
         ExamStatus::NotBegun => "not begun",
         ExamStatus::Absent => "absent",
+        ExamStatus::NotReceived => "not known: their exam centre has not delivered",
         ExamStatus::Withdrawn => "the paper was withdrawn",
         ExamStatus::Cancelled => "the sitting was cancelled",
         ExamStatus::Open => "begun, not handed in",

@@ -185,6 +185,7 @@ pub(super) async fn replace_node(
         .call(RemoveNode {
             node: node_id,
             undelivered,
+            replacing: Some(true),
         })
         .await;
     if matches!(&removed, Err(Failure::Refused(problem)) if problem.kind.ends_with(":awaits-approval")) {

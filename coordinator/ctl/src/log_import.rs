@@ -3,13 +3,17 @@
 
 use std::path::Path;
 
-use ops_api::operations::logs::{GetCluster, ImportLog};
+use ops_api::operations::logs::{ExportEnds, FinishLogImport, GetCluster, ImportLog};
 use papers::plural::counted;
 use protocol::{cluster::ClusterKeys, ids::Sequence};
 use serde::Serialize;
 use store::exported::{Exported, ExportedError, Step};
 
-use super::{client::Client, failure::Failure, output::Output};
+use super::{
+    client::Client,
+    failure::Failure,
+    output::{Output, printable},
+};
 
 /// Bytes of one part: far below what an upload may have, enough that the round trips do not count.
 const PART_BYTES: usize = 4 * 1024 * 1024;
@@ -37,7 +41,7 @@ pub(super) async fn run(path: &Path, client: &Client, output: &Output) -> Result
         .parse()
         .map_err(|error| Failure::Other(format!("the centre's public key: {error}")))?;
     check(path, &keys, output)?;
-    let logs = send(path, client, output).await?;
+    let (logs, ends) = send(path, client, output).await?;
     output.show(&logs, |logs| {
         let line = |log: &ImportedLog| match log.after.saturating_sub(log.before) {
             0 => format!(
@@ -55,7 +59,24 @@ pub(super) async fn run(path: &Path, client: &Client, output: &Output) -> Result
             ),
         };
         logs.iter().map(line).collect::<Vec<_>>().join("\n")
-    })
+    })?;
+    // The frames are in, so a centre that cannot take the rest, such as an older one, is no failure.
+    match client.call(FinishLogImport { body: ends }).await {
+        Ok(finished) => {
+            finished
+                .confirmed
+                .iter()
+                .for_each(|line| output.note(&printable(line)));
+            finished
+                .warnings
+                .iter()
+                .for_each(|line| output.warn(&printable(line)));
+        }
+        Err(failure) => output.warn(&format!(
+            "the centre has not noted that this file is all that its node has: {failure}"
+        )),
+    }
+    Ok(())
 }
 
 /// Goes through the whole file before a byte of it is sent.
@@ -87,10 +108,14 @@ fn check(path: &Path, keys: &ClusterKeys, output: &Output) -> Result<(), Failure
     Ok(())
 }
 
-async fn send(path: &Path, client: &Client, output: &Output) -> Result<Vec<ImportedLog>, Failure> {
+async fn send(
+    path: &Path,
+    client: &Client,
+    output: &Output,
+) -> Result<(Vec<ImportedLog>, ExportEnds), Failure> {
     let (mut file, length) = Exported::open(path).map_err(|error| Failure::file(path, &error))?;
     let bar = output.bar(Some(length), "sending");
-    let mut logs: Vec<ImportedLog> = Vec::new();
+    let (mut logs, mut ends) = (Vec::<ImportedLog>::new(), ExportEnds::default());
     let (mut header_bytes, mut part) = (Vec::new(), None::<Part>);
     while let Some(step) = file.next_step().map_err(|error| refused(path, &error))? {
         match step {
@@ -117,11 +142,15 @@ async fn send(path: &Path, client: &Client, output: &Output) -> Result<Vec<Impor
                     deliver(part.take(), client, &mut logs).await?;
                 }
             }
-            Step::End(_) => deliver(part.take(), client, &mut logs).await?,
+            Step::End(extent) => {
+                ends.push(&header_bytes, extent, &file);
+                deliver(part.take(), client, &mut logs).await?;
+            }
         }
     }
     bar.finish_and_clear();
-    Ok(logs)
+    logs.dedup_by(|section, before| section.log == before.log && section.frames == 0);
+    Ok((logs, ends))
 }
 
 async fn deliver(part: Option<Part>, client: &Client, logs: &mut [ImportedLog]) -> Result<(), Failure> {

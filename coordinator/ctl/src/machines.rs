@@ -52,6 +52,7 @@ pub(crate) async fn node(command: NodeCommand, client: &Client, output: &Output)
             let request = RemoveNode {
                 node: name.clone(),
                 undelivered,
+                replacing: None,
             };
             output.spin("removing the node", client.call(request)).await?;
             output.show(&serde_json::json!({ "removed": name }), |_| {

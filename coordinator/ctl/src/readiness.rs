@@ -88,8 +88,8 @@ fn heading(gap: Gap) -> &'static str {
         Gap::Paper => "the paper is missing: leave the nodes on with a line, or send a bundle",
         Gap::Certificate => "certificate: renew it",
         Gap::Clock => "the time is wrong: `pariksha-node doctor` there says how to set it",
-        Gap::Drill => "no passed drill: give `pariksha-node drill` there",
+        Gap::Drill => "no drill that counts: give `pariksha-node drill` there",
         Gap::HallSheets => "hall sheets are void: give `parikshactl hall sheet`, and destroy the old ones",
-        Gap::Other => "another reason: give `pariksha-node doctor` there",
+        Gap::Other => "a node has a fault: give `pariksha-node doctor` there",
     }
 }

@@ -5,6 +5,7 @@ mod resit;
 mod venues;
 pub(super) mod view;
 pub(super) mod warnings;
+mod write_off;
 
 use clap::Subcommand;
 use ops_api::{
@@ -27,7 +28,7 @@ pub(super) enum SittingCommand {
     Replan(NewPlan),
     /// Lists the sittings
     List,
-    /// Shows a sitting by district, with its changes and whom its notices reached
+    /// Shows a sitting by district, with its changes, whom its notices reached, and who has not delivered
     Show {
         /// Its number, as `sitting list` shows it
         sitting: SittingId,
@@ -46,6 +47,8 @@ pub(super) enum SittingCommand {
     },
     /// Plans another exam for some candidates, which counts instead of their first; a second officer approves
     Resit(resit::ResitOptions),
+    /// Stops waiting for the answers of an exam centre whose disks are lost; a second officer approves
+    WriteOff(write_off::WriteOffOptions),
     /// Lists the sittings and changes that nodes have and the centre has lost: it was restored from an older backup
     Lost,
     /// Plans a lost sitting again, as it was, and restores its lost changes
@@ -143,6 +146,7 @@ pub(super) async fn run(command: SittingCommand, client: &Client, output: &Outpu
             },
         ),
         SittingCommand::Resit(options) => resit::run(options, client, output).await,
+        SittingCommand::WriteOff(options) => write_off::run(options, client, output).await,
         SittingCommand::Lost => {
             let rows = client.call(ListLostSittings {}).await?;
             if rows.is_empty() {

@@ -1,5 +1,6 @@
 //! `parikshactl status`: coordinators and districts at a glance.
 
+use ops_api::operations::deliveries::OutstandingSite;
 use ops_api::{
     DistrictStatus, NodeStatus, SittingAttendance, SittingCounts, Status, Wan,
     operations::monitoring::GetStatus,
@@ -37,10 +38,11 @@ fn text(status: &Status) -> String {
         None => "there is no leader just now: changes wait\n",
     };
     format!(
-        "{}\n\n{}\n\n{}{}{}{}{leader}{alarms}",
+        "{}\n\n{}\n\n{}{}{}{}{}{leader}{alarms}",
         machines::coordinators(&status.coordinators),
         districts(&status.districts),
         sittings(&status.sittings),
+        outstanding(&status.outstanding),
         slow_lines(&status.districts),
         not_ready(&status.districts),
         venues(&status.districts)
@@ -85,6 +87,36 @@ fn sittings(rows: &[SittingAttendance]) -> String {
                 sum(|counts| counts.open),
                 sum(|counts| counts.handed_in)
             )
+        });
+    lines.collect()
+}
+
+/// A line for each sitting that has ended and is not delivered from everywhere. The table counts only the answers that nodes have reported.
+fn outstanding(sites: &[OutstandingSite]) -> String {
+    let lines = sites
+        .chunk_by(|one, next| one.sitting == next.sitting)
+        .map(|sites| {
+            let (written_off, waiting): (Vec<_>, Vec<_>) =
+                sites.iter().partition(|one| one.written_off.is_some());
+            let part = |(what, sites): (&str, Vec<&OutstandingSite>)| {
+                let names: Vec<_> = sites.iter().map(|one| one.name()).collect();
+                (!names.is_empty()).then(|| {
+                    format!(
+                        "{what} {}",
+                        ops_api::first_names(names.iter().map(String::as_str))
+                    )
+                })
+            };
+            let parts: Vec<_> = [("waiting for", waiting), ("written off:", written_off)]
+                .into_iter()
+                .filter_map(part)
+                .collect();
+            let line = format!(
+                "sitting {} is not delivered from everywhere; {}",
+                sites[0].sitting,
+                parts.join("; ")
+            );
+            crate::output::printable(&line) + "\n"
         });
     lines.collect()
 }

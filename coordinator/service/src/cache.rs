@@ -23,16 +23,13 @@ use papers::{
 use protocol::{
     exam::ExamId,
     hash::Hash,
-    ids::{CandidateId, KeyVersion, NodeId, PaperRef, SittingId},
+    ids::{KeyVersion, NodeId, PaperRef, SittingId},
     time::Instant,
     watermark::Watermark,
 };
-use state::{Reconciliation, ScoreSetKey, State};
+use state::{HallRoll, Reconciliation, ScoreSetKey, State};
 
-use crate::{
-    Service, ServiceError, blocking,
-    query::{RosterIndex, halls::Seating},
-};
+use crate::{Service, ServiceError, blocking};
 
 /// With the computation and the way to the browser, a change shows within two seconds.
 const TICK_MS: u64 = 1_500;
@@ -60,17 +57,19 @@ pub(crate) struct Caches {
     pub(crate) web_checks: Mutex<BTreeMap<NodeId, (Hash, WebCheck)>>,
     pub(crate) versions: Cache<(), ops_api::UpgradeState>,
     pub(crate) progress: Cache<SittingId, Progress>,
-    pub(crate) roster: Cache<Vec<SittingId>, RosterIndex>,
     pub(crate) maxima: Cache<SittingId, Option<ops_api::OtherMaximum>>,
     pub(crate) languages: Cache<PaperRef, Vec<String>>,
     pub(crate) exams: Cache<ExamId, ExamDetail>,
-    pub(crate) sitters: Cache<SittingId, Seating>,
+    /// Only of sittings by batch. An exam has an index of its halls.
+    pub(crate) hall_rolls: Cache<SittingId, Vec<HallRoll>>,
     pub(crate) warnings: Cache<ScoreSetKey, Vec<ScoreWarning>>,
     pub(crate) closings: Cache<ExamId, ClosingPreview>,
     pub(crate) arrivals: Cache<ExamId, Arrivals>,
     pub(crate) exceptions: Cache<Hash, ExceptionPreview>,
     pub(crate) reviews: Cache<SittingId, Vec<ReviewRow>>,
     pub(crate) portal_problems: Mutex<BTreeMap<(String, PortalTask), Vec<String>>>,
+    /// The version that each portal last gave, by its address.
+    pub(crate) portal_versions: Mutex<BTreeMap<String, String>>,
     pub(crate) reconciliation: Cache<SittingId, Reconciliation>,
     /// With how many candidates have each whole number of marks.
     pub(crate) analysis: Cache<ScoreSetKey, (Analysis, BTreeMap<i64, u32>)>,
@@ -145,15 +144,6 @@ impl Service {
             .get(set, self.report_version([set.sitting]), checked)
             .await?
             .to_vec())
-    }
-
-    /// [`State::candidates_of`], with the version of what is derived from them. An attempt can add somebody without a change of the feed.
-    pub(crate) fn candidates_of(&self, sittings: &[SittingId]) -> (Vec<CandidateId>, Version) {
-        self.centre.read(|state| {
-            let ids = state.candidates_of(sittings.iter().copied());
-            let version = (state.revision().0, ids.len() as u64);
-            (ids, version)
-        })
     }
 
     /// For what changes all the time: it ends with the next tick, or when a person changes something.

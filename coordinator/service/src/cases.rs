@@ -244,7 +244,7 @@ fn shown(state: &State, case: Case<'_>, corrections: &Corrections, people_max: u
         by: case.by.to_owned(),
         reference: match id.source {
             Source::Incident(entry) => Some(entry.to_string()),
-            Source::NotBegun(_) | Source::SatTwice(_) | Source::Lead(_) => None,
+            Source::NotBegun(_) | Source::SatTwice(_) | Source::SatElsewhere(_) | Source::Lead(_) => None,
         },
         text: case
             .account
@@ -265,6 +265,16 @@ fn shown(state: &State, case: Case<'_>, corrections: &Corrections, people_max: u
 }
 
 fn both_places(state: &State, id: CaseId) -> Option<String> {
+    if let Source::SatElsewhere(who) = id.source {
+        let (began, registered) = (
+            state.began_at(id.sitting, who)?,
+            state.was_registered_at(id.sitting, who)?,
+        );
+        let [began, registered] = [began, registered].map(|site| state.site_name(site));
+        return Some(format!(
+            "Began at {began} while registered at {registered}. The attempt counts; ask the two halls who sat."
+        ));
+    }
     let Source::SatTwice(who) = id.source else {
         return None;
     };
@@ -311,5 +321,6 @@ fn kind(kind: Kind) -> CaseKind {
         Kind::Agreement => CaseKind::Agreement,
         Kind::Speed => CaseKind::Speed,
         Kind::Unlocked => CaseKind::Unlocked,
+        Kind::SatElsewhere => CaseKind::SatElsewhere,
     }
 }

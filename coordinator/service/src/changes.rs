@@ -9,6 +9,7 @@ pub(crate) mod preview;
 mod reopen;
 mod troubled;
 
+pub(crate) use self::places::find as find_venues;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::{
@@ -192,7 +193,7 @@ async fn resit(service: &Service, id: SittingId, request: ResitRequest) -> Resul
                 .entrant(original.exam(), sitter.id)
                 .is_some_and(|one| !one.is_removed)
         };
-        let venue = &sitter.hall.1.centre;
+        let venue = &sitter.hall.centre;
         if districts.contains(&sitter.district) && is_listed() {
             candidates.insert(sitter.id);
         }

@@ -25,8 +25,8 @@ use state::{
 };
 
 use crate::{
-    Caller, ErrorKind, Handler, Service, ServiceError, approvals, blocking, logs::reconciliation, lookup,
-    sheets::Sheets,
+    Caller, ErrorKind, Handler, Service, ServiceError, approvals, blocking, deliveries, logs::reconciliation,
+    lookup, sheets::Sheets,
 };
 
 const SHEETS_PER_CHUNK: usize = 200;
@@ -58,7 +58,8 @@ impl Handler for PreviewClosing {
 
 pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPreview, ServiceError> {
     let sittings = unclosed(service, exam);
-    let nodes = reconciliation::missing_nodes(service, &sittings).await;
+    deliveries::await_confirmations(service, |id, _| sittings.contains(&id)).await;
+    let (nodes, outstanding) = reconciliation::missing(service, &sittings).await;
     let refusal = match conditions::require_over(service, exam, sittings.clone()).await {
         Ok(()) => None,
         Err(error) if error.kind == ErrorKind::Conflict => Some(error.message),
@@ -88,6 +89,7 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
             sittings: sittings.iter().copied().collect(),
             registered: state.registration_count(exam),
             nodes,
+            outstanding,
             ..ClosingPreview::clone(&found)
         }
     }))

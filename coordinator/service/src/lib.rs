@@ -15,10 +15,12 @@ mod caller;
 mod candidates;
 mod cards;
 mod cases;
+mod census;
 mod certificates;
 mod changes;
 mod closings;
 mod countersign;
+mod deliveries;
 mod districts;
 mod error;
 mod exams;
@@ -122,7 +124,7 @@ pub trait Handler: Operation {
 }
 
 impl Service {
-    /// Builds the service, and starts its tasks: evicting cached results, syncing the portals and writing answer sheets.
+    /// Builds the service, and starts its tasks: evicting cached results, syncing the portals, confirming deliveries and writing answer sheets.
     pub fn start(deps: Deps, tasks: &Tasks) -> Self {
         let sheets = Sheets {
             centre: deps.centre.clone(),
@@ -150,6 +152,8 @@ impl Service {
         });
         let portals = PortalSync::new(service.clone());
         tasks.spawn("portal-sync", portals.run(tasks.child_token()));
+        let confirmer = deliveries::confirmer::run(service.clone(), tasks.child_token());
+        tasks.spawn("delivery-confirmer", confirmer);
         tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
         service
     }

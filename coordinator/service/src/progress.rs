@@ -1,7 +1,5 @@
 //! Questions about how far the attempts of a sitting are.
 
-use std::collections::BTreeMap;
-
 use protocol::{
     hall::Hall,
     ids::{AttemptKey, CandidateId, DistrictId, SittingId},
@@ -9,21 +7,15 @@ use protocol::{
     site::Site,
     sitting::Sitting,
 };
-use state::{Milestones, State};
+use state::{HallRoll, Milestones, State};
 
-use crate::{
-    Service, ServiceError,
-    query::{
-        CANDIDATES_AT_ONCE,
-        halls::{Seating, hall_of},
-    },
-};
+use crate::{Service, ServiceError, census::Census, query::CANDIDATES_AT_ONCE};
 
 /// Somebody whom a sitting is for, or who has begun it.
 pub(crate) struct Sitter<'a> {
     pub(crate) id: CandidateId,
     pub(crate) district: DistrictId,
-    /// Whose terms they have: the venue of their seat in an exam, whether or not it has nodes, and else the district.
+    /// Whose terms they have: the venue of their place in an exam, whether or not it has nodes, and else the district.
     pub(crate) site: Site,
     /// The original or reserve that they began, and that attempt without its answers.
     pub(crate) begun: Option<(SittingId, &'a MergedAttempt)>,
@@ -31,8 +23,8 @@ pub(crate) struct Sitter<'a> {
     pub(crate) milestones: Option<Milestones>,
     /// They have signed in, and not begun.
     pub(crate) is_waiting: bool,
-    /// With a small index that stands for this hall of this district during one visit.
-    pub(crate) hall: (usize, &'a Hall),
+    /// The hall of their place.
+    pub(crate) hall: &'a Hall,
     /// How the hall marked them, if it did.
     pub(crate) is_present: Option<bool>,
 }
@@ -53,26 +45,23 @@ pub(crate) async fn visit(
     for &sitting in &sittings {
         loaded.push(service.centre.load(sitting).await?);
     }
-    let (ids, version) = service.candidates_of(&[original.id]);
-    let everybody = async { Ok(everybody(service, original, &ids).await) };
-    let everybody = service
-        .caches
-        .sitters
-        .get(original.id, version, everybody)
+    let halls = Census::of(service, original)
+        .await?
+        .halls(service, original)
         .await?;
-    let sites: Vec<Site> = everybody
-        .halls
-        .iter()
-        .map(|(district, hall)| site_of(original, *district, hall))
+    let sites: Vec<Site> = halls.iter().map(|roll| site_of(original, roll)).collect();
+    let by_hall = halls.iter().enumerate();
+    let mut everybody: Vec<_> = by_hall
+        .flat_map(|(index, roll)| roll.candidates.iter().map(move |id| (CandidateId(id), index)))
         .collect();
-    for piece in everybody.people.chunks(CANDIDATES_AT_ONCE) {
+    everybody.sort_unstable();
+    for piece in everybody.chunks(CANDIDATES_AT_ONCE) {
         service.centre.read(|state| {
             let mut cursors: Vec<_> = sittings
                 .iter()
                 .map(|sitting| (*sitting, state.progress_from(*sitting, piece[0].0)))
                 .collect();
-            for &(id, index, is_rostered) in piece {
-                let (district, ref hall) = everybody.halls[index as usize];
+            for &(id, index) in piece {
                 let mut is_present = None;
                 let (mut begun, mut milestones, mut is_signed_in) = (None, None, false);
                 for (sitting, (reached, attempt)) in cursors
@@ -85,22 +74,17 @@ pub(crate) async fn visit(
                         (begun, milestones) = (Some((sitting, attempt)), Some(reached));
                     }
                 }
-                if begun.is_some() || is_rostered {
-                    let is_waiting = begun.is_none() && is_signed_in;
-                    visit(
-                        state,
-                        Sitter {
-                            id,
-                            district,
-                            site: sites[index as usize],
-                            begun,
-                            milestones,
-                            is_waiting,
-                            hall: (index as usize, hall),
-                            is_present,
-                        },
-                    );
-                }
+                let sitter = Sitter {
+                    id,
+                    district: sites[index].district,
+                    site: sites[index],
+                    begun,
+                    milestones,
+                    is_waiting: begun.is_none() && is_signed_in,
+                    hall: &halls[index].hall,
+                    is_present,
+                };
+                visit(state, sitter);
             }
         });
         tokio::task::yield_now().await;
@@ -108,37 +92,12 @@ pub(crate) async fn visit(
     Ok(())
 }
 
-fn site_of(sitting: &Sitting, district: DistrictId, hall: &Hall) -> Site {
+/// The site whose terms a hall has.
+pub(crate) fn site_of(sitting: &Sitting, roll: &HallRoll) -> Site {
     match sitting.exam() {
-        Some(_) => exams::Venue::site_named(district, &hall.centre),
-        None => district.into(),
+        Some(_) => exams::Venue::site_named(roll.district, &roll.hall.centre),
+        None => roll.district.into(),
     }
-}
-
-async fn everybody(service: &Service, original: &Sitting, ids: &[CandidateId]) -> Seating {
-    let (mut seating, mut known) = (Seating::default(), BTreeMap::new());
-    for &id in ids {
-        tokio::task::consume_budget().await;
-        service.centre.read(|state| {
-            let Some(district) = state.person(original.id, id).map(|person| person.district) else {
-                return;
-            };
-            let index = *known
-                .entry((district, hall_of(state, original.exam(), id, district)))
-                .or_insert_with_key(|hall| {
-                    seating.halls.push(hall.clone());
-                    seating.halls.len() as u32 - 1
-                });
-            let rostered = state.rostered_person(
-                state
-                    .selected(original, state.terms_for(original, id, district).site)
-                    .planned,
-                id,
-            );
-            seating.people.push((id, index, rostered.is_some()));
-        });
-    }
-    seating
 }
 
 /// Whether it is so of any attempt that is in memory; looked at in pieces, so that applying never waits long.

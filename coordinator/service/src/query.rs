@@ -2,7 +2,6 @@
 //! each is bounded by what it names.
 
 pub(crate) mod halls;
-mod roster_index;
 mod sittings;
 
 use std::collections::BTreeMap;
@@ -18,10 +17,7 @@ use protocol::{
 };
 use state::{Group, State};
 
-pub(crate) use self::{
-    roster_index::RosterIndex,
-    sittings::{count, district_terms, full_title, label, lost_sittings, sitting, sittings},
-};
+pub(crate) use self::sittings::{district_terms, full_title, label, lost_sittings, sitting, sittings};
 
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
 pub const CANDIDATES_AT_ONCE: usize = 500;

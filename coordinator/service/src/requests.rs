@@ -6,14 +6,14 @@ use ops_api::operations::{
 };
 use state::{
     APPROVAL_LIFE_MS, AccessChange, Act, ApprovalRow, Command, NewResit, Profile, Rejection, SittingChange,
-    State, closings::ClosingCommand, locks::LockCommand, results::ResultCommand,
+    State, closings::ClosingCommand, deliveries::DeliveryCommand, locks::LockCommand, results::ResultCommand,
 };
 
 use crate::{
     Caller, Handler, Service, ServiceError, approvals,
     changes::preview,
     closings::{self, conditions},
-    results,
+    deliveries, results,
     scores::keys,
 };
 
@@ -83,6 +83,13 @@ impl Handler for GetRequest {
                 request.marks = service
                     .centre
                     .read(|state| changed_marks(state, command.command()));
+            }
+            Act::Subject(state::SubjectCommand::Deliveries(DeliveryCommand::WriteOff(sitting, site, _))) => {
+                let site = deliveries::preview_write_off(&service, sitting, site).await?;
+                request.warning = Some(format!(
+                    "{}. Whoever has no attempt gets the status `not received`, and every publication lists the write-off",
+                    site.detail()
+                ));
             }
             _ => {}
         }

@@ -15,6 +15,7 @@ mod screening;
 mod sheets;
 mod stored;
 mod trials;
+mod undelivered;
 mod view;
 
 use ops_api::operations::approvals::PendingRequest;

@@ -9,6 +9,7 @@ mod copies;
 mod health;
 mod incidents;
 pub(crate) mod metrics;
+mod outstanding;
 mod overview;
 mod probes;
 mod problems;
@@ -36,6 +37,7 @@ use protocol::{
 };
 use state::State;
 
+pub(crate) use self::sites::counted_sittings;
 use self::{alarms::silent_nodes, attendance::Attendance, health::HealthReports, sites::SiteStatus};
 use crate::{
     Caller, Handler, Service, ServiceError,
@@ -59,12 +61,14 @@ impl Handler for GetStatus {
 pub(crate) fn narrow(status: &mut Status, scope: &Scope) {
     status.districts.retain(|row| scope.sees(DistrictId(row.id)));
     status.sittings.retain(|row| scope.sees(DistrictId(row.district)));
+    let seen = |name: &String| status.districts.iter().any(|row| row.name == *name);
+    status.outstanding.retain(|site| seen(&site.district));
     status
         .alarm_details
         .retain(|alarm| scope.sees_place(&alarm.place));
 }
 
-/// The status without the walk over all candidates: their counts are zero, and alarms about halls are missing.
+/// The status without the candidates: their counts are zero, and alarms about halls are missing.
 pub(crate) async fn without_candidates(service: &Service) -> Status {
     status_with(service, &Attendance::default()).await.0
 }
@@ -113,6 +117,10 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
         let place = service.centre.read(|state| node_place(state, id));
         alarms.push(Alarm::new(AlarmKind::NodeRunsTwice, place));
     }
+    let (outstanding, overdue) = service
+        .centre
+        .read(|state| outstanding::of(state, &sessions, now));
+    alarms.extend(overdue);
     let districts = sites.chunk_by(|one, next| one.site.district == next.site.district);
     let status = Status {
         leader: service.centre.leader().map(|id| id.0),
@@ -121,6 +129,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
             .map(|sites| district_status(sites, attendance.in_district(sites[0].site.district)))
             .collect(),
         sittings: attendance.by_sitting(),
+        outstanding,
         alarms: Vec::new(),
         alarm_details: venues::group(alarms),
     };

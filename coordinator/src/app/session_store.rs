@@ -71,16 +71,18 @@ impl SessionStore {
 
     async fn ask_others_soon(&self) -> SessionSnapshot {
         tokio::time::sleep(EVERY).await;
-        let (sessions, health, preparations) = tokio::join!(
+        let (sessions, health, preparations, checkups) = tokio::join!(
             self.centre.sessions_of_others(),
             self.centre.health_at_others(),
-            self.centre.preparations_at_others()
+            self.centre.preparations_at_others(),
+            self.centre.checkups_at_others()
         );
         let sessions = sessions.into_iter().filter_map(|(_, sessions)| sessions);
         SessionSnapshot {
             sessions: sessions.flatten().collect(),
             health,
             preparations,
+            checkups,
         }
     }
 

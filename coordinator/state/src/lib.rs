@@ -27,7 +27,7 @@ mod subjects;
 mod tables;
 
 pub use engine::{
-    eviction::{Eviction, ReloadedAttempts, is_resident},
+    eviction::{EvictedTally, Eviction, ReloadedAttempts, is_resident},
     level::LEVEL,
     pack::{PACKED_PREFIX, pack_of, set_of},
 };
@@ -45,26 +45,27 @@ pub use model::{
     script::{MarkerRole, ScriptId},
 };
 pub use query::{
-    Entrant, LogCounts, SittingAttempts,
+    Entrant, HallRoll, LogCounts, SittingAttempts,
     fill::Fill,
     reconcile::{Difference, DistrictReconciliation, Reconciliation, ReconciliationDraft},
 };
+pub use roaring::RoaringBitmap;
 pub use state::State;
 pub use storage::{
     paged_table::{RowSource, StoredRow},
     table::RestoreError,
 };
 pub use subjects::{
-    access, cases, closings, countersigned, departures, exam, hall_codes, incidents, irregularities, keys,
-    locks, plans, portal, results, retirement, shares, sites, venues,
+    access, cases, closings, countersigned, deliveries, departures, exam, hall_codes, incidents,
+    irregularities, keys, locks, places, plans, portal, results, retirement, shares, sites, venues,
 };
 pub use tables::{
-    attempt::Milestones,
     cohorts::{Cohort, Group},
     decisions::{ReviewDecision, subject},
     duty::Claim,
     ledger::{EvictedPrefix, Fork, RefoldError},
     marks::{GivenMark, MARKERS, ScriptMarks, Tolerance, WithdrawnMark},
+    milestones::Milestones,
     registry::{
         APPROVAL_LIFE_MS, Account, AnswerKeyRow, ApprovalRow, AuthorisedRow, ChangePlan, Cluster,
         CoordinatorRow, DistrictRow, Invitation, JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow,
@@ -73,6 +74,7 @@ pub use tables::{
     removals::Removal,
     roster_history::Person,
     scores::{ScoreSet, ScoreSetKey},
+    tally::{NodeTally, Stages},
 };
 
 /// A command of one of the subjects. Each subject numbers its own commands from 0.
@@ -113,6 +115,8 @@ pub enum SubjectCommand {
     Retirement(retirement::RetirementCommand) = 15,
     /// Says whether an exam needs locked computers.
     Locks(locks::LockCommand) = 16,
+    /// Confirms what sites have delivered of a sitting, or writes it off.
+    Deliveries(deliveries::DeliveryCommand) = 17,
 }
 
 impl SubjectCommand {
@@ -135,6 +139,7 @@ impl SubjectCommand {
             Self::Sites(command) => command,
             Self::Retirement(command) => command,
             Self::Locks(command) => command,
+            Self::Deliveries(command) => command,
         }
     }
 }
@@ -156,6 +161,8 @@ storage::any_table::tables! {
         hall_codes: hall_codes::ReplacedCodes = hall_codes::ReplacedCodes::new(),
         retirements: retirement::Retirements = retirement::Retirements::new(),
         locks: locks::Locks = locks::Locks::new(),
+        places: places::Places = places::Places::new(),
+        deliveries: deliveries::Deliveries = deliveries::Deliveries::new(),
     }
 }
 
@@ -178,6 +185,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     sites::golden,
     retirement::golden,
     locks::golden,
+    deliveries::golden,
 ];
 
 #[cfg(test)]

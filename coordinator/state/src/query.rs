@@ -3,6 +3,7 @@
 
 mod access;
 mod attempts;
+mod census;
 mod entrants;
 mod exams;
 pub(crate) mod feed;
@@ -28,7 +29,7 @@ use protocol::{
     wire::{join::Newcomer, renewal::CertificatesInUse},
 };
 
-pub use self::{attempts::SittingAttempts, entrants::Entrant, logs::LogCounts};
+pub use self::{attempts::SittingAttempts, census::HallRoll, entrants::Entrant, logs::LogCounts};
 use crate::{
     model::{alarm::Alarm, command::EvidenceKeys},
     state::State,

@@ -45,6 +45,7 @@ mod roster_history;
 mod scores;
 mod sites;
 mod subjects;
+mod tallies;
 mod years;
 
 pub(crate) use golden::Golden;
@@ -98,7 +99,10 @@ impl World {
     }
 
     pub(crate) fn try_apply(&mut self, command: Command) -> Effects {
-        let at = Instant(self.history.len() as i64);
+        self.try_apply_at(Instant(self.history.len() as i64), command)
+    }
+
+    pub(crate) fn try_apply_at(&mut self, at: Instant, command: Command) -> Effects {
         let stamped = Stamped {
             at,
             by: "test".into(),

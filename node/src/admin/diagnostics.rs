@@ -31,6 +31,7 @@ use crate::{
         occupant::{self, Occupant},
         requests::{self, Unanswered},
     },
+    service::Service,
 };
 
 /// What these two, and the import of a bundle, work with.
@@ -46,6 +47,10 @@ pub struct DiagnosticsDeps {
 
 /// What somebody needs to know who looks after this node. The command that reads it may be of the next version.
 #[derive(Debug, Clone, Serialize, Deserialize)]
+#[allow(
+    clippy::unsafe_derive_deserialize,
+    reason = "the lint sees the inside of `tokio::join!`"
+)]
 pub struct Diagnostics {
     /// District time when this was put together.
     pub now: Instant,
@@ -64,48 +69,55 @@ pub struct Diagnostics {
     pub hindrances: Vec<RestartBlocker>,
 }
 
-pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
-    let (deps, Some(diagnostics)) = (port.deps.service.deps(), &port.deps.diagnostics) else {
-        return StatusCode::NOT_FOUND.into_response();
-    };
-    let catalogue = deps.feed.catalogue();
-    let look = async |peer: &NodeEntry| {
-        (
-            peer.clone(),
-            requests::ask(&diagnostics.endpoint, peer, Open::Look).await,
-        )
-    };
-    let peers = catalogue.peers_of(deps.node);
-    let occupant = async {
-        let registered: SocketAddr = catalogue.node(deps.node)?.link_address.parse().ok()?;
-        if machine::is_here(registered.ip()) {
-            return None;
+impl Diagnostics {
+    /// Asks the other nodes how this one looks, which takes seconds if one is silent.
+    pub async fn gather(service: &Service, diagnostics: &DiagnosticsDeps) -> Self {
+        let deps = service.deps();
+        let catalogue = deps.feed.catalogue();
+        let look = async |peer: &NodeEntry| {
+            (
+                peer.clone(),
+                requests::ask(&diagnostics.endpoint, peer, Open::Look).await,
+            )
+        };
+        let peers = catalogue.peers_of(deps.node);
+        let occupant = async {
+            let registered: SocketAddr = catalogue.node(deps.node)?.link_address.parse().ok()?;
+            if machine::is_here(registered.ip()) {
+                return None;
+            }
+            Some(occupant::at(registered, &diagnostics.endpoint, deps.node, &peers).await)
+        };
+        let (others, occupant) = tokio::join!(join_all(peers.iter().copied().map(look)), occupant);
+        // Last, so that it is as new as can be when somebody restarts the node.
+        let now = deps.time.now();
+        let mut hindrances = restart_blockers::of_exams(&catalogue, deps.attempts.table(), now);
+        let silent = others.iter().filter(|(_, seen)| *seen == Err(Unanswered::Silent));
+        hindrances.extend(silent.map(|(peer, _)| RestartBlocker::Alone(peer.name.clone())));
+        let place = others.iter().filter(|(peer, _)| peer.id < deps.node).count();
+        hindrances.extend(RestartBlocker::of_turn(place, others.len() + 1, now));
+        Self {
+            now,
+            own: catalogue.node(deps.node).cloned(),
+            others,
+            occupant,
+            coordinators: catalogue
+                .directory
+                .coordinators
+                .iter()
+                .map(|one| one.link_address.clone())
+                .collect(),
+            web: deps.web.as_ref().map(WebCertificate::status).unwrap_or_default(),
+            hindrances,
         }
-        Some(occupant::at(registered, &diagnostics.endpoint, deps.node, &peers).await)
-    };
-    let (others, occupant) = tokio::join!(join_all(peers.iter().copied().map(look)), occupant);
-    // Last, so that it is as new as can be when somebody restarts the node.
-    let now = deps.time.now();
-    let mut hindrances = restart_blockers::of_exams(&catalogue, deps.attempts.table(), now);
-    let silent = others.iter().filter(|(_, seen)| *seen == Err(Unanswered::Silent));
-    hindrances.extend(silent.map(|(peer, _)| RestartBlocker::Alone(peer.name.clone())));
-    let place = others.iter().filter(|(peer, _)| peer.id < deps.node).count();
-    hindrances.extend(RestartBlocker::of_turn(place, others.len() + 1, now));
-    Json(Diagnostics {
-        now,
-        own: catalogue.node(deps.node).cloned(),
-        others,
-        occupant,
-        coordinators: catalogue
-            .directory
-            .coordinators
-            .iter()
-            .map(|one| one.link_address.clone())
-            .collect(),
-        web: deps.web.as_ref().map(WebCertificate::status).unwrap_or_default(),
-        hindrances,
-    })
-    .into_response()
+    }
+}
+
+pub(super) async fn show(State(port): State<Arc<Port>>) -> Response {
+    match &port.deps.diagnostics {
+        Some(deps) => Json(Diagnostics::gather(&port.deps.service, deps).await).into_response(),
+        None => StatusCode::NOT_FOUND.into_response(),
+    }
 }
 
 pub(super) async fn drill_outcome(

@@ -100,9 +100,19 @@ impl DataDirectory {
         self.0.join("delivered.json")
     }
 
+    /// What the peers last said of where their logs end.
+    pub fn peer_log_ends(&self) -> PathBuf {
+        self.0.join("peer-log-ends.json")
+    }
+
     /// How the last drill ended that was led from here.
     pub fn drill(&self) -> PathBuf {
         self.0.join("drill.json")
+    }
+
+    /// The older peers with which this node has yet to catch up.
+    pub fn contacts(&self) -> PathBuf {
+        self.0.join("contacts.json")
     }
 
     /// The directory of the photos that district IT imported.

@@ -1,6 +1,6 @@
 //! What keeps the node fit over the years: its certificates, its names in the hall, drills, bundles, and the other nodes' questions.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use anyhow::Result;
 use daemon::Tasks;
@@ -20,7 +20,7 @@ use crate::{
     dns,
     feed::{
         Feed,
-        bundles::{self, Bundles, Exchange},
+        bundles::{self, Bundles, Exchange, Strangers},
     },
     identity::{
         credentials, join,
@@ -29,7 +29,7 @@ use crate::{
         web_certificate::{self, WebCertificate},
     },
     log::on_disk::LogsOnDisk,
-    peers::{drill::Drills, requests},
+    peers::{drill::Drills, first_contact::Contact, requests},
     photos::Photos,
 };
 
@@ -86,6 +86,8 @@ impl Maintenance<'_> {
         let bundles = self.open_bundles(data)?;
         self.start_erasure(data, settings, bundles.clone(), tasks);
         let exchange = Exchange::start(bundles, table.own(), self.endpoint.clone(), tasks);
+        let introducing = exchange.clone().introduce_loop(uplink.clone(), self.strangers());
+        tasks.spawn_endless("introduction-to-peers", introducing);
         requests::start(
             self.peer_requests,
             feed.clone(),
@@ -105,6 +107,19 @@ impl Maintenance<'_> {
             diagnostics,
             web,
         ))
+    }
+
+    fn strangers(&self) -> Strangers {
+        let (feed, contacts) = (self.known.0.clone(), self.network.peers.contacts().clone());
+        Arc::new(move || {
+            let catalogue = feed.catalogue();
+            let pending = contacts.pending(&catalogue).into_iter();
+            // One that is linked knows this node.
+            let strangers = pending.filter(|(_, contact)| *contact != Contact::CatchingUp);
+            strangers
+                .map(|(peer, contact)| (peer.clone(), contact == Contact::TurnsAway))
+                .collect()
+        })
     }
 
     fn open_bundles(&self, data: &DataDirectory) -> Result<Bundles> {

@@ -18,6 +18,7 @@ use crate::{
     log::on_disk::LogsOnDisk,
     peers::{
         acceptor,
+        first_contact::FirstContacts,
         gossip::{self, Gossip, Member, Vitals},
         links::Links,
         presence::{Delivered, PresenceSync},
@@ -93,12 +94,13 @@ impl Network {
             gossip: gossip.clone(),
             copied: progress.copied,
             live_peers: progress.live_peers,
+            contacts: FirstContacts::open(data.contacts(), own.node),
         };
         let peers = replication::start(settings.peers.clone(), deps, tasks);
         let papers = PeerPapers::new(own.node, feed.clone(), uplink.clone(), dialled(&peers, &links));
         feed::start(&settings.feed, papers.clone(), tasks);
         let presence = PresenceSync::new(attempts, delivered_by(ship.clone()), on_disk.clone());
-        presence.start(feed.clone(), links.clone(), tasks);
+        presence.start(feed.clone(), links.clone(), ship.clone(), tasks);
         let deps = acceptor::Deps {
             node: own.node,
             endpoint: endpoint.clone(),
@@ -150,6 +152,7 @@ fn start_ship(
         time: time.clone(),
         reporter: reporter.clone(),
         delivered_file: data.delivered(),
+        peer_ends_file: data.peer_log_ends(),
     };
     ship::start(settings.ship.clone(), deps, tasks)
 }

@@ -2,16 +2,19 @@
 //! service, and changes nothing. `support-bundle` writes the same down, with more.
 
 mod address;
+pub(super) mod checkup;
+mod firewall;
 mod hall;
 mod local_network;
 mod names;
+mod removed;
 
 use std::net::SocketAddr;
 
 use anyhow::anyhow;
 use daemon::{Clock, SystemClock, stdout};
-use link::{Identity, IdentityError, TrustAnchor};
-use protocol::time::Instant;
+use link::{Identity, IdentityError, PeerName, TrustAnchor};
+use protocol::{ids::NodeId, time::Instant};
 use upkeep::{
     Finding, Findings, Package, block_on,
     bundle::{self, Bundle},
@@ -20,9 +23,11 @@ use upkeep::{
 };
 
 use super::{Failure, operator_port::NodeArgs};
-use crate::{app::config::NodeSettings, service::Report, ship::Backlog};
+use crate::{app::config::NodeSettings, feed::Feed, service::Report, ship::Backlog};
 
 const RENEW: &str = "sudo pariksha-node renew request --out node.request";
+
+const IMPORT: &str = "sudo pariksha-node feed import FILE";
 
 /// The flags of `support-bundle`.
 #[derive(Debug, clap::Args)]
@@ -72,7 +77,7 @@ fn metrics(here: &NodeArgs) -> anyhow::Result<String> {
     Ok(block_on(async { client.get(url).send().await?.text().await })??)
 }
 
-fn findings(here: &NodeArgs) -> anyhow::Result<Findings> {
+pub(super) fn findings(here: &NodeArgs) -> anyhow::Result<Findings> {
     examine(
         here,
         Package::NODE.serves(&here.place.data).then_some(Package::NODE),
@@ -83,7 +88,7 @@ fn findings(here: &NodeArgs) -> anyhow::Result<Findings> {
 pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Result<Findings> {
     let (data, settings) = (here.place.data(), here.layers()?.load::<NodeSettings>()?);
     let mut findings = Findings(package.map(Package::findings).unwrap_or_default());
-    findings.add(machine::disk(&data.0));
+    findings.add(machine::node_disk(&data.0));
     findings.add([hall::font(&settings.http)]);
     let identity = match Identity::load(&data.identity()) {
         Ok(identity) => identity,
@@ -98,6 +103,11 @@ pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Resu
     };
     findings.add(package.map(Package::starts_with_the_machine));
     let status = here.status().ok();
+    if let (PeerName::Node(own), true) = (identity.name(), Feed::was_removed(&data.0)) {
+        // Nothing else matters at this machine any more.
+        findings.add(removed::findings(&data, NodeId(own), status.as_ref()));
+        return Ok(findings);
+    }
     if let Some(status) = &status {
         findings.add(machine::open_files(Package::NODE, &data.0));
         findings.add(status.reasons.iter().map(|reason| not_ready(reason)));
@@ -196,10 +206,7 @@ fn not_ready(reason: &str) -> Finding {
         ("clock confirm", "sudo pariksha-node clock confirm"),
         ("renew request", RENEW),
         ("web renew", "sudo parikshactl web renew --help"),
-        (
-            "was removed",
-            "sudo systemctl stop pariksha-node && sudo mv /var/lib/pariksha-node /var/lib/pariksha-node.removed && sudo pariksha-node setup",
-        ),
+        ("this node is new", IMPORT),
         (
             "this program is",
             "sudo apt install ./pariksha-node_*.deb && sudo pariksha-node upgrade --exam-days",

@@ -9,15 +9,28 @@ mod source;
 mod tests;
 mod verify;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use protocol::{
     cluster::ClusterKeys,
     ids::{LogId, Sequence},
 };
+use store::frames::{Audit, audit};
 
 use super::{Failure, PathArgs};
+
+/// How far each log of a stopped node goes. `None` where one is damaged or cannot be read.
+pub(super) fn heads(data: &Path) -> Option<Vec<(LogId, Sequence)>> {
+    let head = |dir: PathBuf| {
+        let settings = store::Settings::default();
+        match audit(&dir, &place::scratch(None), &settings, &mut |_| {}, &mut |_| {}).ok()? {
+            Audit::Sound { log, head, .. } => Some((log, head.sequence)),
+            Audit::Doubtful { .. } => None,
+        }
+    };
+    place::logs_in(data).ok()?.into_iter().map(head).collect()
+}
 
 #[derive(Debug, Subcommand)]
 pub(super) enum LogCommand {

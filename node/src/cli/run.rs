@@ -49,6 +49,7 @@ pub(super) fn run(place: &PathArgs) -> Result<(), Failure> {
         let here = NodeArgs::at(place.clone(), app.addresses().operator);
         app.service()
             .set_doctor(Box::new(move || doctor::examine(&here, None)));
+        app.start_checkups(|node, deps| doctor::checkup::run(node, deps, place.data().0, settings.clone()));
         service.ready(app.pulse());
         let (fork, new_day, files) = (app.fork(), app.new_day(), app.files());
         let outcome = app.run().await;

@@ -6,12 +6,12 @@ use std::{
     time::Duration,
 };
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, anyhow, ensure};
 use daemon::stdout;
 use link::{Fingerprint, Limits, TrustAnchor};
 use protocol::wire::{invitation::Invitation, join::Newcomer};
 use upkeep::{
-    Finding, Findings, Package, block_on,
+    Finding, Findings, Package, Verdict, block_on,
     centre::{self, Reachability},
     machine, prompt, within,
 };
@@ -44,6 +44,9 @@ pub(super) struct Setup {
     /// Where a coordinator is, beside those of the invitation.
     #[arg(long, value_name = "HOST:PORT")]
     centre: Vec<String>,
+    /// Go on although the data will not outlast a restart. For trials only: the doctor and Readiness still call it a fault.
+    #[arg(long)]
+    allow_volatile_data: bool,
 }
 
 pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
@@ -54,7 +57,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
             prompt::refuse_another_centre(Package::NODE, invitation)?;
         }
         stdout::line("This machine has joined already, and keeps its data. No invitation is used.")?;
-        ensure_nothing_in_the_way(&here)?;
+        ensure_nothing_in_the_way(&here, flags)?;
     } else {
         let welcome = join::joined(&checked(flags)?)?;
         stdout::line(format_args!("Joined as {}. The service starts.", welcome.name))?;
@@ -63,20 +66,55 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
     stdout::line("Waiting for the centre and the other node, a minute at most …")?;
     // What is still missing then, the doctor says.
     within(READY_WITHIN, || {
-        here.status()
-            .is_ok_and(|status| status.ready && status.peers.iter().all(|peer| peer.connected))
+        here.status().is_ok_and(|status| {
+            status.ready
+                && status
+                    .peers
+                    .iter()
+                    .all(|peer| peer.confirming && !peer.never_linked)
+        })
     });
     if let Some(venue) = here.status().ok().and_then(|status| status.venue) {
         stdout::line(format_args!("This node serves the exam centre {venue}."))?;
     }
-    doctor::run(&here)
+    let mut findings = doctor::findings(&here)?;
+    let is_accepted = flags.accepts(&mut findings);
+    stdout::line(findings.shown(false))?;
+    if is_accepted {
+        Ok(())
+    } else {
+        Err(anyhow!("the lines with FAULT say what to do").into())
+    }
+}
+
+impl Setup {
+    /// Whether nothing is wrong but what a flag allows. A fault that a flag would allow is made to name it.
+    fn accepts(&self, findings: &mut Findings) -> bool {
+        let mut is_accepted = true;
+        for finding in findings
+            .0
+            .iter_mut()
+            .filter(|finding| finding.verdict == Verdict::Fault)
+        {
+            let is_volatile = finding.subject == machine::VOLATILE;
+            if is_volatile && !self.allow_volatile_data {
+                finding
+                    .said
+                    .push_str(" For a trial without real candidates, add --allow-volatile-data.");
+            }
+            is_accepted &= is_volatile && self.allow_volatile_data;
+        }
+        is_accepted
+    }
 }
 
 /// An installation by hand may still run on the data, or be what systemd would start.
-fn ensure_nothing_in_the_way(here: &NodeArgs) -> Result<()> {
-    let findings = Findings(Package::NODE.findings());
+fn ensure_nothing_in_the_way(here: &NodeArgs, flags: &Setup) -> Result<()> {
+    let mut findings = Findings(Package::NODE.findings());
+    let storage = machine::storage(Package::NODE.data.as_ref()).into_iter();
+    findings.add(storage.filter(|finding| finding.subject == machine::VOLATILE));
     ensure!(
-        findings.are_sound(),
+        flags.accepts(&mut findings),
         "nothing was changed.\n{}",
         findings.shown(false)
     );
@@ -117,13 +155,13 @@ fn checked(flags: &Setup) -> Result<Join> {
         SocketAddr::from((Ipv4Addr::UNSPECIFIED, flags.port)),
     );
     let mut findings = Findings(Package::NODE.findings());
-    findings.add(machine::disk(Package::NODE.data.as_ref()));
+    findings.add(machine::node_disk(Package::NODE.data.as_ref()));
     findings.add(machine::ports(
         &[https_address, usual.operator.address],
         &[usual.link.address],
     ));
     findings.add(way_to_the_centre(&invitation)?);
-    if !findings.are_sound() {
+    if !flags.accepts(&mut findings) {
         stdout::line(findings.shown(false))?;
         anyhow::bail!(
             "nothing was changed, and the invitation was not used. Mend the above, and give the command again"
@@ -163,4 +201,35 @@ fn way_to_the_centre(invitation: &Invitation) -> Result<Vec<Finding>> {
     findings.push(way.clock());
     findings.extend(way.token_finding("sudo parikshactl node invite NAME --district DISTRICT"));
     Ok(findings)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_flag_allows_volatile_data_and_no_other_fault() {
+        let judged = |allow_volatile_data, subjects: &[&'static str]| {
+            let flags = Setup {
+                invitation: None,
+                name: None,
+                address: None,
+                port: 443,
+                centre: Vec::new(),
+                allow_volatile_data,
+            };
+            let faults = subjects
+                .iter()
+                .map(|subject| Finding::fault(subject, "Bad.", "true"));
+            let mut findings = Findings(faults.collect());
+            (
+                flags.accepts(&mut findings),
+                findings.to_string().contains("--allow-volatile-data"),
+            )
+        };
+        assert_eq!(judged(false, &[]), (true, false));
+        assert_eq!(judged(false, &[machine::VOLATILE]), (false, true));
+        assert_eq!(judged(true, &[machine::VOLATILE]), (true, false));
+        assert_eq!(judged(true, &[machine::VOLATILE, "ports"]), (false, false));
+    }
 }

@@ -4,6 +4,7 @@
 
 mod exchange;
 mod intake;
+mod introduction;
 #[cfg(test)]
 mod tests;
 
@@ -20,6 +21,7 @@ use store::disk::Disk;
 use tokio::sync::{Mutex, watch};
 
 pub use exchange::{Delivery, Exchange, PeerDelivery};
+pub use introduction::Strangers;
 
 use crate::{
     clock::DistrictTime,

@@ -23,7 +23,7 @@ use crate::{
     },
     feed::{Catalogue, Feed},
     log::on_disk::LogsOnDisk,
-    peers::gossip::Gossip,
+    peers::{first_contact::FirstContacts, gossip::Gossip},
     photos::Photos,
     service::Service,
     ship::Ship,
@@ -38,6 +38,7 @@ pub struct Backend {
     photos: Option<Photos>,
     hall: Option<Service>,
     seat_finder: Option<Arc<SeatFinder>>,
+    contacts: FirstContacts,
 }
 
 struct Deps {
@@ -81,6 +82,7 @@ impl Backend {
             photos: None,
             hall: None,
             seat_finder: None,
+            contacts: FirstContacts::default(),
         }
     }
 
@@ -118,6 +120,16 @@ impl Backend {
             seat_finder: Some(Arc::new(SeatFinder::new(uplink))),
             ..self
         }
+    }
+
+    /// The same at a node that may be newer than its peers.
+    #[must_use]
+    pub fn with_contacts(self, contacts: FirstContacts) -> Self {
+        Self { contacts, ..self }
+    }
+
+    pub(super) fn contacts(&self) -> &FirstContacts {
+        &self.contacts
     }
 
     pub(super) fn seat_finder(&self) -> Option<&SeatFinder> {

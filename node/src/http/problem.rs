@@ -154,6 +154,16 @@ impl Problem {
         .retry_after(RELEASE_RETRY)
     }
 
+    /// A start at a new node that lacks the records of this peer.
+    pub fn peer_awaited(peer: &str) -> Self {
+        let detail =
+            format!("this node is new, and lacks the answers that {peer} has; use that node, or wait");
+        Self {
+            detail,
+            ..Self::not_ready()
+        }
+    }
+
     /// An exam that somebody sits, and of which the feed has not told this node yet.
     pub fn no_sitting_yet(id: SittingId) -> Self {
         let detail = format!("this node has not heard of sitting {id} yet; use another node, or wait");

@@ -89,7 +89,8 @@ async fn welcome(incoming: Incoming, deps: Deps) {
         }
         return connection.close("only nodes of the same district are served here");
     };
-    tracing::info!(%peer, "a peer linked to this node");
+    // Its checkup links anew four times a minute.
+    tracing::debug!(%peer, "a peer linked to this node");
     if deps.links.get(peer).is_none() {
         deps.links.put(peer, connection.clone());
     }

@@ -4,10 +4,15 @@
 use std::{io, path::PathBuf, time::Duration};
 
 use daemon::Tasks;
-use protocol::wire::{
-    peer::{Drill, DrillStage},
-    preparation::DrillOutcome,
+use protocol::{
+    hash::Hash,
+    wire::{
+        checkup::addresses_hash,
+        peer::{Drill, DrillStage},
+        preparation::DrillOutcome,
+    },
 };
+use serde::{Deserialize, Serialize};
 use store::whole_file;
 use tokio::sync::watch;
 use upkeep::restart_blocker::ForceLevel;
@@ -23,6 +28,17 @@ use crate::{
 /// How often it is looked whether the drill's time is over.
 const POLL_EVERY: Duration = Duration::from_secs(5);
 
+/// The last drill that was led from this node, as its file has it.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct LastDrill {
+    /// How it ended.
+    #[serde(flatten)]
+    pub outcome: DrillOutcome,
+    /// The [`addresses_hash`] of the nodes that took part. Version 0.5.0 did not note it.
+    #[serde(default)]
+    pub addresses: Option<Hash>,
+}
+
 /// Takes part in drills. Clones are the same.
 #[derive(Debug, Clone)]
 pub struct Drills {
@@ -31,7 +47,7 @@ pub struct Drills {
     time: DistrictTime,
     uplink: Uplink,
     current: watch::Sender<Option<Drill>>,
-    outcome: watch::Sender<Option<DrillOutcome>>,
+    outcome: watch::Sender<Option<LastDrill>>,
     outcome_file: PathBuf,
 }
 
@@ -91,13 +107,20 @@ impl Drills {
     }
 
     /// How the last drill ended that was led from this node.
-    pub fn outcome(&self) -> Option<DrillOutcome> {
+    pub fn last(&self) -> Option<LastDrill> {
         self.outcome.borrow().clone()
     }
 
     /// Keeps it over restarts, for the centre.
     pub async fn note(&self, outcome: DrillOutcome) -> io::Result<()> {
-        let outcome = outcome.bounded();
+        let catalogue = self.feed.catalogue();
+        let nodes = outcome.nodes.iter().filter_map(|node| catalogue.node(*node));
+        let outcome = LastDrill {
+            addresses: Some(addresses_hash(
+                nodes.map(|node| (node.id, &*node.link_address, &*node.candidate_url)),
+            )),
+            outcome: outcome.bounded(),
+        };
         let (path, bytes) = (self.outcome_file.clone(), serde_json::to_vec(&outcome)?);
         disk_work(move || whole_file::replace(&path, &bytes)).await?;
         self.outcome.send_replace(Some(outcome));
@@ -118,5 +141,26 @@ impl Drills {
         }
         let feed = self.feed.clone();
         disk_work(move || feed.hold_drill(drill)).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{ids::NodeId, time::Instant};
+
+    use super::*;
+
+    #[test]
+    fn the_file_of_a_drill_is_read_by_this_version_and_by_the_one_before() {
+        let outcome = DrillOutcome::new(Instant(7), vec![NodeId(1)], None, true);
+        let old: LastDrill = serde_json::from_slice(&serde_json::to_vec(&outcome).unwrap()).unwrap();
+        assert_eq!((&old.outcome, old.addresses), (&outcome, None));
+        let addresses = Some(Hash([3; 32]));
+        let new = serde_json::to_vec(&LastDrill { addresses, ..old }).unwrap();
+        assert_eq!(
+            serde_json::from_slice::<LastDrill>(&new).unwrap().addresses,
+            addresses
+        );
+        assert_eq!(serde_json::from_slice::<DrillOutcome>(&new).unwrap(), outcome);
     }
 }

@@ -14,11 +14,14 @@ use protocol::{
     feed::HALLS_SINCE,
     ids::{LogId, NodeId, Sequence},
     time::Instant,
-    wire::peer::{Open, PresenceReport},
+    wire::{
+        centre::LogEnds,
+        peer::{Open, PresenceReport},
+    },
 };
 
 use super::links::Links;
-use crate::{attempts::Attempts, feed::Feed, log::on_disk::LogsOnDisk};
+use crate::{attempts::Attempts, feed::Feed, log::on_disk::LogsOnDisk, ship::Ship};
 
 const EVERY: Duration = Duration::from_secs(2);
 /// At 25 bytes each, these fit into a message. Of more, the newest are told.
@@ -52,8 +55,8 @@ impl PresenceSync {
         }
     }
 
-    /// Starts the task that asks.
-    pub fn start(&self, feed: Feed, links: Links, tasks: &Tasks) {
+    /// Starts the task that asks. It tells `ship` where the peers' logs end.
+    pub fn start(&self, feed: Feed, links: Links, ship: Ship, tasks: &Tasks) {
         let sync = self.clone();
         tasks.spawn_endless("presence", async move {
             loop {
@@ -68,7 +71,7 @@ impl PresenceSync {
                 join_all(
                     peers
                         .iter()
-                        .map(|peer| tokio::time::timeout(EVERY, sync.ask(*peer, &links))),
+                        .map(|peer| tokio::time::timeout(EVERY, sync.ask(*peer, &links, &ship))),
                 )
                 .await;
                 let heard = peers
@@ -128,7 +131,7 @@ impl PresenceSync {
         }
     }
 
-    async fn ask(&self, peer: NodeId, links: &Links) -> Option<()> {
+    async fn ask(&self, peer: NodeId, links: &Links, ship: &Ship) -> Option<()> {
         let link = links
             .get(peer)
             .filter(|link| link.protocol_version() >= HALLS_SINCE)?;
@@ -143,6 +146,8 @@ impl PresenceSync {
                 .slot(key)
                 .with_presence(|_, presence| presence.join(&sighting));
         }
+        let ends = report.logs.iter().map(|(log, head, _)| (*log, *head));
+        ship.set_peer_log_ends(LogEnds::new(peer, report.at, ends.collect()));
         self.reports().insert(peer, report);
         Some(())
     }

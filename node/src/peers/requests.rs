@@ -1,7 +1,7 @@
 //! What the nodes of a district ask each other when a person looks after them: how one looks from the other, and to take part in a drill.
 //! Each question has a link of its own, so that it shows what a new one meets.
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use daemon::Tasks;
 use link::{Endpoint, Expect, FramedStream, PeerName, StreamError};
@@ -11,7 +11,11 @@ use protocol::{
     wire::peer::{Open, Seen},
 };
 use serde::de::DeserializeOwned;
-use tokio::{net::TcpStream, sync::mpsc, time::timeout};
+use tokio::{
+    net::TcpStream,
+    sync::{Semaphore, mpsc},
+    time::timeout,
+};
 
 use crate::{
     feed::{Feed, PeerPapers, bundles::Exchange},
@@ -71,7 +75,7 @@ pub fn start(
     presence: PresenceSync,
     tasks: &Tasks,
 ) {
-    let owned = tasks.clone();
+    let (owned, looks) = (tasks.clone(), Arc::new(Semaphore::new(REQUESTS_MAX)));
     tasks.spawn_endless("peer-requests", async move {
         while let Some((peer, open, stream)) = peer_requests.recv().await {
             if let Open::Bundle(head) = open {
@@ -82,11 +86,23 @@ pub fn start(
                 papers.answer(peer, (hash, offset), stream, &owned);
                 continue;
             }
-            let answered = timeout(
-                ANSWER_MAX,
-                answer(peer, open, stream, (&feed, &drills, &presence)),
-            )
-            .await;
+            if let Open::Look = open {
+                // A closed port takes seconds to show, and the hall page's questions must not wait for that.
+                if let Ok(place) = Arc::clone(&looks).try_acquire_owned() {
+                    let (page, shutdown) = (
+                        feed.catalogue().node(peer).and_then(page_address),
+                        owned.shutdown_token(),
+                    );
+                    owned.spawn_brief("peer-look", async move {
+                        shutdown
+                            .run_until_cancelled(timeout(ANSWER_MAX, look(page, stream)))
+                            .await;
+                        drop(place);
+                    });
+                }
+                continue;
+            }
+            let answered = timeout(ANSWER_MAX, answer(open, stream, (&drills, &presence))).await;
             if !matches!(answered, Ok(Ok(()))) {
                 tracing::debug!(%peer, "a peer's question was not answered");
             }
@@ -97,27 +113,29 @@ pub fn start(
 }
 
 async fn answer(
-    peer: NodeId,
     open: Open,
     mut stream: FramedStream,
-    (feed, drills, presence): (&Feed, &Drills, &PresenceSync),
+    (drills, presence): (&Drills, &PresenceSync),
 ) -> Result<(), StreamError> {
     if let Open::Drill(drill) = open {
         stream.send_message(&drills.follow(drill).await).await?;
     } else if let Open::Presence { since } = open {
         stream.send_message(&presence.report(since)).await?;
-    } else {
-        let page = feed.catalogue().node(peer).and_then(page_address);
-        let reached = timeout(DIAL_MAX, TcpStream::connect(page.unwrap_or_default())).await;
-        let seen = Seen {
-            version: env!("CARGO_PKG_VERSION").to_owned(),
-            page_trouble: reached
-                .unwrap_or_else(|late| Err(late.into()))
-                .err()
-                .map(|error| error.kind().to_string()),
-        };
-        stream.send_message(&seen).await?;
     }
+    stream.finish()
+}
+
+/// Tries the asker's exam page.
+async fn look(page: Option<String>, mut stream: FramedStream) -> Result<(), StreamError> {
+    let reached = timeout(DIAL_MAX, TcpStream::connect(page.unwrap_or_default())).await;
+    let seen = Seen {
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        page_trouble: reached
+            .unwrap_or_else(|late| Err(late.into()))
+            .err()
+            .map(|error| error.kind().to_string()),
+    };
+    stream.send_message(&seen).await?;
     stream.finish()
 }
 

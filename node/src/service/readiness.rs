@@ -1,19 +1,28 @@
 //! Whether this node is ready, and if not, why. It is for people and monitoring: no candidate is turned away because of it.
 
-use std::sync::atomic::Ordering;
+use std::sync::{PoisonError, atomic::Ordering};
 
 use daemon::machine::{files_alarm, open_files};
-use protocol::wire::{
-    centre::{HEALTH_SITTINGS_MAX, Health},
-    preparation::{CLOCK_OFF_MS_MAX, DrillOutcome, Preparation},
+use protocol::{
+    hash::Hash,
+    time::Instant,
+    wire::{
+        centre::{HEALTH_SITTINGS_MAX, Health},
+        checkup::Checkup,
+        preparation::{CLOCK_OFF_MS_MAX, DrillOutcome, Preparation},
+    },
 };
 use store::disk::Disk;
 
 use super::Service;
 use crate::{
     clock::{DistrictTime, Doubt},
+    feed::Catalogue,
     identity::web_certificate::WebCertificate,
 };
+
+/// A new node needs a moment for its peer, and about 5 s if it must introduce itself. That raises no alarm.
+const PEER_AWAITED_AFTER_MS: u64 = 8_000;
 
 impl Service {
     /// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
@@ -44,6 +53,7 @@ impl Service {
         ));
         }
         reasons.extend(deps.feed.not_ready(env!("CARGO_PKG_VERSION"), deps.time.now()));
+        reasons.extend(self.peer_reason(&catalogue));
         reasons.extend(clock_reason(&deps.time));
         reasons.extend(deps.renewal.status().urgent(deps.time.now()));
         reasons.extend(deps.web.as_ref().and_then(WebCertificate::expiry));
@@ -56,6 +66,54 @@ impl Service {
             .was_not_ready
             .store(!reasons.is_empty(), Ordering::Relaxed);
         reasons
+    }
+
+    fn peer_reason(&self, catalogue: &Catalogue) -> Option<String> {
+        let (awaited, now_ms) = (
+            self.deps.peers.contacts().awaited(catalogue),
+            self.deps.time.monotonic_ms(),
+        );
+        let mut since_ms = self
+            .shared
+            .awaits_since_ms
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        *since_ms = awaited.and(since_ms.or(Some(now_ms)));
+        let (peer, site) = (&awaited?.name, catalogue.site_name()?);
+        (now_ms.saturating_sub((*since_ms)?) >= PEER_AWAITED_AFTER_MS).then(|| {
+            format!(
+                "this node is new and lacks the answers of {peer}, so nobody begins here. If that lasts, ask the centre for a new bundle \
+                 of {site}, and import it at either node. If {peer} was removed, turn it off"
+            )
+        })
+    }
+
+    /// Keeps what the node's own checkup has found, for the centre.
+    pub fn set_faults(&self, faults: Vec<String>) {
+        let mut known = self.shared.faults.lock().unwrap_or_else(PoisonError::into_inner);
+        for fault in faults
+            .iter()
+            .filter(|fault| !known.iter().flatten().any(|old| old == *fault))
+        {
+            tracing::warn!(
+                fault,
+                "the checkup has found a fault; `pariksha-node doctor` says what to do"
+            );
+        }
+        *known = Some(faults);
+    }
+
+    /// What the centre is told of the doctor's findings. `None` until the first checkup, so that a restart clears no fault.
+    pub fn checkup(&self, drill: Option<(Instant, Hash)>) -> Option<Checkup> {
+        let mut said = Checkup::default();
+        said.faults = self
+            .shared
+            .faults
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clone()?;
+        said.drill = drill;
+        Some(said.bounded())
     }
 
     /// By the last look, which is taken every second: it costs too much for each hall to take its own.

@@ -98,6 +98,9 @@ pub struct Peer {
     pub connected: bool,
     /// Whether acknowledgements wait for it.
     pub confirming: bool,
+    /// Whether it is older than this node, which has never had all its answers.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub never_linked: bool,
     /// How far it has this node's log.
     pub copied: Sequence,
     /// Whether the ring takes it for alive; `None` when it was never heard of there.
@@ -308,7 +311,7 @@ fn feed(deps: &Deps) -> FeedReport {
 
 fn peers(deps: &Deps) -> Vec<Peer> {
     let catalogue = deps.feed.catalogue();
-    let members = deps.gossip.members();
+    let (members, pending) = (deps.gossip.members(), deps.peers.contacts().pending(&catalogue));
     let peer = |view: crate::peers::replication::PeerView| {
         let entry = catalogue.node(view.node);
         let member = members.iter().find(|member| member.node == view.node);
@@ -318,6 +321,7 @@ fn peers(deps: &Deps) -> Vec<Peer> {
             url: entry.map(|entry| entry.candidate_url.clone()).unwrap_or_default(),
             connected: view.connected,
             confirming: view.confirming,
+            never_linked: pending.iter().any(|(peer, _)| peer.id == view.node),
             copied: view.copied,
             up: member.map(|member| member.up),
             open_attempts: member

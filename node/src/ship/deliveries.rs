@@ -122,6 +122,11 @@ impl Deliveries {
         self.linked_peers = peers;
     }
 
+    /// The peers that are linked to the centre, by their own word.
+    pub fn linked_peers(&self) -> &[NodeId] {
+        &self.linked_peers
+    }
+
     /// A new connection: the centre must be asked how far it has every log.
     pub fn reconnected(&mut self) {
         for tracked in self.logs.values_mut() {

@@ -14,7 +14,10 @@ use protocol::{
     ids::{CoordinatorId, LogId, Sequence},
     limits::ENTRY_BYTES_MAX,
     time::ClockSample,
-    wire::centre::{Down, GATES_SINCE, HEALTH_SINCE, Open, REASONS_MAX, Refusal, Up},
+    wire::{
+        centre::{Down, GATES_SINCE, HEALTH_SINCE, LOG_ENDS_SINCE, Open, REASONS_MAX, Refusal, Up},
+        checkup::CHECKUP_SINCE,
+    },
 };
 use store::{StoreError, frames::FrameReader};
 use tokio::{
@@ -26,6 +29,7 @@ use super::{
     Readiness, Settings, Ship, WanStatus,
     deliveries::Deliveries,
     lag::Lag,
+    peer_ends::{PeerEnds, PeerEndsRelay},
     reporter::Reporter,
     session::{Session, ShipError, message_of, receive},
 };
@@ -43,6 +47,8 @@ pub struct Deps {
     pub reporter: Reporter,
     /// Where it is noted how far the centre has this node's logs, for the lag after a restart.
     pub delivered_file: PathBuf,
+    /// Where the ends of the peers' logs are kept while the line is down.
+    pub peer_ends_file: PathBuf,
 }
 
 /// Starts the shipper.
@@ -63,11 +69,13 @@ pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Ship {
     let ship = Ship {
         status: receiver,
         deliveries: Arc::clone(&deliveries),
+        peer_ends: PeerEnds::default(),
         not_ready: Arc::new(not_ready),
     };
     let shipper = Shipper {
         settings,
         lag: Lag::open(deps.delivered_file.clone()),
+        peer_ends: PeerEndsRelay::open(deps.peer_ends_file.clone(), ship.peer_ends.clone()),
         deps,
         deliveries,
         status,
@@ -83,6 +91,7 @@ struct Shipper {
     deliveries: Arc<RwLock<Deliveries>>,
     status: watch::Sender<WanStatus>,
     lag: Lag,
+    peer_ends: PeerEndsRelay,
     not_ready: watch::Receiver<Option<Readiness>>,
 }
 
@@ -129,6 +138,7 @@ impl Shipper {
                 return Ok(connection);
             }
             self.refresh().await?;
+            self.peer_ends.save(self.now_ms()).await;
         }
     }
 
@@ -148,6 +158,7 @@ impl Shipper {
         let takes_reasons = connection.protocol_version() >= GATES_SINCE;
         self.not_ready.mark_changed();
         self.deliveries().reconnected();
+        self.peer_ends.reconnected();
         self.look_at_logs();
         let logs = self.deliveries().logs();
         session.ask_for(&logs).await?;
@@ -175,7 +186,7 @@ impl Shipper {
                     self.refresh().await?;
                     self.measure_backlog(&mut session).await;
                     if !session.is_report_unanswered {
-                        self.report(&mut session).await?;
+                        self.report(&mut session, connection.protocol_version()).await?;
                         if takes_reasons {
                             self.send_report(&mut session, connection.protocol_version()).await?;
                         }
@@ -223,7 +234,14 @@ impl Shipper {
         Ok(())
     }
 
-    async fn report(&self, session: &mut Session) -> Result<(), ShipError> {
+    /// The centre relies on this order: an earlier log that is not asked for before a report is wholly delivered.
+    async fn report(&mut self, session: &mut Session, version: u16) -> Result<(), ShipError> {
+        if version >= LOG_ENDS_SINCE {
+            let linked_peers = self.deliveries().linked_peers().to_vec();
+            for ends in self.peer_ends.take_unsent(&linked_peers) {
+                session.send(&Up::PeerLogEnds(ends)).await?;
+            }
+        }
         let unfinished = self.deliveries().unfinished();
         session.ask_for(&unfinished).await?;
         let lag_ms = self.status.borrow().lag_ms;
@@ -251,13 +269,16 @@ impl Shipper {
         let due = self.not_ready.has_changed().unwrap_or(false);
         let reasons = due.then(|| self.not_ready.borrow_and_update().clone()).flatten();
         match reasons {
-            Some((mut reasons, health, preparation)) => {
+            Some((mut reasons, health, preparation, checkup)) => {
                 reasons.truncate(REASONS_MAX);
                 if version >= HEALTH_SINCE {
                     session.send(&Up::Health(health)).await?;
                 }
                 if version >= EXAMS_SINCE {
                     session.send(&Up::Preparation(preparation)).await?;
+                }
+                if let Some(checkup) = checkup.filter(|_| version >= CHECKUP_SINCE) {
+                    session.send(&Up::Checkup(checkup)).await?;
                 }
                 session.send(&Up::NotReady(reasons)).await
             }

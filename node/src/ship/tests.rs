@@ -55,6 +55,7 @@ fn ship_to(cluster: &Cluster, own: OwnLog, others: Vec<FrameReader>, addresses: 
         uplink: uplink_to(addresses, endpoint, &tasks),
         time: time.clone(),
         delivered_file: directory.path().join("delivered.json"),
+        peer_ends_file: directory.path().join("peer-log-ends.json"),
     };
     Shipping {
         ship: start(settings, deps, &tasks),

@@ -164,6 +164,7 @@ async fn serve_link(connection: Connection, held: Arc<Mutex<Contents>>) {
                     Some(
                         Open::Introduce(_)
                         | Open::IntroduceAt(_)
+                        | Open::Bundle
                         | Open::Move(_)
                         | Open::Lost(_)
                         | Open::Certificates(_)
@@ -236,7 +237,11 @@ async fn serve_ship(connection: &Connection, mut stream: FramedStream, held: &Mu
             let twice = held.repeat_answers;
             let answer = match message {
                 Up::Chain(_) => unreachable!("chains were turned into frames"),
-                Up::NotReady(_) | Up::Health(_) | Up::Preparation(_) => continue,
+                Up::NotReady(_)
+                | Up::Health(_)
+                | Up::Preparation(_)
+                | Up::Checkup(_)
+                | Up::PeerLogEnds(_) => continue,
                 Up::Logs(logs) => {
                     Down::Watermarks(logs.iter().map(|log| (*log, held.watermark(log))).collect())
                 }

@@ -15,6 +15,7 @@ use crate::{
     wire::{
         centre,
         chain::Chain,
+        checkup::Checkup,
         preparation::{DrillOutcome, Preparation},
         renewal,
     },
@@ -66,6 +67,7 @@ fn of_sites() -> Vec<(&'static str, centre::Open)> {
                 code_hash: Hash([1; 32]),
             },
         ),
+        ("0e", centre::Open::Bundle),
     ]
 }
 
@@ -80,6 +82,21 @@ fn preparation() -> (&'static str, centre::Up) {
         "06 0107 09x32 0102 01 01 04 0105 010178 00",
         centre::Up::Preparation(preparation),
     )
+}
+
+fn peer_log_ends() -> (&'static str, centre::Up) {
+    let (node, incarnation) = (NodeId(3), crate::ids::Incarnation(4));
+    let logs = vec![(crate::ids::LogId { node, incarnation }, Sequence(5))];
+    let ends = centre::LogEnds::new(node, Instant(2), logs);
+    ("08 03 04 01 0304 05", centre::Up::PeerLogEnds(ends))
+}
+
+fn checkup() -> (&'static str, centre::Up) {
+    let checkup = Checkup {
+        faults: vec!["x".into()],
+        drill: Some((Instant(2), Hash([9; 32]))),
+    };
+    ("07 010178 01 04 09x32", centre::Up::Checkup(checkup))
 }
 
 #[test]
@@ -196,6 +213,8 @@ fn what_goes_up() {
             }),
         ),
         preparation(),
+        checkup(),
+        peer_log_ends(),
     ]);
 }
 

@@ -11,12 +11,12 @@ use crate::{
     cluster::SignedEndorsement,
     feed::{DocumentKey, FeedEntry, HeldDocument, NodeEntry},
     hash::Hash,
-    ids::{CandidateId, LogId, Revision, Sequence, SittingId},
+    ids::{CandidateId, LogId, NodeId, Revision, Sequence, SittingId},
     site::SiteInfo,
     sitting::Sitting,
     time::Instant,
     watermark::Watermark,
-    wire::{chain::Chain, preparation::Preparation, renewal::CertificatesInUse},
+    wire::{chain::Chain, checkup::Checkup, preparation::Preparation, renewal::CertificatesInUse},
 };
 
 pub use crate::feed::{AUTHORITIES_SINCE, FORMER_KEYS_SINCE, GATES_SINCE, WEB_SINCE};
@@ -79,6 +79,9 @@ pub enum Open {
         /// [`crate::roster::access_code_hash`] of the code that they typed.
         code_hash: Hash,
     } = 13,
+    /// Asks for a [bundle](crate::bundle) of the node's site without the sealed papers, to pass on to a peer that has no line: then
+    /// [`BlobAnswer`]s until its end. Since [`super::checkup::CHECKUP_SINCE`].
+    Bundle = 14,
 }
 
 /// Sittings in one [`Open::Lost`].
@@ -149,6 +152,32 @@ pub enum Up {
     Health(Health) = 5,
     /// Sent like [`Self::Health`], since [`crate::feed::EXAMS_SINCE`].
     Preparation(Preparation) = 6,
+    /// Sent like [`Self::Health`] once the node has examined itself, since [`super::checkup::CHECKUP_SINCE`].
+    Checkup(Checkup) = 7,
+    /// What a peer that has no link to the centre last said of its logs. Not answered, and sent since [`LOG_ENDS_SINCE`].
+    PeerLogEnds(LogEnds) = 8,
+}
+
+/// The version of the protocol between members since which a coordinator takes [`Up::PeerLogEnds`].
+pub const LOG_ENDS_SINCE: u16 = 14;
+
+/// Where all logs of one node ended at an instant. Whoever holds them that far has every record that the node made until then.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct LogEnds {
+    /// The node that said it.
+    pub node: NodeId,
+    /// When it said so, in its district time.
+    pub at: Instant,
+    /// The last sequence of each log.
+    pub logs: Vec<(LogId, Sequence)>,
+}
+
+impl LogEnds {
+    /// The statement that `node` made at `at`.
+    pub fn new(node: NodeId, at: Instant, logs: Vec<(LogId, Sequence)>) -> Self {
+        Self { node, at, logs }
+    }
 }
 
 /// The version of the protocol between members since which a node sends [`Up::Health`], and coordinators pass it on to each other.

@@ -56,6 +56,7 @@ pub struct Exported<R = File> {
     is_read: bool,
     log: Option<ExportReader>,
     logs: u64,
+    end_piece: Vec<u8>,
 }
 
 impl Exported {
@@ -76,6 +77,7 @@ impl<R: Read> Exported<R> {
             is_read: false,
             log: None,
             logs: 0,
+            end_piece: Vec::new(),
         }
     }
 
@@ -98,11 +100,17 @@ impl<R: Read> Exported<R> {
             },
             Piece::End(extent) => {
                 self.log = None;
+                self.end_piece = self.buffer[..used].to_vec();
                 Step::End(extent)
             }
         };
         self.buffer.drain(..used);
         Ok(Some(step))
+    }
+
+    /// The signed bytes of the last [`Step::End`].
+    pub fn end_piece(&self) -> &[u8] {
+        &self.end_piece
     }
 
     fn begin(&mut self) -> Result<Option<Step>, ExportedError> {

@@ -250,6 +250,7 @@ fn start(directory: &Path, number: u32, endpoint: Endpoint, addresses: [SocketAd
         gossip,
         copied: peers.copied,
         live_peers: peers.live_peers,
+        contacts: node::peers::first_contact::FirstContacts::default(),
     };
     replication::start(replication::Settings::default(), deps, &tasks);
     Ok(Node {

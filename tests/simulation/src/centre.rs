@@ -148,7 +148,13 @@ impl Centre {
             }
             // Nobody sends chains here: frames are what the rules are about, and how they lie on a link is not simulated.
             Upward::Message(
-                Up::Report(_) | Up::Chain(_) | Up::NotReady(_) | Up::Health(_) | Up::Preparation(_),
+                Up::Report(_)
+                | Up::Chain(_)
+                | Up::NotReady(_)
+                | Up::Health(_)
+                | Up::Preparation(_)
+                | Up::Checkup(_)
+                | Up::PeerLogEnds(_),
             ) => return,
             Upward::Message(Up::Frames { log, frames }) => {
                 if has_majority && !step.one_in(40) {

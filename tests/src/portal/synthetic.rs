@@ -182,7 +182,7 @@ impl Board {
                 audit_entries: 1,
                 audit_hash: Hash::ZERO,
             };
-            let publication = Publication::new(heading, &closing, inputs.clone(), &results)?;
+            let publication = Publication::new(2, heading, &closing, inputs.clone(), &results)?;
             let tree = publication.tree(&table, &results);
             let source = Source {
                 publication: &publication,
@@ -234,6 +234,7 @@ impl Board {
             attempts: lines.len() as u32,
         };
         let manifest = edition::Manifest {
+            undelivered: Vec::new(),
             format: edition::FORMAT,
             exam: exam.name.into(),
             title: format!("Teacher Eligibility Test, {}", exam.name),
@@ -330,6 +331,7 @@ fn lines(number: u32) -> Result<[String; 2]> {
         counts_late: false,
         late_items: 0,
         working_seconds: None,
+        place: None,
     };
     let sheet = Sheet {
         candidate: identity.candidate,

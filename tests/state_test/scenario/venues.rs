@@ -30,7 +30,7 @@ use crate::{
 
 /// Each page is asked for so often, with this pause: longer than the centre keeps an answer.
 const PAGE_LOOKS: usize = 3;
-const PAGE_PAUSE: Duration = Duration::from_millis(1_100);
+const PAGE_PAUSE: Duration = Duration::from_millis(1_600);
 
 /// Answers in a second of the real test, on average.
 const REAL_RATE: u32 = 5_500;
@@ -80,7 +80,8 @@ impl Run<'_> {
         let sit = sit_at_real_nodes(centre, layout, &real, sitting.id, &sign_ins);
         self.plain_step("real venues", sit).await?;
         self.measured_step("begin", begin(layout, &fleet)).await?;
-        self.measured_step("live", live(centre, layout, &fleet)).await?;
+        self.measured_step("live", live(centre, layout, &fleet, sitting.id))
+            .await?;
         self.measured_step("live at the aim", live_at_the_aim(layout, &fleet))
             .await?;
         self.measured_step("large paper", large_paper(centre, layout, &fleet))
@@ -224,7 +225,12 @@ async fn begin(layout: Layout, fleet: &Fleet) -> Result<Metrics> {
 
 /// Three periods at the real test's mean rate. The first is measured. In the second some venues are cut off, and the board looks. In the
 /// third they deliver what they have kept.
-async fn live(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<Metrics> {
+async fn live(
+    centre: &Centre,
+    layout: Layout,
+    fleet: &Fleet,
+    sitting: protocol::ids::SittingId,
+) -> Result<Metrics> {
     let (period, before) = (layout.period(), fleet.progress().answers);
     let from = answer(
         fleet,
@@ -233,7 +239,7 @@ async fn live(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<Metrics>
     );
     let mut all = watch(fleet, from, period, "usual_answers_per_second").await;
     let cut = fleet.cut();
-    let pages = pages(centre, layout).await;
+    let pages = pages(centre, layout, sitting).await;
     sleep_until(from + 2 * period).await;
     fleet.heal();
     sleep_until(from + 3 * period).await;
@@ -260,8 +266,8 @@ async fn live_at_the_aim(layout: Layout, fleet: &Fleet) -> Result<Metrics> {
     Ok(all)
 }
 
-/// The middle time of each of the board's two pages, once the venues that are cut off show.
-async fn pages(centre: &Centre, layout: Layout) -> Result<Metrics> {
+/// The middle time of each of the board's three pages, once the venues that are cut off show.
+async fn pages(centre: &Centre, layout: Layout, sitting: protocol::ids::SittingId) -> Result<Metrics> {
     let shows_them = async || {
         let report = centre.json(1, "readiness").await?;
         let rows = |list: &Value| list.as_array().cloned().unwrap_or_default();
@@ -275,16 +281,22 @@ async fn pages(centre: &Centre, layout: Layout) -> Result<Metrics> {
     };
     centre.wait_for(1, shows_them).await?;
     let mut all = Metrics::new();
-    for name in ["today", "readiness"] {
+    let of_sitting = format!("/sittings/{sitting}");
+    let pages = [
+        ("today", "/today", "not heard"),
+        ("readiness", "/readiness", "not heard"),
+        ("sitting", &of_sitting, "not known"),
+    ];
+    for (name, address, words) in pages {
         let mut times = Vec::new();
         for _ in 0..PAGE_LOOKS {
             sleep(PAGE_PAUSE).await;
             let asked = Instant::now();
-            let page = centre.console_page(&format!("/{name}")).await?;
+            let page = centre.console_page(address).await?;
             times.push(asked.elapsed().as_millis() as u64);
             ensure!(
-                page.to_lowercase().contains("not heard"),
-                "/{name} shows nobody as not heard"
+                page.to_lowercase().contains(words),
+                "{address} shows nobody as {words}"
             );
         }
         times.sort_unstable();

@@ -14,7 +14,7 @@ async fn run(script: &str) -> Result<()> {
 }
 
 /// The path of libfaketime, if it is installed.
-fn faketime() -> Option<String> {
+pub(crate) fn faketime() -> Option<String> {
     let library = format!(
         "/usr/lib/{}-linux-gnu/faketime/libfaketime.so.1",
         std::env::consts::ARCH

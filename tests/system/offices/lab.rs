@@ -30,6 +30,8 @@ pub(super) struct Machine {
     pub(super) data: PathBuf,
     /// The version that is installed.
     pub(super) program: PathBuf,
+    /// More environment for the programs that start from now on.
+    pub(super) environment: Vec<(&'static str, String)>,
     namespace: Namespace,
     service: Option<Child>,
 }
@@ -170,6 +172,7 @@ impl Lab {
             program: pariksha().clone(),
             namespace,
             service: None,
+            environment: Vec::new(),
         })
     }
 
@@ -238,6 +241,7 @@ impl Machine {
         let mut command = self.namespace.command(&self.program);
         command
             .args(words.split_whitespace())
+            .envs(self.environment.iter().cloned())
             .env("PARIKSHA_NODE_DATA", &self.data)
             .env("PARIKSHA_COORDINATOR_DATA", &self.data);
         command

@@ -1,5 +1,8 @@
 //! A district with its own nodes, and two schools that each have a pair on a network of their own.
 
+mod deliveries;
+mod readiness;
+mod replacement;
 mod school;
 
 use anyhow::{Context, Result, ensure};
@@ -64,7 +67,14 @@ fn sign_ins_of(codes: &std::path::Path) -> Result<Vec<SignIn>> {
 
 impl Scene {
     async fn set() -> Result<Self> {
-        let cluster = Cluster::builder().settings(&PATIENT_PEERS).start().await?;
+        Self::opening("now").await
+    }
+
+    async fn opening(opens: &str) -> Result<Self> {
+        Self::on(Cluster::builder().settings(&PATIENT_PEERS).start().await?, opens).await
+    }
+
+    async fn on(cluster: Cluster, opens: &str) -> Result<Self> {
         let (mut halls, mut list) = (
             "district,venue,hall,seats\n".to_owned(),
             "number,name,district,venue,hall,seat\n".to_owned(),
@@ -101,7 +111,7 @@ impl Scene {
         crowd::import_paper(&cluster, "paper.csv", &exam.csv).await?;
         ops(
             &cluster,
-            "sitting create --exam tet --paper 1v1 --title TET --opens now --closes +2h --duration 60m",
+            &format!("sitting create --exam tet --paper 1v1 --title TET --opens {opens} --closes +2h --duration 60m"),
         )
         .await?;
         ops(

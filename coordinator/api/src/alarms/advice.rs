@@ -33,6 +33,10 @@ impl Alarm {
                 format!(". Mend the line, or write `parikshactl district bundle {district} --out FILE` and have `pariksha-node feed import FILE` given there. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes")
             }
             Kind::Venues { cause: VenueCause::NotDelivered, .. } => ". Mend the line, or write `parikshactl district bundle DISTRICT --venue NAME --out FILE` and have `pariksha-node feed import FILE` given there".into(),
+            Kind::AnswersOutstanding { .. } | Kind::Venues { cause: VenueCause::AnswersOutstanding, .. } => {
+                let sitting = self.place.sitting.as_ref().map_or(0, |named| named.id);
+                format!(". Telephone the district: give those nodes a line, or carry the file of `pariksha-node log export` from each, and wipe no disk. `parikshactl sitting show {sitting}` lists them. If a disk is lost: `parikshactl sitting write-off {sitting}`")
+            }
             _ => self.remedy().into(),
         }
     }

@@ -84,6 +84,7 @@ impl Alarm {
             Kind::DistrictNotKnown => format!("{place} is cut off or lags, and sits `{title}`"),
             Kind::NodeNotReady { reasons } => format!("{place} is not ready: {}", reasons.join("; ")),
             Kind::PaperNotReleased { paper } => format!("paper {paper} will not be released when `{title}` opens"),
+            Kind::AnswersOutstanding { detail, .. } => format!("{place} has not delivered `{title}`: {detail}"),
             Kind::Venues { cause, venues } if place.sitting.is_some() => format!("{place}, `{title}`: {}", cause.problem(venues)),
             Kind::Venues { cause, venues } => format!("{place}: {}", cause.problem(venues)),
             Kind::Unknown(_) => format!("{place} has an alarm that only a later version can describe"),
@@ -127,6 +128,7 @@ impl Alarm {
             Kind::PaperNotReleased { .. } => ". Have two officers release it",
             Kind::Unreplicated { .. } => ". Have the district check both",
             Kind::SittingNotDelivered { .. } => ". Mend the line, or send the district a bundle. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes",
+            Kind::AnswersOutstanding { .. } => super::venues::VenueCause::AnswersOutstanding.remedy(),
             Kind::Venues { cause, .. } => cause.remedy(),
             Kind::NodeRunsTwice => ". Stop the copy when nobody sits there, and join that machine under a name of its own",
         }

@@ -8,7 +8,7 @@ use super::Severity;
 /// A sentence names so many venues, and counts the others.
 const NAMED_MAX: usize = 3;
 
-/// What is wrong at a venue, the most urgent first. All but the last two concern a sitting that is open, or opens within 30 minutes.
+/// What is wrong at a venue, the most urgent first. Most concern a sitting that is open, or opens within 30 minutes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -25,6 +25,8 @@ pub enum VenueCause {
     NotDelivered,
     /// It is cut off, or its answers come late. If only the line is down, the exam goes on.
     NotHeard,
+    /// A sitting has ended, and it has not confirmed that it has delivered all answers. This stays until it does, or is written off.
+    AnswersOutstanding,
     /// A node joined after the paper was released, and so got the key at once.
     JoinedLate,
     /// A node says that it is not ready.
@@ -60,6 +62,7 @@ impl VenueCause {
             Self::CutBeforeRelease => "cut-before-release",
             Self::NotDelivered => "not-delivered",
             Self::NotHeard => "not-heard",
+            Self::AnswersOutstanding => "answers-outstanding",
             Self::JoinedLate => "joined-late",
             Self::NotReady => "not-ready",
             Self::OneDisk => "one-disk",
@@ -68,7 +71,7 @@ impl VenueCause {
     }
 
     pub(super) fn severity(self) -> Severity {
-        if self <= Self::NotHeard {
+        if self <= Self::AnswersOutstanding {
             Severity::Critical
         } else {
             Severity::Warning
@@ -84,6 +87,7 @@ impl VenueCause {
             Self::CutBeforeRelease => "cut off before the paper was released",
             Self::NotDelivered => "cut off without the sitting and its paper",
             Self::NotHeard => "not heard",
+            Self::AnswersOutstanding => "whose answers have not all arrived",
             Self::JoinedLate => "where a node joined after the release",
             Self::NotReady => "with a node that is not ready",
             Self::OneDisk => "where new answers are on one disk",
@@ -103,6 +107,9 @@ impl VenueCause {
             }
             Self::NotDelivered => ". Mend the line, or send a bundle",
             Self::NotHeard => ". If only the line is down, the exam goes on. Telephone the district",
+            Self::AnswersOutstanding => {
+                ". Telephone the district: give those nodes a line, or carry their logs, and wipe no disk. If a disk is lost, two officers can write it off"
+            }
             Self::JoinedLate => ". Ask the district who joined it, and remove it if nobody knows",
             Self::CannotBegin
             | Self::NobodyBegan

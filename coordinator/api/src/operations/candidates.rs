@@ -181,6 +181,8 @@ pub enum ExamStatus {
     NotBegun,
     /// They did not begin before it closed.
     Absent,
+    /// No start has arrived, and their exam centre has not delivered the sitting. They may have sat.
+    NotReceived,
     /// They did not begin, and the paper was withdrawn.
     Withdrawn,
     /// The sitting was cancelled in their district, whether they began it or not.

@@ -117,6 +117,8 @@ pub enum CaseKind {
     Speed,
     /// The exam needs locked computers, and an invigilator allowed another. `text` is their reason.
     Unlocked,
+    /// An attempt was begun at another exam centre than the registered one. `text` names both.
+    SatElsewhere,
     /// A kind of a newer version.
     #[serde(other)]
     Unknown,
@@ -238,6 +240,7 @@ impl fmt::Display for CaseKind {
             Self::NotBegun => "present, but never began",
             Self::Agreement => "lead: answers agree",
             Self::Speed => "lead: very fast",
+            Self::SatElsewhere => "began at another place",
             Self::Unlocked => "computer without a lock",
             Self::Unknown => "other",
         })

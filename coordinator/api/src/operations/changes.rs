@@ -223,6 +223,9 @@ pub struct SittingDetail {
     /// The exam centres that have changes of their own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub venues: Vec<DistrictState>,
+    /// The sites at which it has ended, and which have not delivered it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub outstanding: Vec<super::deliveries::OutstandingSite>,
     /// Those whom a resit is for.
     pub named: BTreeSet<CandidateId>,
     /// The oldest comes first.

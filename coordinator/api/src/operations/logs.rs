@@ -1,6 +1,8 @@
 //! The nodes' logs, and proofs made from them. `{log}` is `<node>-<incarnation>`.
 
+use protocol::export::Extent;
 use serde::{Deserialize, Serialize};
+use store::exported::Exported;
 
 use crate::{
     ClusterRow, Document, Download, ImportedPart, ReceiptAnswer, ReceiptQuestion, SignedHead, Upload,
@@ -37,6 +39,11 @@ operations! {
         after: Option<u64>,
     } with Upload => ImportedPart;
 
+    /// Ends the import of a file. If it has all logs of a node, that counts as the node's confirmation of the sittings that had ended
+    /// when the file was made.
+    Post "/api/v1/logs/import/finish", Recover,
+    FinishLogImport {} with ExportEnds => FinishedImport;
+
     /// Gives a log's frames. Each is its length (4 bytes, big-endian) and its bytes.
     Get "/api/v1/logs/{log}/frames", Records,
     ExportFrames {
@@ -50,6 +57,49 @@ operations! {
     /// Lists frames of another history that came for a log. They are kept as evidence.
     Get "/api/v1/logs/{log}/forks", Records,
     ListForks { log: String } => Vec<ForkRow>;
+}
+
+/// The signed beginning and end of each log in an exported file.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ExportEnds {
+    /// In the order of the file, those without frames too.
+    pub logs: Vec<ExportEnd>,
+}
+
+/// One log of an exported file, without its frames.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ExportEnd {
+    /// Its header and then its end piece, in hexadecimal.
+    pub bytes: FrameHex,
+    /// How many frames stand between the two.
+    pub frames: u64,
+    /// Its last sequence.
+    pub last: u64,
+}
+
+/// What an imported file has settled.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct FinishedImport {
+    /// Which node has now confirmed which sitting, in English.
+    pub confirmed: Vec<String>,
+    /// What its exam centre still lacks, and why the file does not count as a confirmation, in English.
+    pub warnings: Vec<String>,
+}
+
+impl ExportEnds {
+    /// Adds the log whose end `file` has just read.
+    pub fn push<R: std::io::Read>(&mut self, header: &[u8], extent: Extent, file: &Exported<R>) {
+        self.logs.push(ExportEnd {
+            bytes: FrameHex([header, file.end_piece()].concat()),
+            frames: extent.frames,
+            last: extent.head.sequence.0,
+        });
+    }
 }
 
 /// A log as the centre holds it.

@@ -34,8 +34,10 @@ operations! {
     RemoveNode {
         /// Its name or number.
         node: String,
-        /// Remove it even if it has records that the centre lacks.
+        /// Remove it even if it, or its exam centre, may hold answers that the centre lacks.
         undelivered: bool,
+        /// Another machine takes its place. Then only records that it is known to have are a reason to refuse.
+        replacing: Option<bool>,
     } => ();
 
     /// Lists the coordinators.

@@ -91,11 +91,11 @@ pub enum Gap {
     Certificate,
     /// A node's clock is wrong or not confirmed.
     Clock,
-    /// The last drill failed or left a node out, or there was none.
+    /// No drill counts: the last one failed, is over 30 days old, or a node or an address has changed since.
     Drill,
     /// The hall codes changed after the sheets were made, because a node was removed.
     HallSheets,
-    /// A node gives another reason, or is too old to say.
+    /// A node's doctor finds a fault, its copies are not confirmed, it gives another reason, or it is too old to say.
     Other,
 }
 

@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep_until};
 use super::{Gateway, ServeError};
 
 /// Bytes that are sent at a time: on a line that breaks off again and again, what had come of a piece is lost each time.
-const PIECE_BYTES: usize = 4 * 1024;
+pub(super) const PIECE_BYTES: usize = 4 * 1024;
 
 /// With 5,000 venues at one coordinator, each still gets a turn within the 10 s after which a node gives a fetch up.
 const PIECES_PER_TURN: usize = 2;

@@ -1,6 +1,8 @@
 //! A ship stream: frames come up, are proposed in batches, and are acknowledged only once a majority has them. Reports
 //! are answered at once, whatever waits for Raft: they are the node's heartbeat and its clock.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use link::{FramedStream, Progress, RecvHalf, SendHalf};
 use protocol::{
@@ -8,6 +10,7 @@ use protocol::{
     frame::Frame,
     ids::{LogId, NodeId},
     limits::ENTRY_BYTES_MAX,
+    time::Instant,
     watermark::Watermark,
     wire::{
         centre::{Down, Refusal, Report, Up},
@@ -17,7 +20,10 @@ use protocol::{
 use state::{Command, Outcome};
 use tokio::sync::mpsc;
 
-use super::{Gateway, ServeError, access, heads::Heads, metrics::Counted, pool::POOLED_BYTES_MAX};
+use super::{
+    Gateway, ServeError, access, heads::Heads, log_ends::LogEndsWatch, metrics::Counted,
+    pool::POOLED_BYTES_MAX,
+};
 
 /// Answers that wait to be sent; each batch and report gives one.
 const ANSWERS_MAX: usize = 64;
@@ -45,7 +51,17 @@ struct CheckedReport {
 }
 
 impl Gateway {
-    pub(super) async fn ship(self, node: NodeId, stream: FramedStream) -> Result<(), ServeError> {
+    /// For each node that has reported here, or that a peer has spoken for: up to which time the centre has all its records.
+    pub fn delivered_until(&self) -> BTreeMap<NodeId, Instant> {
+        self.inner.delivered_until.all()
+    }
+
+    pub(super) async fn ship(
+        self,
+        node: NodeId,
+        version: u16,
+        stream: FramedStream,
+    ) -> Result<(), ServeError> {
         let progress = stream.progress();
         let (send, recv) = stream.split();
         let (answers, waiting_answers) = mpsc::channel(ANSWERS_MAX);
@@ -53,7 +69,7 @@ impl Gateway {
         let (notes, waiting_notes) = mpsc::channel(1);
         // All end together: the reader when the node is gone, the others when its channels close or they fail.
         tokio::select! {
-            ended = self.read_ups(node, recv, &batches, (&answers, &notes)) => ended,
+            ended = self.read_ups((node, version), recv, &batches, (&answers, &notes)) => ended,
             ended = self.send_downs(send, &progress, waiting_answers) => ended,
             () = self.propose_batches(node, waiting_batches, &answers) => Ok(()),
             () = self.note_heads(node, waiting_notes) => Ok(()),
@@ -62,24 +78,29 @@ impl Gateway {
 
     async fn read_ups(
         &self,
-        node: NodeId,
+        (node, version): (NodeId, u16),
         mut recv: RecvHalf,
         batches: &mpsc::Sender<Batch>,
         (answers, notes): (&mpsc::Sender<Down>, &mpsc::Sender<SignedCheckpoint>),
     ) -> Result<(), ServeError> {
-        let mut heads = Heads::default();
+        let (mut heads, mut ends) = (Heads::default(), LogEndsWatch::new(node, version));
         while let Some(up) = recv.recv_message().await? {
             let answer = match up {
-                Up::Logs(logs) => Some(self.watermarks(node, logs)),
-                Up::Report(report) => {
-                    let answer = self.check_report(node, &report);
-                    if let Some(CheckedReport {
-                        is_verified: true, ..
-                    }) = answer
-                    {
+                Up::Logs(logs) => {
+                    ends.asked_for(&logs);
+                    Some(self.watermarks(node, logs))
+                }
+                Up::Report(report) => self.check_report(node, &report, &mut ends).map(|checked| {
+                    if checked.is_verified {
                         heads.offer(self, &report.checkpoint, notes);
                     }
-                    answer.map(|checked| checked.time)
+                    checked.time
+                }),
+                Up::PeerLogEnds(said) => {
+                    if access::may_touch(&self.inner.centre, node, said.node) {
+                        ends.relayed(said, self.now());
+                    }
+                    None
                 }
                 Up::Frames { log, frames } => self.take(batches, log, self.checked(node, log, frames)),
                 Up::Chain(chain) => self.take(batches, chain.log(), self.checked_chain(node, &chain)),
@@ -89,6 +110,10 @@ impl Gateway {
                 }
                 Up::Preparation(said) => {
                     self.inner.sessions.set_preparation(node, Some(said), self.now());
+                    None
+                }
+                Up::Checkup(said) => {
+                    self.inner.sessions.set_checkup(node, Some(said), self.now());
                     None
                 }
                 Up::NotReady(reasons) => {
@@ -150,7 +175,7 @@ impl Gateway {
     }
 
     /// Takes a report down if it is the node's own word, and tells it the time.
-    fn check_report(&self, node: NodeId, report: &Report) -> Option<CheckedReport> {
+    fn check_report(&self, node: NodeId, report: &Report, ends: &mut LogEndsWatch) -> Option<CheckedReport> {
         let now = self.now();
         let said = &report.checkpoint.checkpoint;
         let key = access::signing_key_of(&self.inner.centre, node)?;
@@ -159,6 +184,10 @@ impl Gateway {
         let is_genuine = said.log.node == node && (is_repeated || report.checkpoint.is_signed_by(&key));
         if is_genuine {
             self.inner.sessions.reported(node, report, now);
+            let found = &self.inner.delivered_until;
+            self.inner
+                .centre
+                .read(|state| ends.reported(state, said, now, found));
         } else {
             tracing::warn!(%node, "a report's checkpoint is not signed by its node; it is not counted");
         }

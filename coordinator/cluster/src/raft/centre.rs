@@ -37,7 +37,7 @@ use super::{
 use crate::{
     clock::ClockReading,
     raft::{local_member::LocalMember, state_disk::StateDiskError},
-    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession},
+    sessions::{NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
 /// How long another coordinator may be silent when it is asked for its sessions: status pages do not wait for the dead.
@@ -357,6 +357,17 @@ impl Centre {
             .await;
         let said = answers.into_iter().flat_map(|answer| match answer {
             PeerResponse::Preparations(said) => said,
+            _ => Vec::new(),
+        });
+        said.collect()
+    }
+
+    /// What the other coordinators know of the nodes' checkups, as far as they answered in time.
+    pub async fn checkups_at_others(&self) -> Vec<NodeCheckup> {
+        let since = protocol::wire::checkup::CHECKUP_SINCE;
+        let answers = self.ask_others(&PeerRequest::Checkups, since).await;
+        let said = answers.into_iter().flat_map(|answer| match answer {
+            PeerResponse::Checkups(said) => said,
             _ => Vec::new(),
         });
         said.collect()

@@ -12,7 +12,7 @@ use store::disk::Space;
 use super::types::{EntryId, SnapshotMeta, TypeConfig, Vote};
 use crate::{
     clock::ClockReading,
-    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession},
+    sessions::{NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
 /// Bytes of a snapshot that are taken in one message.
@@ -32,8 +32,8 @@ pub(super) const PEER_HEARTBEAT_SINCE: u16 = 4;
 pub(super) const LEVELS_SINCE: u16 = 5;
 
 /// The version since which a coordinator knows all commands of [`state::LEVEL`]. A new level needs a new version.
-pub(super) const LEVEL_KNOWN_SINCE: u16 = 13;
-const _: () = assert!(state::LEVEL == 9, "say since which version this level is known");
+pub(super) const LEVEL_KNOWN_SINCE: u16 = 14;
+const _: () = assert!(state::LEVEL == 10, "say since which version this level is known");
 
 /// Entries for a follower; without any, a heartbeat.
 pub(super) type Append = AppendEntriesRequest<TypeConfig>;
@@ -126,6 +126,8 @@ pub(super) enum PeerRequest {
     Health = 14,
     /// What nodes last said of how they are prepared. Since [`protocol::feed::EXAMS_SINCE`].
     Preparations = 15,
+    /// What the nodes' doctors last found. Since [`protocol::wire::checkup::CHECKUP_SINCE`].
+    Checkups = 16,
 }
 
 /// A change of the members, asked of the leader.
@@ -210,6 +212,8 @@ pub(super) enum PeerResponse {
     Health(Vec<NodeHealth>) = 18,
     /// How each node has said that it is prepared, for Readiness.
     Preparations(Vec<NodePreparation>) = 19,
+    /// What each node's doctor last found, for Readiness.
+    Checkups(Vec<NodeCheckup>) = 20,
 }
 
 /// The heartbeat beside a long transfer. It names no entry, so it fits every log and commits nothing.

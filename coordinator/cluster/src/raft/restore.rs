@@ -54,6 +54,9 @@ pub(super) fn restore(
         let known = known.get(log).filter(fits);
         new.extend(restoring.log(*log, *held, known.unwrap_or(&nothing))?);
     }
+    for tally in state_disk.tallies()? {
+        restoring.state.resume_tally(tally);
+    }
     if !new.is_empty() {
         state_disk.put_evicted(&new, restoring.state.notes())?;
     }

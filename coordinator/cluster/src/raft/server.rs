@@ -119,6 +119,7 @@ async fn answer(
         PeerRequest::Clock => PeerResponse::Clock(visitors.clock()),
         PeerRequest::Health => PeerResponse::Health(visitors.health()),
         PeerRequest::Preparations => PeerResponse::Preparations(visitors.preparations()),
+        PeerRequest::Checkups => PeerResponse::Checkups(visitors.checkups()),
         PeerRequest::NotReady => PeerResponse::NotReady(visitors.not_ready()),
         PeerRequest::Admit {
             link_address,

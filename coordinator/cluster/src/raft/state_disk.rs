@@ -57,6 +57,7 @@ const FRAME: u8 = b'f';
 const EVICTED: u8 = b'z';
 const SET: u8 = b's';
 const NOTE: u8 = b'n';
+const TALLY: u8 = b't';
 
 /// Why the state on the disk cannot be used.
 #[derive(Debug, thiserror::Error)]

@@ -7,7 +7,7 @@ use protocol::ids::NodeId;
 
 use crate::{
     clock::ClockReading,
-    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession},
+    sessions::{NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
 /// Who serves the peers that are not coordinators.
@@ -36,6 +36,11 @@ pub trait Visitors: Send + Sync + 'static {
 
     /// The same of how they are prepared.
     fn preparations(&self) -> Vec<NodePreparation> {
+        Vec::new()
+    }
+
+    /// What the nodes' doctors last found, as far as this coordinator knows.
+    fn checkups(&self) -> Vec<NodeCheckup> {
         Vec::new()
     }
 }

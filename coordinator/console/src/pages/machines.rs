@@ -4,7 +4,7 @@ use ops_api::{
     CoordinatorRow, DistrictName, DistrictStatus, MakeNodeToken, NodeStatus, UpgradeState, Wan,
     operations::{
         districts::{AddDistrict, GetBundle},
-        logs::ImportLog,
+        logs::{ExportEnds, FinishLogImport, ImportLog},
         machines::{InviteNode, ListCoordinators, RemoveNode},
         overview::{GetOverview, GetVersions, Overview},
     },
@@ -135,6 +135,7 @@ pub(crate) async fn remove(cx: Context) -> Outcome {
     let removal = RemoveNode {
         node: cx.form.text("node"),
         undelivered: cx.form.has("undelivered"),
+        replacing: None,
     };
     match cx.call(removal).await {
         Err(error) if error.kind == ErrorKind::AwaitsApproval => {
@@ -159,7 +160,7 @@ pub(crate) async fn bundle(cx: Context) -> Outcome {
 
 pub(crate) async fn import_answers(cx: Context) -> Outcome {
     let (_, bytes) = cx.form.file()?;
-    let logs = blocking::run(move || logs_of(&bytes))
+    let (logs, ends) = blocking::run(move || logs_of(&bytes))
         .await?
         .map_err(|error| ServiceError::bad_request(error.to_string()))?;
     let mut new = 0;
@@ -173,22 +174,32 @@ pub(crate) async fn import_answers(cx: Context) -> Outcome {
             .await?;
         new += imported.after.saturating_sub(imported.before);
     }
-    Ok(Reply::done(
-        "",
-        t("machines.centre_has_all_that").count(new.grouped()),
-    ))
+    let finished = cx.call(FinishLogImport { body: ends }).await?;
+    let mut lines = vec![t("machines.centre_has_all_that").count(new.grouped()).to_string()];
+    lines.extend(
+        finished
+            .confirmed
+            .iter()
+            .chain(&finished.warnings)
+            .map(|line| line.sentence()),
+    );
+    Ok(Reply::done("", lines.join(" ")))
 }
 
-/// Each log of an exported file that has frames: its header, and then those.
-fn logs_of(file: &[u8]) -> Result<Vec<Vec<u8>>, ExportedError> {
+/// Each log of an exported file that has frames: its header, and then those. Also the ends of all logs.
+fn logs_of(file: &[u8]) -> Result<(Vec<Vec<u8>>, ExportEnds), ExportedError> {
+    let mut ends = ExportEnds::default();
     let (mut file, mut logs, mut header, mut frames) =
         (Exported::new(file), Vec::new(), Vec::new(), Vec::new());
     while let Some(step) = file.next_step()? {
         match step {
             Step::Log { bytes, .. } => (header, frames) = (bytes, Vec::new()),
             Step::Frame { bytes, .. } => frames.extend(bytes),
-            Step::End(_) => logs.extend((!frames.is_empty()).then(|| [&*header, &*frames].concat())),
+            Step::End(extent) => {
+                ends.push(&header, extent, &file);
+                logs.extend((!frames.is_empty()).then(|| [&*header, &*frames].concat()));
+            }
         }
     }
-    Ok(logs)
+    Ok((logs, ends))
 }

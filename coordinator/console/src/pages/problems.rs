@@ -142,6 +142,12 @@ fn words(problem: &Problem, overview: &Overview) -> (String, String) {
             t("problems.correction_is_not_on_portal").with("exam", exam),
             t("portal.correction_is_not_seen"),
         ),
+        Kind::AnswersOutstanding { candidates, .. } => (
+            t("problems.answers_of_sitting_outstanding").with("sitting", sitting),
+            t("problems.count_candidates_advice")
+                .count(candidates.grouped())
+                .with("advice", t("problems.needs_line_or_logs")),
+        ),
         Kind::Venues { cause, venues } => return of_venues(*cause, venues, alarm.since, now),
         _ => return quoted(alarm),
     };
@@ -159,10 +165,13 @@ fn of_venues(cause: Cause, venues: &[TroubledVenue], since: Option<i64>, now: i6
     (title.into(), venues_advice(cause, &venues))
 }
 
-/// A single exam centre is named, and several are counted.
+/// A single exam centre is named, and several are counted. Those that owe answers are named too, because that may last for weeks.
 pub(super) fn venues_title(cause: Cause, venues: &[&TroubledVenue]) -> Text {
     let place = match venues {
         [one] => one.name.clone(),
+        _ if cause == Cause::AnswersOutstanding => {
+            ops_api::first_names(venues.iter().map(|one| one.name.as_str()))
+        }
         _ => t("readiness.count_centres").count(venues.len().grouped()).into(),
     };
     venue_words(cause).0.with("venues", place)
@@ -188,6 +197,7 @@ fn venue_words(cause: Cause) -> (Text, Text) {
         Cause::CutBeforeRelease => (t("problems.venues_cut_before_release"), t("problems.needs_line_or_shares")),
         Cause::NotDelivered => (t("problems.venues_not_delivered"), t("problems.needs_line_or_bundle")),
         Cause::NotHeard => (t("problems.venues_not_heard"), t("problems.if_only_line_venues")),
+        Cause::AnswersOutstanding => (t("problems.venues_answers_outstanding"), t("problems.needs_line_or_logs")),
         Cause::JoinedLate => (t("problems.venues_joined_late"), t("problems.ask_who_joined")),
         Cause::NotReady => (t("problems.venues_not_ready"), t("problems.have_district_look")),
         Cause::OneDisk => (t("problems.venues_one_disk"), t("problems.check_second_server")),
@@ -207,10 +217,18 @@ pub(super) fn venues_address(cause: Cause, sitting: Option<u32>, district: &str)
 
 /// Everybody may see the list.
 fn venues_step(alarm: &Alarm) -> Option<(String, Text)> {
+    let sitting = alarm.place.sitting.as_ref().map(|named| named.id);
+    if let Kind::AnswersOutstanding { .. }
+    | Kind::Venues {
+        cause: Cause::AnswersOutstanding,
+        ..
+    } = alarm.kind
+    {
+        return Some((format!("/sittings/{}#outstanding", sitting?), t("common.details")));
+    }
     let Kind::Venues { cause, venues } = &alarm.kind else {
         return None;
     };
-    let sitting = alarm.place.sitting.as_ref().map(|named| named.id);
     let address = venues_address(*cause, sitting, &alarm.place.to_string());
     Some((address, t("problems.show_count").count(venues.len().grouped())))
 }

@@ -9,6 +9,7 @@ use ops_api::{
     operations::{
         approvals::ListRequests,
         changes::SittingDetail,
+        deliveries::{NewWriteOff, OutstandingSite, WriteOff},
         overview::{GetOverview, GetProgress, Overview, Progress},
         sittings::DistrictTerms,
     },
@@ -52,6 +53,18 @@ struct District<'a> {
 }
 
 impl Sitting<'_> {
+    fn waiting(&self) -> Vec<&OutstandingSite> {
+        self.detail
+            .outstanding
+            .iter()
+            .filter(|site| site.written_off.is_none())
+            .collect()
+    }
+
+    fn contact(&self, site: &OutstandingSite) -> Option<&ops_api::operations::accounts::Profile> {
+        problems::contact(self.overview, Some(&site.district))
+    }
+
     /// Decides only what is offered.
     fn can_be_planned_anew(&self) -> bool {
         let row = &self.detail.sitting;
@@ -66,6 +79,18 @@ impl Sitting<'_> {
             && row.changed.is_empty()
             && row.changed_venues.is_empty()
     }
+}
+
+pub(crate) async fn write_off(cx: Context) -> Outcome {
+    let site = cx.form.text("site");
+    let (district, venue) = site.split_once('\t').unwrap_or((&site, ""));
+    let body = NewWriteOff {
+        venue: (!venue.is_empty()).then(|| format!("{district}/{venue}")),
+        district: venue.is_empty().then(|| district.to_owned()),
+        reason: cx.form.text("reason"),
+    };
+    let sitting = cx.form.get("sitting")?;
+    Ok(Reply::decided("", &cx.call(WriteOff { sitting, body }).await?))
 }
 
 pub(crate) async fn list(cx: Context) -> Outcome {

@@ -67,6 +67,8 @@ pub(super) struct VerifiedEdition {
     pub(super) sheets: u32,
     pub(super) sheets_checked: bool,
     pub(super) names_checked: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) undelivered: Vec<exams::edition::UndeliveredSite>,
 }
 
 impl Paths {
@@ -218,6 +220,7 @@ pub(super) fn verify(path: &Path) -> Result<Verified, Failure> {
             sheets: one.proof.manifest.sheets,
             sheets_checked: hashes.is_some(),
             names_checked: names.is_some(),
+            undelivered: one.proof.manifest.undelivered.clone(),
         });
     }
     let last = &all

@@ -42,7 +42,20 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
     ];
     let found = findings.into_iter().filter(|(_, who, _)| who.count > 0);
     lines.extend(found.map(|(what, who, then)| format!("{what}: {who}. {then}")));
-    lines.extend(preview.nodes.iter().map(missing_node));
+    if preview.outstanding.is_empty() {
+        lines.extend(preview.nodes.iter().map(missing_node));
+    } else {
+        lines.extend(
+            preview
+                .outstanding
+                .iter()
+                .map(|site| printable(&format!("WARNING: {site}"))),
+        );
+        lines.push(
+            "the closing signs this list. Whoever has no attempt there is `not-received`, and not absent"
+                .to_owned(),
+        );
+    }
     if !preview.nodes.is_empty() {
         lines.push("what these nodes deliver after the closing counts only by an exception, so wait for them if you can".to_owned());
     }
@@ -208,13 +221,18 @@ pub(super) fn verified(verified: &Verified) -> String {
             || "a closing".to_owned(),
             |reason| format!("an exception ({})", printable(reason)),
         );
+        let undelivered = one
+            .undelivered
+            .iter()
+            .map(|site| ["\n  ", &printable(&results::listed::undelivered(site))].concat());
+        let undelivered: String = undelivered.collect();
         let checked = match (one.sheets_checked, one.names_checked) {
             (true, true) => "the signature, the sheets and the names hold",
             (true, false) => "the signature and the sheets hold",
             (false, _) => "the signature holds",
         };
         format!(
-            "edition {}: {what}, by {} on {}\n  {}, root {}\n  {checked}",
+            "edition {}: {what}, by {} on {}\n  {}, root {}\n  {checked}{undelivered}",
             one.number,
             printable(&one.by),
             times::shown(one.at),

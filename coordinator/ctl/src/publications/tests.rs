@@ -61,7 +61,7 @@ impl Desk {
             audit_entries: 0,
             audit_hash: Hash::ZERO,
         };
-        let publication = Publication::new(heading, &[edition], Inputs::default(), &results).unwrap();
+        let publication = Publication::new(2, heading, &[edition], Inputs::default(), &results).unwrap();
         let tree = publication.tree(&table, &results);
         let proof = publication
             .sign(&tree, &BoardKey::new([0; 32]))

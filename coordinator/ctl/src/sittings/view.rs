@@ -79,6 +79,12 @@ pub(super) fn detail(detail: &SittingDetail) -> String {
     );
     lines.extend(row.withdrawn.then(|| format!("paper {} is withdrawn", row.paper)));
     lines.push(districts(detail.districts.iter().chain(&detail.venues)));
+    lines.extend(
+        detail
+            .outstanding
+            .iter()
+            .map(|site| crate::output::printable(&site.to_string())),
+    );
     if !detail.revisions.is_empty() {
         let rows = detail.revisions.iter().map(|one| {
             vec![

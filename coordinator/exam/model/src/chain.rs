@@ -103,6 +103,7 @@ mod tests {
             sittings: [(sitting, closed)].into(),
             districts: BTreeMap::new(),
             key: "key".into(),
+            undelivered: Vec::new(),
         };
         Proof {
             manifest,

@@ -14,8 +14,8 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// The version of the manifest and of the sheets under it.
-pub const FORMAT: u16 = 1;
+/// The newest version of the manifest and of the sheets under it. Format 2 adds [`Manifest::undelivered`] and each attempt's place.
+pub const FORMAT: u16 = 2;
 
 /// What two officers approved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,7 +77,7 @@ struct Head {
 /// Leaf 0 of an edition's tree. It names nobody but officers, because it leaves the board.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
-    /// See [`FORMAT`].
+    /// From 1 to [`FORMAT`].
     pub format: u16,
     /// The exam's short name.
     pub exam: String,
@@ -97,6 +97,43 @@ pub struct Manifest {
     pub districts: BTreeMap<DistrictId, String>,
     /// The board's public key, as a C2SP verifier key.
     pub key: String,
+    /// The sites that had not delivered one of those sittings when the edition was approved. Format 1 does not say.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub undelivered: Vec<UndeliveredSite>,
+}
+
+/// A site whose answers in a sitting may be missing from the sheets.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct UndeliveredSite {
+    /// An original sitting, which stands for its reserves too.
+    pub sitting: SittingId,
+    /// The manifest has its name.
+    pub district: DistrictId,
+    /// The venue's name. It is empty for the district's own nodes.
+    pub venue: String,
+    /// Why the answers may be missing.
+    pub state: Undelivered,
+}
+
+/// Why a site's answers may be missing from the sheets.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Undelivered {
+    /// A node of it has not confirmed that it has delivered everything.
+    Waiting = 0,
+    /// Two officers have stopped waiting for it.
+    WrittenOff {
+        /// In the first officer's words.
+        reason: String,
+        /// The officers, or `ops`.
+        by: String,
+        /// When the second approved.
+        at: Instant,
+    } = 1,
+    /// Its attempts came after the closing, and no exception has admitted them. Only a publication says this.
+    NotAdmitted = 2,
 }
 
 /// A sitting in a [`Manifest`].

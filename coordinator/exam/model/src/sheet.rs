@@ -36,7 +36,7 @@ pub struct Sheet {
     pub district: DistrictId,
     /// The sitting that they were to attend, if they had one.
     pub sitting: Option<SittingId>,
-    /// Venue, hall and seat, each empty if there was none.
+    /// The registered venue, hall and seat, each empty if there was none. An attempt may have been sat elsewhere.
     pub seat: [String; 3],
     /// In the board's own words.
     pub category: String,
@@ -76,6 +76,18 @@ pub struct SheetAttempt {
     /// From the start to the last answer. `None` where trouble may have distorted it: see [`working_seconds`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub working_seconds: Option<u32>,
+    /// Where it was sat. Format 1 has only the sheet's own district and seat.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub place: Option<SheetPlace>,
+}
+
+/// Where an attempt was sat.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SheetPlace {
+    /// The manifest has its name.
+    pub district: DistrictId,
+    /// Venue, hall and seat, each empty if there was none.
+    pub seat: [String; 3],
 }
 
 /// The hand-in that stands, as the candidate's receipt names it.
@@ -215,11 +227,32 @@ impl Sheet {
         self.attempts.iter().find(|one| one.sitting == sitting)
     }
 
+    /// Gives each attempt of format 1 the place that the sheet implies, so that a later seat does not move it.
+    pub fn fix_places(&mut self) {
+        for attempt in &mut self.attempts {
+            attempt.place.get_or_insert_with(|| SheetPlace {
+                district: self.district,
+                seat: self.seat.clone(),
+            });
+        }
+    }
+
     /// Replaces or removes their attempt in one sitting.
     pub fn set_attempt(&mut self, sitting: SittingId, attempt: Option<SheetAttempt>) {
         self.attempts.retain(|one| one.sitting != sitting);
         self.attempts.extend(attempt);
         self.attempts.sort_by_key(|one| one.sitting);
+    }
+}
+
+impl SheetPlace {
+    /// A seat after the hall's entries, which may have moved the candidate.
+    pub fn new(district: DistrictId, seat: Seat, entries: &[(EntryId, FullEntry)]) -> Self {
+        let (Seat { hall, label }, _) = hall::corrected(seat, Choices::default(), entries);
+        Self {
+            district,
+            seat: [hall.centre, hall.name, label],
+        }
     }
 }
 
@@ -247,6 +280,7 @@ impl SheetAttempt {
             counts_late: policy == LatePolicy::CountLate,
             late_items: 0,
             working_seconds: working_seconds(attempt),
+            place: None,
         };
         let [in_time, late] =
             [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|one| attempt.counting(one));

@@ -108,7 +108,7 @@ fn parse_manifest(line: &[u8]) -> Result<Manifest, TreeError> {
         format: u16,
     }
     match serde_json::from_slice(line).map_err(malformed)? {
-        Versioned { format: FORMAT } => serde_json::from_slice(line).map_err(malformed),
+        Versioned { format: 1..=FORMAT } => serde_json::from_slice(line).map_err(malformed),
         Versioned { format } => Err(TreeError::Format(format)),
     }
 }
@@ -159,6 +159,7 @@ mod tests {
             sittings: BTreeMap::new(),
             districts: BTreeMap::new(),
             key: key.public(),
+            undelivered: Vec::new(),
         };
         sign(&manifest, lines(sheets), &key).unwrap()
     }

@@ -35,7 +35,10 @@ pub fn analyse(
             continue;
         };
         let total = scorer.score(entry, attempt)?.marks.total;
-        let group = groups.entry((entry.district, scorer.form(entry, attempt)?.key));
+        let group = groups.entry((
+            entry.location(Some(attempt.sitting)).district,
+            scorer.form(entry, attempt)?.key,
+        ));
         group.or_default().push((entry, attempt, total));
         totals.push((total, entry.candidate));
         *distribution.entry(total.0.div_euclid(Points::ONE.0)).or_default() += 1;

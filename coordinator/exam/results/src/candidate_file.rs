@@ -161,7 +161,7 @@ fn compute_again(
     let facts = |sitting| SittingFacts {
         paper: declared.paper.clone(),
         cancelled: (sitting != declared.sitting)
-            .then(|| (entry.district, String::new()))
+            .then(|| (entry.location(Some(sitting)).district, String::new()))
             .into_iter()
             .collect(),
         ..SittingFacts::default()

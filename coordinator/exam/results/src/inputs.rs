@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use exams::Hold;
+use exams::{Hold, edition::UndeliveredSite};
 use papers::{KeySet, plural};
 use protocol::{
     hash::Hash,
@@ -50,6 +50,12 @@ pub struct Decisions {
     pub sittings: BTreeMap<SittingId, SittingFacts>,
     /// The oldest first.
     pub orders: Vec<Order>,
+    /// The sites whose answers may be missing from the sheets now. Unlike the other lists it may shrink. Format 1 does not say.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub undelivered: Vec<UndeliveredSite>,
+    /// Those who may have sat at one of these sites, and have no attempt in that sitting.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub not_received: BTreeSet<CandidateId>,
 }
 
 /// What decides whether an attempt in a sitting counts.
@@ -67,8 +73,8 @@ pub struct SittingFacts {
     /// The venues at which it was cancelled by name, each with the reason.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cancelled_at: Vec<(Place, String)>,
-    /// Those who began it at another place than their sheet names, where only one of the two is cancelled. A sheet has one seat, and
-    /// that may be a resit's.
+    /// Those who began it at another place than their sheet names, where only one of the two is cancelled. A sheet in format 1 has one
+    /// seat, and that may be a resit's.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub began_at: BTreeMap<CandidateId, Place>,
 }
@@ -225,6 +231,14 @@ impl Decisions {
         standing
     }
 
+    /// Whether the same site is undelivered in the same sitting, for whatever reason.
+    pub(crate) fn lists_site_of(&self, other: &UndeliveredSite) -> bool {
+        let mut all = self.undelivered.iter();
+        all.any(|one| {
+            (one.sitting, one.district, &one.venue) == (other.sitting, other.district, &other.venue)
+        })
+    }
+
     /// Of the attempts that were not cancelled, the last: a resit comes after all papers of the sitting that it repeats.
     pub fn counting<'a>(&self, entry: &'a Entry) -> Option<&'a Attempt> {
         let order = |one: &&Attempt| {
@@ -252,10 +266,11 @@ impl Decisions {
     /// Why a sitting was cancelled where this candidate began it, or was to sit it.
     pub fn cancellation(&self, sitting: SittingId, entry: &Entry) -> Option<&str> {
         let facts = self.sittings.get(&sitting)?;
-        match facts.began_at.get(&entry.candidate) {
-            Some((district, venue)) => facts.cancellation(*district, venue),
-            None => facts.cancellation(entry.district, &entry.venue),
+        if let Some((district, venue)) = facts.began_at.get(&entry.candidate) {
+            return facts.cancellation(*district, venue);
         }
+        let place = entry.location(Some(sitting));
+        facts.cancellation(place.district, &place.venue)
     }
 }
 

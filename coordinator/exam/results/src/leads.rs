@@ -61,12 +61,13 @@ pub fn screen(
             }
         }
         candidates.push(entry.candidate);
+        let place = entry.location(Some(attempt.sitting));
         sitting.scripts.push(Script {
             choices: choices.into(),
             score: marks.total.0 as f32 / marks.max.0.max(1) as f32,
             medium: words.of(&*entry.medium),
-            venue: venues.of((entry.district, &*entry.venue)),
-            hall: words.of(&*entry.hall),
+            venue: venues.of((place.district, &*place.venue)),
+            hall: words.of(&*place.hall),
             working_seconds: attempt.working_seconds.filter(|_| is_timed(entry.candidate)),
         });
     }

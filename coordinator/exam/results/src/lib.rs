@@ -29,12 +29,14 @@ pub use outcome::{PaperGroup, Results, Row, Status, compute};
 pub use points::{OutOf, Points};
 pub use rules::Rules;
 pub use scorer::{Score, ScoredItem, Scorer, SectionScore};
-pub use table::{Attempt, Entry, Table, TableBuilder};
+pub use table::{Attempt, Entry, Location, Table, TableBuilder};
 
 /// The version of the rules by which [`compute`] and `papers::scoring::score_answers` work. A publication names it.
 ///
 /// A change that gives anybody another result takes a new version, and the old one must stay for the publications that name it.
-pub const SCORING: u16 = 1;
+/// Version 2 reads only what format 2 has added: each attempt's place, and who may have undelivered answers. So the same code is version 1
+/// for files in format 1, and a publication's version is that of its format.
+pub const SCORING: u16 = 2;
 
 /// Why a result cannot be computed, or a file cannot be read. The text names the place.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -2,11 +2,11 @@
 
 use std::fmt::Display;
 
-use exams::edition::{Edition, Scope};
+use exams::edition::{Edition, Scope, Undelivered, UndeliveredSite};
 use papers::plural;
 use protocol::{india, time::Instant, wording::first_few};
 
-use crate::{Inputs, keys};
+use crate::{Decisions, Inputs, keys};
 
 /// Numbers that one sentence names.
 const NAMED_MAX: usize = 20;
@@ -70,7 +70,48 @@ pub fn changes<'a>(
         ));
     }
     lines.extend(marks(inputs, previous));
+    lines.extend(deliveries(&inputs.decisions, &previous.decisions));
     lines
+}
+
+fn deliveries(now: &Decisions, before: &Decisions) -> Vec<String> {
+    let new = now
+        .undelivered
+        .iter()
+        .filter(|one| !before.undelivered.contains(one));
+    let mut lines: Vec<_> = new.map(undelivered).collect();
+    let received = before.undelivered.iter().filter(|one| !now.lists_site_of(one));
+    lines.extend(
+        received.map(|one| format!("sitting {}: {} has delivered its answers", one.sitting, site(one))),
+    );
+    if !now.not_received.is_empty() && now.not_received != before.not_received {
+        lines.push(format!(
+            "no answers were received of {}, who may have sat there",
+            some_of(now.not_received.iter())
+        ));
+    }
+    lines
+}
+
+/// Such as `sitting 1: Modern College in district 2 has not delivered all its answers`.
+pub fn undelivered(one: &UndeliveredSite) -> String {
+    let what = match &one.state {
+        Undelivered::Waiting => "has not confirmed that it has delivered all answers".to_owned(),
+        Undelivered::WrittenOff { reason, by, at } => {
+            format!("is written off, by {by}, {}: {reason}", day(*at))
+        }
+        Undelivered::NotAdmitted => {
+            "delivered attempts after the closing, which no exception has admitted".to_owned()
+        }
+    };
+    format!("sitting {}: {} {what}", one.sitting, site(one))
+}
+
+fn site(one: &UndeliveredSite) -> String {
+    match one.venue.as_str() {
+        "" => format!("district {}", one.district),
+        venue => format!("{venue} in district {}", one.district),
+    }
 }
 
 fn corrections(inputs: &Inputs, previous: &Inputs) -> Vec<String> {

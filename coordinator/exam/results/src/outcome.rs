@@ -44,6 +44,8 @@ pub enum Status {
     Disqualified,
     /// An answer or their paper waits for a decision. No published result has this status.
     Pending,
+    /// They have no attempt that counts, and their exam centre's answers have not all reached the sheets. They may have sat.
+    NotReceived,
 }
 
 /// The result of one exam.
@@ -149,6 +151,7 @@ fn score(entries: &[Entry], inputs: &Inputs, rules: &Rules) -> Result<Vec<Row>, 
             (_, Some(_)) if entry.removed && !reinstated.contains(&entry.candidate) => Status::Disqualified,
             (Some(Hold::Withhold), _) => Status::Withheld,
             (_, Some(_)) => Status::Pending,
+            (_, None) if inputs.decisions.not_received.contains(&entry.candidate) => Status::NotReceived,
             (_, None) if inputs.decisions.why_cancelled(entry).is_some() => Status::Cancelled,
             (_, None) => Status::Absent,
         };
@@ -336,6 +339,11 @@ impl Row {
         self.equated.or(self.score.as_ref().map(|score| score.marks))
     }
 
+    /// Where the attempt that counts was sat. Without one, where the candidate was registered.
+    pub fn location<'a>(&self, entry: &'a Entry) -> &'a crate::Location {
+        entry.location(self.score.as_ref().map(|score| score.sitting))
+    }
+
     /// Whether its marks and its rank are declared.
     pub fn is_declared(&self) -> bool {
         matches!(
@@ -379,7 +387,7 @@ impl Row {
 
 impl Status {
     /// In the order in which summaries have them.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Qualified,
         Self::NotQualified,
         Self::Scored,
@@ -388,6 +396,7 @@ impl Status {
         Self::Withheld,
         Self::Disqualified,
         Self::Pending,
+        Self::NotReceived,
     ];
 }
 

@@ -19,7 +19,7 @@ pub use self::{
     manifest::{FORMAT, Heading, ListedEdition, ListedKey, Manifest},
 };
 pub(crate) use crate::json::{json, parse};
-use crate::{Error, Inputs, Mark, Results, SCORING, Table, keys::KeyVersion};
+use crate::{Decisions, Error, Inputs, Mark, Results, Table, keys::KeyVersion};
 
 /// The names of a publication's files in the auditor's set.
 pub mod names {
@@ -77,6 +77,7 @@ pub struct Publication {
 impl Publication {
     /// `editions` are all signed ones, the oldest first, and `results` follow from their sheets and the inputs.
     pub fn new(
+        format: u16,
         heading: Heading,
         editions: &[Proof],
         inputs: Inputs,
@@ -93,8 +94,8 @@ impl Publication {
             .values()
             .filter(|one| inputs.key(&one.paper).is_some());
         let manifest = Manifest {
-            format: FORMAT,
-            scoring: SCORING,
+            format,
+            scoring: format,
             exam: closing.exam.clone(),
             title: closing.title.clone(),
             board: closing.board.clone(),
@@ -163,6 +164,19 @@ impl Publication {
             return Err(Error(format!(
                 "{} has an answer twice, or is out of order",
                 names::MARKS
+            )));
+        }
+        let Decisions {
+            undelivered,
+            not_received,
+            ..
+        } = &inputs.decisions;
+        if (manifest.format < 2 && !undelivered.is_empty())
+            || (undelivered.is_empty() && !not_received.is_empty())
+        {
+            return Err(Error(format!(
+                "{} has answers that were not received, and the publication cannot have any",
+                names::DECISIONS
             )));
         }
         inputs.current_rules().check()?;

@@ -66,8 +66,12 @@ impl Summary {
         rules: &Rules,
         districts: &BTreeMap<DistrictId, String>,
     ) -> Self {
-        let district = |entry: &Entry| districts.get(&entry.district).map_or("", String::as_str);
-        let categories = counts_by(table, results, |entry| &entry.category);
+        let district = |entry: &Entry, row: &crate::Row| {
+            districts
+                .get(&row.location(entry).district)
+                .map_or("", String::as_str)
+        };
+        let categories = counts_by(table, results, |entry, _| &entry.category);
         let sizes = categories
             .iter()
             .map(|(name, counts)| (name.clone(), counts.values().sum()));
@@ -76,7 +80,7 @@ impl Summary {
         Self {
             counts: results.counts(),
             districts: counts_by(table, results, district),
-            mediums: counts_by(table, results, |entry| &entry.medium),
+            mediums: counts_by(table, results, |entry, _| &entry.medium),
             categories,
             pass_marks: pass_marks(results, rules),
             papers: results.papers.clone(),
@@ -90,11 +94,14 @@ impl Summary {
 fn counts_by<'a>(
     table: &'a Table,
     results: &Results,
-    name: impl Fn(&'a Entry) -> &'a str,
+    name: impl Fn(&'a Entry, &crate::Row) -> &'a str,
 ) -> BTreeMap<String, Counts> {
     let mut all = BTreeMap::<&str, Counts>::new();
     for (entry, row) in table.entries().iter().zip(&results.rows) {
-        *all.entry(name(entry)).or_default().entry(row.status).or_default() += 1;
+        *all.entry(name(entry, row))
+            .or_default()
+            .entry(row.status)
+            .or_default() += 1;
     }
     let sizes = |counts: &Counts| counts.values().sum::<u32>();
     let mut merged = BTreeMap::<String, Counts>::new();

@@ -33,12 +33,8 @@ pub struct Entry {
     pub candidate: CandidateId,
     /// SHA-256 of the sheet's line. The line is salted, so this shows nothing.
     pub sheet: Hash,
-    /// 0 for none.
-    pub district: DistrictId,
-    /// That of their seat, after [`exams::fold`].
-    pub venue: Arc<str>,
-    /// Likewise.
-    pub(crate) hall: Arc<str>,
+    /// Where they were registered.
+    pub registered: Location,
     /// The one that they were to attend.
     pub sitting: Option<SittingId>,
     /// In the board's own words.
@@ -55,6 +51,17 @@ pub struct Entry {
     pub attempts: Box<[Attempt]>,
 }
 
+/// A hall in a district.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Location {
+    /// 0 for none.
+    pub district: DistrictId,
+    /// The venue's name after [`exams::fold`].
+    pub venue: Arc<str>,
+    /// Likewise.
+    pub(crate) hall: Arc<str>,
+}
+
 /// What somebody gave in one sitting.
 #[derive(Debug, Clone)]
 pub struct Attempt {
@@ -65,6 +72,8 @@ pub struct Attempt {
     choices: Box<[u8]>,
     pub(crate) other: BTreeMap<ItemNo, Vec<Option<Response>>>,
     pub(crate) working_seconds: Option<u32>,
+    /// Where it was sat. `None` in format 1.
+    pub place: Option<Location>,
 }
 
 /// Parses sheets, and keeps one copy of the texts that they repeat.
@@ -81,7 +90,8 @@ struct Line<'a> {
     candidate: CandidateId,
     district: DistrictId,
     sitting: Option<SittingId>,
-    seat: (String, String, serde::de::IgnoredAny),
+    #[serde(borrow)]
+    seat: SeatLine<'a>,
     #[serde(borrow)]
     category: Cow<'a, str>,
     disability: bool,
@@ -101,7 +111,23 @@ struct AttemptLine<'a> {
     choices: Cow<'a, str>,
     other: BTreeMap<ItemNo, Vec<Option<Response>>>,
     working_seconds: Option<u32>,
+    #[serde(borrow)]
+    place: Option<PlaceLine<'a>>,
 }
+
+#[derive(Deserialize)]
+struct PlaceLine<'a> {
+    district: DistrictId,
+    #[serde(borrow)]
+    seat: SeatLine<'a>,
+}
+
+#[derive(Deserialize)]
+struct SeatLine<'a>(
+    #[serde(borrow)] Cow<'a, str>,
+    #[serde(borrow)] Cow<'a, str>,
+    serde::de::IgnoredAny,
+);
 
 impl Table {
     /// Joins the parts, which may be in any order. No candidate may stand twice.
@@ -147,6 +173,13 @@ impl TableBuilder {
                 .to_digit(NO_CHOICE.into())
                 .map_or(NO_CHOICE, |digit| digit as u8)
         };
+        let mut word = |text: &str| shared(&mut self.words, text, || text.into());
+        let mut locate = |district, seat: &SeatLine<'_>| Location {
+            district,
+            venue: word(&exams::fold(&seat.0)),
+            hall: word(&exams::fold(&seat.1)),
+        };
+        let registered = locate(sheet.district, &sheet.seat);
         let attempts = sheet.attempts.into_iter().map(|one| Attempt {
             sitting: one.sitting,
             electives: shared(&mut self.electives, &one.electives, || {
@@ -155,15 +188,22 @@ impl TableBuilder {
             choices: one.choices.bytes().map(digit).collect(),
             other: one.other,
             working_seconds: one.working_seconds,
+            place: one.place.map(|PlaceLine { district, seat }| {
+                // Nearly everybody sat where they were registered, and folding names is slow.
+                let is_registered =
+                    (district, &seat.0, &seat.1) == (sheet.district, &sheet.seat.0, &sheet.seat.1);
+                if is_registered {
+                    registered.clone()
+                } else {
+                    locate(district, &seat)
+                }
+            }),
         });
         let attempts = attempts.collect();
-        let mut word = |text: &str| shared(&mut self.words, text, || text.into());
         self.entries.push(Entry {
             candidate: sheet.candidate,
             sheet: Hash::sha256(line),
-            district: sheet.district,
-            venue: word(&exams::fold(&sheet.seat.0)),
-            hall: word(&exams::fold(&sheet.seat.1)),
+            registered,
             sitting: sheet.sitting,
             category: word(&sheet.category),
             disability: sheet.disability,
@@ -180,6 +220,12 @@ impl Entry {
     /// Their attempt in one sitting.
     pub fn attempt(&self, sitting: SittingId) -> Option<&Attempt> {
         self.attempts.iter().find(|one| one.sitting == sitting)
+    }
+
+    /// Where they sat a sitting. Without an attempt in it, and in format 1, that is where they were registered.
+    pub fn location(&self, sitting: Option<SittingId>) -> &Location {
+        let own = sitting.and_then(|id| self.attempt(id)?.place.as_ref());
+        own.unwrap_or(&self.registered)
     }
 }
 

@@ -6,6 +6,7 @@ mod candidate_file;
 mod draft;
 mod exam;
 mod forgeries;
+mod format_2;
 mod golden;
 mod hostile;
 mod outcome;

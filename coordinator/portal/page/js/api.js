@@ -8,7 +8,7 @@
 
 /**
  * @typedef {"provisional" | "interim" | "final" | "correction"} Stage
- * @typedef {"qualified" | "not-qualified" | "scored" | "absent" | "cancelled" | "withheld" | "disqualified"} Status
+ * @typedef {"qualified" | "not-qualified" | "scored" | "absent" | "not-received" | "cancelled" | "withheld" | "disqualified"} Status
  * @typedef {{total: string, max: string}} OutOf
  * @typedef {{number: number, stage: Stage, note: string, live_at: number, objections_until: number | null}} Heading
  * @typedef {{at: number, text: Record<string, string>}} Notice

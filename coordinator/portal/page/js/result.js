@@ -11,7 +11,8 @@ import { facts, link, outOf, outcome, quoted, sectionMarks, stageLine, way } fro
 
 /** @type {Record<Status, Tone>} */
 export const TONES = {
-  qualified: "good", "not-qualified": "bad", scored: "plain", absent: "plain", cancelled: "warn", withheld: "warn", disqualified: "bad",
+  qualified: "good", "not-qualified": "bad", scored: "plain", absent: "plain", "not-received": "warn",
+  cancelled: "warn", withheld: "warn", disqualified: "bad",
 };
 
 /**

@@ -132,6 +132,7 @@ fn lines(candidate: CandidateId, corrected_names: &BTreeMap<CandidateId, &str>) 
         counts_late: false,
         late_items: 0,
         working_seconds: None,
+        place: None,
     });
     let identity = Identity {
         candidate,
@@ -240,8 +241,14 @@ impl Centre {
             audit_entries: 1,
             audit_hash: Hash::ZERO,
         };
-        let publication =
-            Publication::new(heading, &[self.closing(&sheets)], self.inputs.clone(), &results).unwrap();
+        let publication = Publication::new(
+            2,
+            heading,
+            &[self.closing(&sheets)],
+            self.inputs.clone(),
+            &results,
+        )
+        .unwrap();
         let tree = publication.tree(&table, &results);
         let rows = table.entries().iter().zip(&results.rows);
         let qualified = rows.filter(|(_, row)| stage.is_final() && row.status == Status::Qualified);
@@ -322,6 +329,7 @@ impl Centre {
         };
         let manifest = edition::Manifest {
             format: edition::FORMAT,
+            undelivered: Vec::new(),
             exam: self.exam.into(),
             title: "शिक्षक पात्रता परीक्षा".into(),
             board: self.board.name.clone(),

@@ -85,7 +85,9 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
         .extensions
         .iter()
         .filter(|(grant, _)| **grant != GrantId::LATE_START);
-    let status = attempts.map_or(ExamStatus::Archived, |_| status(state, &terms, &attempt, now));
+    let status = attempts.map_or(ExamStatus::Archived, |_| {
+        status(state, (&terms, id), &attempt, now)
+    });
     let [in_time, with_late] =
         [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|policy| attempt.counting(policy));
     let late = attempt
@@ -132,7 +134,12 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
     }
 }
 
-fn status(state: &State, terms: &Terms<'_>, attempt: &MergedAttempt, now: Instant) -> ExamStatus {
+fn status(
+    state: &State,
+    (terms, id): (&Terms<'_>, CandidateId),
+    attempt: &MergedAttempt,
+    now: Instant,
+) -> ExamStatus {
     if terms.is_cancelled() {
         ExamStatus::Cancelled
     } else if attempt.submission().is_some() {
@@ -142,6 +149,11 @@ fn status(state: &State, terms: &Terms<'_>, attempt: &MergedAttempt, now: Instan
     } else if state.withdrawal(terms.planned.paper).is_some() {
         ExamStatus::Withdrawn
     } else if terms.closes() <= now {
+        let original = state.original_of(terms.original);
+        if original.is_ok_and(|one| crate::deliveries::undelivered_candidates(state, one, now).contains(id.0))
+        {
+            return ExamStatus::NotReceived;
+        }
         ExamStatus::Absent
     } else {
         ExamStatus::NotBegun

@@ -12,7 +12,7 @@ use crate::{Remedy, ServiceError, query::district_name};
 const NAMED_MAX: usize = 8;
 
 /// Each name is that of one of `known`: alone if no other has it, or as `Pune/Modern College` or `Modern College (Pune)`.
-pub(super) fn find<'a>(
+pub(crate) fn find<'a>(
     state: &State,
     known: impl Iterator<Item = (Site, &'a str)>,
     names: &[String],

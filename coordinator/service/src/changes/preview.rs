@@ -15,7 +15,6 @@ use super::{nodes, places::some_of};
 use crate::{
     Service, ServiceError, blocking,
     papers::{answer_key, verdicts},
-    query,
     sittings::sitting_detail,
 };
 
@@ -31,7 +30,7 @@ pub(crate) async fn of_change(
     let original = service
         .centre
         .read(|state| state.original_of(plan.original).cloned())?;
-    let places = sitting_detail::places(service, &original, &plan.amendments, |_, _| ()).await?;
+    let places = sitting_detail::places(service, &original, &plan.amendments).await?;
     let mut preview = Preview {
         what: service
             .centre
@@ -135,8 +134,10 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Prev
             .filter_map(|id| state.entrant(sitting.exam(), *id))
         {
             sites.extend(state.site_of_candidate(sitting.exam(), candidate.id));
-            rows.entry(candidate.district)
-                .and_modify(|row| query::count(&mut row.counts, None));
+            rows.entry(candidate.district).and_modify(|row| {
+                row.counts.expected += 1;
+                row.counts.not_begun += 1;
+            });
         }
         preview.districts = rows.into_values().collect();
         warn_of_new_paper(&mut preview, state, resit.paper);

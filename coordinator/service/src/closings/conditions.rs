@@ -29,6 +29,7 @@ pub(crate) async fn confirm(
 ) -> Result<(), ServiceError> {
     if let Act::Subject(SubjectCommand::Closing(ClosingCommand::Close(exam, sittings))) = act {
         require_over(service, *exam, sittings.clone()).await?;
+        crate::deliveries::await_confirmations(service, |id, _| sittings.contains(&id)).await;
     }
     if let Act::Subject(SubjectCommand::Closing(ClosingCommand::Close(..) | ClosingCommand::Except(..))) = act
     {

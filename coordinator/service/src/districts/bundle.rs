@@ -3,17 +3,13 @@
 
 use std::time::Duration;
 
-use cluster::{
-    keys::evidence,
-    sessions::{latest_preparations, visitors::Visitors},
-};
+use cluster::{gateway::bundle::settled_feed, keys::evidence};
 use ops_api::{Download, download::BINARY, operations::districts::GetBundle};
 use protocol::{
     bundle::{self, BundleError, Secrets, Snapshot},
     feed::Document,
-    ids::{DistrictId, Revision},
+    ids::DistrictId,
     site::Site,
-    time::Instant,
 };
 use state::{State, retirement::Audience};
 
@@ -46,7 +42,7 @@ impl Handler for GetBundle {
             file_key: rand::random(),
             ephemeral: rand::random(),
         };
-        let snapshot = settled(&service, audience(&service, site)).await?;
+        let snapshot = settled(&service, service.gateway.bundle_audience(site)).await?;
         let (name, revision) = (snapshot.district_name.clone(), snapshot.revision.0);
         let pieces = blocking::run(move || bundle::write(snapshot, &keys.public, secrets)).await?;
         let pieces = pieces.map_err(|error| match error {
@@ -85,27 +81,13 @@ fn site_meant(state: &State, district: DistrictId, venue: Option<&str>) -> Resul
     }
 }
 
-/// One file serves all nodes of a site, so it has the past too while any of them may be too old to do without it. A venue's never are.
-fn audience(service: &Service, site: Site) -> Audience {
-    let said = latest_preparations(service.gateway.preparations());
-    let are_all_new = service.centre.read(|state| {
-        let mut joined = state.nodes_at(site).filter(|(_, row)| row.contact.is_some());
-        joined.all(|(node, _)| said.get(&node).is_some_and(|one| one.preparation.is_some()))
-    });
-    Audience {
-        site,
-        knows_retirement: are_all_new || site.venue.is_some(),
-    }
-}
-
 /// On a line, what the leader adds to a change follows within a second. A bundle without it would leave the nodes not ready, or unable to
 /// check officers' shares, until somebody travels again.
 async fn settled(service: &Service, audience: Audience) -> Result<Snapshot, ServiceError> {
     for _ in 0..SETTLE_TRIES {
         let (centre, now) = (service.centre.clone(), service.now());
-        let read = move |state: &State| {
-            is_settled(state, audience.site, now).then(|| snapshot(state, audience, now))
-        };
+        let read =
+            move |state: &State| settled_feed(state, audience, now).map(|feed| with_papers(state, feed));
         if let Some(snapshot) = blocking::run(move || centre.read(read)).await? {
             return snapshot;
         }
@@ -117,23 +99,9 @@ async fn settled(service: &Service, audience: Audience) -> Result<Snapshot, Serv
     .remedy(Remedy::CheckStatus))
 }
 
-fn is_settled(state: &State, site: Site, now: Instant) -> bool {
-    let unchecked = state.unchecked_papers();
-    let has_key = !state.has_accounts() || state.telephone_key(site).is_some();
-    let mut coming = state
-        .terms_in(site)
-        .filter(|terms| now < terms.closes() && state.sites_of(terms.planned).any(|other| other == site))
-        .map(|terms| terms.planned);
-    !state.lacks_retired(site.district, now)
-        && coming.all(|sitting| {
-            has_key && !unchecked.contains(&sitting.paper) && state.due_gate(sitting.id, site).is_none()
-        })
-}
-
-/// Read under one lock, so that it is the feed of one revision. The papers are shared with the state, not copied.
-fn snapshot(state: &State, audience: Audience, now: Instant) -> Result<Snapshot, ServiceError> {
-    let entries = state.feed(audience, Revision(0), usize::MAX);
-    let notices = entries.iter().filter_map(|entry| match &entry.document {
+/// Called under the lock under which the feed was read. The papers are shared with the state, not copied.
+fn with_papers(state: &State, feed: Snapshot) -> Result<Snapshot, ServiceError> {
+    let notices = feed.entries.iter().filter_map(|entry| match &entry.document {
         Document::Paper(notice) | Document::ElectivePaper(notice, _) => Some(notice),
         _ => None,
     });
@@ -141,12 +109,6 @@ fn snapshot(state: &State, audience: Audience, now: Instant) -> Result<Snapshot,
         let sealed = state.blob(&notice.blob);
         sealed.ok_or_else(|| ServiceError::fault(format!("the sealed paper {} is not here", notice.paper)))
     });
-    Ok(Snapshot {
-        district: audience.site.district,
-        district_name: state.site_name(audience.site),
-        made: now,
-        revision: state.revision(),
-        papers: papers.collect::<Result<_, _>>()?,
-        entries,
-    })
+    let papers = papers.collect::<Result<_, _>>()?;
+    Ok(Snapshot { papers, ..feed })
 }

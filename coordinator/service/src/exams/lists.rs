@@ -241,6 +241,12 @@ async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateI
             }
         })
         .await?;
+        // Nobody is called absent whose exam centre has not delivered.
+        crate::deliveries::await_confirmations(service, |id, _| id == original.id).await;
+        let undelivered = service
+            .centre
+            .read(|state| crate::deliveries::undelivered_candidates(state, original, now));
+        absent.retain(|id| !undelivered.contains(id.0));
     }
     if !has_closed {
         return Err(ServiceError::conflict(format!(

@@ -8,7 +8,7 @@ use std::{
 use cluster::{raft::LoadedSitting, sessions::NodeSession};
 use ops_api::{
     Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, first_names,
-    operations::{closings::MissingNode, scores::Reconcile},
+    operations::{closings::MissingNode, deliveries::OutstandingSite, scores::Reconcile},
 };
 use protocol::{
     ids::{DistrictId, LogId, NodeId, Sequence, SittingId},
@@ -18,7 +18,7 @@ use protocol::{
 use state::State;
 
 use crate::{
-    Caller, Handler, Service, ServiceError, blocking,
+    Caller, Handler, Service, ServiceError, blocking, deliveries,
     lookup::{known_sitting, unknown_sitting},
     papers::verdicts,
     query::{self, CANDIDATES_AT_ONCE},
@@ -71,11 +71,21 @@ impl Handler for Reconcile {
                 report.mark_outdated();
             }
             let (districts, sites) = (report.districts.iter(), sites_of(state, [sitting]));
-            let districts = districts.map(|district| reconciled(state, district, &sites, &sessions, now));
+            let mut districts: Vec<_> = districts
+                .map(|district| reconciled(state, district, &sites, &sessions, now))
+                .collect();
+            for one in with_removed_nodes(state, sitting, &sessions, now) {
+                if let Some(district) = districts
+                    .iter_mut()
+                    .find(|district| district.name == one.district)
+                {
+                    district.not_known.push(one.to_string());
+                }
+            }
             Ok(Reconciliation {
                 sitting,
                 balances: report.balances() && !is_outdated,
-                districts: districts.collect(),
+                districts,
                 policy: standing.map(|set| query::policy_name(set.policy).to_owned()),
                 warnings,
             })
@@ -99,11 +109,13 @@ pub(crate) async fn unheard(service: &Service, sitting: SittingId) -> Option<Sco
             .into_iter()
             .flat_map(|sitting| &sitting.districts);
         let sites = sites_of(state, [sitting]);
-        let unheard =
-            districts.filter(|district| !not_known(state, **district, &sites, &sessions, now).is_empty());
-        unheard
-            .map(|district| query::district_name(state, *district))
-            .collect()
+        let removed = with_removed_nodes(state, sitting, &sessions, now);
+        let named = districts.map(|district| (*district, query::district_name(state, *district)));
+        let unheard = named.filter(|(district, name)| {
+            removed.iter().any(|one| one.district == *name)
+                || !not_known(state, *district, &sites, &sessions, now).is_empty()
+        });
+        unheard.map(|(_, name)| name).collect()
     });
     (!names.is_empty()).then(|| {
         let text = format!(
@@ -112,6 +124,21 @@ pub(crate) async fn unheard(service: &Service, sitting: SittingId) -> Option<Sco
         );
         ScoreWarning::new(WarningKind::Unheard, text)
     })
+}
+
+/// The sites that have not delivered a sitting, and whose silence [`not_known`] cannot show because the node is gone.
+fn with_removed_nodes(
+    state: &State,
+    sitting: SittingId,
+    sessions: &Sessions,
+    now: Instant,
+) -> Vec<OutstandingSite> {
+    let shortfalls = state
+        .original_of(sitting)
+        .map(|original| deliveries::ended(state, original, now));
+    let mut rows = deliveries::rows(state, &shortfalls.unwrap_or_default(), sessions, now);
+    rows.retain(|one| one.nodes.iter().any(|node| node.is_removed));
+    rows
 }
 
 /// Waits a little until all that the nodes say they have is here.
@@ -196,8 +223,12 @@ fn not_known(
     own.chain(of_venues).collect()
 }
 
-/// The nodes that may hold answers of these sittings which the centre lacks.
-pub(crate) async fn missing_nodes(service: &Service, sittings: &BTreeSet<SittingId>) -> Vec<MissingNode> {
+/// The nodes that may hold answers of these sittings which the centre lacks, and the sites that have not delivered. Of a sitting whose
+/// deliveries are not tracked, all that is known is whether its nodes are heard now.
+pub(crate) async fn missing(
+    service: &Service,
+    sittings: &BTreeSet<SittingId>,
+) -> (Vec<MissingNode>, Vec<OutstandingSite>) {
     let sessions = status::all_sessions(service).await;
     let (heads, now) = (heads(service, &sessions), service.now());
     arrival(service, &heads).await;
@@ -206,21 +237,33 @@ pub(crate) async fn missing_nodes(service: &Service, sittings: &BTreeSet<Sitting
         for (log, head) in &heads {
             *lacking.entry(log.node).or_default() += head.0.saturating_sub(state.watermark(log).sequence.0);
         }
-        let sites = sites_of(state, sittings.iter().copied());
-        let has_part = |id| state.site_of_node(id).is_some_and(|site| sites.contains(&site));
-        let nodes = state
-            .nodes()
-            .filter(|(id, row)| has_part(*id) && row.contact.is_some());
-        let all = nodes.map(|(id, row)| MissingNode {
-            node: row.name.clone(),
-            district: query::district_name(state, row.district),
-            is_heard: sessions
-                .get(&id)
-                .is_some_and(|session| status::is_connected(session, now)),
-            undelivered: lacking.get(&id).copied().unwrap_or_default(),
-        });
-        all.filter(|node| !node.is_heard || node.undelivered > 0)
-            .collect()
+        let missing = |id: NodeId| {
+            let row = state.node(id).filter(|row| row.contact.is_some())?;
+            Some(MissingNode {
+                node: row.name.clone(),
+                district: query::district_name(state, row.district),
+                is_heard: sessions
+                    .get(&id)
+                    .is_some_and(|session| status::is_connected(session, now)),
+                undelivered: lacking.get(&id).copied().unwrap_or_default(),
+            })
+        };
+        let (mut nodes, mut outstanding) = (BTreeSet::new(), Vec::new());
+        for original in state.originals().filter(|one| sittings.contains(&one.id)) {
+            if !state.tracks(original) {
+                let all = state
+                    .sites_of(original)
+                    .flat_map(|site| state.nodes_at(site))
+                    .map(|(id, _)| id);
+                nodes.extend(
+                    all.filter(|id| missing(*id).is_some_and(|one| !one.is_heard || one.undelivered > 0)),
+                );
+            }
+            let shortfalls = state.shortfalls(original, |_| true);
+            nodes.extend(shortfalls.iter().flat_map(|one| &one.nodes));
+            outstanding.extend(deliveries::rows(state, &shortfalls, &sessions, now));
+        }
+        (nodes.into_iter().filter_map(missing).collect(), outstanding)
     })
 }
 

@@ -20,7 +20,8 @@ use state::{
 
 use super::ca;
 use crate::{
-    Caller, ErrorKind, Handler, Remedy, Service, ServiceError, districts, logs::reconciliation, query,
+    Caller, ErrorKind, Handler, Remedy, Service, ServiceError, deliveries, districts, logs::reconciliation,
+    query,
 };
 
 /// How long a join token may be used: long enough to drive to the district.
@@ -68,6 +69,14 @@ impl Handler for RemoveNode {
                 "nothing was removed: node {name} has {} that the centre lacks. Let it deliver {} first. If it never will, remove it all the same: should its disk be found, its answers can still be imported",
                 plural::counted(lacking, "record", "records"),
                 plural::form(lacking, "it", "them")
+            )).remedy(Remedy::RemoveUndelivered));
+        }
+        if !self.undelivered
+            && self.replacing != Some(true)
+            && let Some(why) = deliveries::why_needed(&service, node).await
+        {
+            return Err(ServiceError::conflict(format!(
+                "nothing was removed: node {name} may hold answers that the centre lacks. In {why}. Give it a line, or carry its logs. If it must go first, remove it all the same and keep its disk: the centre goes on waiting for it"
             )).remedy(Remedy::RemoveUndelivered));
         }
         let (token_key, now) = (Hash(rand::random()), service.now());

@@ -5,33 +5,15 @@ use std::collections::BTreeMap;
 use ops_api::operations::halls::{Door, HallEntry};
 use protocol::{
     choices::{self, Choices},
-    exam::ExamId,
-    hall::{self, Deed, DoorCase, Entry, EntryId, FullEntry, Hall, Seat},
+    hall::{self, Deed, DoorCase, Entry, EntryId, FullEntry, Seat},
     ids::{AttemptKey, CandidateId, DistrictId, SittingId},
     merge::MergedAttempt,
 };
 use state::State;
 
-/// Everybody who may have a part in one sitting.
-#[derive(Default)]
-pub(crate) struct Seating {
-    pub(crate) halls: Vec<(DistrictId, Hall)>,
-    /// In ascending order: the index of their hall, and whether the sitting is for them.
-    pub(crate) people: Vec<(CandidateId, u32, bool)>,
-}
-
-/// Their hall in this district, by an exam's list or the roster.
-pub(crate) fn hall_of(state: &State, exam: Option<ExamId>, id: CandidateId, district: DistrictId) -> Hall {
-    let seat = match exam {
-        Some(exam) => state.registered(exam, id).map(|row| &row.registration.seat),
-        None => state.seat(id, district),
-    };
-    seat.map(|seat| seat.hall.clone()).unwrap_or_default()
-}
-
 /// What the halls corrected in one sitting.
 pub(crate) struct Corrections {
-    exam: Option<ExamId>,
+    original: SittingId,
     /// Each candidate's entries, the oldest first.
     entries: BTreeMap<CandidateId, Vec<(EntryId, FullEntry)>>,
 }
@@ -42,8 +24,12 @@ impl Corrections {
         for one in state.door_corrections(original) {
             entries.entry(one.candidate).or_default().push(one.entry);
         }
-        let exam = state.sitting(original).and_then(protocol::sitting::Sitting::exam);
-        Self { exam, entries }
+        Self { original, entries }
+    }
+
+    /// Everybody of whom a hall has corrected something.
+    pub(crate) fn candidates(&self) -> impl Iterator<Item = CandidateId> {
+        self.entries.keys().copied()
     }
 
     pub(crate) fn has(&self, id: CandidateId) -> bool {
@@ -88,15 +74,18 @@ impl Corrections {
     }
 
     fn registered(&self, state: &State, id: CandidateId, district: DistrictId) -> (Seat, Choices) {
-        let Some(exam) = self.exam else {
+        let sitting = state.sitting(self.original);
+        let Some((sitting, exam)) = sitting.and_then(|one| Some((one, one.exam()?))) else {
             return (
                 state.seat(id, district).cloned().unwrap_or_default(),
                 state.choices(id).clone(),
             );
         };
-        let one = state.registered(exam, id).map(|row| &row.registration);
-        one.map(|one| (one.seat.clone(), one.choices.clone()))
-            .unwrap_or_default()
+        let seat = state.place_in(sitting, id).map(|place| place.seat);
+        let chosen = state
+            .registered(exam, id)
+            .map(|row| row.registration.choices.clone());
+        (seat.unwrap_or_default(), chosen.unwrap_or_default())
     }
 }
 

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use ops_api::{SittingCounts, SittingRow, operations::sittings::DistrictTerms};
+use ops_api::{SittingRow, operations::sittings::DistrictTerms};
 use protocol::{
     amendment::{Amendment, Replacement},
     ids::DistrictId,
     sitting::Sitting,
 };
-use state::{Milestones, State, Terms};
+use state::{State, Terms};
 
 use super::district_name;
 
@@ -91,16 +91,6 @@ pub(crate) fn label(state: &State, sitting: &Sitting) -> String {
         format!("{title} (sitting {})", original(sitting))
     } else {
         title
-    }
-}
-
-/// Counts one more candidate, by the attempt that they have begun.
-pub(crate) fn count(counts: &mut SittingCounts, begun: Option<Milestones>) {
-    counts.expected += 1;
-    match begun.map(|begun| begun.handed_in) {
-        None => counts.not_begun += 1,
-        Some(None) => counts.open += 1,
-        Some(Some(_)) => counts.handed_in += 1,
     }
 }
 

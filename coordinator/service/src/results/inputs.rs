@@ -58,6 +58,7 @@ pub(super) fn current(
     if let Some(previous) = stored::last(service, exam)? {
         inputs.continue_from(&previous.inputs);
     }
+    super::undelivered::add(service, sheets, &mut inputs.decisions);
     Ok(inputs)
 }
 
@@ -103,8 +104,8 @@ fn decided(service: &Service, exam: ExamId) -> Result<Inputs, ServiceError> {
                     .mac("pariksha decisions salt v1", &exam.0.to_string())
                     .into(),
             ),
-            sittings: BTreeMap::new(),
             orders: orders.collect(),
+            ..Decisions::default()
         },
         ..Inputs::default()
     })
@@ -158,18 +159,17 @@ fn facts(state: &State, sheets: &Sheets, id: SittingId, paper: &str) -> SittingF
         .table
         .entries()
         .iter()
-        .filter(|entry| entry.attempt(id).is_some())
+        .filter(|entry| entry.attempt(id).is_some_and(|one| one.place.is_none()))
     {
-        let seat = serving.entry((entry.district, &entry.venue));
-        let seat =
-            *seat.or_insert_with(|| state.site_serving(Some(sheets.exam), entry.district, &entry.venue));
+        let (district, venue) = (entry.registered.district, &entry.registered.venue);
+        let seat = serving.entry((district, venue));
+        let seat = *seat.or_insert_with(|| state.site_serving(Some(sheets.exam), district, venue));
         let began = state
             .began_at(original, entry.candidate)
             .filter(|began| *began != seat);
         let is_cancelled = |district, venue: &str| facts.cancellation(district, venue).is_some();
-        let differs = |(district, venue): &results::Place| {
-            is_cancelled(*district, venue) != is_cancelled(entry.district, &entry.venue)
-        };
+        let differs =
+            |began: &results::Place| is_cancelled(began.0, &began.1) != is_cancelled(district, venue);
         if let Some(began) = began.map(place).filter(differs) {
             facts.began_at.insert(entry.candidate, began);
         }

@@ -95,7 +95,7 @@ impl View {
                 .sheets
                 .manifest()
                 .districts
-                .get(&entry.district)
+                .get(&row.location(entry).district)
                 .cloned()
                 .unwrap_or_default(),
             medium: entry.medium.to_string(),
@@ -142,6 +142,7 @@ impl View {
             Status::Disqualified => reason(Hold::Disqualify).or(Some("taken out of the exam".into())),
             Status::Absent => entry.removed.then(|| "taken out of the exam".into()),
             Status::Cancelled => self.inputs.decisions.why_cancelled(entry).map(str::to_owned),
+            Status::NotReceived => Some("their exam centre's answers have not all arrived".into()),
             Status::Pending => Some("waits for a decision".into()),
             Status::Qualified | Status::NotQualified | Status::Scored => missed(),
         };

@@ -2,40 +2,57 @@
 
 use std::collections::BTreeMap;
 
-use exams::{edition::Basis, sheet::Sheet};
+use exams::{
+    edition::Basis,
+    sheet::{Sheet, SheetPlace},
+};
 use protocol::{
-    hall::{EntryId, FullEntry},
+    hall::{EntryId, FullEntry, Hall, Seat},
     ids::{AttemptKey, CandidateId, SittingId},
     record::Record,
 };
 use state::{State, cases::DoorCorrection};
 
-/// The entries that an edition covers and no earlier one did, by candidate and original sitting.
-pub(super) struct NewCorrections(BTreeMap<CandidateId, BTreeMap<SittingId, Vec<(EntryId, FullEntry)>>>);
+/// Entries by candidate and original sitting.
+type Entries = BTreeMap<CandidateId, BTreeMap<SittingId, Vec<(EntryId, FullEntry)>>>;
+
+/// The entries that count with an edition.
+#[derive(Default)]
+pub(super) struct NewCorrections {
+    covered: Entries,
+    /// Those of them that no earlier edition covered.
+    new: Entries,
+}
 
 impl NewCorrections {
     /// `before` is what counts in each closed sitting without the edition, and `after` with it.
     pub(super) fn of(state: &State, [before, after]: [&BTreeMap<SittingId, Basis>; 2]) -> Self {
-        let mut new = Self(BTreeMap::new());
+        let mut all = Self::default();
         for (&sitting, basis) in after {
-            for one in state.door_corrections(sitting) {
-                let is_covered = |basis: &Basis| covers(basis, sitting, &one);
-                if is_covered(basis) && !before.get(&sitting).is_some_and(is_covered) {
-                    new.0
-                        .entry(one.candidate)
-                        .or_default()
-                        .entry(sitting)
-                        .or_default()
-                        .push(one.entry);
+            for one in state
+                .door_corrections(sitting)
+                .iter()
+                .filter(|one| covers(basis, sitting, one))
+            {
+                let add = |entries: &mut Entries| {
+                    let own = entries.entry(one.candidate).or_default();
+                    own.entry(sitting).or_default().push(one.entry.clone());
+                };
+                add(&mut all.covered);
+                if !before
+                    .get(&sitting)
+                    .is_some_and(|basis| covers(basis, sitting, one))
+                {
+                    add(&mut all.new);
                 }
             }
         }
-        new
+        all
     }
 
     /// An entry counts in a sitting that they began. In the one that they were to attend, it also counts if they began none.
     pub(super) fn apply(&self, state: &State, sheet: &mut Sheet) {
-        for (sitting, entries) in self.0.get(&sheet.candidate).into_iter().flatten() {
+        for (sitting, entries) in self.new.get(&sheet.candidate).into_iter().flatten() {
             let has_begun = sheet.attempts.iter().any(|one| {
                 state
                     .original_of(one.sitting)
@@ -45,6 +62,38 @@ impl NewCorrections {
                 sheet.correct(entries);
             }
         }
+    }
+
+    /// Gives each attempt that this edition has read its place. One that an earlier edition has placed moves only by new entries.
+    pub(super) fn place_attempts(&self, state: &State, sheet: &mut Sheet, before: Option<&Sheet>) {
+        let id = sheet.candidate;
+        for attempt in sheet.attempts.iter_mut().filter(|one| one.place.is_none()) {
+            let Ok(original) = state.original_of(attempt.sitting) else {
+                continue;
+            };
+            let signed = before.and_then(|sheet| sheet.attempt(attempt.sitting)?.place.clone());
+            let (place, entries) = match signed {
+                Some(SheetPlace {
+                    district,
+                    seat: [centre, name, label],
+                }) => {
+                    let (hall, new) = (
+                        Hall { centre, name },
+                        self.new.get(&id).and_then(|all| all.get(&original.id)),
+                    );
+                    (Some((district, Seat { hall, label })), new)
+                }
+                None => (
+                    state
+                        .place_in(original, id)
+                        .map(|place| (place.district, place.seat)),
+                    self.covered.get(&id).and_then(|all| all.get(&original.id)),
+                ),
+            };
+            attempt.place = place
+                .map(|(district, seat)| SheetPlace::new(district, seat, entries.map_or(&[], Vec::as_slice)));
+        }
+        sheet.fix_places();
     }
 }
 

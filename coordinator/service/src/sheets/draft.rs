@@ -43,6 +43,8 @@ pub struct Draft {
     pub candidates: Vec<CandidateId>,
     attempts: BTreeMap<SittingId, Attempts>,
     corrections: NewCorrections,
+    /// Whether each attempt gets its place, which is so from format 2 on.
+    has_places: bool,
 }
 
 impl Sheets {
@@ -86,7 +88,14 @@ impl Sheets {
                     .await?,
             );
         }
+        let format = self
+            .centre
+            .read(|state| match state.edition(exam, edition.number) {
+                Some(_) => state.edition_format(exam, edition.number).0,
+                None => state.current_format(),
+            });
         Ok(Draft {
+            has_places: format >= 2,
             exam,
             edition,
             candidates: candidates.into_iter().collect(),
@@ -213,7 +222,11 @@ impl Sheets {
             (state.sheet(draft.exam, id), sitting, row.cloned())
         });
         let before = before.map(|stored| stored.sheet()).transpose();
-        let before = before.map_err(|error| SheetError::Malformed(id, format!("cannot be read: {error}")))?;
+        let mut before =
+            before.map_err(|error| SheetError::Malformed(id, format!("cannot be read: {error}")))?;
+        if let Some(before) = before.as_mut().filter(|_| draft.has_places) {
+            before.fix_places();
+        }
         let unknown = Registration::default();
         let registration = row.as_ref().map_or(&unknown, |row| &row.registration);
         let (mut sheet, identity) = Sheet::new(id, registration, self.salts(draft.exam, id));
@@ -239,8 +252,14 @@ impl Sheets {
                 sheet.set_attempt(*sitting, attempt.clone());
             }
         }
-        self.centre
-            .read(|state| draft.corrections.apply(state, &mut sheet));
+        self.centre.read(|state| {
+            draft.corrections.apply(state, &mut sheet);
+            if draft.has_places {
+                draft
+                    .corrections
+                    .place_attempts(state, &mut sheet, before.as_ref());
+            }
+        });
         // A hall's own entries are kept under a number that nobody has.
         let is_nobody = row.is_none() && sheet.attempts.is_empty();
         Ok((!is_nobody && before.as_ref() != Some(&sheet)).then_some((before, sheet, identity)))

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster::keys::cluster_key::ClusterKey;
 use exams::{
-    edition::{ClosedSitting, Edition, FORMAT, Manifest},
+    edition::{ClosedSitting, Edition, Manifest},
     sheet::{Salts, Sheet},
     tree::{self, Proof},
 };
@@ -116,8 +116,10 @@ impl Sheets {
         let key = self.cluster_key.board_key();
         let manifest = self.centre.read(|state| {
             let named = state.exam(exam)?;
+            let (format, undelivered) = state.edition_format(exam, edition.number);
             Some(Manifest {
-                format: FORMAT,
+                format,
+                undelivered: undelivered.to_vec(),
                 exam: named.name.clone(),
                 title: named.settings.title.clone(),
                 board: named.settings.board.clone(),

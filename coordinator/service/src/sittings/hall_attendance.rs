@@ -14,9 +14,11 @@ use protocol::{
 };
 use state::State;
 
-use super::hall_reports::HallTally;
+use super::hall_reports;
 use crate::{
-    Caller, Handler, Service, ServiceError, blocking, progress,
+    Caller, Handler, Service, ServiceError, blocking,
+    census::Census,
+    progress,
     query::{
         CANDIDATES_AT_ONCE, district_name,
         halls::{Corrections, door},
@@ -112,7 +114,18 @@ async fn attendees(
 ) -> Result<(SittingId, Vec<Attendee>, Corrections), ServiceError> {
     let (scope, now) = (caller.scope(Permission::Candidates), service.now());
     let original = service.centre.read(|state| state.original_of(sitting).cloned())?;
-    let mut tally = service.centre.read(|state| HallTally::new(state, original.id));
+    let census = Census::of(service, &original).await?;
+    let (halls, corrections) = (
+        census.halls(service, &original).await?,
+        service.centre.read(|state| Corrections::of(state, original.id)),
+    );
+    let halls = service
+        .centre
+        .read(|state| hall_reports::corrected(state, &halls, &corrections));
+    let marking = halls
+        .iter()
+        .filter(|roll| hall_reports::takes_attendance(roll, &census.stages));
+    let in_marking_halls: state::RoaringBitmap = marking.flat_map(|roll| &roll.candidates).collect();
     let (mut found, mut districts) = (Vec::new(), BTreeMap::new());
     progress::visit(service, &original, |state, sitter| {
         if !scope.sees(sitter.district) {
@@ -139,16 +152,15 @@ async fn attendees(
             district: sitter.district,
             is_present: sitter.is_present,
             time,
-            door: None,
+            door: DoorCase::of(sitter.is_present, progress, || {
+                in_marking_halls.contains(sitter.id.0)
+            })
+            .map(door),
         };
-        found.push((one, progress, tally.count(state, &sitter)));
+        found.push(one);
     })
     .await?;
-    let judged = found.into_iter().map(|(one, progress, hall)| Attendee {
-        door: DoorCase::of(one.is_present, progress, || tally.takes_attendance(hall)).map(door),
-        ..one
-    });
-    Ok((original.id, judged.collect(), tally.corrections))
+    Ok((original.id, found, corrections))
 }
 
 /// In the order of [`COLUMNS`].

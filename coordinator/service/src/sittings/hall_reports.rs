@@ -1,103 +1,68 @@
-//! Attendance and readiness by hall. It is counted on each tick, in the one walk over a sitting's candidates.
+//! Attendance and readiness by hall, counted from each hall's set of candidates.
 
 use std::collections::BTreeMap;
 
 use ops_api::operations::halls::HallReport;
-use protocol::{
-    hall::{DoorCase, Hall, HallId, Progress},
-    ids::{DistrictId, SittingId},
-};
-use state::State;
+use protocol::ids::{CandidateId, DistrictId, SittingId};
+use state::{HallRoll, RoaringBitmap, Stages, State};
 
-use crate::{
-    progress::Sitter,
-    query::{district_name, halls::Corrections},
-};
+use crate::query::{district_name, halls::Corrections};
 
-/// Counts each candidate in the hall that they were moved to, if they were.
-pub(super) struct HallTally {
-    pub(super) corrections: Corrections,
-    /// In the order of their first candidates.
-    halls: Vec<((DistrictId, HallId), HallReport)>,
-    places: BTreeMap<(DistrictId, HallId), usize>,
-    /// The same by the index in [`Sitter::hall`], which spares a hash for each candidate.
-    by_index: Vec<Option<usize>>,
+/// The halls with everybody in the one that they were moved to at the door.
+pub(super) fn corrected(state: &State, halls: &[HallRoll], corrections: &Corrections) -> Vec<HallRoll> {
+    let corrected: RoaringBitmap = corrections.candidates().map(|id| id.0).collect();
+    let mut moved = BTreeMap::<_, RoaringBitmap>::new();
+    for roll in halls {
+        *moved.entry((roll.district, roll.hall.clone())).or_default() |= &roll.candidates - &corrected;
+        for id in &roll.candidates & &corrected {
+            let (seat, _) = corrections.apply(state, CandidateId(id), roll.district);
+            moved.entry((roll.district, seat.hall)).or_default().insert(id);
+        }
+    }
+    HallRoll::sorted(moved)
 }
 
-impl HallTally {
-    pub(super) fn new(state: &State, original: SittingId) -> Self {
-        Self {
-            corrections: Corrections::of(state, original),
-            halls: Vec::new(),
-            places: BTreeMap::new(),
-            by_index: Vec::new(),
-        }
-    }
+/// Whether anybody in a hall has a mark.
+pub(super) fn takes_attendance(roll: &HallRoll, stages: &Stages) -> bool {
+    !roll.candidates.is_disjoint(&stages.present) || !roll.candidates.is_disjoint(&stages.absent)
+}
 
-    /// Gives what stands for their hall in [`Self::takes_attendance`].
-    pub(super) fn count(&mut self, state: &State, sitter: &Sitter<'_>) -> usize {
-        let (index, hall) = sitter.hall;
-        let place = if self.corrections.has(sitter.id) {
-            let (seat, _) = self.corrections.apply(state, sitter.id, sitter.district);
-            self.place(sitter.district, &seat.hall)
-        } else {
-            self.by_index.resize(self.by_index.len().max(index + 1), None);
-            let place = self.by_index[index].unwrap_or_else(|| self.place(sitter.district, hall));
-            *self.by_index[index].insert(place)
-        };
-        let report = &mut self.halls[place].1;
-        let progress = if sitter.begun.is_some() {
-            Progress::Begun
-        } else {
-            Progress::Waiting
-        };
-        let door = DoorCase::of(sitter.is_present, progress, || true);
-        report.begun_unmarked += u32::from(door == Some(DoorCase::BegunUnmarked));
-        match sitter.is_present {
-            Some(true) => report.present += 1,
-            Some(false) if door.is_some() => report.begun_absent += 1,
-            Some(false) => report.absent += 1,
-            None => report.not_marked += 1,
-        }
-        place
-    }
-
-    fn place(&mut self, district: DistrictId, hall: &Hall) -> usize {
-        *self
-            .places
-            .entry((district, hall.id()))
-            .or_insert_with_key(|key| {
-                let report = HallReport {
-                    name: hall.to_string(),
-                    ..HallReport::default()
-                };
-                self.halls.push((*key, report));
-                self.halls.len() - 1
-            })
-    }
-
-    /// Whether anybody in that hall has a mark. Ask when all are counted.
-    pub(super) fn takes_attendance(&self, place: usize) -> bool {
-        has_marks(&self.halls[place].1)
-    }
-
-    /// By district's name.
-    pub(super) fn finish(self, state: &State, original: SittingId) -> BTreeMap<String, Vec<HallReport>> {
-        let (ready, mut districts) = (state.ready_halls(original), BTreeMap::<_, Vec<_>>::new());
-        for (key, mut report) in self.halls {
-            report.ready = ready.get(&key).map(|(at, by)| (at.0, by.clone()));
-            if !has_marks(&report) {
-                report.begun_unmarked = 0;
-            }
-            districts
-                .entry(district_name(state, key.0))
-                .or_default()
-                .push(report);
-        }
-        districts
+/// The counts of a hall, still without its readiness.
+pub(super) fn count(roll: &HallRoll, stages: &Stages) -> HallReport {
+    let (all, absent) = (&roll.candidates, &roll.candidates & &stages.absent);
+    let unmarked = all - &stages.present - &absent;
+    let begun_absent = absent.intersection_len(&stages.begun);
+    let begun_unmarked = if takes_attendance(roll, stages) {
+        unmarked.intersection_len(&stages.begun)
+    } else {
+        0
+    };
+    HallReport {
+        name: roll.hall.to_string(),
+        present: all.intersection_len(&stages.present) as u32,
+        absent: (absent.len() - begun_absent) as u32,
+        not_marked: unmarked.len() as u32,
+        begun_absent: begun_absent as u32,
+        begun_unmarked: begun_unmarked as u32,
+        ..HallReport::default()
     }
 }
 
-fn has_marks(report: &HallReport) -> bool {
-    report.present + report.absent + report.begun_absent > 0
+/// Adds who reported each hall ready, and groups the halls by their district's name.
+pub(super) fn by_district<'a>(
+    state: &State,
+    original: SittingId,
+    halls: impl Iterator<Item = (&'a HallRoll, HallReport)>,
+) -> BTreeMap<String, Vec<HallReport>> {
+    let (ready, mut districts) = (state.ready_halls(original), BTreeMap::<DistrictId, Vec<_>>::new());
+    for (roll, mut report) in halls {
+        report.ready = ready
+            .get(&(roll.district, roll.hall.id()))
+            .map(|(at, by)| (at.0, by.clone()));
+        districts.entry(roll.district).or_default().push(report);
+    }
+    let named = districts
+        .into_iter()
+        .map(|(id, halls)| (district_name(state, id), halls));
+    named.collect()
 }

@@ -18,15 +18,18 @@ use protocol::{
     site::Site,
     sitting::Sitting,
 };
-use state::{Act, State, Terms};
+use state::{Act, HallRoll, State, Terms};
 
-use super::hall_reports::HallTally;
+use super::hall_reports;
 use crate::{
     Caller, Handler, Service, ServiceError,
     caller::Scope,
+    census::Census,
+    deliveries,
     lookup::unknown_sitting,
     progress::{self, Sitter},
-    query,
+    query::{self, halls::Corrections},
+    status,
 };
 
 type Amendments = BTreeMap<Site, Amendment>;
@@ -48,28 +51,41 @@ impl Handler for GetSitting {
         let original = service
             .centre
             .read(|state| state.original_of(self.sitting).cloned())?;
-        detail(&service, &original, &scope, |_, _| ()).await
+        let amendments = amendments(&service, &original, &scope);
+        let Places {
+            districts, venues, ..
+        } = places(&service, &original, &amendments).await?;
+        detail(&service, (&original, &amendments), &scope, [districts, venues]).await
     }
 }
 
-/// `observe` sees each candidate, which spares a caller a second walk.
-async fn detail(
-    service: &Service,
-    original: &Sitting,
-    scope: &Scope,
-    observe: impl FnMut(&State, &Sitter<'_>),
-) -> Result<SittingDetail, ServiceError> {
-    let amendments: Amendments = service.centre.read(|state| {
+/// Each district that the caller sees, and each venue there that has changes of its own.
+fn amendments(service: &Service, original: &Sitting, scope: &Scope) -> Amendments {
+    service.centre.read(|state| {
         let seen = state
             .district_terms(original)
             .chain(state.venue_terms(original))
             .filter(|terms| scope.sees(terms.district));
         seen.map(|terms| (terms.site, terms.amendment.clone())).collect()
-    });
-    let Places {
-        districts, venues, ..
-    } = places(service, original, &amendments, observe).await?;
-    let notices = notices(service, original, &amendments).await?;
+    })
+}
+
+async fn detail(
+    service: &Service,
+    (original, amendments): (&Sitting, &Amendments),
+    scope: &Scope,
+    [districts, venues]: [Vec<DistrictState>; 2],
+) -> Result<SittingDetail, ServiceError> {
+    let now = service.now();
+    let is_delivered = service
+        .centre
+        .read(|state| deliveries::ended(state, original, now).is_empty());
+    let sessions = if is_delivered {
+        deliveries::Sessions::new()
+    } else {
+        status::all_sessions(service).await
+    };
+    let notices = notices(service, original, amendments).await?;
     service.centre.read(|state| {
         let row = query::sittings(state, |id| scope.sees(id))
             .into_iter()
@@ -79,7 +95,10 @@ async fn detail(
             .find_map(|terms| terms.named)
             .into_iter()
             .flatten();
+        let mut shortfalls = deliveries::ended(state, original, now);
+        shortfalls.retain(|one| scope.sees(one.terms.district));
         Ok(SittingDetail {
+            outstanding: deliveries::rows(state, &shortfalls, &sessions, now),
             sitting: row.ok_or_else(|| unknown_sitting(original.id))?,
             districts,
             venues,
@@ -141,7 +160,13 @@ impl Handler for GetProgress {
                 .venues
                 .iter()
                 .filter(|row| sitting.districts.contains(&row.terms.district));
+            let outstanding = whole
+                .detail
+                .outstanding
+                .iter()
+                .filter(|site| sitting.districts.contains(&site.district));
             let detail = SittingDetail {
+                outstanding: outstanding.cloned().collect(),
                 venues: venues.cloned().collect(),
                 sitting,
                 districts,
@@ -158,98 +183,139 @@ impl Handler for GetProgress {
     }
 }
 
-/// The sitting in all its districts.
+/// The sitting in all its districts. Unless it has notices, this reads no attempt, so its deadlines are those that nodes have recorded.
 async fn course(service: &Service, original: &Sitting) -> Result<Progress, ServiceError> {
-    let mut minutes: BTreeMap<DistrictId, BTreeMap<i64, [u32; 2]>> = BTreeMap::new();
-    let mut halls = service.centre.read(|state| HallTally::new(state, original.id));
-    let detail = detail(service, original, &Scope::default(), |state, sitter| {
-        halls.count(state, sitter);
-        let Some(reached) = sitter.milestones else { return };
-        let times = [reached.started, reached.handed_in];
-        for (column, at) in times.into_iter().flatten().enumerate() {
-            minutes
-                .entry(sitter.district)
-                .or_default()
-                .entry(at.0 - at.0 % 60_000)
-                .or_default()[column] += 1;
-        }
-    })
-    .await?;
+    let (scope, now) = (Scope::default(), service.now());
+    let (amendments, census) = (
+        amendments(service, original, &scope),
+        Census::of(service, original).await?,
+    );
+    let halls = census.halls(service, original).await?;
+    let mut rows = counted_rows(service, (original, &amendments), (&census, &halls));
     let minutes = service.centre.read(|state| {
-        minutes
+        let mut minutes = BTreeMap::<DistrictId, BTreeMap<i64, [u32; 2]>>::new();
+        for (node, tally) in state.node_tallies(original.id) {
+            let Some(site) = state.site_of_node(node) else {
+                continue;
+            };
+            for ends in tally.deadlines_after(now).into_iter().flatten() {
+                add_deadline(&mut rows, site, ends.0);
+            }
+            for (minute, [began, handed_in]) in &tally.minutes {
+                let sum = minutes
+                    .entry(site.district)
+                    .or_default()
+                    .entry(*minute)
+                    .or_default();
+                *sum = [sum[0] + began, sum[1] + handed_in];
+            }
+        }
+        let named = minutes
             .into_iter()
-            .map(|(id, counts)| (query::district_name(state, id), counts))
-            .collect()
+            .map(|(id, counts)| (query::district_name(state, id), counts));
+        named.collect()
     });
-    let halls = service.centre.read(|state| halls.finish(state, original.id));
+    let halls = service
+        .centre
+        .read(|state| hall_reports::corrected(state, &halls, &Corrections::of(state, original.id)));
+    let reports: Vec<_> = halls
+        .iter()
+        .map(|roll| hall_reports::count(roll, &census.stages))
+        .collect();
     Ok(Progress {
-        detail,
+        detail: detail(service, (original, &amendments), &scope, split(rows)).await?,
         minutes,
-        halls,
+        halls: service
+            .centre
+            .read(|state| hall_reports::by_district(state, original.id, halls.iter().zip(reports))),
     })
 }
 
-/// The sites as they are under these amendments. A district's counts include all its venues.
+/// A site and, for a venue, its district, whose counts include all its venues.
+fn with_district(site: Site) -> impl Iterator<Item = Site> {
+    std::iter::once(site).chain(site.venue.map(|_| site.of_district()))
+}
+
+fn add_deadline(rows: &mut BTreeMap<Site, DistrictState>, site: Site, ends: i64) {
+    for site in with_district(site) {
+        if let Some(row) = rows.get_mut(&site) {
+            row.first_deadline = Some(row.first_deadline.map_or(ends, |first| first.min(ends)));
+            row.last_deadline = row.last_deadline.max(Some(ends));
+        }
+    }
+}
+
+/// The sites as they are under these amendments, still without deadlines.
+fn counted_rows(
+    service: &Service,
+    (original, amendments): (&Sitting, &Amendments),
+    (census, halls): (&Census, &[HallRoll]),
+) -> BTreeMap<Site, DistrictState> {
+    let mut rows: BTreeMap<_, _> = service.centre.read(|state| {
+        let row = |(site, amendment): (&Site, &Amendment)| {
+            let terms = Terms {
+                amendment,
+                ..state.terms(original, *site)
+            };
+            (*site, nobody_yet(state, &terms))
+        };
+        amendments.iter().map(row).collect()
+    });
+    for roll in halls {
+        let counts = census.count(&roll.candidates);
+        for site in with_district(progress::site_of(original, roll)) {
+            rows.entry(site).and_modify(|row| row.counts += counts);
+        }
+    }
+    rows
+}
+
+/// The districts, and the venues by district and name.
+fn split(rows: BTreeMap<Site, DistrictState>) -> [Vec<DistrictState>; 2] {
+    let (mut venues, districts): (Vec<_>, Vec<_>) =
+        rows.into_values().partition(|row| row.terms.venue.is_some());
+    venues.sort_by_cached_key(|row| (row.terms.district.clone(), row.terms.venue.clone()));
+    [districts, venues]
+}
+
+/// The sites as they are under these amendments. The deadlines that follow from those take a walk over the attempts.
 pub(crate) async fn places(
     service: &Service,
     original: &Sitting,
     amendments: &Amendments,
-    mut observe: impl FnMut(&State, &Sitter<'_>),
 ) -> Result<Places, ServiceError> {
-    let (mut rows, times) = service.centre.read(|state| {
-        let row = |(site, amendment): (&Site, &Amendment)| {
-            (
-                *site,
-                nobody_yet(
-                    state,
-                    &Terms {
-                        amendment,
-                        ..state.terms(original, *site)
-                    },
-                ),
-            )
-        };
+    let times: BTreeMap<_, _> = service.centre.read(|state| {
         let held = state
             .venue_terms(original)
             .map(|terms| (terms.site, terms.amendment));
         let all = held.chain(amendments.iter().map(|(site, amendment)| (*site, amendment)));
-        let times: BTreeMap<_, _> = all
-            .map(|(site, amendment)| (site, (amendment.time, amendment.apply(original))))
-            .collect();
-        (amendments.iter().map(row).collect::<BTreeMap<_, _>>(), times)
+        all.map(|(site, amendment)| (site, (amendment.time, amendment.apply(original))))
+            .collect()
     });
-    let (now, mut begun, mut finished) = (service.now(), 0, 0);
+    let (now, mut deadlines) = (service.now(), Vec::new());
     progress::visit(service, original, |state, sitter| {
-        let sites = [
-            Some(sitter.site),
-            sitter.site.venue.map(|_| sitter.site.of_district()),
-        ]
-        .map(|site| site.filter(|site| times.contains_key(site)));
-        if !sites.iter().flatten().any(|site| rows.contains_key(site)) {
-            return;
-        }
-        observe(state, &sitter);
-        let own = sites.iter().flatten().find_map(|site| times.get(site));
-        let ends = own.and_then(|(time, amended)| deadline(state, &sitter, (*time, amended), now));
-        begun += u64::from(sitter.begun.is_some());
-        finished += u64::from(sitter.begun.is_some() && ends.is_none());
-        for site in sites.iter().flatten() {
-            let Some(row) = rows.get_mut(site) else { continue };
-            query::count(&mut row.counts, sitter.milestones);
-            row.counts.waiting += u64::from(sitter.is_waiting);
-            row.first_deadline = row.first_deadline.into_iter().chain(ends).min();
-            row.last_deadline = row.last_deadline.max(ends);
+        if sitter.begun.is_some() && with_district(sitter.site).any(|site| amendments.contains_key(&site)) {
+            let own = with_district(sitter.site).find_map(|site| times.get(&site));
+            let ends = own.and_then(|(time, amended)| deadline(state, &sitter, (*time, amended), now));
+            deadlines.push((sitter.site, ends));
         }
     })
     .await?;
-    let (mut venues, districts): (Vec<_>, Vec<_>) =
-        rows.into_values().partition(|row| row.terms.venue.is_some());
-    venues.sort_by_cached_key(|row| (row.terms.district.clone(), row.terms.venue.clone()));
+    let census = Census::of(service, original).await?;
+    let halls = census.halls(service, original).await?;
+    let mut rows = counted_rows(service, (original, amendments), (&census, &halls));
+    for (site, ends) in deadlines
+        .iter()
+        .filter_map(|(site, ends)| Some((*site, (*ends)?)))
+    {
+        add_deadline(&mut rows, site, ends);
+    }
+    let [districts, venues] = split(rows);
     Ok(Places {
         districts,
         venues,
-        begun,
-        finished,
+        begun: deadlines.len() as u64,
+        finished: deadlines.iter().filter(|(_, ends)| ends.is_none()).count() as u64,
     })
 }
 

@@ -10,22 +10,15 @@ use std::{collections::BTreeMap, sync::PoisonError};
 use cluster::sessions::NodeSession;
 use ops_api::{Alarm, AlarmKind, CandidateCounts, SittingAttendance, SittingCounts};
 use protocol::{
-    amendment::Replacement,
-    ids::{CandidateId, DistrictId, NodeId, SittingId},
+    ids::{DistrictId, NodeId, SittingId},
     site::Site,
     sitting::Sitting,
     time::Instant,
 };
-use state::{Milestones, State, Terms};
+use state::{RoaringBitmap, State, Terms};
 
-use super::sites::{SiteSitting, SiteStatus, counted_sittings, seconds_before};
-use crate::{
-    Service, ServiceError,
-    query::{self, RosterIndex},
-};
-
-/// About a millisecond under the state's lock.
-const COUNTED_AT_ONCE: usize = 10_000;
+use super::sites::{SiteSitting, SiteStatus, is_counted, seconds_before};
+use crate::{Service, ServiceError, census::Census, deliveries, query};
 
 /// So long after its opening somebody has begun, in every hall.
 const BEGUN_WITHIN_MS: i64 = 10 * 60_000;
@@ -60,134 +53,73 @@ struct Hall {
     counts: SittingCounts,
 }
 
-/// Those of one group of the roster's index in one sitting.
-struct Part {
-    key: (SittingId, Site),
-    is_resit: bool,
-    is_removed: bool,
-    hall: Hall,
+/// The people of one district, over all sittings that are counted.
+#[derive(Default)]
+struct People {
+    signed_in: RoaringBitmap,
+    open: RoaringBitmap,
+    handed_in: RoaringBitmap,
 }
 
 impl Attendance {
-    /// Goes through the candidates in pieces, so that applying never waits long.
+    /// Reads only sets of numbers, and counts them outside the state's lock.
     pub(super) async fn of(service: &Service) -> Result<Self, ServiceError> {
         let now = service.now();
-        let sittings: Vec<Sitting> = service
-            .centre
-            .read(|state| counted_sittings(state, now).cloned().collect());
-        let counted: Vec<_> = sittings.iter().map(|one| one.id).collect();
-        let (ids, version) = service.candidates_of(&counted);
-        let indexed = async {
-            let (mut index, lists) = (
-                RosterIndex::default(),
-                sittings.iter().map(Sitting::exam).collect(),
-            );
-            for piece in ids.chunks(query::CANDIDATES_AT_ONCE) {
-                service.centre.read(|state| index.extend(state, &lists, piece));
-                tokio::task::yield_now().await;
-            }
-            Ok(index)
-        };
-        let roster = service.caches.roster.get(counted, version, indexed).await?;
-        let mut attendance = Self::default();
-        for (district, people) in service.centre.read(State::people_by_district) {
-            attendance.districts.entry(district).or_default().registered = people;
-        }
-        let mut parts = Vec::new();
-        for group in &roster.groups {
-            parts.push(service.centre.read(|state| {
-                let all = group.iter().flat_map(|listed| {
-                    sittings
-                        .iter()
-                        .map(move |one| (state.terms(one, listed.site), listed))
-                });
-                all.filter(|(terms, listed)| terms.takes_place() && terms.admits(listed.group.borrowed()))
-                    .map(|(terms, listed)| Part::new(&terms, listed.site, listed.is_removed, now))
-                    .collect::<Vec<_>>()
-            }));
-        }
-        for piece in roster.candidates.chunks(COUNTED_AT_ONCE) {
-            service
-                .centre
-                .read(|state| attendance.count(state, &roster, piece, &sittings, &mut parts));
-            tokio::task::yield_now().await;
-        }
-        for part in parts
-            .iter()
-            .flatten()
-            .filter(|part| part.hall.counts.expected > 0)
-        {
-            let hall = attendance.halls.entry(part.key);
-            hall.and_modify(|hall| hall.counts += part.hall.counts)
-                .or_insert(part.hall);
-        }
-        attendance.names = service.centre.read(|state| {
-            let names = |one: &Sitting| (one.id, (one.title.clone(), query::label(state, one)));
-            sittings.iter().map(names).collect()
+        let originals: Vec<Sitting> = service.centre.read(|state| {
+            let is_awaited = |one| {
+                deliveries::ended(state, one, now)
+                    .iter()
+                    .any(|site| site.write_off.is_none())
+            };
+            let all = state.originals();
+            all.filter(|one| is_counted(state, one, now) || is_awaited(one))
+                .cloned()
+                .collect()
         });
+        let (mut attendance, mut people) = (Self::default(), BTreeMap::<_, People>::new());
+        for original in &originals {
+            let census = Census::of(service, original).await?;
+            let rolls = service
+                .centre
+                .read(|state| state.venue_rolls(original, &census.stages.begun));
+            let halls: Vec<_> = service.centre.read(|state| {
+                let hall = |venue: &Site| {
+                    attendance.hall(state, &state.selected(original, state.serving(*venue)), now)
+                };
+                rolls.keys().map(hall).collect()
+            });
+            for ((venue, roll), hall) in rolls.iter().zip(halls) {
+                if let Some(hall) = hall.and_then(|key| attendance.halls.get_mut(&key)) {
+                    hall.counts += census.count(roll);
+                }
+                let (of_district, stages) = (people.entry(venue.district).or_default(), &census.stages);
+                let (begun, handed_in) = (roll & &stages.begun, roll & &stages.handed_in);
+                of_district.signed_in |= (roll & &stages.signed_in) | &begun;
+                of_district.open |= begun - &handed_in;
+                of_district.handed_in |= handed_in;
+            }
+        }
+        attendance.districts = service.centre.read(|state| by_district(state, people));
         Ok(attendance)
     }
 
-    /// Every open console waits for this, so what is the same within a group is looked up once.
-    fn count(
-        &mut self,
-        state: &State,
-        roster: &RosterIndex,
-        piece: &[(CandidateId, u32)],
-        sittings: &[Sitting],
-        parts: &mut [Vec<Part>],
-    ) {
-        let mut cursors: Vec<_> = sittings
-            .iter()
-            .map(|one| {
-                (
-                    state.original_of(one.id).map_or(one.id, |original| original.id),
-                    state.progress_from(one.id, piece[0].0),
-                )
-            })
-            .collect();
-        let mut attempts = Vec::new();
-        for &(id, index) in piece {
-            let group = &roster.groups[index as usize];
-            attempts.clear();
-            attempts.extend(
-                cursors
-                    .iter_mut()
-                    .filter_map(|(original, at)| Some((*original, at(id)?.0))),
-            );
-            let mut district = group[0].site.district;
-            for part in &mut parts[index as usize] {
-                let (sitting, site) = part.key;
-                let mut own = attempts
-                    .iter()
-                    .filter(|(original, _)| *original == sitting)
-                    .map(|(_, one)| *one);
-                let begun = own.clone().rfind(|one| one.started.is_some());
-                let named = || state.replacement(sitting).and_then(Replacement::candidates);
-                let is_meant = !part.is_resit || named().is_some_and(|named| named.contains(&id));
-                if is_meant && (!part.is_removed || begun.is_some()) {
-                    // Two exams may have them in two districts.
-                    if begun.is_some_and(|one| one.handed_in.is_none()) {
-                        district = site.district;
-                    }
-                    let counts = &mut part.hall.counts;
-                    query::count(counts, begun);
-                    counts.waiting += u64::from(begun.is_none() && own.any(|one| one.has_signed_in));
-                }
-            }
-            let any = |is_so: fn(&Milestones) -> bool| attempts.iter().any(|(_, one)| is_so(one));
-            let open = any(|one| one.started.is_some() && one.handed_in.is_none());
-            let submitted = any(|one| one.handed_in.is_some());
-            // Somebody who was removed counts only for an exam that they had begun.
-            let is_removed = group.iter().all(|listed| listed.is_removed);
-            if !is_removed || open || submitted {
-                let counts = self.districts.entry(district).or_default();
-                counts.registered += u64::from(is_removed);
-                counts.signed_in += u64::from(any(|one| one.started.is_some() || one.has_signed_in));
-                counts.open += u64::from(open);
-                counts.submitted += u64::from(submitted && !open);
-            }
+    /// Makes the entry of a site, and returns its key. `None` where the sitting does not take place.
+    fn hall(&mut self, state: &State, terms: &Terms<'_>, now: Instant) -> Option<(SittingId, Site)> {
+        let (key, planned) = ((terms.original, terms.site), terms.planned);
+        if !terms.takes_place() {
+            return None;
         }
+        let may_sit =
+            terms.opens().plus_ms(BEGUN_WITHIN_MS)..terms.ends().plus_ms(planned.duration_ms.into());
+        self.halls.entry(key).or_insert(Hall {
+            planned: planned.id,
+            opens: terms.opens(),
+            is_going_on: may_sit.contains(&now),
+            counts: SittingCounts::default(),
+        });
+        let names = self.names.entry(planned.id);
+        names.or_insert_with(|| (planned.title.clone(), query::label(state, planned)));
+        Some(key)
     }
 
     pub(super) fn by_sitting(&self) -> Vec<SittingAttendance> {
@@ -261,6 +193,33 @@ impl Attendance {
     }
 }
 
+/// Counts each person once. Two exams may have them in two districts: then the one counts in which they sit now.
+fn by_district(
+    state: &State,
+    mut people: BTreeMap<DistrictId, People>,
+) -> BTreeMap<DistrictId, CandidateCounts> {
+    let mut districts = BTreeMap::<_, CandidateCounts>::new();
+    for (district, registered) in state.people_by_district() {
+        districts.entry(district).or_default().registered = registered;
+    }
+    let mut seen = RoaringBitmap::new();
+    for one in people.values_mut() {
+        one.open -= &seen;
+        seen |= &one.open;
+    }
+    let listed = state.listed_people();
+    for (district, one) in people {
+        let (others, counts) = (one.signed_in - &seen, districts.entry(district).or_default());
+        let handed_in = one.handed_in & &others;
+        // Somebody who was removed counts only for an exam that they had begun.
+        counts.registered += one.open.difference_len(&listed) + handed_in.difference_len(&listed);
+        (counts.open, counts.submitted) = (one.open.len(), handed_in.len());
+        counts.signed_in = one.open.len() + others.len();
+        seen |= others;
+    }
+    districts
+}
+
 /// When a node made its last record, if the centre has all of them. While an earlier record shows that its halls are not quiet, that
 /// one's time is given: reading the disk for every node would take too long.
 pub(super) fn last_record_at(service: &Service, session: &NodeSession, now: Instant) -> Option<Instant> {
@@ -288,24 +247,6 @@ pub(super) fn last_record_at(service: &Service, session: &NodeSession, now: Inst
         .visit(|_, record| last = last.max(record.map(|record| record.when.at)));
     known().insert(session.node, (checkpoint.head, last?));
     last
-}
-
-impl Part {
-    fn new(terms: &Terms<'_>, site: Site, is_removed: bool, now: Instant) -> Self {
-        let may_sit =
-            terms.opens().plus_ms(BEGUN_WITHIN_MS)..terms.ends().plus_ms(terms.planned.duration_ms.into());
-        Self {
-            key: (terms.original, site),
-            is_resit: terms.named.is_some(),
-            is_removed,
-            hall: Hall {
-                planned: terms.planned.id,
-                opens: terms.opens(),
-                is_going_on: may_sit.contains(&now),
-                counts: SittingCounts::default(),
-            },
-        }
-    }
 }
 
 /// An alarm's kind, and since when it is so.

@@ -27,7 +27,10 @@ pub(super) fn fill(overview: &mut Overview, state: &State, sites: &[SiteStatus],
                 alarm.severity == Severity::Critical
                     && alarm.place.district == site.place.district
                     && alarm.place.venue.is_none()
-                    && !matches!(alarm.kind, AlarmKind::Venues { .. })
+                    && !matches!(
+                        alarm.kind,
+                        AlarmKind::Venues { .. } | AlarmKind::AnswersOutstanding { .. }
+                    )
             });
         alarms.extend(of_district(site, attendance, now).filter(|_| !is_named));
     }
@@ -107,12 +110,13 @@ fn urgency(kind: &AlarmKind) -> (u8, Reverse<u64>) {
         AlarmKind::CutBeforeStart { expected, .. } => (2, Reverse(*expected)),
         AlarmKind::CutWhileSitting { open, .. } => (3, Reverse(*open)),
         AlarmKind::DistrictNotKnown | AlarmKind::SittingNotDelivered { .. } => (4, Reverse(0)),
+        AlarmKind::AnswersOutstanding { candidates, .. } => (4, Reverse(*candidates)),
         AlarmKind::Venues { cause, venues } => {
             let rank = match cause {
                 VenueCause::CannotBegin | VenueCause::NobodyBegan | VenueCause::NoAnswers => 1,
                 VenueCause::CutBeforeRelease | VenueCause::NotDelivered => 2,
                 VenueCause::NotHeard => 3,
-                VenueCause::JoinedLate => 4,
+                VenueCause::AnswersOutstanding | VenueCause::JoinedLate => 4,
                 VenueCause::NotReady | VenueCause::OneDisk | VenueCause::Upkeep => 5,
             };
             (rank, Reverse(venues.iter().map(|one| one.candidates).sum()))

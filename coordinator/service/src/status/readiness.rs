@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster::sessions::{NodePreparation, latest_preparations, visitors::Visitors};
+use cluster::sessions::{
+    NodeCheckup, NodePreparation, latest_checkups, latest_preparations, visitors::Visitors,
+};
 use exams::Venue;
 use ops_api::{
     NodeStatus, Wan,
@@ -10,11 +12,13 @@ use ops_api::{
 };
 use papers::plural;
 use protocol::{
+    hash::Hash,
     ids::{DistrictId, NodeId},
     role::Role,
     time::Instant,
     wire::{
-        preparation::Preparation,
+        checkup::{Checkup, addresses_hash},
+        preparation::{DrillOutcome, Preparation},
         renewal::{URGENT_DAYS, days_until},
     },
 };
@@ -23,23 +27,35 @@ use state::State;
 use super::{attendance::Attendance, sites::SiteStatus};
 use crate::{Service, query::district_name};
 
-/// The latest word of each node on how it is prepared, whichever coordinator heard it.
+/// A drill shows that a site works as it was then. After so many days that says too little.
+const DRILL_COUNTS_DAYS: i64 = 30;
+
+const DAY_MS: i64 = 86_400_000;
+
+/// The latest word of each node on how it is prepared and what its doctor finds, whichever coordinator heard it.
 pub(super) struct Preparations {
     said: BTreeMap<NodeId, NodePreparation>,
+    checkups: BTreeMap<NodeId, NodeCheckup>,
     /// Whether most nodes have a certificate for browsers. Then the halls' computers will not know the cluster's own CA.
     is_web_certificate_usual: bool,
 }
 
 impl Preparations {
     pub(super) async fn of(service: &Service) -> Self {
-        let others = service.centre.preparations_at_others().await;
+        let centre = &service.centre;
+        let (others, checkups) = tokio::join!(centre.preparations_at_others(), centre.checkups_at_others());
         let said = latest_preparations(others.into_iter().chain(service.gateway.preparations()));
         let known = || said.values().filter_map(|one| one.preparation.as_ref());
         let with_one = known().filter(|one| one.web_certificate_ends.is_some()).count();
         Self {
             is_web_certificate_usual: 2 * with_one > known().count(),
             said,
+            checkups: latest_checkups(checkups.into_iter().chain(service.gateway.checkups())),
         }
+    }
+
+    fn checkup(&self, node: &NodeStatus) -> Option<&Checkup> {
+        self.checkups.get(&NodeId(node.id))?.checkup.as_ref()
     }
 
     fn of_node(&self, node: &NodeStatus) -> Option<&Preparation> {
@@ -146,10 +162,13 @@ fn missing(state: &State, site: &SiteStatus, said: &Preparations, now: Instant) 
         _ => {}
     }
     for node in &site.nodes {
-        let gaps = of_node(state, site, node, said, now).into_iter();
+        let faults = faults(site, node, said)
+            .into_iter()
+            .map(|what| (Gap::Other, what));
+        let gaps = of_node(state, site, node, said, now).into_iter().chain(faults);
         found.extend(gaps.map(|(gap, what)| (gap, format!("{} {what}", node.name))));
     }
-    found.extend(drill(site, said).map(|why| (Gap::Drill, why)));
+    found.extend(drill(site, said, addresses(state, site), now).map(|why| (Gap::Drill, why)));
     if state.are_hall_sheets_void(site.site) {
         found.push((
             Gap::HallSheets,
@@ -238,6 +257,27 @@ fn of_node(
     gaps
 }
 
+/// What is wrong with a node that has all that it needs. Each text continues the node's name.
+fn faults(site: &SiteStatus, node: &NodeStatus, said: &Preparations) -> Vec<String> {
+    let found = said.checkup(node).into_iter().flat_map(|one| &one.faults);
+    let mut faults: Vec<_> = found
+        .map(|fault| format!("has a fault: {}", fault.trim_end_matches('.')))
+        .collect();
+    // Where only one node is heard, the other's silence is the gap.
+    if node.replicated == Some(false) && site.connected().count() > 1 {
+        faults.push("has no other node that confirms its copies, so each answer would be on one disk".into());
+    }
+    faults
+}
+
+/// Where a site's nodes are reached now.
+fn addresses(state: &State, site: &SiteStatus) -> Hash {
+    addresses_hash(state.nodes_at(site.site).filter_map(|(id, row)| {
+        let contact = row.contact.as_ref()?;
+        Some((id, &*contact.link_address, &*contact.candidate_url))
+    }))
+}
+
 fn ago(seconds: f64) -> String {
     match (seconds / 60.0) as u64 {
         ..2 => "a moment ago".into(),
@@ -248,21 +288,103 @@ fn ago(seconds: f64) -> String {
 }
 
 /// Why the site's last drill does not count. Nodes that have said nothing have another gap already.
-fn drill(site: &SiteStatus, said: &Preparations) -> Option<String> {
-    let mut known = site.nodes.iter().filter_map(|node| said.of_node(node)).peekable();
+fn drill(site: &SiteStatus, said: &Preparations, addresses: Hash, now: Instant) -> Option<String> {
+    let known = site
+        .nodes
+        .iter()
+        .filter_map(|node| Some((node, said.of_node(node)?)));
+    let mut known = known.peekable();
     known.peek()?;
-    let Some(last) = known
-        .filter_map(|one| one.drill.as_ref())
-        .max_by_key(|drill| drill.at)
-    else {
+    let led = known.filter_map(|(node, one)| Some((node, one.drill.as_ref()?)));
+    let Some((leader, last)) = led.max_by_key(|(_, drill)| drill.at) else {
         return Some("no drill was held".into());
     };
+    // A node of 0.5.0 does not note where its drills were held.
+    let noted = said.checkup(leader).and_then(|one| one.drill);
+    let has_moved = noted.is_some_and(|(at, then)| at == last.at && then != addresses);
+    lapse(site, last, now).or_else(|| has_moved.then(|| "an address has changed since the last drill".into()))
+}
+
+/// Why a drill does not count, wherever it was held.
+fn lapse(site: &SiteStatus, last: &DrillOutcome, now: Instant) -> Option<String> {
     if let Some(step) = &last.failed {
         return Some(format!("the last drill failed: {step}"));
     }
-    let absent = site
-        .nodes
-        .iter()
-        .find(|node| !last.nodes.contains(&NodeId(node.id)))?;
-    Some(format!("the last drill was held without {}", absent.name))
+    let mut nodes = site.nodes.iter();
+    if let Some(absent) = nodes.find(|node| !last.nodes.contains(&NodeId(node.id))) {
+        return Some(format!("the last drill was held without {}", absent.name));
+    }
+    if last.nodes.len() > site.nodes.len() {
+        return Some("a node was removed since the last drill".into());
+    }
+    let age_ms = now.since_ms(last.at);
+    // A drill that a wrong clock dated ahead would otherwise count for longer.
+    if age_ms < -DAY_MS {
+        return Some("the last drill was held under a wrong clock".into());
+    }
+    (age_ms > DRILL_COUNTS_DAYS * DAY_MS).then(|| {
+        let days = age_ms / DAY_MS;
+        format!("the last drill was {days} days ago, and a drill counts for {DRILL_COUNTS_DAYS} days")
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const THEN: Hash = Hash([1; 32]);
+
+    fn pair() -> SiteStatus {
+        let mut site = SiteStatus::sample(&[(Wan::Connected, Some(0.0)); 2]);
+        site.nodes[1].id = 2;
+        site
+    }
+
+    /// Node 1 has led a drill with these nodes at the instant 0.
+    fn said(drilled: &[u32], checkup: Option<Checkup>) -> Preparations {
+        let (node, told, mut preparation) = (NodeId(1), Instant(0), Preparation::default());
+        let drilled = drilled.iter().copied().map(NodeId).collect();
+        preparation.drill = Some(DrillOutcome::new(told, drilled, None, true));
+        let preparation = Some(preparation);
+        Preparations {
+            said: latest_preparations([NodePreparation {
+                node,
+                told,
+                preparation,
+            }]),
+            checkups: latest_checkups([NodeCheckup { node, told, checkup }]),
+            is_web_certificate_usual: false,
+        }
+    }
+
+    #[test]
+    fn a_drill_counts_for_30_days_and_until_a_node_or_an_address_changes() {
+        let mut checkup = Checkup::default();
+        checkup.drill = Some((Instant(0), THEN));
+        let why = |drilled: &[u32], addresses, days| {
+            let said = said(drilled, Some(checkup.clone()));
+            drill(&pair(), &said, addresses, Instant(days * DAY_MS)).unwrap_or_default()
+        };
+        assert_eq!(why(&[1, 2], THEN, 30), "");
+        assert!(why(&[1, 2], THEN, 31).starts_with("the last drill was 31 days ago"));
+        assert!(why(&[1, 2], THEN, -2).contains("wrong clock"));
+        assert!(why(&[1, 2], Hash::ZERO, 0).starts_with("an address has changed"));
+        assert!(why(&[1, 3], THEN, 0).ends_with("without pune-2"));
+        assert!(why(&[1, 2, 3], THEN, 0).starts_with("a node was removed"));
+    }
+
+    #[test]
+    fn an_older_node_is_judged_by_its_health_and_the_age_of_its_drill() {
+        let (mut site, said) = (pair(), said(&[1, 2], None));
+        assert_eq!(drill(&site, &said, THEN, Instant(DAY_MS)), None);
+        assert!(drill(&site, &said, THEN, Instant(200 * DAY_MS)).is_some());
+        for (replicated, other, count) in [
+            (true, Wan::Connected, 0),
+            (false, Wan::Connected, 1),
+            (false, Wan::Cut, 0),
+        ] {
+            (site.nodes[0].replicated, site.nodes[1].wan) = (Some(replicated), other);
+            assert_eq!(faults(&site, &site.nodes[0], &said).len(), count);
+        }
+    }
 }

@@ -12,7 +12,7 @@ use protocol::{
 };
 use state::State;
 
-/// Sittings that closed before that are not counted any more: their attempts may be evicted.
+/// Sittings that closed before that are not counted any more, unless a site has yet to deliver them.
 const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
 
 /// What a sitting still lacks becomes a problem this long before it opens.
@@ -50,9 +50,14 @@ pub(super) struct SiteSitting {
 }
 
 /// Those that have not closed, or closed lately.
-pub(super) fn counted_sittings(state: &State, now: Instant) -> impl Iterator<Item = &Sitting> {
-    let all = state.sittings();
-    all.filter(move |sitting| now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS))
+pub(crate) fn counted_sittings(state: &State, now: Instant) -> impl Iterator<Item = &Sitting> {
+    state
+        .sittings()
+        .filter(move |sitting| is_counted(state, sitting, now))
+}
+
+pub(super) fn is_counted(state: &State, sitting: &Sitting, now: Instant) -> bool {
+    now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS)
 }
 
 /// Goes by sitting, so that the sittings of earlier years cost nothing for each site.

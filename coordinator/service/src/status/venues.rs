@@ -131,8 +131,11 @@ pub(super) fn group(alarms: Vec<Alarm>) -> Vec<Alarm> {
     );
     for (cause, venue, alarm) in singles {
         let district = alarm.place.district.as_ref().map(|named| named.id);
-        // One call deals with a venue, so its gravest trouble stands for the rest. These two are for other people.
-        let stands_apart = matches!(cause, Cause::JoinedLate | Cause::Upkeep);
+        // One call deals with a venue, so its gravest trouble stands for the rest. These are for other people, or about a past sitting.
+        let stands_apart = matches!(
+            cause,
+            Cause::JoinedLate | Cause::Upkeep | Cause::AnswersOutstanding
+        );
         if !stands_apart && !listed.insert((district, venue.name.clone())) {
             continue;
         }
@@ -192,6 +195,9 @@ fn single(alarm: &Alarm) -> Option<(Cause, TroubledVenue)> {
             *open,
             plural::counted(open, "was sitting", "were sitting"),
         ),
+        Kind::AnswersOutstanding { candidates, detail } => {
+            (Cause::AnswersOutstanding, *candidates, detail.clone())
+        }
         Kind::SittingNotDelivered { .. } => (Cause::NotDelivered, 0, NOT_DELIVERED.into()),
         Kind::NodeSilent { .. } => (Cause::OneDisk, 0, format!("{} is not heard", alarm.place)),
         Kind::Unreplicated { .. } => (

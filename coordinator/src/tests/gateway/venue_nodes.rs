@@ -10,7 +10,7 @@ use protocol::{
     time::Instant,
     watermark::Watermark,
     wire::{
-        centre::{FeedMessage, Open, Up},
+        centre::{BlobAnswer, FeedMessage, Open, Up},
         preparation::{DrillOutcome, Preparation},
         whereabouts::Whereabouts,
     },
@@ -190,5 +190,38 @@ async fn a_retired_sitting_is_not_called_lost_and_leaves_bundles_once_the_nodes_
     send(&mut stream, &Up::Preparation(said)).await;
     report(&mut stream, &node, Watermark::default()).await;
     assert!(!has_past().await);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_fetches_its_own_sites_bundle_without_papers_and_not_without_end() {
+    let cluster = Cluster::start().await;
+    let (_, node) = seated(&cluster).await;
+    // It is made only once the sitting's gates are there.
+    let carried = bundle(&cluster, &["--venue", "Modern College"], &node).await.1;
+    let link = cluster.link(&node.identity).await.unwrap();
+    let fetch = async || {
+        let (mut stream, mut file) = (open(&link, Open::Bundle).await, Vec::new());
+        loop {
+            match receive(&mut stream).await {
+                BlobAnswer::Chunk(chunk) => file.extend_from_slice(&chunk),
+                BlobAnswer::End => return Some(file),
+                BlobAnswer::Unknown => return None,
+            }
+        }
+    };
+    let file = fetch().await.unwrap();
+    let keys = &node.joined.credentials.as_ref().unwrap().cluster;
+    let mut reader = BundleReader::open(&file[..], keys).unwrap();
+    while reader.next_piece().unwrap().is_some() {}
+    let header = &reader.head().header;
+    assert_eq!(header.recipient_names(), ["modern-1"]);
+    assert_eq!((header.contents.candidates, header.contents.papers), (1, 0));
+    assert_eq!(header.documents as usize, carried.len());
+    let mut given = 1;
+    while fetch().await.is_some() {
+        given += 1;
+        assert!(given < 100, "there is no limit");
+    }
     cluster.stop().await;
 }

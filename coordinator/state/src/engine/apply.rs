@@ -28,7 +28,10 @@ use crate::{
 impl State {
     /// Applies a command. The same commands in the same order give the same rows and frames, on every coordinator.
     pub fn apply(&mut self, stamped: &Stamped) -> Effects {
-        let mut changes = Changes::default();
+        let mut changes = Changes {
+            at: stamped.at,
+            ..Changes::default()
+        };
         let draft = self.draft_audit_entry(stamped);
         let watch = self.watch(stamped);
         let outcome = match self.registry.initialised() {

@@ -24,6 +24,7 @@ use crate::{
     tables::{
         attempt::{Attempts, OfSitting},
         ledger::{EvictedPrefix, Folded, mark},
+        tally::Tally,
     },
 };
 
@@ -35,10 +36,22 @@ pub struct Eviction {
     pub logs: Vec<(LogId, EvictedPrefix)>,
     /// The sittings whose attempts left memory.
     pub sittings: Vec<SittingId>,
+    /// The counts of those sittings, and of the others in those logs.
+    pub tallies: Vec<EvictedTally>,
     /// Nodes' notes that belong to no candidate. They stay in memory, because a start does not read evicted frames.
     pub notes: BTreeMap<GrantId, String>,
     /// Dropping it takes a while: best done where nobody waits.
     _attempts: Vec<OfSitting>,
+}
+
+/// The counts of an evicted sitting, to be stored so that a start need not read its frames.
+#[derive(Debug, Clone, serde::Serialize, serde::Deserialize)]
+pub struct EvictedTally {
+    /// The sitting that is counted.
+    pub sitting: SittingId,
+    /// The frames that were counted, as [`State::evicted_logs`] gave them.
+    logs: Vec<(LogId, Sequence)>,
+    tally: Tally,
 }
 
 /// The attempts of one evicted sitting while they are folded from its frames again.
@@ -114,11 +127,36 @@ impl State {
             }
         }
         let attempts = evicting.iter().map(|sitting| self.attempts.evict(*sitting));
+        let attempts = attempts.collect();
+        let in_logs = logs
+            .iter()
+            .flat_map(|(_, prefix)| prefix.answered.keys().copied());
+        let counted: BTreeSet<SittingId> = in_logs.chain(evicting.iter().copied()).collect();
         Eviction {
+            tallies: counted
+                .into_iter()
+                .filter_map(|id| self.evicted_tally(id))
+                .collect(),
             logs,
-            _attempts: attempts.collect(),
+            _attempts: attempts,
             sittings: evicting.into_iter().collect(),
             notes: self.notes().clone(),
+        }
+    }
+
+    fn evicted_tally(&self, sitting: SittingId) -> Option<EvictedTally> {
+        let tally = self.attempts.derived.tallies.get(&sitting)?;
+        (!tally.is_stale && self.attempts.of(sitting).is_none()).then(|| EvictedTally {
+            sitting,
+            logs: self.evicted_logs(sitting),
+            tally: tally.clone(),
+        })
+    }
+
+    /// After all logs are restored: takes a stored tally back, unless other frames are evicted now than it has counted.
+    pub fn resume_tally(&mut self, stored: EvictedTally) {
+        if self.attempts.is_evicted(stored.sitting) && self.evicted_logs(stored.sitting) == stored.logs {
+            self.attempts.resume_tally(stored.sitting, stored.tally);
         }
     }
 
@@ -134,7 +172,7 @@ impl State {
     /// Puts back the attempts of an evicted sitting, folded from all frames that [`Self::evicted_logs`] names.
     pub fn load_attempts(&mut self, reloaded: ReloadedAttempts) {
         let ReloadedAttempts { sitting, attempts } = reloaded;
-        self.attempts.load(sitting, attempts.into_sitting(sitting));
+        self.attempts.load(sitting, attempts);
     }
 
     /// After [`Self::restore`]: marks a log's prefix as evicted, so that it is not refolded.

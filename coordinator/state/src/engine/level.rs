@@ -6,8 +6,8 @@ use crate::{model::command::Command, state::State};
 
 /// The level of this program. A cluster that never finished an upgrade may be at level 0.
 ///
-/// Level 9 is released with 0.5.0, so the next new command takes level 10.
-pub const LEVEL: u16 = 9;
+/// Level 9 is released with 0.5.0. Level 10 is not released yet, so new commands share it.
+pub const LEVEL: u16 = 10;
 
 impl State {
     /// The level that all coordinators of this cluster have.
@@ -48,6 +48,11 @@ impl State {
     /// Whether all coordinators know exams and venues.
     pub fn has_exams(&self) -> bool {
         self.level() >= 9
+    }
+
+    /// Whether all coordinators track each site's deliveries and each attempt's place, and write editions and publications in format 2.
+    pub fn tracks_deliveries(&self) -> bool {
+        self.level() >= 10
     }
 }
 

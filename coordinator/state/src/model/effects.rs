@@ -116,6 +116,8 @@ pub struct Delivery {
 /// Collects changes while a command is applied; a key written twice keeps its last value.
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
+    /// The time of the command that makes them.
+    pub(crate) at: protocol::time::Instant,
     pub(crate) rows: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     pub(crate) frames: Vec<Frame>,
     pub(crate) alarms: Vec<Alarm>,

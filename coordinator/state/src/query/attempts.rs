@@ -13,8 +13,9 @@ use protocol::{
 use crate::{
     state::State,
     tables::{
-        attempt::{Milestones, OfSitting, PackedAttempt},
+        attempt::{OfSitting, PackedAttempt},
         decisions::{Decisions, ReviewDecision},
+        milestones::Milestones,
     },
 };
 
@@ -96,7 +97,9 @@ impl State {
             .reserves_of(original)
             .map(|reserve| reserve.id)
             .chain([original]);
-        papers.filter_map(|one| self.attempts.merged.0.get(&one)).sum()
+        papers
+            .filter_map(|one| self.attempts.derived.merged.get(&one))
+            .sum()
     }
 
     /// The cheapest way to learn how far an attempt is.
@@ -110,12 +113,19 @@ impl State {
     /// When and by whom each hall was last reported ready for a sitting.
     pub fn ready_halls(&self, original: SittingId) -> BTreeMap<(DistrictId, HallId), &(Instant, String)> {
         let mut halls = BTreeMap::new();
-        for ((node, hall), report) in self
+        let loaded = self
             .attempts
             .get(hall_key(original))
             .into_iter()
-            .flat_map(PackedAttempt::ready)
-        {
+            .flat_map(PackedAttempt::ready);
+        let evicted = self
+            .attempts
+            .derived
+            .tallies
+            .get(&original)
+            .into_iter()
+            .flat_map(|tally| &tally.ready);
+        for ((node, hall), report) in loaded.chain(evicted) {
             let Some(node) = self.node(*node) else { continue };
             let last = halls.entry((node.district, *hall)).or_insert(report);
             *last = report.max(*last);

@@ -124,6 +124,12 @@ impl State {
         self.registry.known_sitting(self.registry.original_of(sitting))
     }
 
+    /// All sittings but the reserves.
+    pub fn originals(&self) -> impl Iterator<Item = &Sitting> {
+        self.sittings()
+            .filter(|one| self.registry.original_of(one.id) == one.id)
+    }
+
     /// The reserves of a sitting, the oldest first.
     pub fn reserves_of(&self, original: SittingId) -> impl Iterator<Item = &Sitting> {
         self.registry.reserves_of(original)

@@ -66,6 +66,7 @@ tables! {
         /// The node of the first start that arrived.
         starts: PagedTable<Attempt, NodeId> = PagedTable::new(133_u8),
         second_starts: Table<Attempt, starts::SecondStart> = Table::new(134_u8),
+        starts_elsewhere: Table<Attempt, starts::StartElsewhere> = Table::new(143_u8),
     }
 }
 
@@ -95,12 +96,14 @@ pub enum Kind {
     Speed = 9,
     /// An invigilator allowed a computer without the lock that the exam needs.
     Unlocked = 10,
+    /// An attempt was begun at another site than the one at which the candidate was registered then.
+    SatElsewhere = 11,
 }
 
 /// What an invigilator wrote, or the screening.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
-    /// Never [`Kind::NotBegun`] or [`Kind::SatTwice`].
+    /// Never [`Kind::NotBegun`], [`Kind::SatTwice`] or [`Kind::SatElsewhere`].
     pub kind: Kind,
     /// In district time.
     pub at: Instant,
@@ -198,6 +201,7 @@ impl State {
             .filter_map(|((place, number), row)| row.case(CaseId::of_incident(*place, *number)))
             .collect();
         all.extend(self.sat_twice_cases(id));
+        all.extend(self.sat_elsewhere_cases(id));
         if self
             .all_terms(original)
             .any(|one| self.closed_at(original, one.site, now).is_some())
@@ -229,6 +233,7 @@ impl State {
         match id.source {
             Source::Incident(_) | Source::Lead(_) => tables.incidents.get(&id.key())?.case(id),
             Source::SatTwice(who) => self.sat_twice((id.sitting, who)).filter(|case| case.id == id),
+            Source::SatElsewhere(who) => self.sat_elsewhere((id.sitting, who)).filter(|case| case.id == id),
             Source::NotBegun(who) => {
                 let mark = tables.marks.get(&(id.sitting, who))?;
                 self.not_begun(original, who, mark, now)

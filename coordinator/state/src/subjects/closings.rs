@@ -11,7 +11,7 @@ mod golden;
 
 use bytes::Bytes;
 use exams::{
-    edition::{Edition, Heads},
+    edition::{Edition, Heads, UndeliveredSite},
     sheet::{Identity, Sheet},
 };
 use protocol::{
@@ -54,6 +54,8 @@ tables! {
         adopting: Table<SittingId, ExamId> = Table::new(86_u8),
         /// When the centre was last made from a backup, or from one coordinator's disk.
         restored: Table<(), Instant> = Table::new(91_u8),
+        /// The editions in format 2, each with the sites that had not delivered when it was approved.
+        undelivered: Table<(ExamId, Offset), Vec<UndeliveredSite>> = Table::new(150_u8),
     }
 }
 
@@ -185,6 +187,17 @@ impl State {
     /// The edition with this number.
     pub fn edition(&self, exam: ExamId, number: u32) -> Option<&EditionRow> {
         self.subjects.closings.editions.get(&(exam, Offset(number)))
+    }
+
+    /// The format in which an edition is to be written, and the sites that it signs as undelivered. Its approval has fixed both.
+    pub fn edition_format(&self, exam: ExamId, number: u32) -> (u16, &[UndeliveredSite]) {
+        let undelivered = self.subjects.closings.undelivered.get(&(exam, Offset(number)));
+        undelivered.map_or((1, &[]), |sites| (2, sites))
+    }
+
+    /// The format of the editions and publications that are approved now.
+    pub fn current_format(&self) -> u16 {
+        if self.tracks_deliveries() { 2 } else { 1 }
     }
 
     /// The editions of all exams.

@@ -156,7 +156,17 @@ impl State {
             .is_some_and(|(printed, changed)| printed < changed)
     }
 
-    /// When a venue's node joined. `None` for a district's own, and for one that a restored centre took back.
+    /// The site whose nodes serve the seats at a venue now: the venue if it has its own, and else its district.
+    pub fn serving(&self, venue: Site) -> Site {
+        self.registry.serving(venue)
+    }
+
+    /// When a node was removed.
+    pub fn left_at(&self, node: NodeId) -> Option<Instant> {
+        Some(self.registry.left.get(&node)?.at)
+    }
+
+    /// When a node joined. `None` for a district's own that joined before level 10, and for one that a restored centre took back.
     pub fn joined_at(&self, node: NodeId) -> Option<Instant> {
         let row = self.registry.sites.rows.get(&self.site_of_node(node)?)?;
         row.joined.get(&node).copied()

@@ -10,8 +10,13 @@ use protocol::{
     hall::{self, Act, HallId},
     ids::{AttemptKey, CandidateId, ItemNo, NodeId, SittingId},
     merge::{LatePolicy, MergedAttempt, PackedItems, Register},
-    record::{Event, Record, SubmittedBy},
+    record::{Event, Record},
     time::Instant,
+};
+
+use super::{
+    milestones::Milestones,
+    tally::{ReadyHalls, Tally},
 };
 
 /// All attempts that are in memory.
@@ -20,18 +25,25 @@ pub(crate) struct Attempts {
     sittings: BTreeMap<SittingId, OfSitting>,
     /// Sittings whose attempts are evicted; what is in memory of them came since.
     evicted: BTreeSet<SittingId>,
-    pub(crate) merged: MergedCounts,
+    pub(crate) derived: Derived,
 }
 
-/// How many records of each sitting this process has merged. It only tells a cache that something came, so any two are equal.
-#[derive(Debug, Clone, Eq, Default)]
-pub(crate) struct MergedCounts(pub(crate) BTreeMap<SittingId, u64>);
+/// What depends on when this process evicted and started. It is no part of the replicated state, so any two are equal.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Derived {
+    /// How many records of each sitting were merged. It only tells a cache that something came.
+    pub(crate) merged: BTreeMap<SittingId, u64>,
+    /// An evicted sitting has none if it was not stored.
+    pub(crate) tallies: BTreeMap<SittingId, Tally>,
+}
 
-impl PartialEq for MergedCounts {
+impl PartialEq for Derived {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
+
+impl Eq for Derived {}
 
 /// The attempts of one sitting, by candidate.
 pub(crate) type OfSitting = BTreeMap<CandidateId, PackedAttempt>;
@@ -49,39 +61,8 @@ pub(crate) struct PackedAttempt {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 struct Summary {
     milestones: Milestones,
-    /// Only under [`hall::hall_key`]: when and by whom halls were last reported ready. Halls of two districts may share an id, so the
-    /// reporting node is kept too.
-    ready: BTreeMap<(NodeId, HallId), (Instant, String)>,
-}
-
-/// How far an attempt is. It is kept up to date, so that counting a sitting's attempts walks none of their maps.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Milestones {
-    /// Whether a sign-in was recorded.
-    pub has_signed_in: bool,
-    /// How the hall marked them, if it did. Only an original sitting's attempt has it.
-    pub is_present: Option<bool>,
-    /// The earliest start.
-    pub started: Option<Instant>,
-    /// The time of the submission that stands.
-    pub handed_in: Option<Instant>,
-    /// `None` before the start, and once a person has handed the attempt in.
-    pub deadline: Option<Instant>,
-}
-
-impl Milestones {
-    fn of(attempt: &MergedAttempt, is_present: Option<bool>) -> Self {
-        let submitted = attempt.submission();
-        Self {
-            has_signed_in: attempt.signed_in.is_some(),
-            is_present,
-            started: attempt.started.map(|start| start.at),
-            handed_in: submitted.map(|one| one.at),
-            deadline: attempt
-                .deadline()
-                .filter(|_| submitted.is_none_or(|one| one.submission.by == SubmittedBy::Deadline)),
-        }
-    }
+    /// Only under [`hall::hall_key`].
+    ready: ReadyHalls,
 }
 
 /// How many answers were merged, by the node that acknowledged them, in the order of the nodes; one or two as a rule.
@@ -123,6 +104,7 @@ impl PackedAttempt {
         self.items.apply(&mut self.remainder, record);
         match &record.event {
             Event::Answered { .. } => return self.answers.add(node, 1),
+            Event::Started { .. } => self.summary.milestones.note_start(record.when.at, node),
             Event::Incident { id, note } => {
                 if record.attempt != hall::hall_key(record.attempt.sitting) {
                     self.read_attendance();
@@ -159,6 +141,9 @@ impl PackedAttempt {
         whole.join(other.unpack());
         self.items = PackedItems::take_from(&mut whole);
         *self.remainder = whole;
+        if let Some((at, node)) = other.milestones().started.zip(other.milestones().started_at_node) {
+            self.summary.milestones.note_start(at, node);
+        }
         self.summarise();
         self.read_attendance();
         for (key, report) in other.ready() {
@@ -170,7 +155,7 @@ impl PackedAttempt {
     }
 
     fn summarise(&mut self) {
-        self.summary.milestones = Milestones::of(&self.remainder, self.summary.milestones.is_present);
+        self.summary.milestones.update(&self.remainder);
     }
 
     /// The attempt as the merge knows it.
@@ -212,9 +197,27 @@ impl Attempts {
     /// Folds one record of a node's log in. The caller sees to it that each (log, sequence) comes once.
     pub(crate) fn apply(&mut self, node: NodeId, record: &Record) {
         let AttemptKey { sitting, candidate } = record.attempt;
-        *self.merged.0.entry(sitting).or_default() += 1;
-        let attempts = self.sittings.entry(sitting).or_default();
-        attempts.entry(candidate).or_default().apply(node, record);
+        *self.derived.merged.entry(sitting).or_default() += 1;
+        let attempt = self
+            .sittings
+            .entry(sitting)
+            .or_default()
+            .entry(candidate)
+            .or_default();
+        if matches!(record.event, Event::Answered { .. }) {
+            return attempt.apply(node, record);
+        }
+        let before = attempt.milestones();
+        attempt.apply(node, record);
+        let (after, tallies) = (attempt.milestones(), &mut self.derived.tallies);
+        if !self.evicted.contains(&sitting) {
+            tallies
+                .entry(sitting)
+                .or_default()
+                .replace(candidate, &before, &after);
+        } else if let Some(tally) = tallies.get_mut(&sitting) {
+            tally.replace_unless_evicted(candidate, &before, &after);
+        }
     }
 
     pub(crate) fn get(&self, key: AttemptKey) -> Option<&PackedAttempt> {
@@ -243,37 +246,55 @@ impl Attempts {
         self.evicted.contains(&sitting)
     }
 
-    /// Some of a sitting's records are evicted. What is in memory of others stays.
+    /// Some of a sitting's records are evicted, so its tally is incomplete. What is in memory of others stays.
     pub(crate) fn mark_evicted(&mut self, sitting: SittingId) {
         self.evicted.insert(sitting);
+        self.derived.tallies.remove(&sitting);
+    }
+
+    /// Takes the stored tally of a sitting's evicted records, and adds the attempts that are in memory.
+    pub(crate) fn resume_tally(&mut self, sitting: SittingId, mut tally: Tally) {
+        for (id, attempt) in self.of(sitting).into_iter().flatten() {
+            tally.replace_unless_evicted(*id, &Milestones::default(), &attempt.milestones());
+        }
+        self.derived.tallies.insert(sitting, tally);
     }
 
     /// From now on all of a sitting's records are evicted; gives what was in memory, which takes a while to drop.
     pub(crate) fn evict(&mut self, sitting: SittingId) -> OfSitting {
-        self.mark_evicted(sitting);
-        self.sittings.remove(&sitting).unwrap_or_default()
+        let attempts = self.sittings.remove(&sitting).unwrap_or_default();
+        if self.evicted.insert(sitting) {
+            self.derived.tallies.entry(sitting).or_default();
+        }
+        if let Some(tally) = self.derived.tallies.get_mut(&sitting) {
+            tally.evicted.extend(attempts.keys().map(|id| id.0));
+            if let Some(halls) = attempts.get(&hall::hall_key(sitting).candidate) {
+                tally.ready.extend(halls.summary.ready.clone());
+            }
+        }
+        attempts
     }
 
-    /// The attempts of one sitting alone.
-    pub(crate) fn into_sitting(mut self, sitting: SittingId) -> OfSitting {
-        self.sittings.remove(&sitting).unwrap_or_default()
-    }
-
-    /// Takes back what was evicted of a sitting, beside what came since.
-    pub(crate) fn load(&mut self, sitting: SittingId, evicted: OfSitting) {
+    /// Takes back what was evicted of a sitting, beside what came since. `reloaded` has all its evicted records.
+    pub(crate) fn load(&mut self, sitting: SittingId, mut reloaded: Self) {
         if !self.evicted.remove(&sitting) {
             return;
         }
-        let since = self.sittings.insert(sitting, evicted).unwrap_or_default();
-        let attempts = self.sittings.entry(sitting).or_default();
-        for (candidate, came) in since {
-            match attempts.entry(candidate) {
-                Entry::Vacant(none) => {
-                    none.insert(came);
+        let mut attempts = reloaded.sittings.remove(&sitting).unwrap_or_default();
+        let mut tally = reloaded.derived.tallies.remove(&sitting).unwrap_or_default();
+        for (candidate, came) in self.sittings.remove(&sitting).unwrap_or_default() {
+            let (before, after) = match attempts.entry(candidate) {
+                Entry::Vacant(none) => (Milestones::default(), none.insert(came).milestones()),
+                Entry::Occupied(mut held) => {
+                    let before = held.get().milestones();
+                    held.get_mut().join(&came);
+                    (before, held.get().milestones())
                 }
-                Entry::Occupied(mut held) => held.get_mut().join(&came),
-            }
+            };
+            tally.replace(candidate, &before, &after);
         }
+        self.sittings.insert(sitting, attempts);
+        self.derived.tallies.insert(sitting, tally);
     }
 }
 

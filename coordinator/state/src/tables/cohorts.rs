@@ -81,6 +81,11 @@ impl Cohort<'_> {
         }
     }
 
+    /// Those of `ids` who are in it.
+    pub(crate) fn among(&self, ids: &RoaringBitmap) -> RoaringBitmap {
+        self.ids & ids
+    }
+
     pub(crate) fn has(&self, id: CandidateId) -> bool {
         self.ids.contains(id.0)
     }
@@ -127,6 +132,12 @@ impl Cohorts {
     pub(crate) fn exams_at(&self, venue: Site) -> impl Iterator<Item = (ExamId, &RoaringBitmap)> {
         let all = self.venues.range((venue, ExamId(0))..=(venue, ExamId(u64::MAX)));
         all.map(|((_, exam), ids)| (*exam, ids))
+    }
+
+    /// Each venue that the seats of an exam name, with those who are seated there.
+    pub(crate) fn venues_of(&self, exam: ExamId) -> impl Iterator<Item = (Site, &RoaringBitmap)> {
+        let own = self.venues.iter().filter(move |((_, of), _)| *of == exam);
+        own.map(|((venue, _), ids)| (*venue, ids))
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = Cohort<'_>> {

@@ -1,6 +1,9 @@
 //! Venues with their own nodes: what each site's feed holds, and what follows when nodes come and go.
 
 mod changes;
+mod deliveries;
+mod places;
+mod stage;
 
 use ::exams::{Patch, Venue, VenueHall};
 use protocol::{

@@ -9,7 +9,7 @@ use protocol::{
 };
 use upkeep::{Finding, Verdict, block_on};
 
-use super::{address, local_network, names};
+use super::{address, firewall, local_network, names};
 use crate::{
     admin::Diagnostics,
     app::config::NodeSettings,
@@ -36,12 +36,10 @@ pub(super) fn findings(
     let Some(own) = &diagnostics.own else {
         return Ok(Vec::new());
     };
-    let mut findings = vec![
-        block_on(address::finding(diagnostics, own, settings))?,
-        https(diagnostics, own, settings),
-    ];
-    // The others look for this node where it is not: what they see says nothing.
+    let mut findings = block_on(reachability(diagnostics, status, settings))?;
+    let of_others = findings.split_off(1);
     let is_elsewhere = findings[0].verdict == Verdict::Fault;
+    findings.push(https(diagnostics, own, settings));
     let peers: Vec<&NodeEntry> = diagnostics.others.iter().map(|(peer, _)| peer).collect();
     if settings.names.answer && !is_elsewhere {
         findings.push(block_on(names::finding(&settings.names, own, &peers))?);
@@ -50,9 +48,7 @@ pub(super) fn findings(
         let nodes = [&[own], &peers[..]].concat();
         findings.extend(block_on(local_network::finding(&settings.names, &nodes))?);
     }
-    for (peer, seen) in diagnostics.others.iter().filter(|_| !is_elsewhere) {
-        findings.extend(other(own, peer, seen.as_ref(), status));
-    }
+    findings.extend(of_others);
     if diagnostics.others.is_empty() {
         let message =
             "There is no second node here, so each answer is on one disk at first. On the second machine:";
@@ -63,6 +59,29 @@ pub(super) fn findings(
         ));
     }
     Ok(findings)
+}
+
+/// Whether the hall and the other nodes reach this one. The finding about its address comes first.
+pub(super) async fn reachability(
+    diagnostics: &Diagnostics,
+    status: &Report,
+    settings: &NodeSettings,
+) -> Vec<Finding> {
+    let Some(own) = &diagnostics.own else {
+        return Vec::new();
+    };
+    let mut findings = vec![address::finding(diagnostics, own, settings).await];
+    // The others look for this node where it is not: what they see says nothing.
+    if findings[0].verdict == Verdict::Fault {
+        return findings;
+    }
+    for (peer, seen) in &diagnostics.others {
+        findings.extend(other(own, peer, seen.as_ref(), status));
+    }
+    if diagnostics.others.iter().all(|(_, seen)| seen.is_err()) {
+        findings.extend(firewall::finding(own, settings.http.https_address).await);
+    }
+    findings
 }
 
 fn https(diagnostics: &Diagnostics, own: &NodeEntry, settings: &NodeSettings) -> Finding {
@@ -132,21 +151,11 @@ fn other(
                 "sudo pariksha-node upgrade",
             )];
         }
-        Err(Unanswered::Silent) => {
-            let message = format!(
-                "{name} does not answer at {} (UDP), so each answer is on one disk at first. There:",
-                peer.link_address
-            );
-            return vec![Finding::warning(
-                "other node",
-                message,
-                "sudo pariksha-node doctor",
-            )];
-        }
+        Err(Unanswered::Silent) => return vec![silent(peer, status)],
     };
     let confirms = status.peers.iter().any(|one| one.id == peer.id && one.confirming);
     let mut findings = vec![match &seen.page_trouble {
-        _ if !confirms => {
+        None if !confirms => {
             let message = format!(
                 "{name} answers, but does not confirm copies: it has just started, or its disk is slow or full. There:"
             );
@@ -179,4 +188,25 @@ fn other(
         findings.push(Finding::warning("version", message, "sudo pariksha-node upgrade"));
     }
     findings
+}
+
+fn silent(peer: &NodeEntry, status: &Report) -> Finding {
+    let NodeEntry {
+        name, link_address, ..
+    } = peer;
+    let is_stranger = status
+        .peers
+        .iter()
+        .any(|one| one.id == peer.id && one.never_linked);
+    let message = if is_stranger {
+        format!(
+            "{name} does not answer at {link_address} (UDP), and this node has never had its answers. If {name} runs, let nobody begin here \
+             until they are linked. Without a line, it may need a new bundle. There:"
+        )
+    } else {
+        format!(
+            "{name} does not answer at {link_address} (UDP), so each answer is on one disk at first. There:"
+        )
+    };
+    Finding::warning("other node", message, "sudo pariksha-node doctor")
 }

@@ -1,4 +1,7 @@
 //! `log export`: asks the running node; when none answers, reads the logs of the stopped one by copies.
+//!
+//! The centre takes a file with two or more sections for all that its node had. So a whole export of a single log gets a second, empty
+//! section, and one with `--log` never does.
 
 use std::{
     fs::{File, OpenOptions},
@@ -122,8 +125,12 @@ async fn from_running(
     if logs.is_empty() {
         bail!("this node does not hold that log");
     }
-    for log in logs {
-        let url = format!("http://{address}/exports/{log}?from={}", flags.from);
+    let mut sections: Vec<_> = logs.iter().map(|log| (log, flags.from)).collect();
+    if let (None, [only]) = (flags.log, &logs[..]) {
+        sections.push((only, Sequence(u64::MAX)));
+    }
+    for (log, from) in sections {
+        let url = format!("http://{address}/exports/{log}?from={from}");
         let mut answer = refused(http.get(url).send().await?).await?;
         let mut bar = Progress::over(0, format!("exporting {log}"));
         let mut bytes = 0;
@@ -148,25 +155,37 @@ fn from_stopped(flags: &Export, file: &mut File) -> Result<(), Failure> {
     let data = flags.place.data();
     let maker = ExportSigner::load(&data.identity())?;
     let maker = maker.context("the cluster has not given its word for this node: join it anew")?;
-    let mut found = false;
+    let mut ends = Vec::new();
     for dir in logs_in(&data.0)? {
-        found |= stopped_log(flags, &maker, &dir, file)?;
+        ends.extend(stopped_log(flags, &maker, &dir, file)?);
     }
-    if !found {
-        return Err(anyhow::anyhow!("no such log lies in {}", data.0.display()).into());
+    match (flags.log, &ends[..]) {
+        (_, []) => return Err(anyhow::anyhow!("no such log lies in {}", data.0.display()).into()),
+        (None, [(log, last)]) => {
+            let now = Instant(daemon::SystemClock.wall_ms());
+            let (writer, header) = maker.begin(*log, last.next(), now).map_err(anyhow::Error::from)?;
+            file.write_all(&[header, writer.end().0].concat())?;
+        }
+        _ => {}
     }
     Ok(())
 }
 
-/// One log of a stopped node; `false` when it is not the one that is wanted.
-fn stopped_log(flags: &Export, maker: &ExportSigner, dir: &Path, file: &mut File) -> Result<bool, Failure> {
+/// Exports one log of a stopped node, and returns where it ends. `None` when it is empty, or not the one that is wanted.
+fn stopped_log(
+    flags: &Export,
+    maker: &ExportSigner,
+    dir: &Path,
+    file: &mut File,
+) -> Result<Option<(LogId, Sequence)>, Failure> {
     let mut writing: Option<ExportWriter> = None;
-    let mut fault = None;
+    let (mut fault, mut end) = (None, None);
     let now = Instant(daemon::SystemClock.wall_ms());
     let mut visit = |frame: &Frame| {
         let is_wanted = flags.log.is_none_or(|log| log == frame.log()) && frame.last() >= flags.from;
         if is_wanted && fault.is_none() {
             fault = write(maker, &mut writing, frame, now, file).err();
+            end = Some((frame.log(), frame.last()));
         }
     };
     let mut bar = Progress::over(0, format!("exporting {}", dir.display()));
@@ -192,10 +211,10 @@ fn stopped_log(flags: &Export, maker: &ExportSigner, dir: &Path, file: &mut File
         return Err(error.into());
     }
     let Some(writer) = writing else {
-        return Ok(false);
+        return Ok(None);
     };
     file.write_all(&writer.end().0)?;
-    Ok(true)
+    Ok(end)
 }
 
 fn write(
@@ -236,6 +255,7 @@ fn whole(path: &Path) -> anyhow::Result<Vec<ExportedLog>> {
             }
         }
     }
+    logs.dedup_by(|section, before| section.log == before.log);
     Ok(logs)
 }
 

@@ -1,7 +1,7 @@
 //! Passes the kept bundle on to the district's other nodes, and takes theirs. The node that has a bundle dials: the other one may have no
 //! directory yet, and so know nobody. It goes on offering until each has answered, also after a restart.
 
-use std::{collections::BTreeSet, io, sync::Arc, time::Duration};
+use std::{collections::BTreeSet, io, path::Path, sync::Arc, time::Duration};
 
 use anyhow::{Context, bail};
 use bytes::{Bytes, BytesMut};
@@ -28,7 +28,7 @@ use crate::{disk_work::disk_work, feed::Age, uplink::dial};
 const DIAL_MAX: Duration = Duration::from_secs(3);
 
 /// A transfer ends when the link has moved nothing for so long. The other node verifies the file before it answers.
-const SILENCE_MAX: Duration = Duration::from_secs(30);
+pub(super) const SILENCE_MAX: Duration = Duration::from_secs(30);
 
 /// When a node that did not answer is tried again.
 const RETRY_UNREACHED: Duration = Duration::from_secs(2);
@@ -46,7 +46,7 @@ const OFFERS_MAX: usize = 4;
 #[derive(Clone)]
 pub struct Exchange {
     bundles: Bundles,
-    node: NodeId,
+    pub(super) node: NodeId,
     endpoint: Endpoint,
     tasks: Tasks,
     offers: Arc<Semaphore>,
@@ -177,7 +177,7 @@ impl Exchange {
                 if is_served {
                     Delivery::Held
                 } else {
-                    self.offer(peer, head).await
+                    self.offer(peer, head, &self.bundles.kept_path()).await
                 }
             }
         });
@@ -190,7 +190,8 @@ impl Exchange {
         peers.into_iter().zip(deliveries).map(outcome).collect()
     }
 
-    async fn offer(&self, peer: &NodeEntry, head: &Head) -> Delivery {
+    /// Offers the bundle that lies at `path` and has this head.
+    pub(super) async fn offer(&self, peer: &NodeEntry, head: &Head, path: &Path) -> Delivery {
         let expected = Expect::Exactly(PeerName::Node(peer.id.0));
         let Ok(connection) = dial(&self.endpoint, &peer.link_address, expected, DIAL_MAX).await else {
             return Delivery::Pending;
@@ -201,7 +202,7 @@ impl Exchange {
         } else {
             let sent = connection
                 .progress()
-                .timeout(SILENCE_MAX, self.send(&connection, head))
+                .timeout(SILENCE_MAX, self.send(&connection, head, path))
                 .await;
             sent.unwrap_or_else(|silent| Err(silent.into()))
         };
@@ -220,14 +221,14 @@ impl Exchange {
         }
     }
 
-    async fn send(&self, connection: &Connection, head: &Head) -> anyhow::Result<BundleAnswer> {
+    async fn send(&self, connection: &Connection, head: &Head, path: &Path) -> anyhow::Result<BundleAnswer> {
         let mut stream = connection.open().await?;
         stream.send_message(&Open::Bundle(head.bytes.clone())).await?;
         let answer = stream.recv_message().await?.context("no answer")?;
         if answer != BundleAnswer::Wanted {
             return Ok(answer);
         }
-        let Ok(mut file) = tokio::fs::File::open(self.bundles.kept_path()).await else {
+        let Ok(mut file) = tokio::fs::File::open(path).await else {
             let why = "somebody deleted this node's copy of the bundle; import the file again";
             return Ok(BundleAnswer::Refused(why.into()));
         };

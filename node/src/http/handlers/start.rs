@@ -185,6 +185,7 @@ fn may_begin(
     key: AttemptKey,
 ) -> Result<(), Problem> {
     time_is_known(backend, key)?;
+    peers_are_known(backend, catalogue, key)?;
     other_open(backend, catalogue, candidate, key.sitting)
         .map_or(Ok(()), |other| Err(Problem::other_exam_open(other)))
 }
@@ -196,6 +197,14 @@ fn time_is_known(backend: &Backend, key: AttemptKey) -> Result<(), Problem> {
         return Err(Problem::clock_unconfirmed());
     }
     Ok(())
+}
+
+/// A new node cannot tell a first start from that of somebody who has answers at its peer, and would give them an empty paper.
+fn peers_are_known(backend: &Backend, catalogue: &Catalogue, key: AttemptKey) -> Result<(), Problem> {
+    match backend.contacts().awaited(catalogue) {
+        Some(peer) if !backend.attempts().table().has_begun(key) => Err(Problem::peer_awaited(&peer.name)),
+        Some(_) | None => Ok(()),
+    }
 }
 
 /// What the device can show at a node that has not heard of the attempt.

@@ -21,7 +21,11 @@ use crate::{
     clock::DistrictTime,
     feed::Feed,
     log::on_disk::LogsOnDisk,
-    peers::{gossip::Gossip, links::Links},
+    peers::{
+        first_contact::{Contact, FirstContacts},
+        gossip::Gossip,
+        links::Links,
+    },
     uplink::dial,
 };
 
@@ -57,11 +61,13 @@ pub struct Deps {
     pub copied: watch::Sender<Sequence>,
     /// How many peers are linked and confirming.
     pub live_peers: watch::Sender<usize>,
+    /// Told how far this node is with each peer.
+    pub contacts: FirstContacts,
 }
 
 /// Starts replication to every peer that the directory lists, now and later.
 pub fn start(settings: Settings, deps: Deps, tasks: &Tasks) -> Peers {
-    let peers = Peers::default();
+    let peers = Peers::with(deps.contacts.clone());
     let dialler = Arc::new(Dialler {
         settings,
         deps,
@@ -130,6 +136,9 @@ impl Dialler {
                 .take(PEERS_MAX)
                 .map(|entry| (entry.id, entry.link_address.clone()))
                 .collect();
+            if catalogue.district.is_some() && catalogue.node(self.deps.node).is_some() {
+                self.deps.contacts.listed(wanted.keys().copied().collect()).await;
+            }
             held.retain(|peer, link| {
                 let stays = wanted.get(peer) == Some(&link.address);
                 if !stays {
@@ -178,15 +187,24 @@ impl Dialler {
             {
                 Ok(connection) => {
                     tracing::info!(%peer, address, "linked to a peer");
+                    self.deps.contacts.change(peer, |before| match before {
+                        Contact::Silent => Contact::Untried,
+                        Contact::Untried | Contact::TurnsAway | Contact::CatchingUp => before,
+                    });
                     self.deps.links.put(peer, connection.clone());
                     self.peers.change(peer, |view| view.connected = true);
                     if self.run_on(peer, &connection, &mut disputes).await {
                         backoff.reset();
+                    } else {
+                        self.deps.contacts.change(peer, |_| Contact::TurnsAway);
                     }
                     self.peers.change(peer, |view| view.connected = false);
                     connection.close("the peer is dialled anew");
                 }
-                Err(reason) => tracing::debug!(%peer, address, reason, "no link to this peer"),
+                Err(reason) => {
+                    tracing::debug!(%peer, address, reason, "no link to this peer");
+                    self.deps.contacts.change(peer, |_| Contact::Silent);
+                }
             }
             sleep(backoff.next(rand::random())).await;
         }
@@ -307,8 +325,10 @@ impl Dialler {
         let silence = Duration::from_millis(self.settings.silence_max_ms);
         let mut puller = Puller::new(peer, self.deps.on_disk.clone(), silence);
         loop {
-            if let Err(error) = puller.ask(connection).await {
-                return error.to_string();
+            match puller.ask(connection).await {
+                Ok(true) => self.deps.contacts.caught_up(peer).await,
+                Ok(false) => self.deps.contacts.change(peer, |_| Contact::CatchingUp),
+                Err(error) => return error.to_string(),
             }
             sleep(Duration::from_millis(self.settings.ask_every_ms)).await;
         }

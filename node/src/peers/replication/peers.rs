@@ -8,6 +8,8 @@ use std::{
 use protocol::ids::{NodeId, Sequence};
 use tokio::sync::watch;
 
+use crate::peers::first_contact::FirstContacts;
+
 /// A peer, for status pages.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerView {
@@ -26,9 +28,22 @@ pub struct PeerView {
 pub struct Peers {
     views: Arc<RwLock<BTreeMap<NodeId, PeerView>>>,
     fork: watch::Sender<Option<Sequence>>,
+    contacts: FirstContacts,
 }
 
 impl Peers {
+    pub(super) fn with(contacts: FirstContacts) -> Self {
+        Self {
+            contacts,
+            ..Self::default()
+        }
+    }
+
+    /// Whether this node has ever caught up with each older peer.
+    pub fn contacts(&self) -> &FirstContacts {
+        &self.contacts
+    }
+
     /// From where on a peer holds another history of the own log, once that is sure.
     pub fn fork(&self) -> watch::Receiver<Option<Sequence>> {
         self.fork.subscribe()

@@ -40,8 +40,9 @@ impl Puller {
         }
     }
 
-    /// Asks once, and fetches what was missing the time before too: what is only under way comes by itself.
-    pub(super) async fn ask(&mut self, connection: &Connection) -> Result<(), FetchError> {
+    /// Asks once, and fetches what was missing the time before too: what is only under way comes by itself. Says whether all lies here
+    /// that the peer has, or had the time before.
+    pub(super) async fn ask(&mut self, connection: &Connection) -> Result<bool, FetchError> {
         let answer = fetch::logs(connection, &Open::Logs, self.silence).await?;
         self.record_watermarks(&answer);
         let now: BTreeMap<_, _> = answer
@@ -50,7 +51,7 @@ impl Puller {
             .map(|(log, mark)| (log, mark.sequence))
             .collect();
         let before = std::mem::replace(&mut self.before, now);
-        for (log, sequence) in before {
+        for (&log, &sequence) in &before {
             let is_pushed = log.node == self.peer || log == self.on_disk.own.reader.id();
             if !is_pushed && self.on_disk.held(&log) < sequence && self.before.contains_key(&log) {
                 let from = self.on_disk.copies.watermark(&log).sequence.next();
@@ -58,7 +59,26 @@ impl Puller {
                 self.fetch(connection, log, from).await?;
             }
         }
-        self.ask_after_removed(connection).await
+        self.ask_after_removed(connection).await?;
+        Ok(self.holds_all(&self.before) || self.holds_all(&before))
+    }
+
+    /// A peer always names its own log, so an empty list is no answer. Frames of this node's log reach a peer before this disk.
+    fn holds_all(&self, logs: &BTreeMap<LogId, Sequence>) -> bool {
+        let (own, here): (_, BTreeMap<_, _>) = (
+            self.on_disk.own.reader.id(),
+            self.on_disk.logs().into_iter().collect(),
+        );
+        let held = |log| {
+            here.get(log)
+                .copied()
+                .unwrap_or_else(|| self.on_disk.copies.watermark(log))
+                .sequence
+        };
+        !logs.is_empty()
+            && logs
+                .iter()
+                .all(|(log, sequence)| *log == own || held(log) >= *sequence)
     }
 
     /// Remembers what the peer writes and holds. Of logs that do not lie here nothing needs to be known.

@@ -103,6 +103,7 @@ fn node_with_earlier(
         gossip: gossip.clone(),
         copied,
         live_peers,
+        contacts: crate::peers::first_contact::FirstContacts::default(),
     };
     let settings = Settings {
         dial_timeout_ms: 500,

@@ -1,6 +1,6 @@
 //! A school's network `10.N.0.0/24` with its two nodes. The test's own network is its router, its hall, and its line to the centre.
 
-use std::{fs, path::Path};
+use std::{fs, ops::RangeInclusive, path::Path};
 
 use anyhow::{Context, Result};
 use node::feed::Feed;
@@ -51,64 +51,89 @@ impl School {
         venue: &str,
         machines: [&'static str; 2],
     ) -> Result<Self> {
-        let (switch, mut nodes) = (format!("v{number}-"), Vec::new());
-        for (host, name) in (11..).zip(machines) {
-            let machine = lab.machine(name).await?;
-            lab.plug(&machine, &switch, &format!("10.{number}.0.{host}/24"))
-                .await?;
-            machine
-                .sh(&format!("ip route add default via 10.{number}.0.1"))
-                .await?;
-            nodes.push(machine);
+        let mut school = Self {
+            number,
+            names: Vec::new(),
+            nodes: Vec::new(),
+        };
+        for name in machines {
+            school.add_machine(lab, name).await?;
         }
-        lab.sh(&format!("ip address add 10.{number}.0.1/24 dev {switch}"))
+        lab.sh(&format!("ip address add 10.{number}.0.1/24 dev v{number}-"))
             .await?;
         let invited = ops(cluster, &format!("node invite --district mumbai --venue {venue}")).await?;
-        let names = rows(&invited)
+        school.names = rows(&invited)
             .filter_map(|one| Some(one["node"].as_str()?.to_owned()))
             .collect();
-        let mut school = Self { number, names, nodes };
         school
             .set_up(&rows(&invited).cloned().collect::<Vec<_>>())
             .await?;
         Ok(school)
     }
 
+    /// Plugs a machine in at the next address.
+    pub(super) async fn add_machine(&mut self, lab: &Lab, name: &'static str) -> Result<()> {
+        let (number, machine) = (self.number, lab.machine(name).await?);
+        let address = format!("{}/24", self.address(self.nodes.len()));
+        lab.plug(&machine, &format!("v{number}-"), &address).await?;
+        machine
+            .sh(&format!("ip route add default via 10.{number}.0.1"))
+            .await?;
+        self.nodes.push(machine);
+        Ok(())
+    }
+
+    pub(super) fn name(&self, place: usize) -> &str {
+        &self.names[place]
+    }
+
+    pub(super) fn address(&self, place: usize) -> String {
+        format!("10.{}.0.{}", self.number, 11 + place)
+    }
+
+    pub(super) fn url(&self, place: usize) -> String {
+        format!("https://{}:8443", self.address(place))
+    }
+
+    /// Those of the first two machines.
     pub(super) fn urls(&self) -> Vec<String> {
-        [11, 12]
-            .map(|host| format!("https://10.{}.0.{host}:8443", self.number))
-            .into()
+        [0, 1].map(|place| self.url(place)).into()
+    }
+
+    /// Joins a machine with one row of `node invite`, and starts it.
+    pub(super) async fn join(&mut self, place: usize, one: &Value) -> Result<()> {
+        let (url, node) = (self.url(place), &mut self.nodes[place]);
+        let token = one["invitation"]
+            .as_str()
+            .context("an invitation")?
+            .parse::<Invitation>()?
+            .token;
+        node.says(
+            &format!("as-node join --token {token} --coordinator {CENTRE}:7400 --public-url {url}"),
+            &["exit 0"],
+        )
+        .await?;
+        let patient = PATIENT_PEERS.map(|(name, value)| {
+            format!(
+                "{} {value}",
+                name.trim_start_matches("PARIKSHA_NODE_")
+                    .replace("__", ".")
+                    .to_lowercase()
+            )
+        });
+        for setting in patient
+            .into_iter()
+            .chain(["link.follow_directory false".to_owned()])
+        {
+            node.says(&format!("as-node config set {setting}"), &["exit 0"])
+                .await?;
+        }
+        node.start("as-node").await
     }
 
     async fn set_up(&mut self, invited: &[Value]) -> Result<()> {
-        let urls = self.urls();
-        for ((node, url), one) in self.nodes.iter_mut().zip(urls).zip(invited) {
-            let token = one["invitation"]
-                .as_str()
-                .context("an invitation")?
-                .parse::<Invitation>()?
-                .token;
-            node.says(
-                &format!("as-node join --token {token} --coordinator {CENTRE}:7400 --public-url {url}"),
-                &["exit 0"],
-            )
-            .await?;
-            let patient = PATIENT_PEERS.map(|(name, value)| {
-                format!(
-                    "{} {value}",
-                    name.trim_start_matches("PARIKSHA_NODE_")
-                        .replace("__", ".")
-                        .to_lowercase()
-                )
-            });
-            for setting in patient
-                .into_iter()
-                .chain(["link.follow_directory false".to_owned()])
-            {
-                node.says(&format!("as-node config set {setting}"), &["exit 0"])
-                    .await?;
-            }
-            node.start("as-node").await?;
+        for (place, one) in invited.iter().enumerate() {
+            self.join(place, one).await?;
         }
         for node in &self.nodes {
             until("the node has all of the sitting", async || {
@@ -128,11 +153,21 @@ impl School {
     }
 
     pub(super) async fn cut(&self, lab: &Lab) -> Result<()> {
+        self.cut_hosts(lab, 0..=255).await
+    }
+
+    /// Cuts the line of the machines whose addresses end with these numbers.
+    pub(super) async fn cut_hosts(&self, lab: &Lab, hosts: RangeInclusive<u8>) -> Result<()> {
+        let range = format!(
+            "10.{0}.0.{1}-10.{0}.0.{2}",
+            self.number,
+            hosts.start(),
+            hosts.end()
+        );
         // The hall's own requests come from this side too, over TCP.
         let script = format!(
-            "nft add rule ip lab up ip saddr 10.{0}.0.0/24 ip daddr {CENTRE} drop
-             nft add rule ip lab down ip daddr 10.{0}.0.0/24 ip protocol udp drop",
-            self.number
+            "nft add rule ip lab up ip saddr {range} ip daddr {CENTRE} drop
+             nft add rule ip lab down ip daddr {range} ip protocol udp drop"
         );
         lab.sh(&script).await.map(drop)
     }

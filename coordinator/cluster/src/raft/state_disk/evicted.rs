@@ -7,10 +7,10 @@ use protocol::{
     codec,
     ids::{GrantId, Incarnation, LogId, NodeId, Sequence},
 };
-use state::EvictedPrefix;
+use state::{EvictedPrefix, EvictedTally};
 use store::durable::Batch;
 
-use super::{COMMIT_BYTES, EVICTED, FRAME, NOTE, frames::log_key, run};
+use super::{COMMIT_BYTES, EVICTED, FRAME, NOTE, TALLY, frames::log_key, run};
 use crate::raft::state_disk::{StateDisk, StateDiskError};
 
 impl StateDisk {
@@ -24,6 +24,27 @@ impl StateDisk {
             }
         }
         Ok(logs)
+    }
+
+    /// All that was stored by [`Self::put_tallies`] and can be read.
+    pub(in crate::raft) fn tallies(&self) -> Result<Vec<EvictedTally>, StateDiskError> {
+        let mut tallies = Vec::new();
+        for stored in self.store.prefix(&[TALLY]) {
+            tallies.extend(codec::decode_large::<EvictedTally>(&stored?.1).ok());
+        }
+        Ok(tallies)
+    }
+
+    pub(in crate::raft) fn put_tallies(&self, tallies: &[EvictedTally]) -> Result<(), StateDiskError> {
+        let mut batch = Batch::default();
+        for tally in tallies {
+            let key = [&[TALLY][..], &tally.sitting.0.to_be_bytes()].concat();
+            batch.put(&key, &codec::encode_large(tally)?);
+            if batch.bytes() >= COMMIT_BYTES {
+                self.store.commit(std::mem::take(&mut batch))?;
+            }
+        }
+        Ok(self.store.commit(batch)?)
     }
 
     /// What nodes noted that belongs to no candidate.

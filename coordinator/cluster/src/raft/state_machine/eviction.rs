@@ -113,6 +113,9 @@ impl Machine {
                 .state_disk
                 .put_evicted(&eviction.logs, &eviction.notes)?;
         }
+        if !eviction.tallies.is_empty() {
+            self.core.state_disk.put_tallies(&eviction.tallies)?;
+        }
         if !eviction.sittings.is_empty() {
             let (sittings, logs) = (eviction.sittings.len(), eviction.logs.len());
             tracing::info!(sittings, logs, "exams that are over were evicted");

@@ -25,7 +25,7 @@ use crate::{
         message::{Change, Heartbeat, HeartbeatReply, PeerRequest, PeerResponse, SnapshotOffer},
         types::{Entry, EntryId, Membership, SnapshotMeta, TypeConfig, Vote},
     },
-    sessions::{NodeHealth, NodePreparation, NodeReasons, NodeSession},
+    sessions::{NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
 /// A message that is compared as it is printed: not all of openraft's can be compared otherwise.
@@ -123,6 +123,14 @@ fn preparation() -> NodePreparation {
     }
 }
 
+fn checkup() -> NodeCheckup {
+    NodeCheckup {
+        node: NodeId(5),
+        told: Instant(7),
+        checkup: Some(protocol::wire::checkup::Checkup::default()),
+    }
+}
+
 fn session() -> NodeSession {
     let counts = Counts {
         signed_in: 1,
@@ -190,6 +198,7 @@ fn every_question() {
         ("0d", PeerRequest::Places),
         ("0e", PeerRequest::Health),
         ("0f", PeerRequest::Preparations),
+        ("10", PeerRequest::Checkups),
     ];
     check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
 }
@@ -272,6 +281,7 @@ fn every_answer() {
             "13 01 050e 01 00000000",
             PeerResponse::Preparations(vec![preparation()]),
         ),
+        ("14 01 050e 01 0000", PeerResponse::Checkups(vec![checkup()])),
     ];
     check_variants(&table.map(|(bytes, answer)| (bytes, Printed(answer))));
 }

@@ -126,5 +126,6 @@ fn words_of(status: Status) -> &'static str {
         Status::Withheld => "Withheld",
         Status::Disqualified => "Disqualified",
         Status::Pending => "Pending",
+        Status::NotReceived => "Answers not received",
     }
 }

@@ -28,6 +28,7 @@ impl Sample {
         let key = BoardKey::new([self.key; 32]);
         let manifest = Manifest {
             format: FORMAT,
+            undelivered: Vec::new(),
             exam: "tet-1".into(),
             title: "TET".into(),
             board: "Board".into(),

@@ -17,14 +17,15 @@ use crate::{
     summary::Counts,
 };
 
-/// The version of the manifest and of all files under it.
-pub const FORMAT: u16 = 1;
+/// The newest version of the manifest and of all files under it. Format 2 adds the undelivered sites and their candidates' status, and
+/// may rest on editions in format 2.
+pub const FORMAT: u16 = 2;
 
 /// Leaf 0. Every candidate gets it, so it names none of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {
-    /// See [`FORMAT`].
+    /// From 1 to [`FORMAT`].
     pub format: u16,
     /// See [`SCORING`].
     pub scoring: u16,
@@ -118,6 +119,10 @@ impl Manifest {
         }
         match parse("the manifest of a publication", line)? {
             Versions {
+                format: 1,
+                scoring: 1,
+            }
+            | Versions {
                 format: FORMAT,
                 scoring: SCORING,
             } => parse("the manifest", line),

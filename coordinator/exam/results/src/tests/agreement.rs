@@ -192,7 +192,7 @@ proptest! {
         for (entry, (score, responses)) in &scored {
             expected.add(&Taken {
                 candidate: entry.candidate,
-                district: entry.district,
+                district: entry.registered.district,
                 total: score.total,
                 items: &score.items,
                 responses: &responses.iter().map(|(no, given)| (*no, given)).collect(),

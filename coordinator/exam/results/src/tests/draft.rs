@@ -75,8 +75,14 @@ impl Exam {
             .iter()
             .map(|one| Proof::verify(&one.proof).unwrap())
             .collect();
-        let publication =
-            Publication::new(self.heading.clone(), &proofs, self.inputs.clone(), &results).unwrap();
+        let publication = Publication::new(
+            self.format,
+            self.heading.clone(),
+            &proofs,
+            self.inputs.clone(),
+            &results,
+        )
+        .unwrap();
         let tree = publication.tree(&table, &results);
         let leaves = tree.leaves()[1..]
             .iter()

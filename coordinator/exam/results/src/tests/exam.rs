@@ -40,6 +40,8 @@ pub(super) struct Exam {
     pub(super) inputs: Inputs,
     pub(super) heading: Heading,
     pub(super) secret: [u8; 32],
+    /// Of the publication, and of the editions that are added from now on.
+    pub(super) format: u16,
 }
 
 impl Exam {
@@ -58,6 +60,7 @@ impl Exam {
                 audit_hash: Hash::sha256(b"audit"),
             },
             secret: [7; 32],
+            format: 1,
         };
         exam.inputs.decisions.salt = Hash::sha256(b"decisions");
         let sittings = keys.iter().map(|key| exam.add_sitting(key)).collect();
@@ -158,7 +161,8 @@ impl Exam {
         };
         let reason = "Order of the council".to_owned();
         let manifest = edition::Manifest {
-            format: edition::FORMAT,
+            format: self.format,
+            undelivered: Vec::new(),
             exam: "tet-1".into(),
             title: "शिक्षक पात्रता परीक्षा".into(),
             board: "State Council".into(),

@@ -1,5 +1,5 @@
-//! The publication in `golden/`, which every later version must accept. Once a release has written its format, a new format or a new
-//! version of the scoring gets a folder of its own, and this one stays.
+//! The publications in `golden/`, which every later version must accept. Once a release has written its format, a new format or a new
+//! version of the scoring gets a folder of its own, and the old one stays.
 
 use std::{fs, path::PathBuf};
 
@@ -14,14 +14,8 @@ use crate::{
 
 const CANDIDATE: &str = "700101.tlog-proof";
 
-fn path(name: &str) -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
-        .join("golden/format-1")
-        .join(name)
-}
-
-fn read(name: &str) -> String {
-    fs::read_to_string(path(name)).unwrap()
+fn path(format: u16, name: &str) -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(format!("golden/format-{format}/{name}"))
 }
 
 fn edition_names(number: u32) -> [String; 2] {
@@ -29,7 +23,13 @@ fn edition_names(number: u32) -> [String; 2] {
 }
 
 #[test]
-fn the_golden_publication_stands() {
+fn the_golden_publications_stand() {
+    assert_golden_stands(1, 3, [5, 2, 0, 1, 1, 1, 1, 0, 0]);
+    assert_golden_stands(2, 4, [6, 2, 0, 0, 0, 1, 1, 0, 1]);
+}
+
+fn assert_golden_stands(format: u16, editions: u32, expected: [u32; 9]) {
+    let read = |name: &str| fs::read_to_string(path(format, name)).unwrap();
     let edition = |number| {
         let [proof, sheets] = edition_names(number).map(|name| read(&name));
         EditionFiles {
@@ -47,12 +47,12 @@ fn the_golden_publication_stands() {
             marks,
         },
         results: read(names::RESULTS).into_bytes(),
-        editions: (1..=3).map(edition).collect(),
+        editions: (1..=editions).map(edition).collect(),
     };
     let kept = with(Evidence::default(), |one| one.closing.push(edition(1)));
     let report = assert_stands(&set, &kept);
     let counts = Status::ALL.map(|status| report.counts.get(&status).copied().unwrap_or_default());
-    assert_eq!(counts, [5, 2, 0, 1, 1, 1, 1, 0]);
+    assert_eq!(counts, expected);
     let own = verify::candidate_file(&read(CANDIDATE), &kept).unwrap();
     assert_eq!((own.faults, own.root), (vec![], report.root));
     assert_eq!(
@@ -63,8 +63,14 @@ fn the_golden_publication_stands() {
 
 /// A centre stores no leaves, so it must give the same bytes again after an upgrade.
 #[test]
-fn building_it_anew_gives_the_same_bytes() {
-    let interim = with(Exam::small(), |one| one.mark((700_101, 9), None, Some("2")));
+fn building_them_anew_gives_the_same_bytes() {
+    assert_same_bytes(Exam::small());
+    assert_same_bytes(Exam::in_both_formats());
+}
+
+fn assert_same_bytes(exam: Exam) {
+    let format = exam.format;
+    let interim = with(exam, |one| one.mark((700_101, 9), None, Some("2")));
     let mut exam = with(interim.next(Stage::Final), |one| {
         one.mark((700_101, 9), None, Some("2.5"));
     });
@@ -91,11 +97,11 @@ fn building_it_anew_gives_the_same_bytes() {
     }
     for (name, text) in all {
         if std::env::var_os("PARIKSHA_WRITE_GOLDEN").is_some_and(|value| value == "1") {
-            fs::create_dir_all(path(names::SHEETS)).unwrap();
-            fs::write(path(&name), &text).unwrap();
+            fs::create_dir_all(path(format, names::SHEETS)).unwrap();
+            fs::write(path(format, &name), &text).unwrap();
         }
         assert_eq!(
-            read(&name),
+            fs::read_to_string(path(format, &name)).unwrap(),
             text,
             "{name} differs; PARIKSHA_WRITE_GOLDEN=1 rewrites it, but only an unreleased format may change"
         );

@@ -45,6 +45,7 @@ pub(super) fn attempt(sitting: u32, choices: &str) -> SheetAttempt {
         counts_late: false,
         late_items: 0,
         working_seconds: None,
+        place: None,
     }
 }
 

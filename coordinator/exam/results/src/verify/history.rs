@@ -80,6 +80,29 @@ pub(super) fn check_sittings(report: &mut Report, inputs: &Inputs, editions: &[E
     }
 }
 
+/// Lists what the editions signed as undelivered and the publication no longer does. Only the board's logs can show that it arrived.
+pub(super) fn check_deliveries(report: &mut Report, publication: &Publication, editions: &[Edition<'_>]) {
+    let mut listed = crate::Decisions::default();
+    for edition in editions {
+        let (number, signed) = (edition.number(), &edition.proof.manifest);
+        if signed.format > publication.manifest.format {
+            let text = format!(
+                "edition {number} of the sheets has a newer format than the publication, which so hides what it adds"
+            );
+            report.fault(FaultKind::UnlistedChange, text);
+        }
+        for one in &signed.undelivered {
+            if !publication.inputs.decisions.lists_site_of(one) && !listed.lists_site_of(one) {
+                let then = crate::listed::undelivered(one);
+                report.listed.push(format!(
+                    "at edition {number}, {then}. The publication counts it as delivered"
+                ));
+                listed.undelivered.push(one.clone());
+            }
+        }
+    }
+}
+
 /// Says whether the other publication is one of those before this one.
 pub(super) fn check_chain(report: &mut Report, own: &Manifest, (other, its_root): (&Manifest, Hash)) -> bool {
     let (number, its_number) = (own.heading.number, other.heading.number);

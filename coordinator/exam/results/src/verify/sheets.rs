@@ -142,7 +142,10 @@ pub(super) fn counting<'a>(
         for (id, line) in own {
             let before = counting.insert(id, line);
             if place > 0 {
-                let (before, after) = (before.map(sheet).transpose()?, sheet(line)?);
+                let (mut before, after) = (before.map(sheet).transpose()?, sheet(line)?);
+                if let Some(before) = before.as_mut().filter(|_| one.proof.manifest.format >= 2) {
+                    before.fix_places();
+                }
                 check_admitted(report, one, before.clone(), &after);
                 changed.extend(change(one, decisions, before.as_ref(), &after));
             }
@@ -308,6 +311,18 @@ fn quoted(value: &str) -> String {
     }
 }
 
+fn other_place(before: &SheetAttempt, after: &SheetAttempt) -> Option<String> {
+    let places = [before.place.as_ref()?, after.place.as_ref()?];
+    let [old, new] = places.map(|one| {
+        format!(
+            "{} in district {}",
+            quoted(one.seat.join(" ").trim()),
+            one.district
+        )
+    });
+    (old != new).then(|| format!("the place in sitting {} was {old} and is {new}", after.sitting))
+}
+
 fn differences(before: &Sheet, after: &Sheet) -> String {
     const NAMED_MAX: usize = 10;
     let attempt = |one: &SheetAttempt| {
@@ -345,6 +360,12 @@ fn differences(before: &Sheet, after: &Sheet) -> String {
     let mut found: Vec<_> = changed
         .map(|((what, old), (_, new))| format!("{what} was {} and is {}", quoted(&old), quoted(&new)))
         .collect();
+    found.extend(
+        after
+            .attempts
+            .iter()
+            .filter_map(|one| other_place(before.attempt(one.sitting)?, one)),
+    );
     let answers = |sheet: &Sheet| -> BTreeMap<(SittingId, ItemNo), _> {
         let all = sheet.attempts.iter().flat_map(|one| {
             one.answers()

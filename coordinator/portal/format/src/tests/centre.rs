@@ -160,8 +160,14 @@ impl Published {
         let table = Table::from_lines(sheets.values().map(String::as_bytes)).unwrap();
         let results = results::compute(&table, &golden.inputs).unwrap();
         change(&mut golden.manifest.heading);
-        let publication =
-            Publication::new(golden.manifest.heading, &editions, golden.inputs, &results).unwrap();
+        let publication = Publication::new(
+            golden.manifest.format,
+            golden.manifest.heading,
+            &editions,
+            golden.inputs,
+            &results,
+        )
+        .unwrap();
         let is_final = publication.manifest.heading.stage.is_final();
         let rows = table.entries().iter().zip(&results.rows);
         let qualified = rows.filter(|(_, row)| is_final && row.status == Status::Qualified);

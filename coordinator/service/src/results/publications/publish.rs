@@ -132,8 +132,9 @@ fn ask(service: &Service, exam: ExamId, stage: Stage, note: String) -> Result<As
         inputs,
         results,
     } = view;
+    let format = service.centre.read(State::current_format);
     let publication =
-        Publication::new(heading, &sheets.editions, inputs, &results).map_err(ServiceError::fault)?;
+        Publication::new(format, heading, &sheets.editions, inputs, &results).map_err(ServiceError::fault)?;
     let tree = publication.tree(&sheets.table, &results);
     let root = tree.root();
     // Its files are usually asked for next.
@@ -219,6 +220,9 @@ fn preview(
     summary
         .warnings
         .extend(service.centre.read(|state| warnings(state, view)));
+    summary
+        .warnings
+        .extend(crate::portal::too_old_for_format(service));
     summary.warnings.extend(objections::warnings(service, exam)?);
     let cases = service
         .centre
@@ -307,6 +311,7 @@ fn warnings(state: &State, view: &View) -> Vec<String> {
     let mut found: Vec<_> = own
         .map(|one| format!("sitting {}: {}", one.sitting, one.text()))
         .collect();
+    found.extend(view.inputs.decisions.undelivered.iter().map(listed::undelivered));
     let closed = view.sheets.editions[0].manifest.edition.at;
     if let Some(at) = state.restored_at().filter(|at| *at > closed) {
         found.push(format!(

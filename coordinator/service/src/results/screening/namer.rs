@@ -151,7 +151,9 @@ impl<'a> Namer<'a> {
         findings: Vec<Finding>,
     ) -> Result<Named, ServiceError> {
         let candidates: Vec<_> = scripts.iter().map(|script| self.candidates[*script]).collect();
-        let district = self.sheets.table.entries()[self.sheets.place_of(candidates[0])?].district;
+        let district = self.sheets.table.entries()[self.sheets.place_of(candidates[0])?]
+            .location(Some(self.sitting))
+            .district;
         let (mut all, without) = self.cases_of(kind, &candidates);
         let new = (!without.is_empty()).then(|| cases::Lead {
             sitting: self.original,
@@ -211,7 +213,10 @@ impl<'a> Namer<'a> {
                 .attempt(self.sitting)
                 .map(|one| one.choices.clone())
                 .unwrap_or_default(),
-            seat: sheet.seat,
+            seat: sheet
+                .attempt(self.sitting)
+                .and_then(|one| one.place.clone())
+                .map_or(sheet.seat, |place| place.seat),
         })
     }
 }

@@ -13,9 +13,9 @@ fn raised((begun, open): (u64, u64), nodes: &[(Wan, Option<f64>)], quiet_minutes
         counts: SittingCounts {
             expected: 40,
             not_begun: 40 - begun,
-            waiting: 0,
             open,
             handed_in: begun - open,
+            ..SittingCounts::default()
         },
     };
     let attendance = Attendance {

@@ -21,7 +21,7 @@ use crate::{
         rejection::Rejection,
     },
     state::State,
-    subjects::cases,
+    subjects::{cases, deliveries::Activity},
 };
 
 /// Who brought frames, and when.
@@ -118,13 +118,18 @@ impl State {
     fn advance(&mut self, frame: &Frame, bringer: Courier<'_>, changes: &mut Changes) -> Watermark {
         let log = frame.log();
         let (mut indexed, has_cases) = (Vec::new(), self.has_exams());
+        let mut activity = Activity::default();
         let unreadable = self.ledger.fold(frame, &mut self.attempts, |sequence, record| {
+            activity.add(record);
             if has_cases && cases::is_indexed(record) {
                 indexed.push((sequence, record.clone()));
             }
         });
         for (sequence, record) in indexed {
             self.index_record((log, sequence), &record, bringer.at, changes);
+        }
+        if self.tracks_deliveries() {
+            self.note_activity(log.node, activity, changes);
         }
         if unreadable > 0 {
             let detail = format!(

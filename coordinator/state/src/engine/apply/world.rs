@@ -55,6 +55,7 @@ impl State {
                 registry.level.put(changes, (), before.max(*level));
                 registry.add_officers_accounts(changes);
                 self.recall_open_dealings(before, changes);
+                self.begin_tracking_deliveries(changes);
                 Ok(Outcome::Done)
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {

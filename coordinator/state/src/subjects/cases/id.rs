@@ -14,7 +14,7 @@ use crate::storage::row::Number;
 const LEAD: u64 = 3;
 
 /// Written as `7-2-5e1ca07b33d0`, or with `s` before those digits for a lead from screening. `7-2-n100234` is somebody who did not begin,
-/// and with `t` somebody who began twice.
+/// with `t` somebody who began twice, and with `w` somebody who began at the wrong place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct CaseId {
     /// Never a reserve.
@@ -37,6 +37,8 @@ pub enum Source {
     SatTwice(CandidateId) = 2,
     /// A [`super::Lead`].
     Lead(EntryId) = 3,
+    /// A start at another site than the registered one.
+    SatElsewhere(CandidateId) = 4,
 }
 
 /// A text that names no case.
@@ -52,6 +54,7 @@ impl Source {
             Self::Lead(entry) => LEAD << 56 | number_of(entry),
             Self::NotBegun(candidate) => 1 << 56 | u64::from(candidate.0),
             Self::SatTwice(candidate) => 2 << 56 | u64::from(candidate.0),
+            Self::SatElsewhere(candidate) => 4 << 56 | u64::from(candidate.0),
         })
     }
 
@@ -91,6 +94,7 @@ impl fmt::Display for CaseId {
             Source::Lead(entry) => write!(f, "s{:012x}", number_of(entry)),
             Source::NotBegun(candidate) => write!(f, "n{}", candidate.0),
             Source::SatTwice(candidate) => write!(f, "t{}", candidate.0),
+            Source::SatElsewhere(candidate) => write!(f, "w{}", candidate.0),
         }
     }
 }
@@ -105,6 +109,7 @@ impl FromStr for CaseId {
             let source = match source.split_at_checked(1)? {
                 ("n", number) => Source::NotBegun(CandidateId(number.parse().ok()?)),
                 ("t", number) => Source::SatTwice(CandidateId(number.parse().ok()?)),
+                ("w", number) => Source::SatElsewhere(CandidateId(number.parse().ok()?)),
                 ("s", digits) if digits.len() == 12 => {
                     Source::of_row(LEAD << 56 | u64::from_str_radix(digits, 16).ok()?)
                 }

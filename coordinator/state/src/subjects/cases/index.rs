@@ -107,6 +107,11 @@ impl State {
         }
     }
 
+    /// Whether somebody's start of an original sitting has arrived, on any paper. It holds after the eviction too.
+    pub fn has_begun(&self, original: SittingId, who: CandidateId) -> bool {
+        self.subjects.cases.has_begun((original, who))
+    }
+
     /// Whether a district has written more incidents in a sitting than become cases.
     pub fn has_too_many_incidents(&self, original: SittingId, district: DistrictId) -> bool {
         self.subjects.cases.incident_count(original, district) >= INCIDENTS_MAX
@@ -184,10 +189,13 @@ impl Cases {
         self.marks.remove(changes, &attempt);
     }
 
-    fn mark(&mut self, attempt: Attempt, mark: Mark, changes: &mut Changes) {
+    fn has_begun(&self, attempt: Attempt) -> bool {
         let (key, word, bit) = place_in_begun(attempt);
-        let has_begun = self.begun.get(&key).is_some_and(|row| row[word] & bit != 0);
-        if !has_begun && self.marks.get(&attempt).is_none_or(|held| held.at <= mark.at) {
+        self.begun.get(&key).is_some_and(|row| row[word] & bit != 0)
+    }
+
+    fn mark(&mut self, attempt: Attempt, mark: Mark, changes: &mut Changes) {
+        if !self.has_begun(attempt) && self.marks.get(&attempt).is_none_or(|held| held.at <= mark.at) {
             self.marks.put(changes, attempt, mark);
         }
     }

@@ -38,9 +38,10 @@ impl<'a> Remedies<'a> {
         }
     }
 
-    /// A resit does not settle unfair means, a lead or a second start: one for a whole district would hide them.
+    /// A resit does not settle unfair means, a lead or a start at the wrong place: one for a whole district would hide them.
     pub(super) fn settle(&self, case: &mut Case<'a>) {
-        let is_cheating = case.kind.is_suspicion() || case.kind == Kind::SatTwice;
+        let is_cheating =
+            case.kind.is_suspicion() || matches!(case.kind, Kind::SatTwice | Kind::SatElsewhere);
         let remedy = |id: &CandidateId| {
             // A reinstatement clears somebody of what they did before it. It makes up for nothing that they lost.
             let is_accused = is_cheating || case.kind == Kind::Conduct;

@@ -1,4 +1,5 @@
-//! Where each attempt was begun. Sites do not talk to each other, so somebody who is moved while a line is down can begin at both.
+//! Where each attempt was begun. Sites do not talk to each other, so somebody who is moved while a line is down can begin at the old one,
+//! or at both.
 
 use protocol::{
     ids::{CandidateId, NodeId, SittingId},
@@ -17,11 +18,25 @@ pub(super) struct SecondStart {
     at: Instant,
 }
 
+/// A first start at a site that the candidate was not registered at.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct StartElsewhere {
+    registered: Site,
+    at: Instant,
+}
+
 impl State {
     pub(super) fn note_start(&mut self, attempt: Attempt, node: NodeId, at: Instant, changes: &mut Changes) {
         let is_elsewhere = self
             .began_at(attempt.0, attempt.1)
             .map(|first| Some(first) != self.site_of_node(node));
+        if is_elsewhere.is_none()
+            && self.tracks_deliveries()
+            && let Some(registered) = self.fix_place(attempt, (node, at), changes)
+        {
+            let starts = &mut self.subjects.cases.starts_elsewhere;
+            starts.put(changes, attempt, StartElsewhere { registered, at });
+        }
         let tables = &mut self.subjects.cases;
         match is_elsewhere {
             None => tables.starts.put(changes, attempt, node),
@@ -45,6 +60,36 @@ impl State {
         Some([self.began_at(original, who)?, self.site_of_node(second.node)?])
     }
 
+    /// The venue at which somebody was registered when they began at another site.
+    pub fn was_registered_at(&self, original: SittingId, who: CandidateId) -> Option<Site> {
+        Some(
+            self.subjects
+                .cases
+                .starts_elsewhere
+                .get(&(original, who))?
+                .registered,
+        )
+    }
+
+    pub(super) fn sat_elsewhere_cases(&self, original: SittingId) -> impl Iterator<Item = Case<'_>> {
+        let all = (original, CandidateId(0))..=(original, CandidateId(u32::MAX));
+        let rows = self.subjects.cases.starts_elsewhere.range(all);
+        rows.filter_map(|(attempt, _)| self.sat_elsewhere(*attempt))
+    }
+
+    /// The case of two starts includes this one.
+    pub(super) fn sat_elsewhere(&self, attempt @ (sitting, who): Attempt) -> Option<Case<'_>> {
+        let tables = &self.subjects.cases;
+        let start = tables.starts_elsewhere.get(&attempt)?;
+        let id = CaseId {
+            sitting,
+            district: self.began_at(sitting, who)?.district,
+            source: Source::SatElsewhere(who),
+        };
+        (!tables.second_starts.contains(&attempt))
+            .then(|| Case::new(id, Kind::SatElsewhere, (start.at, ""), vec![who]))
+    }
+
     pub(super) fn sat_twice_cases(&self, original: SittingId) -> impl Iterator<Item = Case<'_>> {
         let all = (original, CandidateId(0))..=(original, CandidateId(u32::MAX));
         let rows = self.subjects.cases.second_starts.range(all);
@@ -59,5 +104,14 @@ impl State {
             source: Source::SatTwice(who),
         };
         Some(Case::new(id, Kind::SatTwice, (second.at, ""), vec![who]))
+    }
+}
+
+#[cfg(test)]
+impl super::Cases {
+    pub(crate) fn put_golden_start(&mut self, attempt: Attempt, registered: Site, changes: &mut Changes) {
+        let at = Instant(3);
+        self.starts_elsewhere
+            .put(changes, attempt, StartElsewhere { registered, at });
     }
 }

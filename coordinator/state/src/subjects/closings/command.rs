@@ -438,6 +438,7 @@ fn next_edition(state: &State, exam: ExamId, (by, at): (&str, Instant), heads: H
 
 /// Replaces an unsigned edition of the same number. Its rows stay, but the edition no longer lists them.
 fn begin(state: &mut State, exam: ExamId, edition: Edition, stage: Stage, changes: &mut Changes) {
+    let is_format_2 = stage == Stage::Writing && state.current_format() == 2;
     let (closings, key) = (&mut state.subjects.closings, (exam, Offset(edition.number)));
     for sitting in closings
         .editions
@@ -457,6 +458,13 @@ fn begin(state: &mut State, exam: ExamId, edition: Edition, stage: Stage, change
         candidates: RoaringBitmap::new(),
     };
     closings.editions.put(changes, key, row);
+    if is_format_2 {
+        let closed = state
+            .originals()
+            .filter(|one| one.exam() == Some(exam) && state.closing_of(one.id).is_some());
+        let undelivered = closed.flat_map(|one| state.undelivered_sites(one)).collect();
+        state.subjects.closings.undelivered.put(changes, key, undelivered);
+    }
     // Cached views go by the revision.
     state.registry.bump(changes);
 }

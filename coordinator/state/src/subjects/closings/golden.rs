@@ -1,6 +1,6 @@
 //! The bytes, audit entries and rows of the closing's commands.
 
-use exams::edition::{Edition, Exception, Heads, Scope};
+use exams::edition::{Edition, Exception, Heads, Scope, Undelivered, UndeliveredSite};
 use protocol::{
     exam::ExamId,
     hash::Hash,
@@ -68,6 +68,24 @@ pub(crate) fn golden() -> Golden {
             .map(|(command, (bytes, entry))| (bytes, Closing(command), entry))
             .collect(),
         rows: ROWS,
+    }
+}
+
+impl super::Closings {
+    pub(crate) fn put_golden_undelivered(&mut self, changes: &mut crate::model::effects::Changes) {
+        let written_off = Undelivered::WrittenOff {
+            reason: "r".into(),
+            by: "b".into(),
+            at: Instant(3),
+        };
+        let sites = [Undelivered::Waiting, written_off].map(|state| UndeliveredSite {
+            sitting: PAST_SITTING,
+            district: protocol::ids::DistrictId(1),
+            venue: "v".into(),
+            state,
+        });
+        self.undelivered
+            .put(changes, (ExamId(2), super::Offset(1)), sites.into());
     }
 }
 

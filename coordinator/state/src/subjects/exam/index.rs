@@ -32,6 +32,8 @@ pub(crate) struct Index {
     pages: BTreeMap<(Site, ExamId, u32), RoaringBitmap>,
     /// Those who have a seat, each after the hash of its label. No entry is empty.
     halls: BTreeMap<(ExamId, DistrictId, HallId), BTreeSet<(u32, CandidateId)>>,
+    /// Everybody who has a district, by the hall that their registration names. No entry is empty.
+    rolls: BTreeMap<(ExamId, DistrictId), BTreeMap<Hall, RoaringBitmap>>,
     removed: BTreeSet<(CandidateId, ExamId)>,
     /// In thousandths of the duration, of those who have any and are not removed.
     extra_times: BTreeMap<(ExamId, CandidateId), u16>,
@@ -78,6 +80,11 @@ impl Index {
         };
         let district = site.district;
         cohorts.seat(id, venue, exam);
+        let rolls = self.rolls.entry((exam, district)).or_default();
+        match rolls.get_mut(&one.seat.hall) {
+            Some(ids) => drop(ids.insert(id.0)),
+            None => drop(rolls.insert(one.seat.hall.clone(), [id.0].into())),
+        }
         self.pages.entry((site, exam, row.page)).or_default().insert(id.0);
         if one.is_seated() {
             let hall = self
@@ -107,6 +114,17 @@ impl Index {
         };
         cohorts.unseat(id, venue, exam);
         let (district, page) = (site.district, (site, exam, row.page));
+        if let Some(rolls) = self.rolls.get_mut(&(exam, district)) {
+            if rolls
+                .get_mut(&one.seat.hall)
+                .is_some_and(|ids| ids.remove(id.0) && ids.is_empty())
+            {
+                rolls.remove(&one.seat.hall);
+            }
+            if rolls.is_empty() {
+                self.rolls.remove(&(exam, district));
+            }
+        }
         if self
             .pages
             .get_mut(&page)
@@ -193,6 +211,13 @@ impl State {
         let mut ids: Vec<_> = seats.into_iter().flatten().map(|(_, id)| *id).collect();
         ids.sort_unstable();
         ids
+    }
+
+    /// Each hall that an exam's registrations name, with those who are registered there in any sitting.
+    pub(crate) fn halls_of(&self, exam: ExamId) -> impl Iterator<Item = (DistrictId, &Hall, &RoaringBitmap)> {
+        let rolls = &self.subjects.exams.index.rolls;
+        let districts = rolls.range((exam, DistrictId(0))..=(exam, DistrictId(u16::MAX)));
+        districts.flat_map(|((_, district), halls)| halls.iter().map(|(hall, ids)| (*district, hall, ids)))
     }
 
     /// How many of an exam have a seat.

@@ -47,6 +47,7 @@ impl State {
         removed: Option<Box<Removed>>,
         (touched, changes): (&mut Touched, &mut Changes),
     ) {
+        self.note_move(key, &registration, changes);
         let site = seated_at(&registration).map(|venue| self.registry.serving(venue));
         let (exams, cohorts) = (&mut self.subjects.exams, &mut self.registry.cohorts);
         let held = exams.registrations.get(&key);

@@ -298,7 +298,12 @@ impl Registry {
             };
             self.nodes.put(changes, id, row);
             self.bump_directory_of(id, changes);
-            if let Some(site) = self.site_of_node(id).filter(|site| site.venue.is_some()) {
+            let is_kept_of_all =
+                self.has_site_keys() && self.level.get(&()).is_some_and(|level| *level >= 10);
+            if let Some(site) = self
+                .site_of_node(id)
+                .filter(|site| site.venue.is_some() || is_kept_of_all)
+            {
                 self.update_site(site, changes, |row| {
                     row.joined.entry(id).or_insert(shown.at);
                 });

@@ -56,7 +56,7 @@ pub(crate) struct SiteRow {
     pub(crate) hall_key_since: Option<Instant>,
     /// When its hall sheets were last made.
     pub(crate) sheets_printed: Option<Instant>,
-    /// When each of a venue's nodes joined.
+    /// When each node joined. Before level 10 this was kept only for venues.
     pub(crate) joined: BTreeMap<NodeId, Instant>,
     pub(crate) former_keys: Vec<FormerTokenKey>,
     pub(crate) revisions: SiteRevisions,
@@ -118,6 +118,19 @@ impl Registry {
         });
         let venues = self.sites.index.0.range(first..=last).map(|(site, _)| *site);
         iter::once(district.into()).chain(venues.filter(|site| self.serving(*site) == *site))
+    }
+
+    /// The sites of a district that have or had nodes.
+    pub(crate) fn sites_ever_in(&self, district: DistrictId) -> impl Iterator<Item = Site> {
+        let last = Site {
+            district,
+            venue: Some(VenueId(u64::MAX)),
+        };
+        self.sites
+            .index
+            .0
+            .range(district.into()..=last)
+            .map(|(site, _)| *site)
     }
 
     /// The one place where a node's row is first written.

@@ -178,13 +178,16 @@ impl Registry {
     /// Those whom the sitting is for under these terms. Each is a member under one of [`Self::all_terms`], by the venue of their seat.
     pub(crate) fn members(&self, terms: &Terms<'_>) -> RoaringBitmap {
         let seated = |venue| self.cohorts.at_venue(venue, terms.exam?);
-        let mut all = self.admitted(terms);
-        if terms.site.venue.is_some() {
-            all = seated(terms.site).map(|ids| ids & all).unwrap_or_default();
+        let all = if terms.site.venue.is_some() {
+            let cohorts = self.cohorts.iter();
+            let admitted = cohorts.filter(|one| one.district == terms.district && terms.admits(one.group));
+            seated(terms.site).map_or_else(RoaringBitmap::new, |ids| {
+                admitted.map(|one| one.among(ids)).union()
+            })
         } else {
             let apart = self.venues_apart(terms.planned, terms.district);
-            all -= apart.into_iter().filter_map(seated).union();
-        }
+            self.admitted(terms) - apart.into_iter().filter_map(seated).union()
+        };
         match terms.named {
             Some(named) if named.len() as u64 > all.len() => all
                 .iter()

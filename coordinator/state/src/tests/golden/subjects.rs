@@ -71,6 +71,9 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Cases(_)) {
             crate::subjects::cases::deliver_golden(&mut state);
         }
+        if matches!(golden.commands[0].1, SubjectCommand::Deliveries(_)) {
+            crate::subjects::deliveries::prepare_golden(&mut state);
+        }
         for (_, command, expected) in golden.commands {
             let entry = apply(&mut state, command);
             wrong.extend((entry != expected).then(|| format!("`{entry}` is not `{expected}`")));

@@ -1,0 +1,112 @@
+//! What goes into a site's bundle, and the stream on which a new node fetches one without the papers. It passes that on to a peer
+//! that has no line, and so has not heard of it (`docs/decisions/0052`). The ops API makes the bundles that people carry.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use daemon::Clock;
+use link::FramedStream;
+use protocol::{
+    bundle::{self, Secrets, Snapshot},
+    ids::{NodeId, Revision},
+    site::Site,
+    time::Instant,
+    wire::centre::BlobAnswer,
+};
+use state::{State, retirement::Audience};
+
+use super::{Gateway, ServeError, access, blob::PIECE_BYTES};
+use crate::{keys::evidence, sessions::latest_preparations};
+
+/// The most bundles that are made or sent at once. A node that is refused asks again.
+pub(super) const BUNDLES_MAX: usize = 16;
+
+/// How often one node may ask in a minute.
+const REQUESTS_MAX: usize = 12;
+
+/// How long it may take to learn that this coordinator has all that was decided.
+const CURRENT_WITHIN: Duration = Duration::from_secs(5);
+
+impl Gateway {
+    /// One file serves all nodes of a site, so it has the past too while any of them may be too old to do without it. A venue's never are.
+    pub fn bundle_audience(&self, site: Site) -> Audience {
+        let said = latest_preparations(self.inner.sessions.preparations());
+        let are_all_new = self.inner.centre.read(|state| {
+            let mut joined = state.nodes_at(site).filter(|(_, row)| row.contact.is_some());
+            joined.all(|(node, _)| said.get(&node).is_some_and(|one| one.preparation.is_some()))
+        });
+        Audience {
+            site,
+            knows_retirement: are_all_new || site.venue.is_some(),
+        }
+    }
+
+    pub(super) async fn bundle(self, node: NodeId, mut stream: FramedStream) -> Result<(), ServeError> {
+        let inner = &self.inner;
+        let is_allowed = (inner.bundle_requests).try_acquire(node, REQUESTS_MAX, inner.clock.monotonic_ms());
+        let place = inner.bundle_places.try_acquire().ok().filter(|_| is_allowed);
+        let file = match place {
+            Some(_) => self.bundle_without_papers(node).await,
+            None => None,
+        };
+        let Some(file) = file else {
+            return self.send(&mut stream, &BlobAnswer::Unknown).await;
+        };
+        tracing::info!(%node, bytes = file.len(), "a bundle is made for a new node's peer");
+        for piece in file.chunks(PIECE_BYTES) {
+            self.send(&mut stream, &BlobAnswer::Chunk(file.slice_ref(piece)))
+                .await?;
+        }
+        self.send(&mut stream, &BlobAnswer::End).await
+    }
+
+    /// `None` where none can be made just now.
+    async fn bundle_without_papers(&self, node: NodeId) -> Option<Bytes> {
+        let (centre, cluster_key) = (self.inner.centre.clone(), &self.inner.cluster_key);
+        // The bundle's time says that it has all that was decided until then.
+        if !centre.is_up_to_date(CURRENT_WITHIN).await {
+            return None;
+        }
+        let audience = self.bundle_audience(access::site_of(&centre, node)?);
+        let keys = evidence::keys(&centre, cluster_key).await.ok()?;
+        let secrets = Secrets {
+            signing: evidence::signing_secret(&keys, cluster_key).ok()?,
+            file_key: rand::random(),
+            ephemeral: rand::random(),
+        };
+        let now = self.now();
+        let made = daemon::blocking::spawn(move || {
+            let snapshot = centre.read(|state| settled_feed(state, audience, now))?;
+            let pieces = bundle::write(snapshot, &keys.public, secrets)
+                .inspect_err(|error| tracing::warn!(%node, %error, "a bundle cannot be made"));
+            Some(pieces.ok()?.flatten().collect())
+        });
+        made.await.ok()?
+    }
+}
+
+/// A site's feed at one revision, without its papers. `None` until the leader has added the gates and check values that follow a change
+/// within a second: without them the nodes would not be ready, or could not check officers' shares.
+pub fn settled_feed(state: &State, audience: Audience, now: Instant) -> Option<Snapshot> {
+    is_settled(state, audience.site, now).then(|| Snapshot {
+        district: audience.site.district,
+        district_name: state.site_name(audience.site),
+        made: now,
+        revision: state.revision(),
+        papers: Vec::new(),
+        entries: state.feed(audience, Revision(0), usize::MAX),
+    })
+}
+
+fn is_settled(state: &State, site: Site, now: Instant) -> bool {
+    let unchecked = state.unchecked_papers();
+    let has_key = !state.has_accounts() || state.telephone_key(site).is_some();
+    let mut coming = state
+        .terms_in(site)
+        .filter(|terms| now < terms.closes() && state.sites_of(terms.planned).any(|other| other == site))
+        .map(|terms| terms.planned);
+    !state.lacks_retired(site.district, now)
+        && coming.all(|sitting| {
+            has_key && !unchecked.contains(&sitting.paper) && state.due_gate(sitting.id, site).is_none()
+        })
+}

@@ -1,0 +1,67 @@
+//! Proposes the confirmations of the nodes that report to this coordinator. Every coordinator runs it, because each has its own nodes.
+
+use std::time::Duration;
+
+use daemon::{CancellationToken, Clock as _};
+use protocol::ids::SittingId;
+use state::{Command, State, SubjectCommand, deliveries::DeliveryCommand};
+
+use crate::{Service, ServiceError, status};
+
+const PAUSE_MS_MIN: u64 = 500;
+const PAUSE_MS_MAX: u64 = 3_000;
+
+/// The pause is so many times as long as a turn took. That bounds what a large state costs while a sitting is open for months.
+const PAUSE_FACTOR: u64 = 50;
+
+/// Runs until the token is cancelled.
+pub(crate) async fn run(service: Service, stop: CancellationToken) {
+    let work = async {
+        loop {
+            let began_ms = service.clock.monotonic_ms();
+            let commands = due_commands(&service);
+            let mut pause_ms = (service.clock.monotonic_ms() - began_ms) * PAUSE_FACTOR;
+            if let Err(error) = carry_out(&service, commands).await {
+                tracing::debug!(%error, "deliveries could not be confirmed yet");
+                pause_ms = PAUSE_MS_MAX;
+            }
+            tokio::time::sleep(Duration::from_millis(pause_ms.clamp(PAUSE_MS_MIN, PAUSE_MS_MAX))).await;
+        }
+    };
+    stop.run_until_cancelled(work).await;
+}
+
+fn due_commands(service: &Service) -> Vec<DeliveryCommand> {
+    let (said, now) = (service.gateway.delivered_until(), service.now());
+    let is_leader = service.centre.is_leader();
+    service.centre.read(|state| {
+        let all = state.unsettled_sittings();
+        let opened = all.filter(|one| state.all_terms(one).any(|terms| terms.opens() <= now));
+        let command = |original| {
+            let nodes = state.due_confirmations(original, |node| said.get(&node).copied());
+            if nodes.is_empty() {
+                (is_leader && state.can_settle(original, now)).then_some(DeliveryCommand::Settle(original.id))
+            } else {
+                Some(DeliveryCommand::Confirm(original.id, nodes))
+            }
+        };
+        opened.filter_map(command).collect()
+    })
+}
+
+async fn carry_out(service: &Service, commands: Vec<DeliveryCommand>) -> Result<(), ServiceError> {
+    for command in commands {
+        let command = Command::Subject(SubjectCommand::Deliveries(command));
+        service.centre.propose("coordinator", command).await?;
+    }
+    // Loading an evicted sitting makes its tally exact again.
+    for sitting in service.centre.read(|state| to_recount(service, state)) {
+        service.centre.load(sitting).await?;
+    }
+    Ok(())
+}
+
+fn to_recount(service: &Service, state: &State) -> Vec<SittingId> {
+    let watched = status::counted_sittings(state, service.now()).chain(state.unsettled_sittings());
+    watched.flat_map(|one| state.to_recount(one.id)).collect()
+}

@@ -1,0 +1,316 @@
+//! Whether each site has delivered each sitting. Silence never counts as delivery.
+//!
+//! A node **confirms** a sitting by saying where its logs end, at a time when nobody could answer there any more. A site is complete when
+//! each node that served it has confirmed, also one that was removed since. Until then it is waiting, unless two officers write it off.
+//! `docs/decisions/0050-delivered-is-what-a-node-has-said.md` has the reasons.
+
+mod command;
+mod confirmation;
+#[cfg(test)]
+mod golden;
+
+use std::collections::BTreeMap;
+
+use exams::edition::{Undelivered, UndeliveredSite};
+use protocol::{
+    ids::{CandidateId, NodeId, SittingId},
+    record::{Event, Record, SubmittedBy},
+    site::{Site, VenueId},
+    sitting::Sitting,
+    time::Instant,
+};
+use roaring::RoaringBitmap;
+
+pub use self::command::DeliveryCommand;
+#[cfg(test)]
+pub(crate) use self::golden::{golden, prepare_golden};
+use crate::{
+    model::effects::Changes,
+    state::State,
+    storage::{any_table::tables, table::Table},
+    subjects::results::Approved,
+    tables::registry::Terms,
+};
+
+tables! {
+    /// Each sitting here is an original, which stands for its reserves too.
+    pub(crate) struct Deliveries {
+        /// When the cluster reached level 10. Sittings that had ended by then are not tracked.
+        since: Table<(), Instant> = Table::new(144_u8),
+        /// The centre has all that the node recorded until then.
+        confirmed: Table<(SittingId, NodeId), Instant> = Table::new(145_u8),
+        /// When the node last began, reopened or extended an attempt, by its own clock.
+        opened: Table<(SittingId, NodeId), Instant> = Table::new(146_u8),
+        /// Those who were moved away shortly before the sitting or during it, and the time of the last move.
+        departed: Table<(SittingId, Site), (RoaringBitmap, Instant)> = Table::new(147_u8),
+        write_offs: Table<(SittingId, Site), Approved<String>> = Table::new(148_u8),
+        /// When no site was waiting any more. This spares looking at every site of every year.
+        settled: Table<SittingId, Instant> = Table::new(149_u8),
+    }
+}
+
+/// A site that has not delivered a sitting.
+#[derive(Debug, Clone)]
+pub struct Shortfall<'a> {
+    /// The sitting as it stands at the site.
+    pub terms: Terms<'a>,
+    /// The nodes that have not confirmed it, removed ones too. Never empty.
+    pub nodes: Vec<NodeId>,
+    /// A confirmation counts if it covers the time until then.
+    pub due: Instant,
+    /// Everybody who may have sat there.
+    pub candidates: RoaringBitmap,
+    /// The officers' reason. `None` while the site is waiting.
+    pub write_off: Option<&'a Approved<String>>,
+}
+
+/// What one frame says of sittings: for each that has a relevant record, when an attempt last began or got more time.
+#[derive(Default)]
+pub(crate) struct Activity(BTreeMap<SittingId, Option<Instant>>);
+
+/// The fixed places of a sitting, by venue.
+struct Moves {
+    all: RoaringBitmap,
+    by_venue: BTreeMap<Site, RoaringBitmap>,
+}
+
+impl Activity {
+    /// Asked of every record, so it is cheap. An answer in time belongs to an attempt that is open anyway.
+    pub(crate) fn add(&mut self, record: &Record) {
+        let opened = match &record.event {
+            Event::Started { .. } | Event::Reopened { .. } | Event::Extended { .. } => Some(record.when.at),
+            Event::Answered { late: true, .. } => None,
+            Event::Submitted(submission) if submission.by != SubmittedBy::Deadline => None,
+            _ => return,
+        };
+        let last = self.0.entry(record.attempt.sitting).or_default();
+        *last = opened.max(*last);
+    }
+}
+
+impl State {
+    /// Whether the deliveries of a sitting are tracked. Those of one that ended before the upgrade to level 10 are not.
+    pub fn tracks(&self, original: &Sitting) -> bool {
+        let since = self.subjects.deliveries.since.get(&());
+        since.is_some_and(|since| *since < self.last_close(original))
+    }
+
+    /// The original sittings that may have a [`Shortfall`], those of the future too.
+    pub fn unsettled_sittings(&self) -> impl Iterator<Item = &Sitting> {
+        let is_open =
+            |one: &Sitting| !self.is_settled(one) || self.written_off_sites(one.id).next().is_some();
+        self.originals()
+            .filter(move |one| self.tracks(one) && is_open(one))
+    }
+
+    /// The sites that have not delivered a sitting, among those whose terms are wanted. Before its end that is all that serve it.
+    pub fn shortfalls<'a>(
+        &'a self,
+        original: &'a Sitting,
+        is_wanted: impl Fn(&Terms<'_>) -> bool,
+    ) -> Vec<Shortfall<'a>> {
+        let sites: Vec<Site> = match (self.tracks(original), self.is_settled(original)) {
+            (false, _) => Vec::new(),
+            (true, true) => self.written_off_sites(original.id).collect(),
+            (true, false) => {
+                let all = original
+                    .districts
+                    .iter()
+                    .flat_map(|id| self.registry.sites_ever_in(*id));
+                all.filter(|site| site.venue.is_none() || original.exam_name().is_some())
+                    .collect()
+            }
+        };
+        let moves = std::cell::LazyCell::new(|| self.moves(original.id));
+        let terms = sites.into_iter().map(|site| self.selected(original, site));
+        terms
+            .filter(|terms| !terms.is_cancelled() && is_wanted(terms))
+            .filter_map(|terms| self.shortfall(terms, || self.roll_at(&terms, &moves)))
+            .collect()
+    }
+
+    /// The same as an edition or a publication signs them.
+    pub fn undelivered_sites(&self, original: &Sitting) -> Vec<UndeliveredSite> {
+        let all = self.shortfalls(original, |_| true);
+        all.iter().map(|one| self.signed_form(one)).collect()
+    }
+
+    /// A shortfall without its nodes and candidates.
+    pub fn signed_form(&self, shortfall: &Shortfall<'_>) -> UndeliveredSite {
+        let Terms { original, site, .. } = shortfall.terms;
+        UndeliveredSite {
+            sitting: original,
+            district: site.district,
+            venue: self.venue_name(site).unwrap_or_default().to_owned(),
+            state: shortfall
+                .write_off
+                .map_or(Undelivered::Waiting, |one| Undelivered::WrittenOff {
+                    reason: one.value.clone(),
+                    by: one.by.clone(),
+                    at: one.at,
+                }),
+        }
+    }
+
+    fn shortfall<'a>(
+        &'a self,
+        terms: Terms<'a>,
+        roll: impl FnOnce() -> RoaringBitmap,
+    ) -> Option<Shortfall<'a>> {
+        let (tables, id, site) = (&self.subjects.deliveries, terms.original, terms.site);
+        let opened = self.last_opened(id, site);
+        let serving: Vec<NodeId> = self
+            .nodes_ever_at(site)
+            .filter(|node| self.has_served(&terms, *node, opened))
+            .collect();
+        let unconfirmed = |due: Instant| -> Vec<NodeId> {
+            let is_confirmed = |node| {
+                tables
+                    .confirmed
+                    .get(&(id, node))
+                    .is_some_and(|until| self.covers(node, *until, due))
+            };
+            serving
+                .iter()
+                .copied()
+                .filter(|node| !is_confirmed(*node))
+                .collect()
+        };
+        let last_start = terms.closes().max(opened.unwrap_or_default());
+        if unconfirmed(last_start).is_empty() {
+            return None;
+        }
+        let (roll, departed) = (roll(), tables.departed.get(&(id, site)));
+        if roll.is_empty() && departed.is_none() && opened.is_none() {
+            return None;
+        }
+        // An exam may be closed before its time, once nobody is left who could begin.
+        let nobody_left_since = match self.withdrawal(terms.planned.paper) {
+            Some(withdrawal) => Some(withdrawal.at),
+            None => roll
+                .iter()
+                .all(|who| self.has_begun(id, CandidateId(who)))
+                .then(|| departed.map_or(terms.opens(), |(_, at)| terms.opens().max(*at))),
+        };
+        let due = nobody_left_since.map_or(last_start, |since| {
+            last_start.min(since.max(opened.unwrap_or_default()))
+        });
+        let nodes = unconfirmed(due);
+        (!nodes.is_empty()).then(|| Shortfall {
+            terms,
+            nodes,
+            due,
+            candidates: departed.map_or(roll.clone(), |(ids, _)| roll | ids),
+            write_off: tables.write_offs.get(&(id, site)),
+        })
+    }
+
+    /// Whether a node's statement of that time is recent enough. One that was made after the node's removal is its last.
+    fn covers(&self, node: NodeId, said: Instant, due: Instant) -> bool {
+        said >= due || self.left_at(node).is_some_and(|left| said >= left)
+    }
+
+    /// Whether a node was at its site while somebody could answer. Extra time is at most the duration again.
+    fn has_served(&self, terms: &Terms<'_>, node: NodeId, opened: Option<Instant>) -> bool {
+        let over = terms
+            .ends()
+            .max(opened.unwrap_or_default())
+            .plus_ms(terms.planned.duration_ms.into());
+        let was_there = self.node(node).is_some_and(|row| row.contact.is_some())
+            && self.joined_at(node).is_none_or(|joined| joined < over)
+            && self.left_at(node).is_none_or(|left| terms.opens() <= left);
+        was_there || self.subjects.deliveries.opened.contains(&(terms.original, node))
+    }
+
+    fn last_opened(&self, original: SittingId, site: Site) -> Option<Instant> {
+        let opened = |node| self.subjects.deliveries.opened.get(&(original, node)).copied();
+        self.nodes_ever_at(site).filter_map(opened).max()
+    }
+
+    /// Those whose place is at a site. A district's own nodes serve the venues that had none until the sitting closed.
+    fn roll_at(&self, terms: &Terms<'_>, moves: &Moves) -> RoaringBitmap {
+        let mut roll = self.registry.members(terms) - &moves.all;
+        if terms.site.venue.is_some() {
+            roll.extend(moves.by_venue.get(&terms.site).into_iter().flatten());
+            return roll;
+        }
+        let had_nodes = |venue: &Site| {
+            let was_there = |node| {
+                self.joined_at(node).is_none_or(|joined| joined < terms.closes())
+                    && self.left_at(node).is_none_or(|left| terms.closes() <= left)
+            };
+            venue.venue.is_some() && self.nodes_ever_at(*venue).any(was_there)
+        };
+        for venue in self.registry.sites_ever_in(terms.district).filter(had_nodes) {
+            if let Some(seated) = terms
+                .exam
+                .and_then(|exam| self.registry.cohorts.at_venue(venue, exam))
+            {
+                roll -= seated;
+            }
+        }
+        let moved = moves
+            .by_venue
+            .iter()
+            .filter(|(venue, _)| venue.district == terms.district && !had_nodes(venue));
+        moved.fold(roll, |roll, (_, ids)| roll | ids)
+    }
+
+    fn moves(&self, original: SittingId) -> Moves {
+        let (mut all, mut by_venue) = (RoaringBitmap::new(), BTreeMap::<_, RoaringBitmap>::new());
+        for (id, place) in self.fixed_places(original) {
+            all.insert(id.0);
+            by_venue.entry(place.venue()).or_default().insert(id.0);
+        }
+        Moves { all, by_venue }
+    }
+
+    fn is_settled(&self, original: &Sitting) -> bool {
+        let settled = self.subjects.deliveries.settled.get(&original.id);
+        settled.is_some_and(|at| self.last_close(original) <= *at)
+    }
+
+    fn written_off_sites(&self, original: SittingId) -> impl Iterator<Item = Site> {
+        let [first, last] = [(0, None), (u16::MAX, Some(VenueId(u64::MAX)))].map(|(district, venue)| {
+            let district = protocol::ids::DistrictId(district);
+            (original, Site { district, venue })
+        });
+        self.subjects
+            .deliveries
+            .write_offs
+            .range(first..=last)
+            .map(|((_, site), _)| *site)
+    }
+
+    /// Starts the tracking, once the cluster has the level.
+    pub(crate) fn begin_tracking_deliveries(&mut self, changes: &mut Changes) {
+        if self.tracks_deliveries() && !self.subjects.deliveries.since.contains(&()) {
+            let at = changes.at;
+            self.subjects.deliveries.since.put(changes, (), at);
+        }
+    }
+
+    /// A node that records more after its confirmation must confirm again.
+    pub(crate) fn note_activity(&mut self, node: NodeId, activity: Activity, changes: &mut Changes) {
+        for (sitting, opened) in activity.0 {
+            let Some(id) = self.original_of(sitting).ok().map(|original| original.id) else {
+                continue;
+            };
+            let tables = &mut self.subjects.deliveries;
+            tables.confirmed.remove(changes, &(id, node));
+            tables.settled.remove(changes, &id);
+            if let Some(at) = opened.filter(|at| tables.opened.get(&(id, node)) < Some(at)) {
+                tables.opened.put(changes, (id, node), at);
+            }
+        }
+    }
+
+    /// Somebody was moved away from a site that may not hear of it in time.
+    pub(crate) fn note_departure(&mut self, key: (SittingId, Site), who: CandidateId, changes: &mut Changes) {
+        let departed = &mut self.subjects.deliveries.departed;
+        let mut ids = departed.get(&key).map(|(ids, _)| ids.clone()).unwrap_or_default();
+        ids.insert(who.0);
+        let at = changes.at;
+        departed.put(changes, key, (ids, at));
+    }
+}

@@ -1,0 +1,78 @@
+//! Which nodes can confirm a sitting now. This reads the tallies, which are not replicated, so a proposer asks it and no command does.
+
+use protocol::{
+    ids::{NodeId, SittingId},
+    site::Site,
+    sitting::Sitting,
+    time::Instant,
+};
+
+use crate::{state::State, tables::registry::Terms};
+
+impl State {
+    /// The confirmations that a sitting lacks and that can be proposed. `delivered_until` gives the time up to which the centre has all
+    /// records of a node, by that node's word.
+    pub fn due_confirmations(
+        &self,
+        original: &Sitting,
+        delivered_until: impl Fn(NodeId) -> Option<Instant>,
+    ) -> Vec<(NodeId, Instant)> {
+        if self.to_recount(original.id).next().is_some() {
+            return Vec::new();
+        }
+        let said_when_idle = |terms: &Terms<'_>, node| {
+            let said = delivered_until(node).filter(|said| terms.opens() <= *said)?;
+            self.covers(node, said, self.busy_until(original.id, terms.site))
+                .then_some(said)
+        };
+        let is_new = |node, said| self.subjects.deliveries.confirmed.get(&(original.id, node)) < Some(&said);
+        let has_news = |terms: &Terms<'_>| {
+            let mut nodes = self.nodes_ever_at(terms.site);
+            nodes.any(|node| said_when_idle(terms, node).is_some_and(|said| is_new(node, said)))
+        };
+        let mut found = Vec::new();
+        for shortfall in self.shortfalls(original, has_news) {
+            found.extend(shortfall.nodes.iter().filter_map(|&node| {
+                let said = said_when_idle(&shortfall.terms, node)?;
+                let is_whole = !self.lacks_signed_records(node, shortfall.terms.opens()..=said);
+                (is_whole && self.covers(node, said, shortfall.due)).then_some((node, said))
+            }));
+        }
+        found
+    }
+
+    /// Until when an attempt that began at a site can or could take answers in time.
+    pub fn busy_until(&self, original: SittingId, site: Site) -> Instant {
+        let of_site = |tally: &crate::tables::tally::Tally| {
+            let own = self.nodes_ever_at(site).filter_map(|node| tally.nodes.get(&node));
+            own.map(crate::NodeTally::busy_until).max()
+        };
+        self.tallies(original)
+            .filter_map(of_site)
+            .max()
+            .unwrap_or_default()
+    }
+
+    /// Whether [`super::DeliveryCommand::Settle`] would change anything.
+    pub fn can_settle(&self, original: &Sitting, at: Instant) -> bool {
+        self.tracks(original)
+            && !self.is_settled(original)
+            && self.last_close(original) <= at
+            && self
+                .shortfalls(original, |_| true)
+                .iter()
+                .all(|one| one.write_off.is_some())
+    }
+
+    /// Whether a node signed a head in that time which it has not delivered. A node that has lost a log no longer speaks of it.
+    fn lacks_signed_records(&self, node: NodeId, time: std::ops::RangeInclusive<Instant>) -> bool {
+        let [first, last] = [0, u64::MAX].map(|incarnation| protocol::ids::LogId {
+            node,
+            incarnation: protocol::ids::Incarnation(incarnation),
+        });
+        self.evidence.heads.range(first..=last).any(|(log, signed)| {
+            time.contains(&signed.checkpoint.at)
+                && self.watermark(log).sequence < signed.checkpoint.head.sequence
+        })
+    }
+}

@@ -1,0 +1,171 @@
+//! Whether this node has ever caught up with each peer that joined before it (`docs/decisions/0052`). Until then that peer may hold
+//! attempts of which nothing is known here. Written by the dialler; read by starts, the status and the task that introduces this node.
+
+use std::{
+    collections::BTreeMap,
+    path::PathBuf,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+use protocol::{feed::NodeEntry, ids::NodeId};
+use store::whole_file;
+
+use crate::{disk_work::disk_work, feed::Catalogue};
+
+/// How far this node is with an older peer: one that its first directory listed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Contact {
+    /// No dial has ended yet, or a link has only just begun.
+    Untried,
+    /// It does not answer, so this node serves alone, as it does when any peer is down.
+    Silent,
+    /// It runs, and ends each link: its directory lacks this node.
+    TurnsAway,
+    /// It is linked, and its logs are on their way.
+    CatchingUp,
+}
+
+/// Clones are the same. The default is a node that has no older peer.
+#[derive(Debug, Clone, Default)]
+pub struct FirstContacts {
+    shared: Option<Arc<Shared>>,
+}
+
+#[derive(Debug)]
+struct Shared {
+    own: NodeId,
+    path: PathBuf,
+    /// `None` until the first directory has come.
+    pending: Mutex<Option<BTreeMap<NodeId, Contact>>>,
+}
+
+impl Shared {
+    fn pending(&self) -> MutexGuard<'_, Option<BTreeMap<NodeId, Contact>>> {
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The file lists the pending peers. One that is out of date only makes a contact again after a restart.
+    async fn write(self: Arc<Self>) {
+        let written = disk_work(move || {
+            let peers: Vec<NodeId> = self.pending().iter().flatten().map(|(peer, _)| *peer).collect();
+            whole_file::replace(&self.path, &serde_json::to_vec(&peers)?)
+        });
+        if let Err(error) = written.await {
+            tracing::warn!(%error, "which peers this node has caught up with was not noted");
+        }
+    }
+}
+
+impl FirstContacts {
+    /// Without a readable file, all peers count as older. Blocks on the disk.
+    pub fn open(path: PathBuf, own: NodeId) -> Self {
+        let bytes = std::fs::read(&path).unwrap_or_default();
+        let pending = Mutex::new(serde_json::from_slice::<Vec<NodeId>>(&bytes).ok().map(untried));
+        Self {
+            shared: Some(Arc::new(Shared { own, path, pending })),
+        }
+    }
+
+    /// The older peers with which this node has never caught up.
+    pub fn pending<'a>(&self, catalogue: &'a Catalogue) -> Vec<(&'a NodeEntry, Contact)> {
+        let Some(shared) = &self.shared else {
+            return Vec::new();
+        };
+        let pending = shared.pending();
+        let contact = |peer: &NodeEntry| match &*pending {
+            Some(pending) => pending.get(&peer.id).copied(),
+            None => Some(Contact::Untried),
+        };
+        let peers = catalogue.peers_of(shared.own).into_iter();
+        peers.filter_map(|peer| Some((peer, contact(peer)?))).collect()
+    }
+
+    /// A pending peer that may be serving candidates. While there is one, nobody begins here.
+    pub fn awaited<'a>(&self, catalogue: &'a Catalogue) -> Option<&'a NodeEntry> {
+        let mut pending = self.pending(catalogue).into_iter();
+        pending.find_map(|(peer, contact)| (contact != Contact::Silent).then_some(peer))
+    }
+
+    /// Takes the peers of a directory that lists this node. Only the first such directory counts.
+    pub(super) async fn listed(&self, peers: Vec<NodeId>) {
+        let Some(shared) = self.shared.clone().filter(|shared| shared.pending().is_none()) else {
+            return;
+        };
+        *shared.pending() = Some(untried(peers));
+        shared.write().await;
+    }
+
+    /// Notes what the dialler saw of a peer, if that is pending.
+    pub(super) fn change(&self, peer: NodeId, change: impl FnOnce(Contact) -> Contact) {
+        let Some(shared) = &self.shared else { return };
+        if let Some(contact) = shared.pending().as_mut().and_then(|all| all.get_mut(&peer)) {
+            *contact = change(*contact);
+        }
+    }
+
+    /// This node has all the logs of a peer, and never waits for it again.
+    pub(super) async fn caught_up(&self, peer: NodeId) {
+        let Some(shared) = self.shared.clone() else { return };
+        let was_pending = shared.pending().as_mut().and_then(|all| all.remove(&peer));
+        if was_pending.is_some() {
+            tracing::info!(%peer, "this node has caught up with an older peer for the first time");
+            shared.write().await;
+        }
+    }
+}
+
+fn untried(peers: Vec<NodeId>) -> BTreeMap<NodeId, Contact> {
+    peers.into_iter().map(|peer| (peer, Contact::Untried)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::{feed::District, hash::Hash, ids::DistrictId};
+
+    use super::*;
+
+    fn site_of_three() -> Catalogue {
+        let mut catalogue = Catalogue {
+            district: Some(District {
+                id: DistrictId(1),
+                name: "Pune".into(),
+                token_key: Hash::ZERO,
+                code_key: Hash::ZERO,
+            }),
+            ..Catalogue::default()
+        };
+        catalogue.directory.nodes.extend((1..=3).map(|number| NodeEntry {
+            id: NodeId(number),
+            name: format!("pune-{number}"),
+            district: DistrictId(1),
+            link_address: String::new(),
+            candidate_url: String::new(),
+            signing_key: [0; 32],
+        }));
+        catalogue
+    }
+
+    #[tokio::test]
+    async fn a_node_awaits_an_older_peer_that_may_run_until_it_has_caught_up_once() {
+        let (directory, catalogue) = (tempfile::tempdir().unwrap(), site_of_three());
+        let open = || FirstContacts::open(directory.path().join("contacts.json"), NodeId(2));
+        let contacts = open();
+        assert!(contacts.awaited(&catalogue).is_some());
+        // Node 1 was invited first, and joins last.
+        contacts.listed(vec![NodeId(3)]).await;
+        contacts.listed(vec![NodeId(1), NodeId(3)]).await;
+        assert_eq!(open().awaited(&catalogue).unwrap().name, "pune-3");
+        for (contact, is_awaited) in [
+            (Contact::Silent, false),
+            (Contact::TurnsAway, true),
+            (Contact::CatchingUp, true),
+        ] {
+            contacts.change(NodeId(3), |_| contact);
+            contacts.change(NodeId(1), |_| Contact::TurnsAway);
+            assert_eq!(contacts.awaited(&catalogue).is_some(), is_awaited, "{contact:?}");
+        }
+        contacts.caught_up(NodeId(3)).await;
+        contacts.change(NodeId(3), |_| Contact::TurnsAway);
+        assert!(contacts.pending(&catalogue).is_empty() && open().pending(&catalogue).is_empty());
+    }
+}

@@ -28,7 +28,6 @@ use cluster::{
         own_certificates::{HTTPS_CERTIFICATE_FILE, HTTPS_KEY_FILE, IDENTITY_DIRECTORY, OwnCertificates},
     },
     raft::{self, Centre, Founding, RaftFiles, Start},
-    sessions::Sessions,
 };
 use daemon::{CancellationToken, Clock, Metrics, Outcome, Tasks};
 use export::preview::PageFiles;
@@ -58,7 +57,7 @@ pub struct Running {
     protected: Arc<ProtectedFiles>,
     link_address: SocketAddr,
     ops_address: SocketAddr,
-    sessions: Sessions,
+    gateway: Gateway,
 }
 
 /// Builds and starts everything. Errors say what to change.
@@ -130,7 +129,7 @@ pub async fn start(
         },
     };
     start_maintenance(&core, data, &tasks).await;
-    let sessions = serve(core, settings, data, page, endpoint.clone(), listener, &tasks);
+    let gateway = serve(core, settings, data, page, endpoint.clone(), listener, &tasks);
     tend(disk, protected.clone(), &tasks);
     tracing::info!(coordinator = id, %link_address, %ops_address, "the coordinator runs");
     Ok(Running {
@@ -140,7 +139,7 @@ pub async fn start(
         protected,
         link_address,
         ops_address,
-        sessions,
+        gateway,
     })
 }
 
@@ -205,7 +204,7 @@ fn serve(
     endpoint: Endpoint,
     listener: Listener,
     tasks: &Tasks,
-) -> Sessions {
+) -> Gateway {
     let Core {
         centre,
         cluster_key,
@@ -228,10 +227,9 @@ fn serve(
     tasks.spawn("clock-watch", watch);
     tasks.spawn("gateway", gateway.clone().run(tasks.child_token()));
     cluster::accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));
-    let sessions = gateway.book();
     let deps = service::Deps {
         centre: centre.clone(),
-        gateway,
+        gateway: gateway.clone(),
         cluster_key: cluster_key.clone(),
         clock: clock.clone(),
         certificates,
@@ -253,13 +251,13 @@ fn serve(
         clock,
     };
     tasks.spawn("leader-duties", leader_tasks.run(tasks.child_token()));
-    sessions
+    gateway
 }
 
 impl Running {
-    /// What nodes have reported here.
-    pub fn sessions(&self) -> &Sessions {
-        &self.sessions
+    /// It serves the nodes, and has what they have reported here.
+    pub fn gateway(&self) -> &Gateway {
+        &self.gateway
     }
 
     /// Where the ops API listens.

@@ -378,7 +378,8 @@ fn check_posts(posts: &BTreeMap<Role, Vec<&str>>) -> Result<()> {
             "AddDistrict",
             "InvitePortal",
             "RemovePortal",
-            "ImportLog"
+            "ImportLog",
+            "FinishLogImport"
         ]
     );
     Ok(())

@@ -20,6 +20,7 @@ mod marks;
 pub mod officer_secret;
 mod operation;
 pub mod operations;
+mod outstanding;
 pub mod paper_file;
 mod parameter;
 mod permission;
@@ -63,6 +64,7 @@ pub use operations::{
     papers::{PaperCompared, PaperImported, PaperRow},
     sittings::{CreateSitting, PlanWarning, PlannedSitting, SittingRow},
 };
+pub use outstanding::{OutstandingNode, OutstandingSite, WrittenOff};
 pub use parameter::{BadRequest, Parameter, Parameters};
 pub use permission::Permission;
 pub use problem::ProblemBody;

@@ -19,7 +19,7 @@ pub struct Status {
     pub sittings: Vec<SittingAttendance>,
     /// The sites that have not delivered a sitting that has ended. Those that are written off stay listed for a week.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub outstanding: Vec<crate::operations::deliveries::OutstandingSite>,
+    pub outstanding: Vec<crate::OutstandingSite>,
     /// One English sentence for each of `alarm_details`, in the same order, with the commands that help.
     pub alarms: Vec<String>,
     /// What a person should look at. Absent if there is nothing, and from coordinators before 0.2.0.

@@ -52,7 +52,9 @@ impl Counts {
             .is_some_and(|since| counts.open > 0 || since.is_none_or(|since| since < closes));
         self.expected += counts.expected;
         self.handed_in += counts.handed_in;
-        let old = if is_old {
+        let old = if overview.accounted_sittings.contains(&sitting.id) {
+            SittingCounts::default()
+        } else if is_old {
             counts
         } else {
             old_part(overview, sitting, district)

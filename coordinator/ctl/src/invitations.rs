@@ -199,7 +199,7 @@ pub(super) async fn replace_node(
     }
     removed?;
     output.note(&format!(
-        "{} was removed: nobody listens to its machine any more.",
+        "{} was removed: nobody listens to its machine any more. Keep its disk while `parikshactl status` says that a sitting there is not delivered.",
         old.name
     ));
     options.host = options.host.or_else(|| link::web::name_in(&old.candidate_url));

@@ -245,7 +245,7 @@ fn text(report: &Reconciliation) -> String {
     let header = [
         "district",
         "registered",
-        "absent",
+        "no attempt",
         "started",
         "submitted",
         "scored",

@@ -1,6 +1,6 @@
 //! `parikshactl status`: coordinators and districts at a glance.
 
-use ops_api::operations::deliveries::OutstandingSite;
+use ops_api::OutstandingSite;
 use ops_api::{
     DistrictStatus, NodeStatus, SittingAttendance, SittingCounts, Status, Wan,
     operations::monitoring::GetStatus,

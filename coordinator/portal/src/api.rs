@@ -172,6 +172,9 @@ pub struct MyResult {
     pub status: Status,
     /// The board's words on why it is withheld, or why they are disqualified or their sitting was cancelled.
     pub reason: String,
+    /// Whether their exam centre has not delivered everything, and their last answers may be missing. Left out if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_incomplete: bool,
     /// Only for the qualified, the not qualified and the scored.
     pub marks: Option<MyMarks>,
     /// Their total in the live publication before this one, if it had one for them. For a provisional key, what it would have given.

@@ -4,12 +4,10 @@
 
 mod codes;
 mod nodes;
-mod places;
 pub(crate) mod preview;
 mod reopen;
 mod troubled;
 
-pub(crate) use self::places::find as find_venues;
 use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::{
@@ -30,7 +28,7 @@ use state::{Act, Change, NewResit, SittingChange};
 use crate::{
     Caller, Handler, Remedy, Service, ServiceError, approvals, districts,
     lookup::{paper_ref, unknown_sitting},
-    progress,
+    progress, venue_names,
 };
 
 /// The languages of the candidates' page.
@@ -102,7 +100,7 @@ fn change(
             .venues()
             .into_iter()
             .filter(|venue| sitting.districts.contains(&venue.district));
-        places::find(
+        venue_names::find(
             state,
             all.map(|venue| (venue.site(), venue.name.as_str())),
             &request.venues,
@@ -209,7 +207,7 @@ async fn resit(service: &Service, id: SittingId, request: ResitRequest) -> Resul
     let known = seated.keys().map(|key| (site(key), key.1.as_str()));
     let venues = service
         .centre
-        .read(|state| places::find(state, known, &request.venues))?;
+        .read(|state| venue_names::find(state, known, &request.venues))?;
     candidates.extend(
         seated
             .iter()

@@ -8,8 +8,9 @@ pub(crate) mod confirmer;
 use std::{collections::BTreeMap, time::Duration};
 
 use cluster::sessions::NodeSession;
-use ops_api::operations::deliveries::{
-    NewWriteOff, OutstandingNode, OutstandingSite, PreviewWriteOff, WriteOff, WrittenOff,
+use ops_api::{
+    OutstandingNode, OutstandingSite, WrittenOff,
+    operations::deliveries::{NewWriteOff, PreviewWriteOff, WriteOff},
 };
 use protocol::{
     ids::{CandidateId, NodeId, SittingId},
@@ -23,8 +24,8 @@ use state::{
 };
 
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError, approvals, changes, districts, query::district_name,
-    status,
+    Caller, Handler, Remedy, Service, ServiceError, approvals, districts, heard, query::district_name,
+    venue_names,
 };
 
 /// A node that is heard confirms within two seconds, unless it has a backlog.
@@ -75,7 +76,7 @@ fn named_site(
                 .into_iter()
                 .filter(|one| original.districts.contains(&one.district));
             let known = venues.map(|one| (one.site(), one.name.as_str()));
-            changes::find_venues(state, known, std::slice::from_ref(venue)).map(|mut found| found.pop_first())
+            venue_names::find(state, known, std::slice::from_ref(venue)).map(|mut found| found.pop_first())
         })?,
         _ => None,
     };
@@ -88,7 +89,7 @@ pub(crate) async fn preview_write_off(
     sitting: SittingId,
     site: Site,
 ) -> Result<OutstandingSite, ServiceError> {
-    let (sessions, now) = (status::all_sessions(service).await, service.now());
+    let (sessions, now) = (heard::all_sessions(service).await, service.now());
     service.centre.read(|state| {
         let shortfall = state.check_write_off(sitting, site, now)?;
         let finished = state.stages(sitting).handed_in_by_person;
@@ -105,12 +106,24 @@ pub(crate) fn ended<'a>(state: &'a State, original: &'a Sitting, now: Instant) -
 /// Everybody of whom the centre cannot know whether they sat, or finished. A site at which somebody still has extra time is left out:
 /// it cannot confirm yet, and its counts are as good as its line.
 pub(crate) fn undelivered_candidates(state: &State, original: &Sitting, now: Instant) -> RoaringBitmap {
-    let is_over = |one: &Shortfall<'_>| {
-        state.busy_until(original.id, one.terms.site) <= now
-            || one.nodes.iter().any(|node| state.left_at(*node).is_some())
-    };
-    let all = ended(state, original, now).into_iter().filter(is_over);
+    let all = ended(state, original, now)
+        .into_iter()
+        .filter(|one| is_over(state, one, now));
     all.fold(RoaringBitmap::new(), |all, one| all | one.candidates)
+}
+
+fn is_over(state: &State, shortfall: &Shortfall<'_>, now: Instant) -> bool {
+    state.busy_until(shortfall.terms.original, shortfall.terms.site) <= now
+        || shortfall.nodes.iter().any(|node| state.left_at(*node).is_some())
+}
+
+/// Whether a sitting is over everywhere, so that [`undelivered_candidates`] are all of whom something is not known.
+pub(crate) fn is_accounted_for(state: &State, original: &Sitting, now: Instant) -> bool {
+    state.tracks(original)
+        && (state.last_close(original) <= now || state.closing_of(original.id).is_some())
+        && ended(state, original, now)
+            .iter()
+            .all(|one| is_over(state, one, now))
 }
 
 /// The shortfalls of one sitting in the API's form, in the same order.
@@ -165,13 +178,13 @@ fn is_heard(state: &State, sessions: &Sessions, node: NodeId, now: Instant) -> b
     state.left_at(node).is_none()
         && sessions
             .get(&node)
-            .is_some_and(|one| status::is_connected(one, now))
+            .is_some_and(|one| heard::is_connected(one, now))
 }
 
 /// Waits a little for the confirmations that are on their way, so that a decision is not taken a second too early. It looks only at the
 /// sittings and sites that are wanted.
 pub(crate) async fn await_confirmations(service: &Service, is_wanted: impl Fn(SittingId, Site) -> bool) {
-    let (sessions, asked) = (status::all_sessions(service).await, service.now());
+    let (sessions, asked) = (heard::all_sessions(service).await, service.now());
     let is_coming = |state: &State| {
         let soon = service.now().plus_ms(CLOCK_MARGIN_MS);
         state.unsettled_sittings().any(|original| {
@@ -203,7 +216,7 @@ pub(crate) async fn why_needed(service: &Service, node: NodeId) -> Option<String
         .centre
         .read(|state| state.member(node).and(state.site_of_node(node)))?;
     await_confirmations(service, |_, at| at == site).await;
-    let (sessions, now) = (status::all_sessions(service).await, service.now());
+    let (sessions, now) = (heard::all_sessions(service).await, service.now());
     service.centre.read(|state| {
         let is_silent = !is_heard(state, &sessions, node, now);
         state.unsettled_sittings().find_map(|original| {

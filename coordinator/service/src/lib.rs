@@ -24,6 +24,7 @@ mod deliveries;
 mod districts;
 mod error;
 mod exams;
+mod heard;
 mod logs;
 mod lookup;
 mod machines;
@@ -41,6 +42,7 @@ pub mod scoring;
 pub mod sheets;
 mod sittings;
 mod status;
+mod venue_names;
 mod venues;
 
 use std::{sync::Arc, time::Duration};

@@ -21,7 +21,7 @@ use protocol::{
     watermark::Watermark,
 };
 
-use crate::{Caller, Handler, Remedy, Service, ServiceError, districts, query, status};
+use crate::{Caller, Handler, Remedy, Service, ServiceError, districts, heard, query};
 
 /// Bytes of frames that are read from the disk at once.
 const FRAMES_BYTES: usize = 256 * 1024;
@@ -38,7 +38,7 @@ impl Handler for GetSignedLogList {
         let district = self.district.map(|text| districts::find(&service, &text));
         let district = district.transpose()?;
         let keys = evidence::keys(&service.centre, &service.cluster_key).await?;
-        let heard = status::all_sessions(&service).await;
+        let heard = heard::all_sessions(&service).await;
         let heard = heard.values().filter_map(|session| session.checkpoint);
         let heard = heard.map(|said| (said.log, said.head)).collect();
         let made = service.now();

@@ -13,5 +13,4 @@ mod status;
 mod sync;
 
 pub(crate) use self::alarms::alarms;
-pub(crate) use self::status::too_old_for_format;
 pub(crate) use self::sync::PortalSync;

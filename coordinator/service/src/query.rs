@@ -17,7 +17,9 @@ use protocol::{
 };
 use state::{Group, State};
 
-pub(crate) use self::sittings::{district_terms, full_title, label, lost_sittings, sitting, sittings};
+pub(crate) use self::sittings::{
+    counted_sittings, district_terms, full_title, is_counted, label, lost_sittings, sitting, sittings,
+};
 
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
 pub const CANDIDATES_AT_ONCE: usize = 500;

@@ -37,18 +37,15 @@ use protocol::{
 };
 use state::State;
 
-pub(crate) use self::sites::counted_sittings;
 use self::{alarms::silent_nodes, attendance::Attendance, health::HealthReports, sites::SiteStatus};
 use crate::{
     Caller, Handler, Service, ServiceError,
     caller::Scope,
     certificates,
     districts::place::{node_place, site_place},
+    heard::{is_connected, sessions_and_answers},
     papers::electives,
 };
-
-/// A node reports every second; silence for this long is a cut. A busy machine may leave out several.
-const CUT_AFTER_MS: i64 = 10_000;
 
 impl Handler for GetStatus {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -160,11 +157,6 @@ impl Handler for ListCoordinators {
     }
 }
 
-/// What all coordinators know of all nodes.
-pub(crate) async fn all_sessions(service: &Service) -> BTreeMap<NodeId, NodeSession> {
-    freshest(sessions_and_answers(service).await.0)
-}
-
 /// Looks a second time where a node has two logs: it may only have been restarted.
 async fn running_twice(service: &Service, reported: &[NodeSession], now: Instant) -> BTreeSet<NodeId> {
     let lately = now.plus_ms(-(copies::REPORTS_WITHIN.as_millis() as i64));
@@ -175,20 +167,6 @@ async fn running_twice(service: &Service, reported: &[NodeSession], now: Instant
     tokio::time::sleep(copies::REPORTS_WITHIN).await;
     let (reported, _) = sessions_and_answers(service).await;
     &copies::with_several_logs(&reported, now) & &suspects
-}
-
-/// What each coordinator has heard of nodes, and which of them answered.
-async fn sessions_and_answers(service: &Service) -> (Vec<NodeSession>, Vec<CoordinatorId>) {
-    let others = service.centre.sessions_of_others().await;
-    let mut answered = vec![service.centre.id()];
-    answered.extend(
-        others
-            .iter()
-            .filter(|(_, sessions)| sessions.is_some())
-            .map(|(id, _)| *id),
-    );
-    let reported = others.into_iter().filter_map(|(_, sessions)| sessions).flatten();
-    (reported.chain(service.gateway.sessions()).collect(), answered)
 }
 
 /// What nodes gave as reasons why they are not ready, to whichever coordinator.
@@ -268,12 +246,6 @@ fn coordinator_rows(service: &Service, answered: &[CoordinatorId]) -> Vec<Coordi
         };
         registered.map(row).collect()
     })
-}
-
-/// Whether a node is linked and heard.
-pub(crate) fn is_connected(session: &NodeSession, now: Instant) -> bool {
-    let silent_ms = now.since_ms(session.last_heard);
-    session.links > 0 && session.checkpoint.is_some() && silent_ms < CUT_AFTER_MS
 }
 
 fn node_status(

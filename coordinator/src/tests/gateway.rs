@@ -324,7 +324,11 @@ async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
     assert!(
         later.iter().all(|document| matches!(
             document,
-            Document::Check(_) | Document::Gate(_) | Document::TelephoneKey(_) | Document::Site(_)
+            Document::Check(_)
+                | Document::Gate(_)
+                | Document::TelephoneKey(_)
+                | Document::Site(_)
+                | Document::FormerKeys(_)
         )),
         "{later:?}"
     );

@@ -100,7 +100,13 @@ impl Network {
         let papers = PeerPapers::new(own.node, feed.clone(), uplink.clone(), dialled(&peers, &links));
         feed::start(&settings.feed, papers.clone(), tasks);
         let presence = PresenceSync::new(attempts, delivered_by(ship.clone()), on_disk.clone());
-        presence.start(feed.clone(), links.clone(), ship.clone(), tasks);
+        let relay = ship.clone();
+        presence.start(
+            feed.clone(),
+            links.clone(),
+            move |ends| relay.set_peer_log_ends(ends),
+            tasks,
+        );
         let deps = acceptor::Deps {
             node: own.node,
             endpoint: endpoint.clone(),

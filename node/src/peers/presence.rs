@@ -21,7 +21,7 @@ use protocol::{
 };
 
 use super::links::Links;
-use crate::{attempts::Attempts, feed::Feed, log::on_disk::LogsOnDisk, ship::Ship};
+use crate::{attempts::Attempts, feed::Feed, log::on_disk::LogsOnDisk};
 
 const EVERY: Duration = Duration::from_secs(2);
 /// At 25 bytes each, these fit into a message. Of more, the newest are told.
@@ -55,8 +55,14 @@ impl PresenceSync {
         }
     }
 
-    /// Starts the task that asks. It tells `ship` where the peers' logs end.
-    pub fn start(&self, feed: Feed, links: Links, ship: Ship, tasks: &Tasks) {
+    /// Starts the task that asks. It tells `on_log_ends` where a peer's logs end.
+    pub fn start(
+        &self,
+        feed: Feed,
+        links: Links,
+        on_log_ends: impl Fn(LogEnds) + Send + Sync + 'static,
+        tasks: &Tasks,
+    ) {
         let sync = self.clone();
         tasks.spawn_endless("presence", async move {
             loop {
@@ -71,7 +77,7 @@ impl PresenceSync {
                 join_all(
                     peers
                         .iter()
-                        .map(|peer| tokio::time::timeout(EVERY, sync.ask(*peer, &links, &ship))),
+                        .map(|peer| tokio::time::timeout(EVERY, sync.ask(*peer, &links, &on_log_ends))),
                 )
                 .await;
                 let heard = peers
@@ -131,7 +137,7 @@ impl PresenceSync {
         }
     }
 
-    async fn ask(&self, peer: NodeId, links: &Links, ship: &Ship) -> Option<()> {
+    async fn ask(&self, peer: NodeId, links: &Links, on_log_ends: &impl Fn(LogEnds)) -> Option<()> {
         let link = links
             .get(peer)
             .filter(|link| link.protocol_version() >= HALLS_SINCE)?;
@@ -147,7 +153,7 @@ impl PresenceSync {
                 .with_presence(|_, presence| presence.join(&sighting));
         }
         let ends = report.logs.iter().map(|(log, head, _)| (*log, *head));
-        ship.set_peer_log_ends(LogEnds::new(peer, report.at, ends.collect()));
+        on_log_ends(LogEnds::new(peer, report.at, ends.collect()));
         self.reports().insert(peer, report);
         Some(())
     }

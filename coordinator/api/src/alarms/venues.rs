@@ -121,7 +121,14 @@ impl VenueCause {
     }
 }
 
-/// Such as `A, B, C and 11 more`.
+/// Such as `A, B, C and 11 more`. A name that has a comma is quoted.
 pub fn first_names<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    first_few(names, NAMED_MAX)
+    let quoted = |name: &str| {
+        if name.contains(',') {
+            format!("“{name}”")
+        } else {
+            name.to_owned()
+        }
+    };
+    first_few(names.map(quoted), NAMED_MAX)
 }

@@ -225,7 +225,7 @@ pub struct SittingDetail {
     pub venues: Vec<DistrictState>,
     /// The sites at which it has ended, and which have not delivered it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub outstanding: Vec<super::deliveries::OutstandingSite>,
+    pub outstanding: Vec<crate::OutstandingSite>,
     /// Those whom a resit is for.
     pub named: BTreeSet<CandidateId>,
     /// The oldest comes first.

@@ -89,7 +89,7 @@ pub struct ClosingPreview {
     pub nodes: Vec<MissingNode>,
     /// The sites that the closing would sign as waiting or written off.
     #[serde(default)]
-    pub outstanding: Vec<super::deliveries::OutstandingSite>,
+    pub outstanding: Vec<crate::OutstandingSite>,
     /// What one person did alone that may bend a result, in English.
     pub irregularities: Vec<String>,
     /// How many cases from the halls are open, in English; null if none is. They do not hold up the closing.

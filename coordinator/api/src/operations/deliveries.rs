@@ -1,11 +1,9 @@
-//! The sites that have not delivered a sitting, and giving one up. The status, a sitting's detail and the previews of a closing list them.
-
-use std::fmt;
+//! Writing off a site that has not delivered a sitting.
 
 use protocol::ids::SittingId;
 use serde::{Deserialize, Serialize};
 
-use crate::{Decided, NamedCandidates, operation::operations};
+use crate::{Decided, OutstandingSite, operation::operations};
 
 operations! {
     /// Says what writing a site off would give up, or why it cannot be written off. Changes nothing.
@@ -28,89 +26,4 @@ pub struct NewWriteOff {
     pub district: Option<String>,
     /// One line of at most 390 bytes. It leaves the board with the observer's file.
     pub reason: String,
-}
-
-/// An exam centre, or a district's own nodes, that served a sitting and has not confirmed that it has delivered all answers.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct OutstandingSite {
-    /// An original sitting, which stands for its reserves too.
-    pub sitting: SittingId,
-    /// The district's name.
-    pub district: String,
-    /// The exam centre's name; null for the district's own nodes.
-    pub venue: Option<String>,
-    /// When the sitting ends or ended there.
-    pub ends: i64,
-    /// The nodes that have not confirmed.
-    pub nodes: Vec<OutstandingNode>,
-    /// Who may have answers there that the centre lacks: all who may have sat there, unless a person has handed their exam in.
-    pub candidates: NamedCandidates,
-    /// Null while it is waiting.
-    pub written_off: Option<WrittenOff>,
-}
-
-/// A node that has not confirmed a sitting.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct OutstandingNode {
-    /// The node's name. Its replacement may have the same.
-    pub name: String,
-    /// Whether it is connected now.
-    pub is_heard: bool,
-    /// Whether it was removed or replaced. Then only its disk can deliver.
-    pub is_removed: bool,
-}
-
-/// The officers' decision to stop waiting.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct WrittenOff {
-    /// In the first officer's words.
-    pub reason: String,
-    /// The officers, or `ops`.
-    pub by: String,
-    /// When the second approved.
-    pub at: i64,
-}
-
-impl OutstandingSite {
-    /// Such as `Pune`, or `Modern College (Pune)`.
-    pub fn name(&self) -> String {
-        let venue = self
-            .venue
-            .as_ref()
-            .map(|venue| format!("{venue} ({})", self.district));
-        venue.unwrap_or_else(|| self.district.clone())
-    }
-
-    /// Which nodes have not confirmed, and who could be affected, in English.
-    pub fn detail(&self) -> String {
-        let node = |one: &OutstandingNode| match (one.is_removed, one.is_heard) {
-            (true, _) => format!("{} was removed before it had delivered", one.name),
-            (false, true) => format!("{} is still delivering", one.name),
-            (false, false) => format!("{} is not heard", one.name),
-        };
-        let nodes: Vec<_> = self.nodes.iter().map(node).collect();
-        match self.candidates.count {
-            0 => format!("{}; everybody there has handed in", nodes.join(", ")),
-            _ => format!("{}; this could affect {}", nodes.join(", "), self.candidates),
-        }
-    }
-}
-
-impl fmt::Display for OutstandingSite {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "sitting {}: {} ", self.sitting, self.name())?;
-        match &self.written_off {
-            None => write!(f, "is waiting: {}", self.detail()),
-            Some(one) => write!(
-                f,
-                "is written off by {} ({}): {}",
-                one.by,
-                one.reason,
-                self.detail()
-            ),
-        }
-    }
 }

@@ -54,6 +54,9 @@ pub struct Overview {
     /// The part of the status's `sittings` that those venues have, as far as it may have changed since.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub old_counts: Vec<SittingAttendance>,
+    /// The sittings that are over and whose deliveries are tracked. Their counts say what is undelivered, whoever is heard now.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accounted_sittings: Vec<u32>,
     /// As the list of sittings has them.
     pub sittings: Vec<SittingRow>,
     /// As the list of papers has them.

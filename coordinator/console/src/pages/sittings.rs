@@ -5,11 +5,11 @@ pub(crate) mod plan;
 use std::cmp::Reverse;
 
 use ops_api::{
-    SittingRow,
+    OutstandingSite, SittingRow,
     operations::{
         approvals::ListRequests,
         changes::SittingDetail,
-        deliveries::{NewWriteOff, OutstandingSite, WriteOff},
+        deliveries::{NewWriteOff, WriteOff},
         overview::{GetOverview, GetProgress, Overview, Progress},
         sittings::DistrictTerms,
     },

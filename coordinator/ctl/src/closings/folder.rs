@@ -69,6 +69,8 @@ pub(super) struct VerifiedEdition {
     pub(super) names_checked: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) undelivered: Vec<exams::edition::UndeliveredSite>,
+    #[serde(skip)]
+    pub(super) districts: results::listed::DistrictNames,
 }
 
 impl Paths {
@@ -221,6 +223,7 @@ pub(super) fn verify(path: &Path) -> Result<Verified, Failure> {
             sheets_checked: hashes.is_some(),
             names_checked: names.is_some(),
             undelivered: one.proof.manifest.undelivered.clone(),
+            districts: one.proof.manifest.districts.clone(),
         });
     }
     let last = &all

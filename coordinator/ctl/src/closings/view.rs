@@ -221,10 +221,13 @@ pub(super) fn verified(verified: &Verified) -> String {
             || "a closing".to_owned(),
             |reason| format!("an exception ({})", printable(reason)),
         );
-        let undelivered = one
-            .undelivered
-            .iter()
-            .map(|site| ["\n  ", &printable(&results::listed::undelivered(site))].concat());
+        let undelivered = one.undelivered.iter().map(|site| {
+            [
+                "\n  ",
+                &printable(&results::listed::undelivered(site, &one.districts)),
+            ]
+            .concat()
+        });
         let undelivered: String = undelivered.collect();
         let checked = match (one.sheets_checked, one.names_checked) {
             (true, true) => "the signature, the sheets and the names hold",

@@ -56,6 +56,9 @@ pub struct Decisions {
     /// Those who may have sat at one of these sites, and have no attempt in that sitting.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub not_received: BTreeSet<CandidateId>,
+    /// Those whose attempt was sat at one of these sites and was not handed in by a person, so that their sheet may lack answers.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub incomplete: BTreeSet<CandidateId>,
 }
 
 /// What decides whether an attempt in a sitting counts.

@@ -1,10 +1,10 @@
 //! What people changed after the closing, in words. Arithmetic cannot judge these, so the second officer and the auditor both read them.
 
-use std::fmt::Display;
+use std::{collections::BTreeMap, fmt::Display};
 
 use exams::edition::{Edition, Scope, Undelivered, UndeliveredSite};
 use papers::plural;
-use protocol::{india, time::Instant, wording::first_few};
+use protocol::{ids::DistrictId, india, time::Instant, wording::first_few};
 
 use crate::{Decisions, Inputs, keys};
 
@@ -14,11 +14,15 @@ const NAMED_MAX: usize = 20;
 /// Changed marks that get a line each.
 const MARKS_MAX: usize = 1_000;
 
+/// As the manifest of an edition has them.
+pub type DistrictNames = BTreeMap<DistrictId, String>;
+
 /// One line for each change that `previous` does not have. `editions` are those that it lacks.
 pub fn changes<'a>(
     inputs: &Inputs,
     previous: Option<&Inputs>,
     editions: impl IntoIterator<Item = &'a Edition>,
+    districts: &DistrictNames,
 ) -> Vec<String> {
     let none = Inputs::default();
     let previous = previous.unwrap_or(&none);
@@ -70,31 +74,43 @@ pub fn changes<'a>(
         ));
     }
     lines.extend(marks(inputs, previous));
-    lines.extend(deliveries(&inputs.decisions, &previous.decisions));
+    lines.extend(deliveries(&inputs.decisions, &previous.decisions, districts));
     lines
 }
 
-fn deliveries(now: &Decisions, before: &Decisions) -> Vec<String> {
+fn deliveries(now: &Decisions, before: &Decisions, districts: &DistrictNames) -> Vec<String> {
     let new = now
         .undelivered
         .iter()
         .filter(|one| !before.undelivered.contains(one));
-    let mut lines: Vec<_> = new.map(undelivered).collect();
+    let mut lines: Vec<_> = new.map(|one| undelivered(one, districts)).collect();
     let received = before.undelivered.iter().filter(|one| !now.lists_site_of(one));
-    lines.extend(
-        received.map(|one| format!("sitting {}: {} has delivered its answers", one.sitting, site(one))),
-    );
+    lines.extend(received.map(|one| {
+        format!(
+            "sitting {}: {} has delivered its answers",
+            one.sitting,
+            site(one, districts)
+        )
+    }));
     if !now.not_received.is_empty() && now.not_received != before.not_received {
         lines.push(format!(
-            "no answers were received of {}, who may have sat there",
+            "the sheets have no answers of {}, who may have sat there",
             some_of(now.not_received.iter())
         ));
     }
+    lines.extend(incomplete(now).filter(|_| now.incomplete != before.incomplete));
     lines
 }
 
-/// Such as `sitting 1: Modern College in district 2 has not delivered all its answers`.
-pub fn undelivered(one: &UndeliveredSite) -> String {
+/// Names those whose marks may be too low, because the last of their answers may not have arrived.
+pub fn incomplete(decisions: &Decisions) -> Option<String> {
+    let whom = some_of(decisions.incomplete.iter());
+    (!decisions.incomplete.is_empty())
+        .then(|| format!("the sheets may lack the last answers of {whom}, who began there"))
+}
+
+/// Such as `sitting 1: Modern College (Pune) has not confirmed that it has delivered all answers`.
+pub fn undelivered(one: &UndeliveredSite, districts: &DistrictNames) -> String {
     let what = match &one.state {
         Undelivered::Waiting => "has not confirmed that it has delivered all answers".to_owned(),
         Undelivered::WrittenOff { reason, by, at } => {
@@ -104,13 +120,15 @@ pub fn undelivered(one: &UndeliveredSite) -> String {
             "delivered attempts after the closing, which no exception has admitted".to_owned()
         }
     };
-    format!("sitting {}: {} {what}", one.sitting, site(one))
+    format!("sitting {}: {} {what}", one.sitting, site(one, districts))
 }
 
-fn site(one: &UndeliveredSite) -> String {
+fn site(one: &UndeliveredSite, districts: &DistrictNames) -> String {
+    let district = districts.get(&one.district).cloned();
+    let district = district.unwrap_or_else(|| format!("district {}", one.district));
     match one.venue.as_str() {
-        "" => format!("district {}", one.district),
-        venue => format!("{venue} in district {}", one.district),
+        "" => district,
+        venue => format!("{venue} ({district})"),
     }
 }
 

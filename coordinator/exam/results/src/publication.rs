@@ -169,10 +169,11 @@ impl Publication {
         let Decisions {
             undelivered,
             not_received,
+            incomplete,
             ..
         } = &inputs.decisions;
         if (manifest.format < 2 && !undelivered.is_empty())
-            || (undelivered.is_empty() && !not_received.is_empty())
+            || (undelivered.is_empty() && not_received.len() + incomplete.len() > 0)
         {
             return Err(Error(format!(
                 "{} has answers that were not received, and the publication cannot have any",

@@ -11,6 +11,7 @@ use protocol::{
     choices::Electives,
     hash::Hash,
     ids::{CandidateId, DistrictId, ItemNo, OptionId, SittingId},
+    record::SubmittedBy,
     response::Response,
 };
 use serde::Deserialize;
@@ -72,6 +73,8 @@ pub struct Attempt {
     choices: Box<[u8]>,
     pub(crate) other: BTreeMap<ItemNo, Vec<Option<Response>>>,
     pub(crate) working_seconds: Option<u32>,
+    /// Whether a person handed it in. Nothing can then have been answered later.
+    pub is_handed_in_by_person: bool,
     /// Where it was sat. `None` in format 1.
     pub place: Option<Location>,
 }
@@ -111,8 +114,14 @@ struct AttemptLine<'a> {
     choices: Cow<'a, str>,
     other: BTreeMap<ItemNo, Vec<Option<Response>>>,
     working_seconds: Option<u32>,
+    receipt: Option<ReceiptLine>,
     #[serde(borrow)]
     place: Option<PlaceLine<'a>>,
+}
+
+#[derive(Deserialize)]
+struct ReceiptLine {
+    by: SubmittedBy,
 }
 
 #[derive(Deserialize)]
@@ -188,6 +197,9 @@ impl TableBuilder {
             choices: one.choices.bytes().map(digit).collect(),
             other: one.other,
             working_seconds: one.working_seconds,
+            is_handed_in_by_person: one
+                .receipt
+                .is_some_and(|receipt| receipt.by != SubmittedBy::Deadline),
             place: one.place.map(|PlaceLine { district, seat }| {
                 // Nearly everybody sat where they were registered, and folding names is slow.
                 let is_registered =

@@ -59,10 +59,15 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
     let previous = evidence.previous.as_ref().map(SignedFiles::open).transpose();
     let previous = previous.map_err(|why| Error(format!("the previous publication: {why}")))?;
     let editions = sheets::editions(&mut report, manifest, &set.editions)?;
+    let districts = editions
+        .iter()
+        .flat_map(|one| one.proof.manifest.districts.clone())
+        .collect();
     report.listed = listed::changes(
         inputs,
         None,
         editions.iter().map(|one| &one.proof.manifest.edition),
+        &districts,
     );
     if let Some((previous, _)) = previous
         .as_ref()
@@ -73,6 +78,7 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
             inputs,
             Some(&previous.inputs),
             later.map(|one| &one.proof.manifest.edition),
+            &districts,
         );
         let new: std::collections::BTreeSet<_> = new.into_iter().collect();
         for line in report.listed.iter_mut().filter(|line| new.contains(*line)) {

@@ -89,6 +89,9 @@ pub struct Record {
     pub total: Option<OutOf>,
     /// The board's words on why the result is withheld, or why they are disqualified or their sitting was cancelled.
     pub reason: String,
+    /// Whether their last answers may not have arrived.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_incomplete: bool,
     /// The sections in which they are below the minimum.
     pub missed_sections: Vec<String>,
     /// If this or an earlier final result has declared them qualified. It stands only while the leaf says so.

@@ -39,7 +39,7 @@
  * @typedef {"stands" | "suspended" | "cancelled"} CertificateStatus
  * @typedef {{
  *   publication: Heading, status: Status, reason: string, marks: MyMarks | null, before: {stage: Stage, marks: OutOf} | null,
- *   certificate: CertificateStatus | null,
+ *   certificate: CertificateStatus | null, is_incomplete?: boolean,
  * }} MyResult
  * @typedef {{
  *   slip: string, publication: number, paper: string | null, item: number, ground: string, proposed: ItemResponse | null, text: string,

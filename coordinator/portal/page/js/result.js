@@ -30,6 +30,7 @@ export function resultOf(view, exam, result) {
       marks && totalOf(view, marks),
       reason && [h("p", { class: "hint" }, say("result.reason")), quoted(reason)],
       !marks && h("p", {}, say(`advice.${status}`))),
+    marks && result.is_incomplete && h("p", { class: "notice" }, say("result.incomplete")),
     isInterim && marks && h("p", { class: "notice" }, say(status === "qualified" ? "result.interimQualified" : "result.interim")),
     certificate === "stands" && link("certificate", ["certificate", exam.exam], say("result.certificate"), { class: "button main" }),
     certificate && certificate !== "stands" && h("p", { class: "error" }, say(`yourCertificate.${certificate}`)),

@@ -68,6 +68,7 @@ impl SignedIn<'_> {
             publication: heading(result.live),
             status,
             reason: record.reason.clone(),
+            is_incomplete: record.is_incomplete,
             marks: marks.transpose()?,
             before: self.before(result.live.number())?,
             certificate: record.certificate.as_ref().map(|_| status_of(Some(status))),

@@ -4,13 +4,12 @@ use ops_api::operations::changes::{ListCodes, TelephoneCode};
 use protocol::telephone::{Code, Order};
 
 use crate::{
-    Caller, Handler, Service, ServiceError, query::district_name, sittings::hall_sheets::telephone_key,
-    status,
+    Caller, Handler, Service, ServiceError, heard, query::district_name, sittings::hall_sheets::telephone_key,
 };
 
 impl Handler for ListCodes {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let (sessions, now) = (status::all_sessions(&service).await, service.now());
+        let (sessions, now) = (heard::all_sessions(&service).await, service.now());
         service.centre.read(|state| {
             let (original, mut codes) = (state.original_of(self.sitting)?, Vec::new());
             for site in state.sites_of(original) {
@@ -18,7 +17,7 @@ impl Handler for ListCodes {
                 let connected = joined.all(|(id, _)| {
                     sessions
                         .get(&id)
-                        .is_some_and(|heard| status::is_connected(heard, now))
+                        .is_some_and(|heard| heard::is_connected(heard, now))
                 });
                 let is_wanted = !(connected && self.cut_off == Some(true));
                 let Some(key) = telephone_key(&service, state, site).filter(|_| is_wanted) else {

@@ -6,8 +6,7 @@ use ops_api::operations::changes::{PreviewWarning, PreviewWarningKind as Kind};
 use protocol::{gate::VersionRange, site::Site, sitting::Sitting};
 use state::{Change, ChangePlan, State};
 
-use super::places::some_of;
-use crate::{Service, status};
+use crate::{Service, heard, venue_names::some_of};
 
 /// The first version whose nodes follow changes and serve resits.
 const FOLLOWS_SINCE: &str = "0.3.0";
@@ -24,7 +23,7 @@ pub(super) fn changed_sites(state: &State, original: &Sitting, plan: &ChangePlan
 
 /// `ways` are those by which it reaches a node without a line.
 pub(super) async fn warnings(service: &Service, sites: &BTreeSet<Site>, ways: &str) -> Vec<PreviewWarning> {
-    let (sessions, now) = (status::all_sessions(service).await, service.now());
+    let (sessions, now) = (heard::all_sessions(service).await, service.now());
     let following = VersionRange {
         min: FOLLOWS_SINCE.into(),
         max: String::new(),
@@ -42,7 +41,7 @@ pub(super) async fn warnings(service: &Service, sites: &BTreeSet<Site>, ways: &s
             Some(heard) if !heard.version.is_empty() && following.refuses(&heard.version).is_some() => {
                 old.push(name);
             }
-            Some(heard) if status::is_connected(heard, now) => {}
+            Some(heard) if heard::is_connected(heard, now) => {}
             Some(_) | None => unheard.push(name),
         }
     }

@@ -11,11 +11,12 @@ use protocol::{
 };
 use state::{Act, Change, ChangePlan, NewResit, SittingChange, State, Terms};
 
-use super::{nodes, places::some_of};
+use super::nodes;
 use crate::{
     Service, ServiceError, blocking,
     papers::{answer_key, verdicts},
     sittings::sitting_detail,
+    venue_names::some_of,
 };
 
 pub(crate) async fn of_change(

@@ -7,7 +7,7 @@ use papers::plural;
 use protocol::{exam::ExamId, ids::SittingId};
 use state::{Act, State, SubjectCommand, closings::ClosingCommand, results::ResultCommand};
 
-use crate::{Caller, Service, ServiceError, blocking, papers::verdicts, status};
+use crate::{Caller, Service, ServiceError, blocking, heard, papers::verdicts};
 
 /// Whether an officer approves it with a fresh code from their app.
 pub(crate) fn needs_code(act: &Act) -> bool {
@@ -54,10 +54,10 @@ async fn require_nodes_after_restore(service: &Service) -> Result<(), ServiceErr
     {
         return Ok(());
     }
-    let sessions = status::all_sessions(service).await;
+    let sessions = heard::all_sessions(service).await;
     let heard = sessions
         .values()
-        .filter(|one| status::is_connected(one, now))
+        .filter(|one| heard::is_connected(one, now))
         .count();
     let nodes = service
         .centre

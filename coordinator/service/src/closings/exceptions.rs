@@ -322,7 +322,7 @@ fn other_attempts(before: Option<&Sheet>, after: &Sheet) -> Vec<String> {
         let (sitting, answers) = (new.sitting, new.answers());
         let Some(old) = before.and_then(|sheet| sheet.attempt(sitting)) else {
             return Some(format!(
-                "sitting {sitting}: was absent, and gets {}",
+                "sitting {sitting}: had no attempt, and gets {}",
                 plural::counted(answers.len(), "answer", "answers")
             ));
         };

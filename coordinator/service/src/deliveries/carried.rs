@@ -12,7 +12,7 @@ use protocol::{
 };
 use state::{Command, State, SubjectCommand, deliveries::DeliveryCommand};
 
-use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking, status};
+use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking, heard};
 
 /// The logs that one node has exported, each with its last sequence.
 type Sections = Vec<(ExportHeader, Sequence)>;
@@ -98,7 +98,7 @@ async fn confirm(
         }
     }
     service.centre.is_up_to_date(APPLIED_WITHIN).await;
-    let sessions = status::all_sessions(service).await;
+    let sessions = heard::all_sessions(service).await;
     service.centre.read(|state| {
         for original in waiting.iter().filter_map(|id| state.sitting(*id)) {
             let mut own = super::ended(state, original, now);
@@ -106,6 +106,12 @@ async fn confirm(
             if until.is_ok() && own.iter().any(|one| one.nodes.contains(&node)) {
                 finished.warnings.push(format!(
                     "the file was made before sitting {} was over at node {name}, by that machine's clock, or lacks a log of it; export again",
+                    original.id
+                ));
+            }
+            if state.closing_of(original.id).is_some() {
+                finished.warnings.push(format!(
+                    "sitting {} is closed, so new answers count only when an exception admits the district's logs",
                     original.id
                 ));
             }

@@ -6,7 +6,7 @@ use daemon::{CancellationToken, Clock as _};
 use protocol::ids::SittingId;
 use state::{Command, State, SubjectCommand, deliveries::DeliveryCommand};
 
-use crate::{Service, ServiceError, status};
+use crate::{Service, ServiceError, query};
 
 const PAUSE_MS_MIN: u64 = 500;
 const PAUSE_MS_MAX: u64 = 3_000;
@@ -62,6 +62,6 @@ async fn carry_out(service: &Service, commands: Vec<DeliveryCommand>) -> Result<
 }
 
 fn to_recount(service: &Service, state: &State) -> Vec<SittingId> {
-    let watched = status::counted_sittings(state, service.now()).chain(state.unsettled_sittings());
+    let watched = query::counted_sittings(state, service.now()).chain(state.unsettled_sittings());
     watched.flat_map(|one| state.to_recount(one.id)).collect()
 }

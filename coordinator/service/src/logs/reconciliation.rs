@@ -7,8 +7,8 @@ use std::{
 
 use cluster::{raft::LoadedSitting, sessions::NodeSession};
 use ops_api::{
-    Difference, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, first_names,
-    operations::{closings::MissingNode, deliveries::OutstandingSite, scores::Reconcile},
+    Difference, OutstandingSite, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, first_names,
+    operations::{closings::MissingNode, scores::Reconcile},
 };
 use protocol::{
     ids::{DistrictId, LogId, NodeId, Sequence, SittingId},
@@ -18,12 +18,11 @@ use protocol::{
 use state::State;
 
 use crate::{
-    Caller, Handler, Service, ServiceError, blocking, deliveries,
+    Caller, Handler, Service, ServiceError, blocking, deliveries, heard,
     lookup::{known_sitting, unknown_sitting},
     papers::verdicts,
     query::{self, CANDIDATES_AT_ONCE},
     scoring::staleness,
-    status,
 };
 
 /// How long scoring and reconciling wait for what nodes say they have handed over and this coordinator has not applied
@@ -35,7 +34,7 @@ type Sessions = BTreeMap<NodeId, NodeSession>;
 impl Handler for Reconcile {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
-        let sessions = status::all_sessions(&service).await;
+        let sessions = heard::all_sessions(&service).await;
         let heads = heads(&service, &sessions);
         arrival(&service, &heads).await;
         let now = service.now();
@@ -102,7 +101,7 @@ fn reconcile(attempts: &LoadedSitting) -> Option<state::Reconciliation> {
 
 /// A warning if nodes of the sitting's districts are not heard: their candidates may be missing from its scores altogether.
 pub(crate) async fn unheard(service: &Service, sitting: SittingId) -> Option<ScoreWarning> {
-    let (sessions, now) = (status::all_sessions(service).await, service.now());
+    let (sessions, now) = (heard::all_sessions(service).await, service.now());
     let names: Vec<String> = service.centre.read(|state| {
         let districts = state
             .sitting(sitting)
@@ -143,7 +142,7 @@ fn with_removed_nodes(
 
 /// Waits a little until all that the nodes say they have is here.
 pub(crate) async fn arrived(service: &Service) {
-    let sessions = status::all_sessions(service).await;
+    let sessions = heard::all_sessions(service).await;
     arrival(service, &heads(service, &sessions)).await;
 }
 
@@ -193,7 +192,7 @@ fn not_known(
     let is_heard = |id: NodeId| {
         sessions
             .get(&id)
-            .is_some_and(|session| status::is_connected(session, now))
+            .is_some_and(|session| heard::is_connected(session, now))
     };
     let silent = |site: Site| {
         state
@@ -229,7 +228,7 @@ pub(crate) async fn missing(
     service: &Service,
     sittings: &BTreeSet<SittingId>,
 ) -> (Vec<MissingNode>, Vec<OutstandingSite>) {
-    let sessions = status::all_sessions(service).await;
+    let sessions = heard::all_sessions(service).await;
     let (heads, now) = (heads(service, &sessions), service.now());
     arrival(service, &heads).await;
     service.centre.read(|state| {
@@ -244,7 +243,7 @@ pub(crate) async fn missing(
                 district: query::district_name(state, row.district),
                 is_heard: sessions
                     .get(&id)
-                    .is_some_and(|session| status::is_connected(session, now)),
+                    .is_some_and(|session| heard::is_connected(session, now)),
                 undelivered: lacking.get(&id).copied().unwrap_or_default(),
             })
         };
@@ -269,7 +268,7 @@ pub(crate) async fn missing(
 
 /// How many records a node has, by its signed word, that the centre lacks.
 pub(crate) async fn undelivered(service: &Service, node: NodeId) -> u64 {
-    let heads = heads(service, &status::all_sessions(service).await);
+    let heads = heads(service, &heard::all_sessions(service).await);
     let lacking = |(log, head): (&LogId, &Sequence)| {
         let held = service.centre.read(|state| state.watermark(log).sequence);
         head.0.saturating_sub(held.0)

@@ -76,7 +76,7 @@ impl Handler for RemoveNode {
             && let Some(why) = deliveries::why_needed(&service, node).await
         {
             return Err(ServiceError::conflict(format!(
-                "nothing was removed: node {name} may hold answers that the centre lacks. In {why}. Give it a line, or carry its logs. If it must go first, remove it all the same and keep its disk: the centre goes on waiting for it"
+                "nothing was removed: the nodes where {name} stands may hold answers that the centre lacks. In {why}. Give them a line, or carry their logs. If {name} must go first, remove it all the same and keep its disk: the centre goes on waiting for it"
             )).remedy(Remedy::RemoveUndelivered));
         }
         let (token_key, now) = (Hash(rand::random()), service.now());

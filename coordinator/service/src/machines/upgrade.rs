@@ -13,10 +13,7 @@ use ops_api::{
 };
 use state::{Command, LEVEL};
 
-use crate::{
-    Caller, Handler, Service, ServiceError,
-    status::{self, alarms},
-};
+use crate::{Caller, Handler, Service, ServiceError, heard, status::alarms};
 
 impl Handler for GetUpgrade {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -62,7 +59,7 @@ impl Handler for FinishUpgrade {
 }
 
 async fn upgrade(service: &Service) -> UpgradeState {
-    let (levels, sessions) = tokio::join!(service.centre.who_knows_levels(), status::all_sessions(service));
+    let (levels, sessions) = tokio::join!(service.centre.who_knows_levels(), heard::all_sessions(service));
     let known = TrustAnchor::Trusted(service.certificates.endpoint.identity().authorities().clone());
     let members = service.centre.members();
     let row = async |(id, ready)| {

@@ -146,30 +146,3 @@ fn problem(status: &Status, name: &FileName, state: PortalFileState) -> Option<S
         PortalFileState::Ahead => Some(format!("it has {ahead}")),
     }
 }
-
-/// A warning for each portal that cannot read the publications that are made now.
-pub(crate) fn too_old_for_format(service: &Service) -> Vec<String> {
-    let versions = service.caches.portal_versions.lock();
-    let versions = versions
-        .unwrap_or_else(std::sync::PoisonError::into_inner)
-        .clone();
-    service.centre.read(|state| {
-        let is_old = |portal: &Portal| {
-            versions
-                .get(&portal.url)
-                .is_some_and(|version| version.starts_with("0.5."))
-        };
-        let old = state
-            .portal_board()
-            .portals
-            .into_iter()
-            .filter(|one| state.current_format() > 1 && is_old(one));
-        old.map(|portal| {
-            format!(
-                "the portal {} has version 0.5, which cannot show this publication; upgrade it first",
-                portal.url
-            )
-        })
-        .collect()
-    })
-}

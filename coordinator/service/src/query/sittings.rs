@@ -7,10 +7,25 @@ use protocol::{
     amendment::{Amendment, Replacement},
     ids::DistrictId,
     sitting::Sitting,
+    time::Instant,
 };
 use state::{State, Terms};
 
 use super::district_name;
+
+/// Sittings that closed before that are not counted any more, unless a site has yet to deliver them.
+const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
+
+/// The sittings that have not closed, or closed lately.
+pub(crate) fn counted_sittings(state: &State, now: Instant) -> impl Iterator<Item = &Sitting> {
+    state
+        .sittings()
+        .filter(move |sitting| is_counted(state, sitting, now))
+}
+
+pub(crate) fn is_counted(state: &State, sitting: &Sitting, now: Instant) -> bool {
+    now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS)
+}
 
 /// The sittings of the districts that `sees` accepts, as if they had no others.
 pub(crate) fn sittings(state: &State, sees: impl Fn(DistrictId) -> bool) -> Vec<SittingRow> {

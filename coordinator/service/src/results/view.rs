@@ -144,7 +144,12 @@ impl View {
             Status::Cancelled => self.inputs.decisions.why_cancelled(entry).map(str::to_owned),
             Status::NotReceived => Some("their exam centre's answers have not all arrived".into()),
             Status::Pending => Some("waits for a decision".into()),
-            Status::Qualified | Status::NotQualified | Status::Scored => missed(),
+            Status::Qualified | Status::NotQualified | Status::Scored => {
+                let is_incomplete = self.inputs.decisions.incomplete.contains(&entry.candidate);
+                let incomplete = is_incomplete.then(|| "their last answers may not have arrived".to_owned());
+                let both: Vec<_> = missed().into_iter().chain(incomplete).collect();
+                Some(both.join("; "))
+            }
         };
         remark.unwrap_or_default()
     }

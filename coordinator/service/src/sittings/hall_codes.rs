@@ -9,7 +9,7 @@ use protocol::{
 use state::{Command, SubjectCommand, hall_codes::HallCodeCommand};
 
 use super::hall_sheets::{self, parse_day};
-use crate::{Caller, Handler, Service, ServiceError, blocking, districts, query::working_roster, status};
+use crate::{Caller, Handler, Service, ServiceError, blocking, districts, heard, query::working_roster};
 
 impl Handler for ReplaceHallCode {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -82,7 +82,7 @@ fn find(halls: &[&Hall], wanted: &str) -> Result<Hall, ServiceError> {
 
 /// What to do where a node cannot learn of the replacement now.
 async fn cut_off(service: &Service, sites: &[Site], generation: u32) -> Option<String> {
-    let (sessions, now) = (status::all_sessions(service).await, service.now());
+    let (sessions, now) = (heard::all_sessions(service).await, service.now());
     service.centre.read(|state| {
         let mut joined = sites
             .iter()
@@ -92,7 +92,7 @@ async fn cut_off(service: &Service, sites: &[Site], generation: u32) -> Option<S
             .find(|(id, _)| {
                 !sessions
                     .get(id)
-                    .is_some_and(|heard| status::is_connected(heard, now))
+                    .is_some_and(|heard| heard::is_connected(heard, now))
             })
             .map(drop)
     })?;

@@ -18,9 +18,8 @@ use protocol::{
 use state::{Command, Entrant, Group, State, Terms};
 
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError, blocking, districts,
+    Caller, Handler, Remedy, Service, ServiceError, blocking, districts, heard,
     query::{CANDIDATES_AT_ONCE, district_name, full_title, working_roster},
-    status,
 };
 
 /// The first version whose nodes serve the hall page.
@@ -257,7 +256,7 @@ fn exams(
 }
 
 async fn too_old(service: &Service, nodes: &[NodeEntry]) -> Option<String> {
-    let sessions = status::all_sessions(service).await;
+    let sessions = heard::all_sessions(service).await;
     let serving = VersionRange {
         min: SERVED_SINCE.into(),
         max: String::new(),

@@ -25,11 +25,10 @@ use crate::{
     Caller, Handler, Service, ServiceError,
     caller::Scope,
     census::Census,
-    deliveries,
+    deliveries, heard,
     lookup::unknown_sitting,
     progress::{self, Sitter},
     query::{self, halls::Corrections},
-    status,
 };
 
 type Amendments = BTreeMap<Site, Amendment>;
@@ -83,7 +82,7 @@ async fn detail(
     let sessions = if is_delivered {
         deliveries::Sessions::new()
     } else {
-        status::all_sessions(service).await
+        heard::all_sessions(service).await
     };
     let notices = notices(service, original, amendments).await?;
     service.centre.read(|state| {

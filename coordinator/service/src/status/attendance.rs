@@ -17,7 +17,8 @@ use protocol::{
 };
 use state::{RoaringBitmap, State, Terms};
 
-use super::sites::{SiteSitting, SiteStatus, is_counted, seconds_before};
+use super::sites::{SiteSitting, SiteStatus, seconds_before};
+use crate::query::is_counted;
 use crate::{Service, ServiceError, census::Census, deliveries, query};
 
 /// So long after its opening somebody has begun, in every hall.

@@ -1,6 +1,6 @@
 //! The sites that have not delivered a sitting, as the status lists them and as alarms.
 
-use ops_api::{Alarm, AlarmKind, operations::deliveries::OutstandingSite};
+use ops_api::{Alarm, AlarmKind, OutstandingSite};
 use protocol::time::Instant;
 use state::State;
 

@@ -132,6 +132,11 @@ async fn compute(service: &Service) -> Result<Shared, ServiceError> {
             not_known: BTreeMap::new(),
             venues_not_known: BTreeMap::new(),
             old_counts: Vec::new(),
+            accounted_sittings: state
+                .originals()
+                .filter(|one| crate::deliveries::is_accounted_for(state, one, now))
+                .map(|one| one.id.0)
+                .collect(),
             sittings: query::sittings(state, |_| true),
             papers: query::papers(state),
             batches: query::batches(state),

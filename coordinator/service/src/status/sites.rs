@@ -7,13 +7,11 @@ use protocol::{
     exam::ExamId,
     ids::{PaperRef, SittingId},
     site::Site,
-    sitting::Sitting,
     time::Instant,
 };
 use state::State;
 
-/// Sittings that closed before that are not counted any more, unless a site has yet to deliver them.
-const COUNTED_FOR_MS: i64 = 12 * 3_600_000;
+use crate::query::counted_sittings;
 
 /// What a sitting still lacks becomes a problem this long before it opens.
 const DUE_WITHIN_MS: i64 = 30 * 60_000;
@@ -47,17 +45,6 @@ pub(super) struct SiteSitting {
     pub(super) opens: Instant,
     pub(super) closes: Instant,
     pub(super) ends: Instant,
-}
-
-/// Those that have not closed, or closed lately.
-pub(crate) fn counted_sittings(state: &State, now: Instant) -> impl Iterator<Item = &Sitting> {
-    state
-        .sittings()
-        .filter(move |sitting| is_counted(state, sitting, now))
-}
-
-pub(super) fn is_counted(state: &State, sitting: &Sitting, now: Instant) -> bool {
-    now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS)
 }
 
 /// Goes by sitting, so that the sittings of earlier years cost nothing for each site.

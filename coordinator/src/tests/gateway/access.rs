@@ -5,10 +5,11 @@ use link::{Fingerprint, Identity, Limits, join_connect};
 use ops_api::{OFFICER_HEADER, Permission, Status};
 use protocol::{
     feed::Document,
-    ids::Revision,
+    ids::{Revision, Sequence},
+    time::Instant,
     watermark::Watermark,
     wire::{
-        centre::{Down, FeedMessage, Open, Up},
+        centre::{Down, FeedMessage, LogEnds, Open, Up},
         join::JoinAnswer,
         peer::Logs,
     },
@@ -156,6 +157,23 @@ async fn nobody_reports_for_another_node() {
     steps::report(&mut stream, &node, Watermark::default()).await;
     let status: Status = cluster.get("status").await;
     assert_eq!(status.districts[0].acknowledged, 8);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_a_neighbour_says_where_the_logs_of_a_node_end() {
+    let Linked { cluster, node, .. } = Linked::start().await;
+    for (name, district, is_believed) in [("nagpur-1", "Nagpur", false), ("pune-2", "Pune", true)] {
+        let token = cluster.node_token(name, district).await;
+        let speaker = cluster.join_node(&token).await.unwrap();
+        let link = cluster.link(&speaker.identity).await.unwrap();
+        let mut stream = open(&link, Open::Ship).await;
+        let ends = LogEnds::new(node.log.node, Instant(5), vec![(node.log, Sequence(0))]);
+        send(&mut stream, &Up::PeerLogEnds(ends)).await;
+        steps::report(&mut stream, &speaker, Watermark::default()).await;
+        let delivered = cluster.running.gateway().delivered_until();
+        assert_eq!(delivered.get(&node.log.node), is_believed.then_some(&Instant(5)));
+    }
     cluster.stop().await;
 }
 

@@ -156,6 +156,23 @@ impl State {
         self.subjects.irregularities.all.values()
     }
 
+    /// Whether these are records after a closing that an exception for their district's logs has admitted since.
+    pub fn is_admitted(&self, one: &Irregularity) -> bool {
+        let admitted = || {
+            let original = self.original_of(one.sitting).ok()?;
+            let site = self.began_at(original.id, *one.candidates.first()?)?;
+            let scope = exams::edition::Scope::Logs(site.district);
+            self.editions(original.exam()?).find(|row| {
+                row.edition
+                    .exception
+                    .as_ref()
+                    .is_some_and(|made| made.scope == scope)
+                    && one.last <= row.edition.at
+            })
+        };
+        one.kind == Kind::AfterClosing && admitted().is_some()
+    }
+
     pub(crate) fn watch(&self, Stamped { at, by, command }: &Stamped) -> Watch {
         let mut watch = Watch::default();
         if matches!(command, Command::Frames { .. }) || !self.has_exams() || !self.has_officers() {

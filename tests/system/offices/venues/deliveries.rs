@@ -53,17 +53,15 @@ async fn late_carried_and_written_off_schools_are_accounted_for() -> Result<()> 
     all_say(&scene, &["North", "South", "Town"], &[]).await?;
     ops(cluster, "exam close tet").await?;
     all_say(&scene, &["North", "South", "Town"], &[]).await?;
-    assert_eq!(statuses(cluster).await?, ["not-received"; 9]);
+    let mut at_closing = ["not-received"; 9];
+    at_closing[6] = "scored";
+    assert_eq!(statuses(cluster).await?, at_closing);
 
     // The north's second node is dead for good. The first heard where its logs ended, and speaks for it.
     school::heal(&lab).await?;
     north.nodes[0].start("as-node").await?;
     all_say(&scene, &["South", "Town"], &[]).await?;
-    assert_eq!(
-        statuses(cluster).await?,
-        ["not-received"; 9],
-        "the sheets still lack them"
-    );
+    assert_eq!(statuses(cluster).await?, at_closing, "the sheets still lack them");
 
     carry(cluster, south, 0).await?;
     all_say(&scene, &["South", "Town"], &[]).await?;
@@ -74,18 +72,39 @@ async fn late_carried_and_written_off_schools_are_accounted_for() -> Result<()> 
     all_say(&scene, &[], &["Town"]).await?;
     ops(cluster, &format!("node remove {}", town.name(0))).await?;
     ops(cluster, "exam exception add tet --logs mumbai --reason late").await?;
-    the_publication_says_it_too(&scene).await
+    let preview = ops(cluster, "exam publish tet --stage final --dry-run").await?;
+    let warnings = preview["summary"]["warnings"].to_string();
+    assert!(
+        warnings.contains("last answers of candidate 301") && !warnings.contains("only by an exception"),
+        "{warnings}"
+    );
+    the_publication_says_it_too(&scene).await?;
+    the_counts_say_it_too(&scene).await
 }
 
-/// All of the north hand in, also 103, who is moved to the south after the lines have failed. Of the others, two and one begin.
+/// All of the north hand in, also 103, who is moved to the south after the lines have failed. Two of the south begin.
+/// In the town only 301 does, whose first answer is delivered before the line fails.
 async fn sit_without_lines(scene: &Scene, lab: &Lab, schools: &[School; 3]) -> Result<()> {
     ops(&scene.cluster, "paper release 1v1").await?;
     for school in schools {
         for node in &school.nodes {
             node.says("as-node status --json", &[r#""released":1"#]).await?;
         }
+    }
+    let mut early = scene.signed_in(2, schools[2].urls()).await?;
+    early.truncate(1);
+    early[0].start_with_retry(SITTING, RETRY_LIMIT).await?;
+    scene.answer(&mut early, 1..=1).await?;
+    until("the centre has the start of 301", async || {
+        let detail = ops(&scene.cluster, "sitting show 1").await?;
+        ensure!(detail["districts"][0]["counts"]["open"] == 1);
+        Ok(())
+    })
+    .await?;
+    for school in schools {
         school.cut(lab).await?;
     }
+    scene.answer(&mut early, 2..=2).await?;
     let moved = scene
         .cluster
         .file("moved.csv", "number,venue,hall,seat\n103,South,Lab,7\n")?;
@@ -93,7 +112,7 @@ async fn sit_without_lines(scene: &Scene, lab: &Lab, schools: &[School; 3]) -> R
         .cluster
         .ctl(&["roster", "import", &moved, "--exam", "tet"])
         .await?;
-    for (venue, school) in schools.iter().enumerate() {
+    for (venue, school) in schools[..2].iter().enumerate() {
         let mut clients = scene.signed_in(venue, school.urls()).await?;
         clients.truncate(3 - venue);
         for client in &mut clients {
@@ -234,17 +253,15 @@ async fn all_say(scene: &Scene, waiting: &[&str], written_off: &[&str]) -> Resul
             ),
         )?;
         let closing = ops(cluster, "exam close tet --dry-run").await;
-        match closing.ok().filter(|preview| preview["refusal"].is_null()) {
-            Some(preview) => check("the closing's preview", of_sites(&preview["outstanding"])),
-            None => {
-                let preview = ops(cluster, "exam publish tet --stage final --dry-run").await?;
-                let warnings = preview["summary"]["warnings"].to_string();
-                check(
-                    "the publication's preview",
-                    of_text(&warnings, "\",\"", ["has not confirmed", "is written off"]),
-                )
-            }
+        if let Some(preview) = closing.ok().filter(|preview| preview["refusal"].is_null()) {
+            return check("the closing's preview", of_sites(&preview["outstanding"]));
         }
+        let preview = ops(cluster, "exam publish tet --stage final --dry-run").await?;
+        let warnings = preview["summary"]["warnings"].to_string();
+        check(
+            "the publication's preview",
+            of_text(&warnings, "\",\"", ["has not confirmed", "is written off"]),
+        )
     })
     .await
 }
@@ -263,7 +280,11 @@ async fn statuses(cluster: &Cluster) -> Result<Vec<String>> {
 
 async fn the_publication_says_it_too(scene: &Scene) -> Result<()> {
     let cluster = &scene.cluster;
-    let expected = [["scored"; 3], ["scored", "scored", "absent"], ["not-received"; 3]];
+    let expected = [
+        ["scored"; 3],
+        ["scored", "scored", "absent"],
+        ["scored", "not-received", "not-received"],
+    ];
     assert_eq!(statuses(cluster).await?, expected.concat());
     let folder = cluster.path("publication");
     ops(
@@ -283,6 +304,7 @@ async fn the_publication_says_it_too(scene: &Scene) -> Result<()> {
         named(listed().filter(|line| line.contains("counts it as delivered"))),
         ["North", "South"]
     );
+    assert!(listed().any(|line| line.contains("may lack the last answers of candidate 301")));
 
     let sheets = std::fs::read_to_string(folder.join("sheets/2-sheets.jsonl"))?;
     let mut sheets = sheets
@@ -301,17 +323,19 @@ async fn the_publication_says_it_too(scene: &Scene) -> Result<()> {
         .map(|case| format!("{} {}", case["kind"], case["candidates"]))
         .collect();
     assert_eq!(cases, [r#""sat-elsewhere" [103]"#.to_owned()].into());
+    Ok(())
+}
 
-    // The attempts leave memory after a closing, and the counts must not go with them.
-    let counts = ops(cluster, "sitting show 1").await?["districts"][0]["counts"].take();
-    assert_eq!(
-        [
-            &counts["handed_in"],
-            &counts["open"],
-            &counts["not_begun"],
-            &counts["not_begun_undelivered"]
-        ],
-        [3, 2, 4, 3]
-    );
+/// The attempts leave memory after a closing, and the counts must not go with them. The south is not heard, but it is complete.
+async fn the_counts_say_it_too(scene: &Scene) -> Result<()> {
+    let page = page(scene, "/sittings/1").await?;
+    let words = page.split('<').filter_map(|part| Some(part.split_once('>')?.1));
+    let text = words
+        .flat_map(str::split_whitespace)
+        .collect::<Vec<_>>()
+        .join(" ");
+    for count in ["handed in 3", "absent 1", "not known 3"] {
+        assert!(text.contains(count), "{text}");
+    }
     Ok(())
 }

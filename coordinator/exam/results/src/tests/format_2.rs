@@ -43,7 +43,7 @@ impl Exam {
         let mut exam = with(Self::small(), |one| one.format = 2);
         exam.except(Scope::Logs(DistrictId(1)), 700_110, |one| {
             let late = with(attempt(1, "111111"), |own| {
-                own.electives = ["maths".parse().unwrap()].into()
+                own.electives = ["maths".parse().unwrap()].into();
             });
             one.set_attempt(SittingId(1), Some(late));
             sat_in(one, 1);
@@ -57,6 +57,7 @@ impl Exam {
         };
         exam.inputs.decisions.undelivered = vec![site("River School", written_off)];
         exam.inputs.decisions.not_received = ids(&[700_109]);
+        exam.inputs.decisions.incomplete = ids(&[700_110]);
         exam
     }
 }
@@ -79,9 +80,10 @@ fn the_report_lists_what_was_not_delivered_and_nobody_there_is_absent() {
     assert_eq!(status(&exam, 700_109), Status::NotReceived);
     let listed = assert_stands(&exam.publish(), &exam.kept()).listed.join("\n");
     for words in [
-        "sitting 1: River School in district 1 is written off, by asha and bala",
-        "no answers were received of candidate 700109",
-        "at edition 4, sitting 1: Hill School in district 1 has not confirmed",
+        "sitting 1: River School (Pune) is written off, by asha and bala",
+        "the sheets have no answers of candidate 700109",
+        "the sheets may lack the last answers of candidate 700110",
+        "at edition 4, sitting 1: Hill School (Pune) has not confirmed",
     ] {
         assert!(listed.contains(words), "{listed}");
     }
@@ -93,6 +95,7 @@ fn a_publication_in_format_1_can_neither_have_nor_hide_what_format_2_adds() {
     assert!(verify::audit_set(&exam.publish(), &exam.kept()).is_err());
     exam.inputs.decisions.undelivered.clear();
     exam.inputs.decisions.not_received.clear();
+    exam.inputs.decisions.incomplete.clear();
     let report = verify::audit_set(&exam.publish(), &exam.kept()).unwrap();
     assert_eq!(report.faults[0].kind, FaultKind::UnlistedChange);
 }

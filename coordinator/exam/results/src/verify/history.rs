@@ -93,7 +93,7 @@ pub(super) fn check_deliveries(report: &mut Report, publication: &Publication, e
         }
         for one in &signed.undelivered {
             if !publication.inputs.decisions.lists_site_of(one) && !listed.lists_site_of(one) {
-                let then = crate::listed::undelivered(one);
+                let then = crate::listed::undelivered(one, &signed.districts);
                 report.listed.push(format!(
                     "at edition {number}, {then}. The publication counts it as delivered"
                 ));

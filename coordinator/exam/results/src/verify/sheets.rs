@@ -323,8 +323,8 @@ fn other_place(before: &SheetAttempt, after: &SheetAttempt) -> Option<String> {
     (old != new).then(|| format!("the place in sitting {} was {old} and is {new}", after.sitting))
 }
 
-fn differences(before: &Sheet, after: &Sheet) -> String {
-    const NAMED_MAX: usize = 10;
+/// What a sheet says besides the answers, each with its name.
+fn facts(one: &Sheet) -> [(&'static str, String); 10] {
     let attempt = |one: &SheetAttempt| {
         let electives = one.electives.iter().map(ToString::to_string);
         [format!("sitting {}", one.sitting)]
@@ -333,26 +333,28 @@ fn differences(before: &Sheet, after: &Sheet) -> String {
             .collect::<Vec<_>>()
             .join(" ")
     };
-    let facts = |one: &Sheet| {
-        [
-            ("the category", one.category.clone()),
-            ("the disability", one.disability.to_string()),
-            ("the date of birth", one.date_of_birth.clone()),
-            ("the medium", one.medium.clone()),
-            ("the seat", one.seat.join(" ").trim().to_owned()),
-            ("the district", one.district.to_string()),
-            ("the name's hash", one.name_hash.to_string()),
-            ("the removal", one.removed.to_string()),
-            (
-                "the sitting",
-                one.sitting.map(|id| id.to_string()).unwrap_or_default(),
-            ),
-            (
-                "the list of attempts",
-                one.attempts.iter().map(attempt).collect::<Vec<_>>().join(", "),
-            ),
-        ]
-    };
+    [
+        ("the category", one.category.clone()),
+        ("the disability", one.disability.to_string()),
+        ("the date of birth", one.date_of_birth.clone()),
+        ("the medium", one.medium.clone()),
+        ("the seat", one.seat.join(" ").trim().to_owned()),
+        ("the district", one.district.to_string()),
+        ("the name's hash", one.name_hash.to_string()),
+        ("the removal", one.removed.to_string()),
+        (
+            "the sitting",
+            one.sitting.map(|id| id.to_string()).unwrap_or_default(),
+        ),
+        (
+            "the list of attempts",
+            one.attempts.iter().map(attempt).collect::<Vec<_>>().join(", "),
+        ),
+    ]
+}
+
+fn differences(before: &Sheet, after: &Sheet) -> String {
+    const NAMED_MAX: usize = 10;
     let changed = facts(before)
         .into_iter()
         .zip(facts(after))

@@ -175,6 +175,7 @@ impl Source<'_> {
                 .filter(|_| !self.has_results())
                 .map(|score| score.marks),
             reason: reason.unwrap_or_default().to_owned(),
+            is_incomplete: inputs.decisions.incomplete.contains(&id),
             missed_sections: missed
                 .map(|one| self.results.sections[usize::from(one.section)].clone())
                 .collect(),

@@ -220,9 +220,7 @@ fn preview(
     summary
         .warnings
         .extend(service.centre.read(|state| warnings(state, view)));
-    summary
-        .warnings
-        .extend(crate::portal::too_old_for_format(service));
+    summary.warnings.extend(outdated_portals(service));
     summary.warnings.extend(objections::warnings(service, exam)?);
     let cases = service
         .centre
@@ -240,7 +238,12 @@ fn preview(
         summary,
         compared_with,
         difference,
-        changes: listed::changes(&view.inputs, previous.as_ref().map(|one| &one.inputs), editions),
+        changes: listed::changes(
+            &view.inputs,
+            previous.as_ref().map(|one| &one.inputs),
+            editions,
+            &view.sheets.manifest().districts,
+        ),
     })
 }
 
@@ -303,15 +306,52 @@ fn unfinished(state: &State, exam: ExamId, stage: Stage) -> Vec<String> {
     found
 }
 
+/// A warning for each portal that cannot read the publications that are made now.
+fn outdated_portals(service: &Service) -> Vec<String> {
+    let versions = service.caches.portal_versions.lock();
+    let versions = versions
+        .unwrap_or_else(std::sync::PoisonError::into_inner)
+        .clone();
+    service.centre.read(|state| {
+        let is_old = |portal: &state::portal::Portal| {
+            versions
+                .get(&portal.url)
+                .is_some_and(|version| version.starts_with("0.5."))
+        };
+        let old = state
+            .portal_board()
+            .portals
+            .into_iter()
+            .filter(|one| state.current_format() > 1 && is_old(one));
+        old.map(|portal| {
+            format!(
+                "the portal {} has version 0.5, which cannot show this publication; upgrade it first",
+                portal.url
+            )
+        })
+        .collect()
+    })
+}
+
 fn warnings(state: &State, view: &View) -> Vec<String> {
     let exam = view.sheets.exam;
     let own = state
         .irregularities()
-        .filter(|one| view.inputs.decisions.sittings.contains_key(&one.sitting));
+        .filter(|one| view.inputs.decisions.sittings.contains_key(&one.sitting) && !state.is_admitted(one));
     let mut found: Vec<_> = own
         .map(|one| format!("sitting {}: {}", one.sitting, one.text()))
         .collect();
-    found.extend(view.inputs.decisions.undelivered.iter().map(listed::undelivered));
+    let (decisions, districts) = (&view.inputs.decisions, &view.sheets.manifest().districts);
+    found.extend(
+        decisions
+            .undelivered
+            .iter()
+            .map(|one| listed::undelivered(one, districts)),
+    );
+    found.extend(
+        listed::incomplete(decisions)
+            .map(|line| format!("{line}. They get a result from what has arrived, unless you withhold it")),
+    );
     let closed = view.sheets.editions[0].manifest.edition.at;
     if let Some(at) = state.restored_at().filter(|at| *at > closed) {
         found.push(format!(

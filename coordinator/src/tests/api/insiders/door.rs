@@ -52,8 +52,10 @@ async fn nobody_who_sat_is_just_absent_and_time_is_shown_by_its_parts() {
     board
         .record(0, (1, 1), entry(2, corrected("ur", Some(("Lab", "B2")))))
         .await;
-    for candidate in [1, 2, 3, 100] {
-        board.sit(1, candidate, RIGHT).await;
+    for (node, candidate) in [(0, 1), (0, 2), (0, 3), (1, 100)] {
+        board
+            .record(node, (1, candidate), board.whole_attempt(1, RIGHT))
+            .await;
     }
     let lost = Event::Extended {
         id: GrantId::EXTRA_TIME,

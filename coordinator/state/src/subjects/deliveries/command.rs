@@ -58,6 +58,15 @@ impl State {
     ) -> Result<Shortfall<'_>, Rejection> {
         let (sitting, name) = (self.original_of(original)?, self.site_name(site));
         let why = match self.shortfalls(sitting, |terms| terms.site == site).pop() {
+            None if site.venue.is_none()
+                && !self
+                    .shortfalls(sitting, |terms| terms.district == site.district)
+                    .is_empty() =>
+            {
+                format!(
+                    "no answers of sitting {original} are awaited from the district's own nodes in {name}. Its exam centres are written off one by one, by their names"
+                )
+            }
             None => format!("no answers of sitting {original} are awaited from {name}"),
             Some(one) if one.write_off.is_some() => {
                 format!("{name} is written off in sitting {original} already")

@@ -74,10 +74,12 @@ async fn both_publications_verify(board: &Board) {
         listed.contains("sitting 1 is cancelled at alpha in district 1: No power"),
         "{listed}"
     );
-    assert!(
-        listed.contains("candidate 1 began sitting 1 at alpha"),
-        "{listed}"
-    );
+    let sheet = board.sheets().remove(0);
+    let places = sheet
+        .attempts
+        .iter()
+        .map(|one| one.place.as_ref().unwrap().seat[0].as_str());
+    assert_eq!(places.collect::<Vec<_>>(), ["Alpha", "Gamma"]);
 
     change(board, at(&json!({ "kind": "cancel" }), &["mumbai/Beta"])).await;
     assert_eq!(statuses(board).await[3..5], ["cancelled", "cancelled"]);

@@ -67,7 +67,7 @@ impl Stage {
     }
 
     fn report(&self, place: &Place, heads: &BTreeMap<NodeId, Watermark>) -> Vec<LinkOpen> {
-        let (sessions, site) = (self.cluster.running.sessions(), place.site());
+        let (sessions, site) = (self.cluster.running.gateway().book(), place.site());
         let (nodes, blob, roster) = self.read(|state| {
             let joined = state.nodes_at(site).filter(|(_, row)| row.contact.is_some());
             let gate = state

@@ -63,6 +63,6 @@ pub(crate) fn find<'a>(
 }
 
 /// The first few, and how many more there are.
-pub(super) fn some_of(all: impl IntoIterator<Item = String>) -> String {
+pub(crate) fn some_of(all: impl IntoIterator<Item = String>) -> String {
     first_few(all, NAMED_MAX)
 }

@@ -1,0 +1,39 @@
+//! Which nodes are heard now, by any coordinator.
+
+use std::collections::BTreeMap;
+
+use cluster::sessions::{NodeSession, freshest, visitors::Visitors};
+use protocol::{
+    ids::{CoordinatorId, NodeId},
+    time::Instant,
+};
+
+use crate::Service;
+
+/// A node reports every second; silence for this long is a cut. A busy machine may leave out several.
+const CUT_AFTER_MS: i64 = 10_000;
+
+/// What all coordinators know of all nodes.
+pub(crate) async fn all_sessions(service: &Service) -> BTreeMap<NodeId, NodeSession> {
+    freshest(sessions_and_answers(service).await.0)
+}
+
+/// What each coordinator has heard of nodes, and which of them answered.
+pub(crate) async fn sessions_and_answers(service: &Service) -> (Vec<NodeSession>, Vec<CoordinatorId>) {
+    let others = service.centre.sessions_of_others().await;
+    let mut answered = vec![service.centre.id()];
+    answered.extend(
+        others
+            .iter()
+            .filter(|(_, sessions)| sessions.is_some())
+            .map(|(id, _)| *id),
+    );
+    let reported = others.into_iter().filter_map(|(_, sessions)| sessions).flatten();
+    (reported.chain(service.gateway.sessions()).collect(), answered)
+}
+
+/// Whether a node is linked and heard.
+pub(crate) fn is_connected(session: &NodeSession, now: Instant) -> bool {
+    let silent_ms = now.since_ms(session.last_heard);
+    session.links > 0 && session.checkpoint.is_some() && silent_ms < CUT_AFTER_MS
+}

@@ -47,6 +47,9 @@ use crate::{
     papers::electives,
 };
 
+/// Sites that are read under one lock of the state. Each lock may wait for an entry to be applied, and a long one delays the next entry.
+const SITES_AT_ONCE: usize = 200;
+
 impl Handler for GetStatus {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let mut status = status_with(&service, &Attendance::of(&service).await?).await.0;
@@ -81,29 +84,31 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
     let twice = running_twice(service, &reported, now).await;
     let sessions = freshest(reported);
     let mut sites = all_sites(service, now);
-    for site in &mut sites {
+    for some in sites.chunks_mut(SITES_AT_ONCE) {
         service.centre.read(|state| {
-            for (id, row) in state.nodes_at(site.site) {
-                if row.contact.is_none() {
-                    site.invited.push(row.name.clone());
-                    continue;
+            for site in some {
+                for (id, row) in state.nodes_at(site.site) {
+                    if row.contact.is_none() {
+                        site.invited.push(row.name.clone());
+                        continue;
+                    }
+                    let mut node = node_status(state, id, &row.name, sessions.get(&id), now);
+                    node.not_ready = not_ready(state, site, &node, &reasons, now);
+                    health.fill_in(state, site, &mut node, now);
+                    site.nodes.push(node);
                 }
-                let mut node = node_status(state, id, &row.name, sessions.get(&id), now);
-                node.not_ready = not_ready(state, site, &node, &reasons, now);
-                health.fill_in(state, site, &mut node, now);
-                site.nodes.push(node);
             }
         });
     }
     let mut alarms = alarms::of_centre(service, &answered);
     alarms.extend(electives::alarms(service).await);
     let has_leader = !problems::lacks_leader(&alarms);
-    for site in sites.iter().filter(|site| site.is_venue()) {
-        alarms.extend(
-            service
-                .centre
-                .read(|state| venues::alarms(state, site, attendance, has_leader, now)),
-        );
+    for some in sites.chunks(SITES_AT_ONCE) {
+        service.centre.read(|state| {
+            for site in some.iter().filter(|site| site.is_venue()) {
+                alarms.extend(venues::alarms(state, site, attendance, has_leader, now));
+            }
+        });
     }
     let last_record = |node| attendance::last_record_at(service, sessions.get(&node)?, now);
     alarms.extend(attendance.alarms(&sites, last_record, now));

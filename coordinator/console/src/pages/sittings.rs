@@ -122,12 +122,9 @@ pub(super) fn chosen_districts(form: &Form) -> Result<Vec<String>, ServiceError>
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
-    let progress = cx
-        .call(GetProgress {
-            sitting: cx.form.get("sitting")?,
-        })
-        .await?;
-    let (overview, detail) = (&*cx.call(GetOverview {}).await?, &progress.detail);
+    let sitting = cx.form.get("sitting")?;
+    let (overview, progress) = tokio::try_join!(cx.call(GetOverview {}), cx.call(GetProgress { sitting }))?;
+    let (overview, detail) = (&*overview, &progress.detail);
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     let mut summary = Summary {
         counts: Counts::default(),

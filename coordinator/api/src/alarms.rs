@@ -311,7 +311,7 @@ pub enum AlarmKind {
     AnswersOutstanding {
         /// How many could be affected.
         candidates: u64,
-        /// Which nodes and which candidates, in English.
+        /// An English sentence that names the nodes that have not delivered, and the candidates who could be affected.
         detail: String,
     },
     /// A kind of a later version, with its fields as they came.

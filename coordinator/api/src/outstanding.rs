@@ -21,7 +21,7 @@ pub struct OutstandingSite {
     pub ends: i64,
     /// The nodes that have not confirmed.
     pub nodes: Vec<OutstandingNode>,
-    /// Who may have answers there that the centre lacks: all who may have sat there, unless a person has handed their exam in.
+    /// The candidates whose answers may be missing. It leaves out those whose hand-in has arrived, unless the deadline caused it.
     pub candidates: NamedCandidates,
     /// Null while it is waiting.
     pub written_off: Option<WrittenOff>,
@@ -61,7 +61,7 @@ impl OutstandingSite {
         venue.unwrap_or_else(|| self.district.clone())
     }
 
-    /// Which nodes have not confirmed, and who could be affected, in English.
+    /// Returns an English sentence that names the nodes that have not delivered, and the candidates who could be affected.
     pub fn detail(&self) -> String {
         let node = |one: &OutstandingNode| match (one.is_removed, one.is_heard) {
             (true, _) => format!("the old disk of {} is needed", one.name),

@@ -125,7 +125,7 @@ async fn answer(
     stream.finish()
 }
 
-/// Tries the asker's exam page.
+/// Connects to the exam page of the peer that asked, and replies whether that worked.
 async fn look(page: Option<String>, mut stream: FramedStream) -> Result<(), StreamError> {
     let reached = timeout(DIAL_MAX, TcpStream::connect(page.unwrap_or_default())).await;
     let seen = Seen {

@@ -85,7 +85,7 @@ pub struct ExportEnd {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FinishedImport {
-    /// Which node has now confirmed which sitting, in English.
+    /// One English sentence for each sitting that a node has completely delivered with this file.
     pub confirmed: Vec<String>,
     /// What its exam centre still lacks, and why the file does not count as a confirmation, in English.
     pub warnings: Vec<String>,

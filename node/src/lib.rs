@@ -30,6 +30,7 @@ pub mod identity;
 pub mod log;
 pub mod peers;
 pub mod photos;
+pub mod reason;
 pub mod service;
 pub mod ship;
 pub mod storage;

@@ -21,6 +21,9 @@ impl From<std::time::SystemTime> for Instant {
 }
 
 impl Instant {
+    /// The years 2000 to 2199, in which every time that staff enter must lie. Today's time in seconds, microseconds or nanoseconds does not.
+    pub const PLAUSIBLE: std::ops::Range<Self> = Self(946_684_800_000)..Self(7_258_118_400_000);
+
     /// This instant moved by milliseconds, saturating.
     #[must_use]
     pub fn plus_ms(self, ms: i64) -> Self {

@@ -2,6 +2,7 @@
 //! candidate's merged attempt and score equal what their client was told.
 
 mod acknowledged;
+mod backup;
 mod closing;
 mod logs;
 mod results;

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { after } from "node:test";
 
 import { WORK, eventually, sh } from "../installed/shell.mjs";
-import { IN_HALL, MOCK, ROUTER, WHO, atCentre, connects, inHall, inOrder, isRecorded, listener, logOf, nodes, openHall, start } from "./hall.mjs";
+import { IN_HALL, MOCK, ROUTER, WHO, atCentre, connects, inHall, inOrder, isRecorded, listener, logOf, nodes, numbersAfterClosing, openHall, start } from "./hall.mjs";
 import { Machine, PATIENCE_SECONDS } from "./machine.mjs";
 
 const COMPUTER = "10.74.0.100";
@@ -16,7 +16,7 @@ let machine, address, number;
 after(() => machine?.cutPower());
 
 const asUser = (command) => `setpriv --reuid=pariksha-kiosk ${command}`;
-const centreHas = (numbers, isHandedIn) => eventually(async () => assert.deepEqual(await atCentre(), { numbers, isHandedIn }), PATIENCE_SECONDS);
+const centreHas = (answered, isHandedIn) => eventually(async () => assert.deepEqual(await atCentre(), { answered, isHandedIn }), PATIENCE_SECONDS);
 
 async function answer(place, typed) {
   await machine.shows(`Question ${place}`);
@@ -67,7 +67,7 @@ inOrder("the exam stick in qemu", {
     await machine.shows("Instructions");
     await machine.press("tab", "spc", "tab", "ret");
     await answer(1, "7400101");
-    await centreHas(["7400101"], false);
+    await centreHas(1, false);
     await isRecorded(number, COMPUTER);
   },
 
@@ -81,7 +81,7 @@ inOrder("the exam stick in qemu", {
     await machine.reads("2 on this computer only");
     await machine.photograph("unsent");
     await machine.cutPower();
-    assert.deepEqual((await atCentre()).numbers, ["7400101"]);
+    assert.equal((await atCentre()).answered, 1);
     await sh(`mcopy -i ${WORK}/stick.img@@1M ::saved/${ANSWERS_FILE} ${WORK}`);
   },
 
@@ -93,7 +93,7 @@ inOrder("the exam stick in qemu", {
     other.start();
     await machine.until("test -s /run/pariksha-kiosk/answering");
     await machine.click("This is me");
-    await centreHas(["7400101", "7400102", "7400103"], false);
+    await centreHas(3, false);
     assert.match(await other.do(`answers import ${ANSWERS_FILE}`), /held already/u);
   },
 
@@ -101,11 +101,12 @@ inOrder("the exam stick in qemu", {
     await answer(4, "7400104");
     await machine.reads("every question has an answer");
     for (const button of ["Review and submit", "Submit the exam", "Yes, submit"]) await machine.click(button);
-    await centreHas(["7400101", "7400102", "7400103", "7400104"], true);
+    await centreHas(4, true);
     await machine.shows("Receipt");
     await machine.photograph("receipt");
     for (const button of ["Back to your exams", "Sign out"]) await machine.click(button);
     await machine.shows("Sign in");
+    assert.deepEqual(await numbersAfterClosing(), ["7400101", "7400102", "7400103", "7400104"]);
   },
 
   async "the screen reader speaks"() {

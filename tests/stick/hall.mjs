@@ -95,10 +95,18 @@ export const isRecorded = (number, address) => eventually(async () => {
   assert.ok(shown.includes(number) && shown.includes(address), shown);
 });
 
-/** What the centre has of the candidate: the numbers that they typed, sorted, and whether they handed in. */
+const attempt = async () => JSON.parse(await ctl("attempt list 1"));
+
+/** What the centre shows of the candidate while the exam is open: how many answers it has, and whether they handed in. */
 export async function atCentre() {
-  const { responses, submission } = JSON.parse(await inHall(`${PROGRAM} as-ctl --context centre/ops.json attempt list 1`));
-  return { numbers: responses.map(({ response }) => response.number).sort(), isHandedIn: Boolean(submission) };
+  const { answered, submission } = await attempt();
+  return { answered, isHandedIn: Boolean(submission) };
+}
+
+/** Closes the exam, and gives the numbers that the candidate typed, sorted. */
+export async function numbersAfterClosing() {
+  await ctl("exam close tet");
+  return (await attempt()).responses.map(({ response }) => response.number).sort();
 }
 
 /** A shell command that succeeds if it can open a connection. */

@@ -7,7 +7,7 @@ import { after } from "node:test";
 
 import { PATIENCE_MS, skips } from "../browser/waiting.mjs";
 import { WORK, eventually, run, sh } from "../installed/shell.mjs";
-import { CA, DOMAIN, IN_HALL, MOCK, WHO, atCentre, connects, inHall, inOrder, isRecorded, listener, logOf, nodes, openHall, start } from "./hall.mjs";
+import { CA, DOMAIN, IN_HALL, MOCK, WHO, atCentre, connects, inHall, inOrder, isRecorded, listener, logOf, nodes, numbersAfterClosing, openHall, start } from "./hall.mjs";
 
 const { chromium } = createRequire(new URL("../browser/", import.meta.url))("playwright-core");
 
@@ -265,7 +265,7 @@ inOrder("the exam stick's session", {
     const other = nodes.find(({ origin }) => !address.startsWith(origin));
     other.start();
     await click("confirm");
-    await eventually(async () => assert.deepEqual((await atCentre()).numbers, ["101", "102"]));
+    await eventually(async () => assert.equal((await atCentre()).answered, 2));
     assert.match(await other.do(`answers import ${SAVED}/*.answers`), /held already/u);
   },
 
@@ -285,7 +285,8 @@ inOrder("the exam stick's session", {
     await eventually(() => assert.ok(existsSync("/run/pariksha-kiosk/session/cleared")));
     assert.deepEqual(readdirSync(`${STATE}/session`), []);
     assert.deepEqual(readdirSync(SAVED), ["pariksha-100001-1.answers"]);
-    await eventually(async () => assert.deepEqual(await atCentre(), { numbers: ["101", "102"], isHandedIn: true }));
+    await eventually(async () => assert.deepEqual(await atCentre(), { answered: 2, isHandedIn: true }));
+    assert.deepEqual(await numbersAfterClosing(), ["101", "102"]);
   },
 }, async () => [
   await page?.locator("body").innerText({ timeout: 5000 }).catch(String),

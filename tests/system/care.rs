@@ -80,7 +80,16 @@ async fn the_doctors_see_what_is_so(cluster: &Cluster) -> anyhow::Result<()> {
     cluster.start_again(&nodes[1].name).await?;
     says(doctor, &whole).await?;
     let centre = async || given("as-coordinator", "doctor --data", &first.data).await;
-    says(centre, &["3 of 3 coordinators answer", "LOOK  backup", "exit 0"]).await
+    says(
+        centre,
+        &[
+            "3 of 3 coordinators answer",
+            "LOOK  backup",
+            "encryption",
+            "exit 0",
+        ],
+    )
+    .await
 }
 
 async fn a_drill_passes_and_leaves_no_sitting(cluster: &Cluster) -> anyhow::Result<()> {

@@ -99,6 +99,7 @@ pub enum AlarmKind {
         text: String,
     },
     /// An incident: one person alone changed something that may bend a sitting's results, or answers came after its key could be read.
+    /// Without a sitting, one person changed what the portals show or take.
     Irregularity {
         /// The id by which it is marked as seen.
         incident: String,

@@ -61,7 +61,7 @@ pub struct ReceiptAnswer {
     pub scored_from_it: Option<bool>,
     /// The digest in the receipt.
     pub receipt_digest: String,
-    /// The digest of the responses that the centre holds now, in time only.
+    /// The digest of the responses that the centre holds now, in time only. In an exam it is null until the sitting is closed.
     pub held_digest: Option<String>,
     /// The digest of the responses that were scored.
     pub scored_digest: Option<String>,

@@ -50,7 +50,7 @@ pub struct ScoreAgain {
 }
 
 /// What a correction would do; nothing was changed.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyPreview {
     /// The paper's version, such as `1v1`.

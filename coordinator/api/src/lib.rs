@@ -3,15 +3,18 @@
 //!
 //! The doc comments of operations and of the types that they send become `docs/reference/ops.openapi.json`.
 
+mod act;
 mod alarms;
 mod certificates;
 mod concerned;
 pub mod context_file;
+pub mod differences;
 pub mod download;
 mod electives;
 mod evidence;
 mod incidents;
 mod input;
+mod instants;
 mod invitation;
 mod keys;
 #[cfg(test)]
@@ -36,6 +39,7 @@ mod upgrade;
 mod warnings;
 mod web;
 
+pub use act::{ActKind, Awaited};
 pub use alarms::{
     Alarm, AlarmKind, CertificateCause, LogFault, Named, Place, Severity,
     venues::{TroubledVenue, VenueCause, first_names},
@@ -52,7 +56,9 @@ pub use marks::{
     ChangedMark, MarkedQuestion, MarkingRow, MarksTaken, MarksWithdrawn, NewMark, ScriptToMark, SetTolerance,
     SittingItem,
 };
-pub use operation::{Body, BodyKind, Call, Method, Operation, Output, Reply, Spec, Upload, Visit};
+pub use operation::{
+    Body, BodyKind, Call, Method, Operation, Output, PersonalData, Reply, Spec, Upload, Visit,
+};
 pub use operations::{
     districts::{
         DistrictName, DistrictRow, REGISTERED_PAGE, Registered, RosterChecked, RosterChunk, RosterEntry,

@@ -1,16 +1,17 @@
 //! Writes `docs/reference/ops.openapi.json` and the table of operations in `docs/reference/permissions.md` from the declarations. The
 //! tests fail when a file is out of date, and rewrite it when `PARIKSHA_UPDATE_DOCS=1` is set.
 
-use std::{any::TypeId, path::Path};
+use std::{any::TypeId, collections::BTreeSet, path::Path};
 
 use daemon::generated_docs;
 use protocol::openapi::{self, Api, BearerScheme, Body, Header, Response, Type};
 use protocol::role::Role;
 use schemars::JsonSchema;
+use serde_json::Value;
 
 use crate::{
-    AttemptRow, ChangedRow, OFFICER_HEADER, Operation, Parameter, Permission, ProblemBody, ResultRow, Spec,
-    Upload, Visit, download, operations,
+    AttemptRow, ChangedRow, Method, OFFICER_HEADER, Operation, Parameter, Permission, PersonalData,
+    ProblemBody, ResultRow, Spec, Upload, Visit, download, operations,
 };
 
 const REFERENCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference");
@@ -121,8 +122,7 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
     }
 }
 
-#[test]
-fn the_openapi_document_is_up_to_date() {
+fn document() -> String {
     let api = Api {
         title: "Pariksha: the operators' API",
         version: "1",
@@ -146,7 +146,12 @@ fn the_openapi_document_is_up_to_date() {
             Type::of::<ResultRow>(),
         ],
     };
-    generated_docs::assert_file(&Path::new(REFERENCE).join("ops.openapi.json"), &api.document());
+    api.document()
+}
+
+#[test]
+fn the_openapi_document_is_up_to_date() {
+    generated_docs::assert_file(&Path::new(REFERENCE).join("ops.openapi.json"), &document());
 }
 
 #[test]
@@ -180,4 +185,39 @@ fn every_parameter_that_a_path_names_is_a_required_field_of_its_request() {
             .filter(|one| one.is_required && spec.has_path_parameter(one.name));
         assert_eq!(fields.count(), spec.path.matches('{').count(), "{}", spec.name);
     }
+}
+
+/// Whether a schema of the OpenAPI document has a candidate's name or date of birth anywhere within it.
+fn has_personal_data(document: &Value, schema: &Value, seen: &mut BTreeSet<String>) -> bool {
+    if let Some(path) = schema["$ref"].as_str()
+        && seen.insert(path.to_owned())
+        && has_personal_data(document, document.pointer(&path[1..]).unwrap(), seen)
+    {
+        return true;
+    }
+    let has = |field| schema["properties"].get(field).is_some();
+    let members = schema.as_object().into_iter().flat_map(|all| all.values());
+    let mut inner = members.chain(schema.as_array().into_iter().flatten());
+    has("date_of_birth")
+        || (has("name") && ["candidate", "roll", "seat"].into_iter().any(has))
+        || inner.any(|one| has_personal_data(document, one, seen))
+}
+
+#[test]
+fn an_operation_whose_json_has_personal_data_declares_it() {
+    let document: Value = serde_json::from_str(&document()).unwrap();
+    let undeclared = operations::specs().into_iter().filter(|spec| {
+        let described = &document["paths"][spec.path][spec.method.as_str().to_lowercase()];
+        let is_declared = match spec.personal_data {
+            PersonalData::None => false,
+            PersonalData::Quotes => spec.method != Method::Get,
+            PersonalData::Shows(_) => true,
+        };
+        !is_declared && has_personal_data(&document, described, &mut BTreeSet::new())
+    });
+    // The list of requests has the type of one request, but leaves the previews empty.
+    assert_eq!(
+        undeclared.map(|spec| spec.name).collect::<Vec<_>>(),
+        ["ListRequests"]
+    );
 }

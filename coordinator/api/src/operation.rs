@@ -30,6 +30,17 @@ pub enum BodyKind {
     Roster,
 }
 
+/// What an operation does with candidates' personal data. The audit log cannot forget, so it keeps the words of an error only for `None`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PersonalData {
+    /// It names candidates by number at most.
+    None,
+    /// It checks or makes a change, and its reply or error may quote the data of those concerned.
+    Quotes,
+    /// It looks personal data up or exports it. The audit log records each reading under these words.
+    Shows(&'static str),
+}
+
 /// The part of a declaration that is plain data.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Spec {
@@ -41,6 +52,8 @@ pub struct Spec {
     pub path: &'static str,
     /// Checked before the body is read.
     pub permission: Permission,
+    /// Decides what the audit log records of a reading or a refusal.
+    pub personal_data: PersonalData,
     /// `None` if the operation reads no body.
     pub body: Option<BodyKind>,
 }
@@ -56,7 +69,10 @@ pub trait Operation: Sized + Send + 'static {
     /// The parameters of its path and query.
     fn parameters(&self) -> Parameters;
 
-    /// Splits the request into those and its body.
+    /// Refuses a body with an instant outside [`protocol::time::Instant::PLAUSIBLE`].
+    fn check_instants(&self) -> Result<(), BadRequest>;
+
+    /// Splits the request into its parameters and its body.
     fn encode(self) -> Result<(Parameters, Bytes), serde_json::Error>;
 
     /// The inverse of [`Self::encode`]. Parameters that the operation does not have are ignored.
@@ -111,6 +127,15 @@ pub enum Reply {
     /// A file that is sent while it is made.
     Download(Download),
 }
+
+/// The check of a body without instants. Rust prefers the inherent methods in `instants.rs` to this one.
+pub(crate) trait WithoutInstants {
+    fn check_instants(&self) -> Result<(), BadRequest> {
+        Ok(())
+    }
+}
+
+impl<T: Body> WithoutInstants for T {}
 
 // === impl ===
 
@@ -195,11 +220,11 @@ impl Output for Download {
 /// ```
 ///
 /// A field is a parameter of the path if the path names it, and otherwise one of the query. The type after `with` becomes the field
-/// `body`. A file names its media types: `=> Download as [CSV]`.
+/// `body`. A file names its media types: `=> Download as [CSV]`. [`PersonalData`] follows the permission: `Records [Shows("results")]`.
 macro_rules! operations {
     ($(
         $(#[doc = $doc:literal])+
-        $method:ident $path:literal, $permission:ident,
+        $method:ident $path:literal, $permission:ident $([$($personal_data:tt)+])?,
         $name:ident { $($(#[doc = $field_doc:literal])* $field:ident: $type:ty),* $(,)? }
         $(with $body:ty)? => $output:ty $(as [$($media_type:ident),+])?;
     )+) => {
@@ -221,6 +246,7 @@ macro_rules! operations {
                     method: $crate::Method::$method,
                     path: $path,
                     permission: $crate::Permission::$permission,
+                    personal_data: operations!(@or $crate::PersonalData::None $(, $crate::PersonalData::$($personal_data)+)?),
                     body: operations!(@or None $(, Some(<$body as $crate::Body>::KIND))?),
                 };
 
@@ -228,6 +254,12 @@ macro_rules! operations {
                     let mut parameters = $crate::Parameters::default();
                     $(parameters.set(stringify!($field), Clone::clone(&self.$field));)*
                     parameters
+                }
+
+                fn check_instants(&self) -> Result<(), $crate::BadRequest> {
+                    #[allow(unused_imports, reason = "a body with instants has a method of its own")]
+                    use $crate::operation::WithoutInstants as _;
+                    operations!(@or Ok(()) $(, <$body>::check_instants(&self.body))?)
                 }
 
                 fn encode(self) -> Result<($crate::Parameters, bytes::Bytes), serde_json::Error> {

@@ -6,6 +6,7 @@
 pub mod accounts;
 pub mod approvals;
 pub mod audit;
+pub mod candidate_data;
 pub mod candidates;
 pub mod cards;
 pub mod cases;
@@ -44,7 +45,7 @@ where
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
-    V: readiness::Visitor + screening::Visitor + deliveries::Visitor,
+    V: readiness::Visitor + screening::Visitor + deliveries::Visitor + candidate_data::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
     overview::Visitor::visit_all(visitor);
@@ -52,6 +53,7 @@ where
     machines::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
     candidates::Visitor::visit_all(visitor);
+    candidate_data::Visitor::visit_all(visitor);
     exams::Visitor::visit_all(visitor);
     registrations::Visitor::visit_all(visitor);
     venues::Visitor::visit_all(visitor);

@@ -6,6 +6,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Decided {
+    /// What the act does.
+    #[serde(default)]
+    pub kind: crate::ActKind,
     /// The paper's version, where it is about one.
     pub paper: Option<String>,
     /// What was approved, in words.

@@ -160,6 +160,24 @@ pub struct AttemptRow {
     pub needs: Needs,
     /// The digest of the responses that came in time: what a receipt shows.
     pub digest: String,
+    /// How many items have a response that came in time.
+    #[serde(default)]
+    pub answered: u32,
+    /// Whether `responses` and both digests are empty, because the sitting belongs to an exam and is not closed yet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_sealed: bool,
+}
+
+impl AttemptRow {
+    /// Removes the answers and their digests, and keeps counts and times.
+    pub fn seal(&mut self) {
+        self.responses.clear();
+        self.digest.clear();
+        if let Some(submission) = &mut self.submission {
+            submission.digest.clear();
+        }
+        self.is_sealed = true;
+    }
 }
 
 /// The reconciliation of a sitting.

@@ -43,6 +43,11 @@ impl Context {
         self.caller.profile().map_or("", |profile| &profile.name)
     }
 
+    /// The caller as the audit log names them.
+    pub(crate) fn audit_name(&self) -> String {
+        self.caller.audit_name()
+    }
+
     pub(crate) fn now(&self) -> i64 {
         self.service.now().0
     }

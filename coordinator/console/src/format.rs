@@ -1,6 +1,7 @@
 //! Numbers, times and sentences as the board reads them: Indian groups of digits, and India's time without seconds.
 
 use jiff::{Timestamp, civil::DateTime, tz::Offset};
+use ops_api::differences::Attention;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use protocol::india;
 
@@ -131,6 +132,18 @@ pub(crate) trait Words: AsRef<str> {
 }
 
 impl Words for str {}
+
+/// The heading above the changes during an exam that need this attention.
+pub(crate) fn attention_title(attention: impl std::borrow::Borrow<Attention>) -> crate::texts::Text {
+    match attention.borrow() {
+        Attention::AfterStart => t("differences.count_after_start"),
+        Attention::StartUnknown => t("differences.count_start_unknown"),
+        Attention::NewIdentity => t("differences.count_new_code"),
+        Attention::Exam => t("differences.count_exam"),
+        Attention::Hall => t("differences.in_halls"),
+        Attention::Routine => t("differences.routine"),
+    }
+}
 
 #[cfg(test)]
 mod tests {

@@ -119,7 +119,7 @@ fn remedy(error: &ServiceError) -> Option<(String, Text)> {
         Remedy::CheckStatus => ("/today".into(), t("layout.see_what_is_wrong")),
         Remedy::FindCandidate => ("/candidates".into(), t("layout.find_candidate")),
         Remedy::ListExams => ("/exams".into(), t("layout.see_all_exams")),
-        Remedy::ListRequests => ("/requests".into(), t("requests.see_requests")),
+        Remedy::ListRequests | Remedy::Approve(_) => ("/requests".into(), t("requests.see_requests")),
         Remedy::ListVenues => ("/venues".into(), t("layout.see_all_venues")),
         Remedy::ListPapers => ("/papers".into(), t("layout.see_all_papers")),
         Remedy::ListSittings => ("/sittings".into(), t("layout.see_all_sittings")),

@@ -3,6 +3,7 @@
 #![allow(clippy::unused_async, reason = "all handlers have one signature")]
 
 pub(crate) mod applications;
+mod approval;
 pub(crate) mod candidates;
 pub(crate) mod cards;
 pub(crate) mod cases;

@@ -127,6 +127,7 @@ fn the_day_and_after() -> Vec<Route> {
         Post "/sittings/{sitting}/resit", changes::PlanResit => changes::resit;
         Get "/candidates", candidates::FindCandidates => candidates::find;
         Get "/candidates/{candidate}", candidates::GetCandidate => candidates::page;
+        Get "/candidates/{candidate}/export", candidate_data::ExportCandidate => candidates::export;
         Post "/candidates/{candidate}", districts::ImportRoster => candidates::change;
         Get "/candidates/roster", districts::CheckRoster => roster::page;
         Get "/candidates/roster/template", districts::CheckRoster => roster::template;

@@ -1,26 +1,28 @@
 //! `parikshactl approval`: what waits for a second officer.
 
+mod awaited;
+mod previews;
+
 use std::path::PathBuf;
 
 use clap::Subcommand;
 use ops_api::operations::approvals::{
-    ApproveRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest,
+    ActPreview, ApproveRequest, ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason,
+    RejectRequest,
 };
 
+pub(super) use self::awaited::show_if_first;
 use super::{
     accounts,
+    approver::{Approved, Approver, View},
     client::Client,
     closings,
     failure::Failure,
     output::{Output, table},
-    paper::{key_change, key_effect},
     publications,
     release::{OfficerToken, summary},
-    results, share_files, sittings, times,
+    share_files, sittings, times,
 };
-
-/// The type of the problem by which the centre says that a command has become a request.
-const AWAITS_APPROVAL: &str = "urn:pariksha:problem:awaits-approval";
 
 #[derive(Debug, Subcommand)]
 pub(super) enum ApprovalCommand {
@@ -61,7 +63,26 @@ pub(super) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
     match command {
         ApprovalCommand::List => output.show(&client.call(ListRequests {}).await?, |rows| list(rows)),
         ApprovalCommand::Show { request } => {
-            output.show(&fetch(request.to_lowercase(), client, output).await?, in_full)
+            let request = request.to_lowercase();
+            let pending = Approver::new(client, output)
+                .fetch(GetRequest { request })
+                .await?;
+            let preview = pending.act_preview();
+            output.show(&pending, |pending| {
+                let mut lines = vec![heading(pending)];
+                lines.extend(preview.as_ref().map(View::text));
+                lines.extend(
+                    pending
+                        .warning
+                        .iter()
+                        .map(|warning| format!("WARNING: {warning}")),
+                );
+                lines.join("\n")
+            })?;
+            if let Some(preview) = preview {
+                preview.warn(output);
+            }
+            Ok(())
         }
         ApprovalCommand::Approve {
             request,
@@ -83,6 +104,7 @@ pub(super) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
     }
 }
 
+/// Gives the second approval. Whatever `--out` needs is checked first, because an approval cannot be undone.
 async fn approve(
     request: String,
     out: Option<PathBuf>,
@@ -90,126 +112,91 @@ async fn approve(
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
-    let pending = fetch(request.clone(), client, output).await?;
-    if let Some(exam) = closings::exam_of(&pending) {
-        agree(&pending, output)?;
-        return closings::approve(exam, &pending, code, out.as_deref(), client, output).await;
-    }
-    if let Some(publication) = pending.exam.as_deref().zip(pending.publication.as_deref()) {
-        out.as_deref()
-            .map(publications::folder::check_unused)
-            .transpose()?;
-        agree(&pending, output)?;
-        return publications::approve(&pending, publication, code, out.as_deref(), client, output).await;
-    }
-    // The centre gives the shares only once, so their directory is checked first.
-    let shares = match (pending.paper.as_ref().zip(pending.shares_needed), out) {
-        (Some((paper, need)), Some(out)) => {
-            share_files::prepare(&out, paper)?;
-            Some((out, paper, need))
+    let (approver, out) = (Approver::new(client, output), out.as_deref());
+    let pending = approver.fetch(GetRequest { request }).await?;
+    let (exam, preview) = (pending.exam.as_deref().unwrap_or_default(), pending.act_preview());
+    let review = || review(&approver, &pending, preview.as_ref(), output);
+    let send = async || {
+        let request = || pending.id.clone();
+        if pending.needs_code {
+            let confirm = |body| ConfirmRequest {
+                request: request(),
+                body,
+            };
+            approver.approve_with_code(confirm, code.clone()).await
+        } else {
+            approver.approve(ApproveRequest { request: request() }).await
         }
-        (Some(_), None) => {
-            return Err(Failure::Usage(
-                "this request deals shares: say with --out DIR where to write them".into(),
-            ));
-        }
-        (None, _) => None,
     };
-    if pending.preview.is_some()
-        || pending.warning.is_some()
-        || pending.rules.is_some()
-        || pending.order.is_some()
-        || !pending.key_changes.is_empty()
-        || !pending.marks.is_empty()
-    {
-        agree(&pending, output)?;
-    }
-    let made = client.call(ApproveRequest { request }).await?;
-    if let Some((out, paper, need)) = shares {
-        share_files::write(&out, paper, need, &made.shares, output)?;
-    }
-    output.show(&made.decided, |_| format!("done: {}", details(&pending)))?;
-    if let Some(preview) = &pending.preview {
+    let made = match (&preview, pending.paper.as_ref().zip(pending.shares_needed)) {
+        (Some(preview @ (ActPreview::Closing(_) | ActPreview::Exception(_))), _) => {
+            closings::check_folder(out)?;
+            review()?;
+            let approval = async { Ok(send().await?.decided) };
+            return closings::sign(exam, (approval, preview), out, client, output).await;
+        }
+        (Some(ActPreview::Publication(preview)), _) => {
+            out.map(publications::folder::check_unused).transpose()?;
+            review()?;
+            return publications::finish(
+                exam,
+                (send().await?.decided, preview.as_ref()),
+                out,
+                client,
+                output,
+            )
+            .await;
+        }
+        (_, Some((paper, need))) => {
+            let out = out.ok_or_else(|| {
+                Failure::Usage("this request deals shares: say with --out DIR where to write them".into())
+            })?;
+            share_files::prepare(out, paper)?;
+            review()?;
+            let made = send().await?;
+            share_files::write(out, paper, need, &made.shares, output)?;
+            made
+        }
+        (_, None) => {
+            review()?;
+            send().await?
+        }
+    };
+    let (decided, preview) = (made.decided, preview.as_ref());
+    output.show(&Approved { decided, preview }, |_| {
+        format!("done: {}", details(&pending))
+    })?;
+    if let Some(ActPreview::Change(preview)) = preview {
         sittings::next_steps(preview, client, output).await;
     }
-    if let Some(account) = pending.invites {
-        accounts::show_invitation(account, client, output).await;
+    if let Some(account) = &pending.invites {
+        accounts::show_invitation(account.clone(), client, output).await;
     }
     Ok(())
 }
 
-/// The preview of a closing reads every attempt.
-async fn fetch(request: String, client: &Client, output: &Output) -> Result<PendingRequest, Failure> {
-    output
-        .spin(
-            "working out what it would do",
-            client.call(GetRequest { request }),
-        )
-        .await
-}
-
-fn agree(pending: &PendingRequest, output: &Output) -> Result<(), Failure> {
-    output.note(&in_full(pending));
-    if output.agreed("Approve this?") {
+/// Shows the request and asks, unless its line in `approval list` has said everything.
+fn review(
+    approver: &Approver<'_>,
+    pending: &PendingRequest,
+    preview: Option<&ActPreview>,
+    output: &Output,
+) -> Result<(), Failure> {
+    if preview.is_none() && pending.warning.is_none() {
         return Ok(());
     }
-    Err(Failure::Other("nothing was approved".into()))
+    output.note(&heading(pending));
+    if let Some(preview) = preview {
+        approver.show(preview)?;
+    }
+    if let Some(warning) = &pending.warning {
+        output.warn(warning);
+    }
+    approver.confirm("Approve this?")
 }
 
-/// In an exam, the centre turns some older commands into requests. Their results have no place to say so, so it answers with a problem.
-/// That is a first approval and no failure.
-pub(super) fn show_if_first(failure: Failure, output: &Output) -> Result<(), Failure> {
-    let problem = match failure {
-        Failure::Refused(problem) if problem.kind == AWAITS_APPROVAL => problem,
-        other => return Err(other),
-    };
-    let (why, ids) = parse_awaited(&problem.detail);
-    let value = serde_json::json!({ "what": why, "done": false, "request": ids.first(), "requests": ids });
-    output.show(&value, |_| {
-        let waits = format!("{why}: approved by you; a second officer must approve it too:");
-        let commands = ids
-            .iter()
-            .map(|id| format!("  parikshactl approval approve {id}"));
-        [waits].into_iter().chain(commands).collect::<Vec<_>>().join("\n")
-    })
-}
-
-/// Why it takes two, and the ids of the requests.
-fn parse_awaited(detail: &str) -> (&str, Vec<&str>) {
-    let (why, rest) = detail
-        .split_once("; nothing changes until")
-        .unwrap_or((detail, ""));
-    let is_id = |word: &&str| word.len() > 1 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
-    let named = rest.split(';').next().unwrap_or_default();
-    (why, named.split([' ', ',']).filter(is_id).collect())
-}
-
-fn changed_mark(one: &ops_api::ChangedMark) -> String {
-    let from = if one.from.is_empty() { "no mark" } else { &one.from };
-    format!(
-        "  item {}, script {}: {from} becomes {}",
-        one.item, one.script, one.to
-    )
-}
-
-fn in_full(request: &PendingRequest) -> String {
-    let mut lines = vec![format!("{} asks for {}", request.by, details(request))];
-    lines.extend(request.preview.as_ref().map(sittings::view::preview));
-    lines.extend(request.key_changes.iter().map(key_change));
-    lines.extend(request.key_effects.iter().map(key_effect));
-    lines.extend(request.closing.as_ref().map(closings::view::closing));
-    lines.extend(request.exception.as_ref().map(closings::view::exception));
-    lines.extend(request.rules.as_deref().map(results::view::rules_preview));
-    lines.extend(request.order.as_ref().map(results::view::order_preview));
-    lines.extend(request.publication.as_deref().map(publications::view::preview));
-    lines.extend(request.marks.iter().map(changed_mark));
-    lines.extend(
-        request
-            .warning
-            .iter()
-            .map(|warning| format!("WARNING: {warning}")),
-    );
-    lines.join("\n")
+fn heading(request: &PendingRequest) -> String {
+    format!("{} asks for {}", request.by, details(request))
 }
 
 fn list(requests: &[PendingRequest]) -> String {
@@ -238,21 +225,8 @@ fn details(request: &PendingRequest) -> String {
         request
             .release_at
             .map(|at| format!("release: {}", times::shown(at))),
+        (!request.cases.is_empty()).then(|| format!("cases: {}", request.cases.join(", "))),
         request.reason.as_ref().map(|reason| format!("reason: {reason}")),
     ];
     lines.into_iter().flatten().collect::<Vec<_>>().join("\n")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_first_approval_names_each_of_its_requests() {
-        let detail = "it takes two; nothing changes until a second officer approves the requests 4f0c1b72e9, 0123456789; see a list, add one";
-        assert_eq!(
-            parse_awaited(detail),
-            ("it takes two", vec!["4f0c1b72e9", "0123456789"])
-        );
-    }
 }

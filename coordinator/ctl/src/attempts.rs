@@ -17,6 +17,8 @@ use super::{
 #[derive(Debug, Subcommand)]
 pub(super) enum AttemptCommand {
     /// Writes the merged attempts of a sitting, one JSON object a line
+    ///
+    /// In an exam, answers and digests are empty until the sitting is closed.
     List {
         /// The sitting's number
         sitting: SittingId,
@@ -90,8 +92,20 @@ async fn reopen(sitting: SittingId, asked: &Reopen, client: &Client, output: &Ou
 
 async fn list(sitting: SittingId, client: &Client, output: &Output) -> Result<(), Failure> {
     let mut response = client.download(ExportAttempts { sitting }).await?;
+    let mut first_line = Vec::new();
     while let Some(piece) = client::piece(&mut response).await? {
         output.data(&piece)?;
+        if !first_line.ends_with(b"\n") {
+            first_line.extend_from_slice(
+                piece
+                    .split_inclusive(|byte| *byte == b'\n')
+                    .next()
+                    .unwrap_or_default(),
+            );
+        }
+    }
+    if serde_json::from_slice::<ops_api::AttemptRow>(&first_line).is_ok_and(|row| row.is_sealed) {
+        output.note("answers and digests are left out until the exam is closed");
     }
     Ok(())
 }

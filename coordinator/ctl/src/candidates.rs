@@ -1,8 +1,11 @@
 //! `parikshactl candidate`: one person at a time.
 
+use std::path::{Path, PathBuf};
+
 use clap::Subcommand;
 use ops_api::operations::{
     approvals::Reason,
+    candidate_data::ExportCandidate,
     candidates::{
         CandidateExam, CandidateRecord, CandidateRow, CandidatesFound, ExamEventKind, ExamStatus,
         FindCandidates, GetCandidate, RemoveCandidate, RestoreCandidate,
@@ -20,6 +23,7 @@ use protocol::{
 use super::{
     client::Client,
     failure::Failure,
+    files::NewFile,
     output::{Output, table},
     roster::correction::{self, Correction},
     times,
@@ -43,6 +47,14 @@ pub(super) enum CandidateCommand {
         /// Only this sitting, however long ago it was
         #[arg(long)]
         sitting: Option<SittingId>,
+    },
+    /// Gives all that the main server holds about one person as JSON, for a request under the data protection law
+    Export {
+        /// The number on the admit card
+        candidate: CandidateId,
+        /// The file to write (mode 0600) [default: standard output]
+        #[arg(long, value_name = "FILE.json")]
+        out: Option<PathBuf>,
     },
     /// Changes what the roster or an exam says of a candidate, or gives them a new access code
     Correct(Box<Correction>),
@@ -80,6 +92,9 @@ pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Out
             output.show(&output.spin("reading the exam", record).await?, describe)?;
             output.note("\nThis is what has reached the centre. `parikshactl status` shows whether the district has more.");
             Ok(())
+        }
+        CandidateCommand::Export { candidate, out } => {
+            export(candidate, out.as_deref(), client, output).await
         }
         CandidateCommand::Correct(correction) => {
             correction::run(*correction, client, output).await?;
@@ -123,6 +138,30 @@ pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Out
             Ok(())
         }
     }
+}
+
+async fn export(
+    candidate: CandidateId,
+    out: Option<&Path>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let file = out.map(NewFile::create).transpose()?;
+    let data = output
+        .spin("gathering the data", client.call(ExportCandidate { candidate }))
+        .await?;
+    let json = serde_json::to_string_pretty(&data).map_err(|error| Failure::Other(error.to_string()))? + "\n";
+    match file.zip(out) {
+        Some((file, path)) => {
+            file.save(json.as_bytes())?;
+            let written = serde_json::json!({ "file": path.to_string_lossy(), "left_out": data.left_out });
+            output.show(&written, |_| format!("{} is written", path.display()))?;
+        }
+        None => output.data(json.as_bytes())?,
+    }
+    output.note(&format!("Left out:\n  {}", data.left_out.join("\n  ")));
+    output.note("Read it before you hand it over: it may have an unpublished result, and what staff wrote may name other people.");
+    Ok(())
 }
 
 fn list(found: &CandidatesFound) -> String {

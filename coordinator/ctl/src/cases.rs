@@ -10,7 +10,7 @@ use ops_api::{
             Case, CaseKind, CaseList, CaseOutcome, CasePerson, DismissCases, Dismissal, GetCase, ListCases,
         },
         changes::{PlanResit, PreviewResit, ResitRequest},
-        results::{GiveOrder, Hold, NewOrder},
+        results::{GiveOrder, Hold, NewOrder, PreviewOrder},
     },
 };
 use protocol::{
@@ -19,6 +19,7 @@ use protocol::{
 };
 
 use super::{
+    approver::Approver,
     client::Client,
     failure::Failure,
     output::{Output, printable, quoted, table},
@@ -121,6 +122,7 @@ pub(super) async fn run(command: CaseCommand, client: &Client, output: &Output) 
 
 async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Result<Decided, Failure> {
     let reason = options.reason;
+    let approver = Approver::new(client, output);
     if options.nothing {
         let body = Dismissal {
             cases: options.cases,
@@ -159,7 +161,12 @@ async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Res
             applications,
             reason,
         };
-        return client.call(GiveOrder { exam, body }).await;
+        let preview = PreviewOrder {
+            exam: exam.clone(),
+            body: body.clone(),
+        };
+        approver.review(preview, "Withhold these results?").await?;
+        return approver.approve(GiveOrder { exam, body }).await;
     };
     let (sitting, opens) = (first.sitting, opens.resolve_ms(times::now_ms()));
     let body = ResitRequest {
@@ -172,20 +179,16 @@ async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Res
         closes: closes.resolve_ms(opens),
         reason,
     };
-    for warning in client
-        .call(PreviewResit {
-            sitting,
-            body: body.clone(),
-        })
-        .await?
-        .warnings
-    {
-        output.warn(&warning.text);
-    }
+
     if cases.iter().any(|one| one.kind == CaseKind::UnfairMeans) {
         output.warn("a resit leaves a report of unfair means open; end it with --nothing or --withhold");
     }
-    client.call(PlanResit { sitting, body }).await
+    let preview = PreviewResit {
+        sitting,
+        body: body.clone(),
+    };
+    approver.review(preview, "Ask for this resit?").await?;
+    approver.approve(PlanResit { sitting, body }).await
 }
 
 fn listed(list: &CaseList) -> String {

@@ -236,6 +236,7 @@ async fn refused(response: Response) -> ProblemBody {
         status,
         detail: "the server gave no reason; is this the ops API's address?".into(),
         errors: Vec::new(),
+        awaited: None,
         retry_after_ms: None,
         more: std::collections::BTreeMap::new(),
     })

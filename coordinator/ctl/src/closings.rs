@@ -1,6 +1,7 @@
 //! `parikshactl exam close|exception|adopt|take-back|verify`: an exam's answer sheets, and the board's copy of them.
 
 mod arguments;
+mod differences;
 pub(crate) mod download;
 mod exceptions;
 pub(crate) mod folder;
@@ -12,19 +13,15 @@ pub(crate) mod view;
 use std::path::Path;
 
 use ops_api::{
-    Decided,
-    operations::{
-        approvals::PendingRequest,
-        closings::{AdoptSittings, Adoption, CloseExam, ClosingPreview, EditionStage, PreviewClosing},
+    ActKind, Decided,
+    operations::closings::{
+        AdoptSittings, Adoption, CloseExam, ClosingPreview, EditionStage, PreviewClosing,
     },
 };
 
-pub(crate) use self::arguments::ClosingCommand;
-use self::{
-    arguments::CloseOptions,
-    outcome::{finish, show_waiting},
-};
-use super::{client::Client, failure::Failure, fresh_code, output::Output, release::summary};
+use self::{arguments::CloseOptions, outcome::finish};
+pub(crate) use self::{arguments::ClosingCommand, outcome::sign};
+use super::{approver::Approver, client::Client, failure::Failure, output::Output, release::summary};
 
 pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
@@ -65,7 +62,7 @@ pub(crate) fn verify(path: &Path, output: &Output) -> Result<(), Failure> {
 }
 
 /// Before anything is approved, because that cannot be undone.
-fn check_folder(out: Option<&Path>) -> Result<(), Failure> {
+pub(crate) fn check_folder(out: Option<&Path>) -> Result<(), Failure> {
     match out.filter(|path| path.exists() && !path.is_dir()) {
         Some(path) => Err(Failure::Other(format!(
             "{} is a file; give --out a folder. Nothing was approved",
@@ -78,26 +75,27 @@ fn check_folder(out: Option<&Path>) -> Result<(), Failure> {
 async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let exam = &options.name;
     check_folder(options.out.as_deref())?;
+    let approver = Approver::new(client, output).dry_run(options.dry_run);
+    let request = PreviewClosing { exam: exam.clone() };
+    let question = format!("Close exam {exam}? This cannot be undone.");
+    if options.dry_run {
+        return approver.review(request, &question).await.map(drop);
+    }
     let mut editions = signing::list(exam, client).await?;
-    if !options.dry_run
-        && editions
-            .last()
-            .is_some_and(|last| last.stage != EditionStage::Signed)
+    if editions
+        .last()
+        .is_some_and(|last| last.stage != EditionStage::Signed)
     {
         editions = signing::wait(exam, editions.len(), client, output).await?;
     }
-    let request = PreviewClosing { exam: exam.clone() };
-    let preview = output.spin("reading the attempts", client.call(request)).await?;
-    if options.dry_run {
-        output.note("this was a dry run: nothing was approved");
-        return output.show(&preview, view::closing);
-    }
+    let preview = approver.fetch(request).await?;
     let out = options.out.as_deref();
     if !editions.is_empty() && preview.sittings.is_empty() {
-        if let Some(why) = preview.refusal.filter(|why| !why.ends_with("closed already")) {
+        if let Some(why) = preview.refusal.filter(|_| !preview.is_closed) {
             output.warn(&why);
         }
         let decided = Decided {
+            kind: ActKind::Closing,
             paper: None,
             what: format!("exam {exam} is closed"),
             done: true,
@@ -121,55 +119,13 @@ async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Resu
         }
         return Err(Failure::conflict(why));
     }
-    output.note(&view::closing(&preview));
-    if !output.agreed(&format!("Close exam {exam}? This cannot be undone.")) {
-        return Err(Failure::Other("nothing was approved".into()));
-    }
+    approver.show(&preview.clone().into())?;
+    approver.confirm(&question)?;
     let request = |body| CloseExam {
+        differences: Some(preview.differences.count),
         exam: exam.clone(),
         body,
     };
-    let decided = fresh_code::call(request, options.code.clone(), client, output).await?;
-    if !decided.done {
-        return show_waiting(decided, preview, output);
-    }
-    let editions = signing::wait(exam, editions.len() + 1, client, output).await?;
-    finish(exam, (decided, Some(preview)), editions, out, client, output).await
-}
-
-/// The exam of a request for a closing or an exception.
-pub(crate) fn exam_of(request: &PendingRequest) -> Option<&str> {
-    if request.closing.is_none() && request.exception.is_none() {
-        return None;
-    }
-    request.exam.as_deref()
-}
-
-/// Gives the second approval of such a request, and waits for its signature.
-pub(crate) async fn approve(
-    exam: &str,
-    pending: &PendingRequest,
-    code: Option<String>,
-    out: Option<&Path>,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    check_folder(out)?;
-    let number = signing::list(exam, client).await?.len() + 1;
-    let decided = fresh_code::approve(pending, code, client, output).await?;
-    let editions = signing::wait(exam, number, client, output).await?;
-    match &pending.exception {
-        Some(preview) => finish(exam, (decided, Some(preview)), editions, out, client, output).await,
-        None => {
-            finish(
-                exam,
-                (decided, pending.closing.as_ref()),
-                editions,
-                out,
-                client,
-                output,
-            )
-            .await
-        }
-    }
+    let approval = approver.approve_with_code(request, options.code.clone());
+    sign(exam, (approval, &preview), out, client, output).await
 }

@@ -87,12 +87,28 @@ pub(super) async fn run(command: ExamCommand, client: &Client, output: &Output) 
 }
 
 async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let SebOptions { name, out, district } = options;
+    let SebOptions {
+        name,
+        out,
+        district,
+        screen_reader,
+    } = options;
     let within = district
         .as_ref()
         .map(|name| format!(" in {name}"))
         .unwrap_or_default();
-    let files = client.call(ListSebFiles { exam: name, district }).await?;
+    let files = client
+        .call(ListSebFiles {
+            exam: name,
+            district,
+            screen_reader,
+        })
+        .await?;
+    if files.iter().any(|one| one.screen_reader != screen_reader) {
+        return Err(Failure::Other(
+            "the main server has no files for screen readers yet; upgrade it to 0.6.0".into(),
+        ));
+    }
     if files.is_empty() {
         return Err(Failure::Other(format!(
             "no node{within} has this exam yet; plan a sitting{within}, and let the nodes join"
@@ -106,6 +122,11 @@ async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Res
         file.finish()?;
     }
     output.show(&files, |files| view::seb_files(files))?;
+    output.note(if screen_reader {
+        "exam servers from 0.6.0 on take these files, and only from candidates with the need `reader`"
+    } else {
+        "NVDA and JAWS do not work with these files; --screen-reader writes theirs"
+    });
     output.note(&format!(
         "the files are in {}; give the passwords to staff only",
         out.display()

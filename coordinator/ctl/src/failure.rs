@@ -114,6 +114,7 @@ impl Failure {
             status: 409,
             detail,
             errors: Vec::new(),
+            awaited: None,
             retry_after_ms: None,
             more: std::collections::BTreeMap::new(),
         }))

@@ -1,12 +1,8 @@
 //! Calls an operation for which the centre may want a fresh code from the officer's authenticator app.
 
 use ops_api::{
-    Decided, Operation,
-    operations::{
-        accounts::Secret,
-        approvals::{ApproveRequest, ConfirmRequest, PendingRequest},
-        closings::Confirmation,
-    },
+    Operation,
+    operations::{accounts::Secret, closings::Confirmation},
 };
 use serde::de::DeserializeOwned;
 
@@ -49,26 +45,4 @@ where
         }
         answer => answer,
     }
-}
-
-/// Gives the second approval of a request, with a fresh code if it needs one.
-pub(super) async fn approve(
-    pending: &PendingRequest,
-    given: Option<String>,
-    client: &Client,
-    output: &Output,
-) -> Result<Decided, Failure> {
-    let request = pending.id.clone();
-    let made = if pending.needs_code {
-        let confirm = |body| ConfirmRequest {
-            request: request.clone(),
-            body,
-        };
-        call(confirm, given, client, output).await?
-    } else {
-        output
-            .spin("approving", client.call(ApproveRequest { request }))
-            .await?
-    };
-    Ok(made.decided)
 }

@@ -5,6 +5,7 @@
 
 mod accounts;
 mod approvals;
+mod approver;
 mod arguments;
 mod attempts;
 mod audit;

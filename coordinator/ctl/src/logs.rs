@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ops_api::operations::logs::{ExportFrames, GetSignedLogList, ListForks, ListLogs};
+use ops_api::operations::logs::{ExportFrames, ForkRow, GetSignedLogList, ListForks, ListLogs};
 
 use super::{
     arguments::LogCommand,
@@ -41,12 +41,7 @@ pub(super) async fn run(command: LogCommand, client: &Client, output: &Output) -
         LogCommand::Forks { log, out } => {
             let rows = client.call(ListForks { log: log.clone() }).await?;
             if let Some(out) = out {
-                let mut file = NewFile::create(&out)?;
-                for row in &rows {
-                    file.write(&(row.frame.0.len() as u32).to_be_bytes())?;
-                    file.write(&row.frame.0)?;
-                }
-                file.finish()?;
+                write_forks(&log, &rows, &out)?;
             }
             output.show(&rows, |rows| {
                 table(
@@ -77,6 +72,21 @@ pub(super) async fn run(command: LogCommand, client: &Client, output: &Output) -
             })
         }
     }
+}
+
+fn write_forks(log: &str, rows: &[ForkRow], out: &Path) -> Result<(), Failure> {
+    if rows.iter().any(|row| row.frame.0.is_empty()) {
+        return Err(Failure::Other(format!(
+            "the forks of log {log} have answers that stay sealed until their exam is closed; until then, list them without --out"
+        )));
+    }
+    let mut file = NewFile::create(out)?;
+    for row in rows {
+        file.write(&(row.frame.0.len() as u32).to_be_bytes())?;
+        file.write(&row.frame.0)?;
+    }
+    file.finish()?;
+    Ok(())
 }
 
 async fn signed_list(

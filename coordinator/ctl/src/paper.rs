@@ -17,7 +17,7 @@ use papers::plural::counted;
 
 use arguments::KeyCommand;
 pub(super) use arguments::PaperCommand;
-pub(super) use key::{correct as correct_key, key_change, key_effect, marks_change};
+pub(super) use key::{correct as correct_key, key_preview, marks_change};
 
 use super::{
     client::Client,

@@ -14,7 +14,6 @@ use std::{path::Path, time::Duration};
 use ops_api::{
     Decided,
     operations::{
-        approvals::PendingRequest,
         closings::Confirmation,
         publications::{
             ListPublications, NewPublication, PreviewPublication, PublicationPreview, PublicationRow,
@@ -27,7 +26,7 @@ use tokio::time::{Instant, sleep};
 
 use self::arguments::{ListOptions, PublishOptions};
 pub(super) use self::arguments::{ObserverCommand, PublicationCommand, VerifyOptions};
-use super::{client::Client, failure::Failure, fresh_code, output::Output, release::summary};
+use super::{approver::Approver, client::Client, failure::Failure, output::Output, release::summary};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// How long a coordinator may take to list a publication that the leader has made.
@@ -69,44 +68,24 @@ async fn publish(options: &PublishOptions, client: &Client, output: &Output) -> 
         exam: exam.clone(),
         body: body(None),
     };
-    let preview = output.spin("computing the results", client.call(request)).await?;
-    if options.dry_run {
-        output.note("this was a dry run: nothing was approved");
-        return output.show(&preview, view::preview);
-    }
-    output.note(&view::preview(&preview));
-    if !preview.summary.blockers.is_empty() {
-        return Err(Failure::conflict(preview.summary.blockers.join(". ")));
-    }
-    if !output.agreed(&format!(
+    let question = format!(
         "Publish the {} of exam {exam}? This cannot be undone.",
-        preview.stage
-    )) {
-        return Err(Failure::Other("nothing was approved".into()));
-    }
+        options.stage
+    );
+    let approver = Approver::new(client, output).dry_run(options.dry_run);
+    let Some(preview) = approver.review(request, &question).await? else {
+        return Ok(());
+    };
     let request = |Confirmation { code }| Publish {
         exam: exam.clone(),
         body: body(code),
     };
-    let decided = fresh_code::call(request, options.code.clone(), client, output).await?;
+    let decided = approver.approve_with_code(request, options.code.clone()).await?;
     finish(exam, (decided, &preview), out, client, output).await
 }
 
-/// Gives the second approval of a request for a publication.
-pub(super) async fn approve(
-    pending: &PendingRequest,
-    (exam, preview): (&str, &PublicationPreview),
-    code: Option<String>,
-    out: Option<&Path>,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    let decided = fresh_code::approve(pending, code, client, output).await?;
-    finish(exam, (decided, preview), out, client, output).await
-}
-
 /// After the second approval, writes the folder if one is named. Prints the root and what comes next.
-async fn finish(
+pub(super) async fn finish(
     exam: &str,
     (decided, preview): (Decided, &PublicationPreview),
     out: Option<&Path>,

@@ -7,13 +7,14 @@ use ops_api::{
     AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, WithdrawRequest,
     operations::approvals::ListRequests,
     operations::papers::{
-        AppointOfficer, DealShares, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
+        AppointOfficer, DealShares, GetRepeats, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
         UnscheduleRelease, WithdrawPaper,
     },
     operations::shares::{DealToAccounts, DealingRow, FetchShare, HolderRow, ListDealings, NewDealing},
 };
 
 use super::{
+    approver::Approver,
     client::Client,
     failure::Failure,
     output::{Output, table},
@@ -166,7 +167,26 @@ impl OfficerToken {
     }
 }
 
+/// Warns of repeated questions before an approval that can let a paper leave the centre.
+async fn confirm_repeats(command: &ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    let (ReleaseCommand::Release { paper, .. }
+    | ReleaseCommand::Schedule { paper, .. }
+    | ReleaseCommand::Deal { paper, .. }
+    | ReleaseCommand::Shares { paper, .. }) = command
+    else {
+        return Ok(());
+    };
+    match client.call(GetRepeats { paper: paper.clone() }).await {
+        Ok(Some(repeated)) => output.warn(&repeated.to_string()),
+        // An older centre lacks the route. Any other refusal comes again from the approval itself.
+        Ok(None) | Err(Failure::Refused(_)) => return Ok(()),
+        Err(failure) => return Err(failure),
+    }
+    Approver::new(client, output).confirm("Use this paper anyway?")
+}
+
 pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    confirm_repeats(&command, client, output).await?;
     match command {
         ReleaseCommand::Release { paper, officer } => {
             let client = officer.on(client)?;

@@ -9,26 +9,23 @@ use std::path::Path;
 
 use lists::numbers_file::{self, Numbers};
 use ops_api::{
-    Decided, InputError, Operation,
+    InputError,
     operations::results::{
         ExplainResult, GiveOrder, Hold, ListOrders, ListRules, NewOrder, PreviewOrder, PreviewRules, Rules,
         SetRules,
     },
 };
-use serde::Serialize;
 
 pub(crate) use self::arguments::ExamResultCommand;
 use self::arguments::{OrderOptions, RulesOptions};
-use super::{client::Client, failure::Failure, files::read_input, output::Output, release::summary};
-
-/// An approval as `--json` prints it.
-#[derive(Serialize)]
-struct Outcome<Preview> {
-    #[serde(flatten)]
-    decided: Decided,
-    /// What the officer agreed to.
-    preview: Preview,
-}
+use super::{
+    approver::{Approved, Approver},
+    client::Client,
+    failure::Failure,
+    files::read_input,
+    output::Output,
+    release::summary,
+};
 
 pub(crate) async fn run(command: ExamResultCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
@@ -69,20 +66,12 @@ async fn rules(options: &RulesOptions, client: &Client, output: &Output) -> Resu
         exam: exam.clone(),
         body: body.clone(),
     };
-    let preview = output.spin("computing the results", client.call(request)).await?;
-    if options.dry_run {
-        output.note("this was a dry run: nothing was approved");
-        return output.show(&preview, view::rules_preview);
-    }
-    output.note(&view::rules_preview(&preview));
-    approve(
-        "Set these rules?",
-        SetRules { exam, body },
-        preview,
-        &client,
-        output,
-    )
-    .await
+    let approver = Approver::new(&client, output).dry_run(options.dry_run);
+    let Some(preview) = approver.review(request, "Set these rules?").await? else {
+        return Ok(());
+    };
+    let (decided, preview) = (approver.approve(SetRules { exam, body }).await?, Some(preview));
+    output.show(&Approved { decided, preview }, |one| summary(&one.decided))
 }
 
 async fn order(kind: Hold, options: OrderOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -107,34 +96,12 @@ async fn order(kind: Hold, options: OrderOptions, client: &Client, output: &Outp
         exam: exam.clone(),
         body: body.clone(),
     };
-    let preview = output.spin("computing the results", client.call(request)).await?;
-    if options.dry_run {
-        output.note("this was a dry run: nothing was approved");
-        return output.show(&preview, view::order_preview);
-    }
-    output.note(&view::order_preview(&preview));
-    approve(
-        &format!("Approve this {kind}?"),
-        GiveOrder { exam, body },
-        preview,
-        &client,
-        output,
-    )
-    .await
-}
-
-async fn approve(
-    question: &str,
-    request: impl Operation<Output = Decided>,
-    preview: impl Serialize,
-    client: &Client,
-    output: &Output,
-) -> Result<(), Failure> {
-    if !output.agreed(question) {
-        return Err(Failure::Other("nothing was approved".into()));
-    }
-    let decided = output.spin("approving", client.call(request)).await?;
-    output.show(&Outcome { decided, preview }, |outcome| summary(&outcome.decided))
+    let approver = Approver::new(&client, output).dry_run(options.dry_run);
+    let Some(preview) = approver.review(request, &format!("Approve this {kind}?")).await? else {
+        return Ok(());
+    };
+    let (decided, preview) = (approver.approve(GiveOrder { exam, body }).await?, Some(preview));
+    output.show(&Approved { decided, preview }, |one| summary(&one.decided))
 }
 
 fn read_rules(path: &Path) -> Result<Rules, Failure> {

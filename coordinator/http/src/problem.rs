@@ -6,8 +6,8 @@ use axum::{
     http::{HeaderValue, StatusCode, header},
     response::{IntoResponse, Response},
 };
-use ops_api::{InputError, ProblemBody, REMOVED};
-use service::{ErrorKind, ServiceError};
+use ops_api::{Awaited, InputError, ProblemBody, REMOVED};
+use service::{ErrorKind, Remedy, ServiceError};
 
 use crate::advice::advice;
 
@@ -21,6 +21,7 @@ pub(crate) struct Problem {
     slug: &'static str,
     detail: String,
     errors: Vec<InputError>,
+    awaited: Option<Box<Awaited>>,
     retry_after_ms: Option<u64>,
 }
 
@@ -31,6 +32,7 @@ impl Problem {
             slug,
             detail: detail.into(),
             errors: Vec::new(),
+            awaited: None,
             retry_after_ms: None,
         }
     }
@@ -71,6 +73,10 @@ impl From<ServiceError> for Problem {
         };
         Self {
             errors: error.errors,
+            awaited: match error.remedy {
+                Some(Remedy::Approve(awaited)) => Some(awaited),
+                _ => None,
+            },
             retry_after_ms: (error.kind == ErrorKind::Unavailable).then_some(RETRY_AFTER_MS),
             ..Self::new(status, slug, detail)
         }
@@ -85,6 +91,7 @@ impl IntoResponse for Problem {
             status: self.status.as_u16(),
             detail: self.detail,
             errors: self.errors,
+            awaited: self.awaited,
             retry_after_ms: self.retry_after_ms,
             more: BTreeMap::new(),
         };

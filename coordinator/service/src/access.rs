@@ -3,7 +3,7 @@
 //! Submodules: accounts, signing in, passwords, wrong tries, idle sessions and the audit log.
 
 pub(crate) mod accounts;
-mod audit;
+pub(crate) mod audit;
 mod fresh_code;
 mod guesses;
 mod idle;

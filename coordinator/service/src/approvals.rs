@@ -1,11 +1,17 @@
 //! Officers' approvals, given by naming the act or a pending request's id. The state counts them. What an approved act needs of a
 //! paper's key happens here, because the state cannot unwrap it.
 
+mod declaration;
+
 use cluster::keys::paper_key::{make_check, paper_key};
-use ops_api::{Decided, ShareRow, SharesMade, operations::approvals::RejectRequest};
+use ops_api::{
+    Decided, ShareRow, SharesMade,
+    operations::{approvals::RejectRequest, closings::Confirmation},
+};
 use protocol::{ids::PaperRef, shares};
 use state::{Act, ApprovalRow, Command, Decision, Outcome, Rejection};
 
+pub(crate) use self::declaration::{Declaration, Declare};
 use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError};
 
 impl Handler for RejectRequest {
@@ -34,8 +40,36 @@ pub(crate) fn pending(service: &Service, id: &str) -> Result<ApprovalRow, Reject
         .read(|state| state.pending_request(id, now).cloned())
 }
 
+/// Checks what the act declares that an approval needs. The code comes last, because checking it uses it up.
+pub(crate) async fn check_needs(
+    service: &Service,
+    caller: &Caller,
+    act: &Act,
+    given: Confirmation,
+) -> Result<(), ServiceError> {
+    let declared = service.centre.read(|state| act.declare(state, service, caller));
+    for condition in declared.conditions {
+        condition.await?;
+    }
+    if declared.facts.needs_code {
+        let code = given.code.as_ref().map(|code| code.0.as_str());
+        service.require_fresh_code(caller, code).await?;
+    }
+    Ok(())
+}
+
 /// Gives the caller's approval of an act: the first, the second, or the only one where there are no officers.
 pub(crate) async fn submit(service: &Service, caller: &Caller, act: Act) -> Result<SharesMade, ServiceError> {
+    check_needs(service, caller, &act, Confirmation::default()).await?;
+    submit_checked(service, caller, act).await
+}
+
+/// Like [`submit`], for a handler that has checked the conditions and the code already.
+pub(crate) async fn submit_checked(
+    service: &Service,
+    caller: &Caller,
+    act: Act,
+) -> Result<SharesMade, ServiceError> {
     let command = Command::Decide {
         act: act.clone(),
         officer: caller.officer().map(str::to_owned),
@@ -43,7 +77,7 @@ pub(crate) async fn submit(service: &Service, caller: &Caller, act: Act) -> Resu
     approve(service, caller, &act, command).await
 }
 
-/// The same for an act that deals no shares.
+/// Like [`submit`], for an act that deals no shares.
 pub(crate) async fn decide(service: &Service, caller: &Caller, act: Act) -> Result<Decided, ServiceError> {
     Ok(submit(service, caller, act).await?.decided)
 }
@@ -109,8 +143,12 @@ async fn propose(
         let pending = state.pending_requests(now).find(|row| row.act == *act);
         (pending.is_none() == done).then(|| pending.filter(|_| state.approves_by_id()).map(ApprovalRow::id))
     });
+    let facts = service
+        .centre
+        .read(|state| act.declare(state, service, caller).facts);
     Ok(Decided {
-        paper: act.paper().map(|paper| paper.to_string()),
+        kind: facts.kind,
+        paper: facts.paper,
         what,
         done,
         first,

@@ -46,6 +46,7 @@ pub(crate) enum PortalTask {
     Sync,
 }
 
+type PaperFingerprints = Arc<[Vec<u64>]>;
 type WebCheck = (bool, Option<(Instant, Instant)>);
 
 #[derive(Default)]
@@ -59,11 +60,14 @@ pub(crate) struct Caches {
     pub(crate) progress: Cache<SittingId, Progress>,
     pub(crate) maxima: Cache<SittingId, Option<ops_api::OtherMaximum>>,
     pub(crate) languages: Cache<PaperRef, Vec<String>>,
+    /// The fingerprints of each paper's questions, at 8 bytes for each question and language. The state bounds the number of papers.
+    pub(crate) fingerprints: Mutex<BTreeMap<PaperRef, PaperFingerprints>>,
     pub(crate) exams: Cache<ExamId, ExamDetail>,
     /// Only of sittings by batch. An exam has an index of its halls.
     pub(crate) hall_rolls: Cache<SittingId, Vec<HallRoll>>,
     pub(crate) warnings: Cache<ScoreSetKey, Vec<ScoreWarning>>,
     pub(crate) closings: Cache<ExamId, ClosingPreview>,
+    pub(crate) resit_changes: Cache<ExamId, Vec<String>>,
     pub(crate) arrivals: Cache<ExamId, Arrivals>,
     pub(crate) exceptions: Cache<Hash, ExceptionPreview>,
     pub(crate) reviews: Cache<SittingId, Vec<ReviewRow>>,

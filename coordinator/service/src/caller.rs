@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, net::IpAddr};
 
 use ops_api::{Permission, Place};
 use protocol::{ids::DistrictId, role::Role};
-use state::Profile;
+use state::{Actor, Profile};
 
 /// What the operators' token is called.
 pub(crate) const OPS: &str = "ops";
@@ -81,15 +81,15 @@ impl Caller {
         }
     }
 
-    /// Who stands in the audit log. The first word keeps a name from passing for a part of the system.
-    pub(crate) fn audit_name(&self) -> String {
+    /// The caller as commands and the audit log name them.
+    pub fn audit_name(&self) -> String {
         match self {
             Self::Anonymous(address) => format!("unknown at {address}"),
             Self::Operator => OPS.to_owned(),
-            Self::Officer(name) => format!("officer {name}"),
-            Self::Person(profile) if profile.is_officer() => format!("officer {}", profile.name),
-            Self::Person(profile) => format!("user {}", profile.name),
-            Self::Program(profile) => format!("token {}", profile.name),
+            Self::Officer(name) => Actor::Officer(name).to_string(),
+            Self::Person(profile) if profile.is_officer() => Actor::Officer(&profile.name).to_string(),
+            Self::Person(profile) => Actor::User(&profile.name).to_string(),
+            Self::Program(profile) => Actor::Token(&profile.name).to_string(),
             Self::Host => "host".to_owned(),
         }
     }

@@ -1,6 +1,7 @@
 //! One candidate: finding them, reading their exams, removing them.
 
 mod exams;
+mod export;
 mod roster;
 mod search;
 

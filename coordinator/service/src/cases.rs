@@ -91,19 +91,23 @@ impl Handler for DismissCases {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let ids = self.body.cases.iter().map(|text| case_id(text));
         let (ids, now) = (ids.collect::<Result<BTreeSet<_>, _>>()?, service.now());
-        let takes_two = service.centre.read(|state| state.has_suspicion_among(&ids));
         let first = ids.first().copied();
         let command = SubjectCommand::Cases(CaseCommand::Dismiss(ids, self.body.reason.trim().to_owned()));
         let act = Act::Subject(command.clone());
-        if takes_two {
+        let command = Command::Subject(command);
+        let needs = service
+            .centre
+            .read(|state| state.approval_needed(&command, &caller.audit_name(), now))?;
+        if needs == state::Needs::TwoOfficers {
             return approvals::decide(&service, &caller, act).await;
         }
-        service.propose(&caller, Command::Subject(command)).await?;
+        service.propose(&caller, command).await?;
         let what = service.wait_until_applied(|state| {
             let is_applied = state.case(first?, now).is_none_or(|case| case.decision.is_some());
             is_applied.then(|| state.describe(&act))
         });
         Ok(Decided {
+            kind: ops_api::ActKind::Dismissal,
             paper: None,
             what: what.await?,
             done: true,
@@ -308,7 +312,7 @@ pub(crate) fn decision(decision: Decision<'_>) -> CaseDecision {
     }
 }
 
-fn kind(kind: Kind) -> CaseKind {
+pub(crate) fn kind(kind: Kind) -> CaseKind {
     match kind {
         Kind::UnfairMeans => CaseKind::UnfairMeans,
         Kind::Conduct => CaseKind::Conduct,

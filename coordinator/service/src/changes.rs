@@ -61,6 +61,7 @@ impl Handler for ChangeSitting {
                 )
             });
             return Ok(Decided {
+                kind: ops_api::ActKind::Change,
                 paper: None,
                 what,
                 done: true,

@@ -1,7 +1,9 @@
 //! Closing an exam, and the files of its editions. [`crate::sheets`] writes the answer sheets once two officers have approved.
 
 pub(crate) mod conditions;
+mod differences;
 pub(crate) mod exceptions;
+mod further;
 mod take_back;
 
 use std::collections::BTreeSet;
@@ -65,6 +67,10 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
         Err(error) if error.kind == ErrorKind::Conflict => Some(error.message),
         Err(error) => return Err(error),
     };
+    let signs_differently = match refusal {
+        None => further::resit_changes(service, exam, &sittings).await?,
+        Some(_) => Vec::new(),
+    };
     // An officer's approval must not end it: the second one looks at the same attempts.
     let version = (
         service.feed_version().0,
@@ -75,16 +81,22 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
         .closings
         .get(exam, version, findings(service, &sittings))
         .await?;
+    let repeats = crate::papers::repeats::of_sittings(service, &sittings).await?;
+    let differences = differences::preview(service, exam, &sittings).await?;
     Ok(service.centre.read(|state| {
         let own = state
             .irregularities()
             .filter(|one| sittings.contains(&one.sitting));
         ClosingPreview {
+            differences,
             refusal,
+            is_closed: state.is_closing_complete(exam),
+            signs_differently,
             cases: crate::cases::warning(state, exam, service.now()),
             irregularities: own
                 .map(|one| format!("sitting {}: {}", one.sitting, one.text()))
                 .chain(found.irregularities.clone())
+                .chain(repeats)
                 .collect(),
             sittings: sittings.iter().copied().collect(),
             registered: state.registration_count(exam),
@@ -133,8 +145,9 @@ impl Handler for CloseExam {
         service.has_room()?;
         reconciliation::arrived(&service).await;
         let act = act(ClosingCommand::Close(exam, unclosed(&service, exam)));
-        conditions::confirm(&service, &caller, &act, self.body).await?;
-        approvals::decide(&service, &caller, act).await
+        approvals::check_needs(&service, &caller, &act, self.body).await?;
+        differences::require_seen(&service, exam, self.differences).await?;
+        Ok(approvals::submit_checked(&service, &caller, act).await?.decided)
     }
 }
 
@@ -154,13 +167,13 @@ impl Handler for ListEditions {
         Ok(service.centre.read(|state| {
             state
                 .editions(exam)
-                .map(|row| shown(&service, state, row))
+                .map(|row| shown(&service, state, exam, row))
                 .collect()
         }))
     }
 }
 
-fn shown(service: &Service, state: &State, row: &closings::EditionRow) -> EditionRow {
+fn shown(service: &Service, state: &State, exam: ExamId, row: &closings::EditionRow) -> EditionRow {
     let edition = &row.edition;
     let sittings: Vec<_> = edition.sittings.iter().map(ToString::to_string).collect();
     let closed = || {
@@ -186,6 +199,7 @@ fn shown(service: &Service, state: &State, row: &closings::EditionRow) -> Editio
             Stage::Signed(..) => EditionStage::Signed,
         },
         sheets: row.sheet_count(),
+        has_differences: state.differences_part(exam, edition.number, 0).is_some(),
         root: row.signature().map(|signature| signature.root.to_string()),
         audit_entries: edition.audit_entries,
         audit_hash: edition.audit_hash.to_string(),
@@ -209,11 +223,17 @@ impl Handler for ExportClosing {
         })?;
         let is_names = match self.file.as_str() {
             "proof" => return Ok(Download::new(TEXT, [Ok(proof.into_bytes())].into_iter())),
+            "differences" => {
+                return Ok(Download::new(
+                    NDJSON,
+                    service.sheets().stored_list(exam, number).map(Ok),
+                ));
+            }
             "sheets" => false,
             "names" => true,
             other => {
                 return Err(ServiceError::bad_request(format!(
-                    "file: `{other}` is not proof, sheets or names"
+                    "file: `{other}` is not proof, sheets, names or differences"
                 )));
             }
         };

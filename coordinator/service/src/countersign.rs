@@ -1,10 +1,11 @@
 //! Turns a command into a request for a second officer where an exam asks for one. The state says where that is.
 
-use state::{Act, Command, SubjectCommand, countersigned::Countersigned};
+use ops_api::ActKind;
+use state::{Act, Command, Needs, SubjectCommand, countersigned::Countersigned};
 
-use crate::{Caller, ErrorKind, Remedy, Service, ServiceError, approvals};
+use crate::{Caller, Remedy, Service, ServiceError, approvals};
 
-/// Proposes a command, or fails with [`ErrorKind::AwaitsApproval`].
+/// Proposes a command, or fails with [`crate::ErrorKind::AwaitsApproval`].
 pub(crate) async fn propose(
     service: &Service,
     caller: &Caller,
@@ -17,7 +18,7 @@ pub(crate) async fn propose(
 }
 
 /// Does nothing if the caller may do all of this alone. Otherwise gives their approval: `true` if it was the second, and
-/// [`ErrorKind::AwaitsApproval`] if it was the first.
+/// [`crate::ErrorKind::AwaitsApproval`] if it was the first.
 pub(crate) async fn request_all(
     service: &Service,
     caller: &Caller,
@@ -37,9 +38,15 @@ pub(crate) async fn request_all_because(
         caller.audit_name(),
         why.filter(|_| service.centre.read(state::State::has_officers)),
     );
+    let now = service.now();
     let reason = |command| {
-        let found = service.centre.read(|state| state.why_two_officers(command, &by));
-        found.map(|why| why.or(own.map(str::to_owned)))
+        let needs = service
+            .centre
+            .read(|state| state.approval_needed(command, &by, now));
+        needs.map(|needs| match needs {
+            Needs::Countersignature(why) => Some(why),
+            _ => own.map(str::to_owned),
+        })
     };
     let reasons = commands.iter().map(reason).collect::<Result<Vec<_>, _>>()?;
     let Some(why) = reasons.iter().flatten().next() else {
@@ -48,7 +55,7 @@ pub(crate) async fn request_all_because(
     if caller.officer().is_none() {
         return Err(ServiceError::forbidden(format!("{why}; sign in as one of them")).remedy(Remedy::SignIn));
     }
-    let mut waiting = Vec::new();
+    let (mut kind, mut waiting) = (ActKind::Unknown, Vec::new());
     for (command, reason) in commands.into_iter().zip(&reasons) {
         if reason.is_none() {
             service.propose(caller, command).await?;
@@ -58,13 +65,11 @@ pub(crate) async fn request_all_because(
             command,
         ))));
         let decided = approvals::decide(service, caller, act).await?;
+        kind = decided.kind;
         waiting.extend((!decided.done).then(|| decided.request.unwrap_or_default()));
     }
-    let requests = match waiting.as_slice() {
-        [] => return Ok(true),
-        [only] => format!("request {only}"),
-        all => format!("the requests {}", all.join(", ")),
-    };
-    let message = format!("{why}; nothing changes until a second officer approves {requests}");
-    Err(ServiceError::new(ErrorKind::AwaitsApproval, message).remedy(Remedy::ListRequests))
+    if waiting.is_empty() {
+        return Ok(true);
+    }
+    Err(ServiceError::awaits_approval(kind, why.clone(), waiting))
 }

@@ -7,7 +7,7 @@ use cluster::{
 use export::cards::CardsError;
 use import::ImportErrors;
 use lists::application_file::InvalidOptions;
-use ops_api::{BadRequest, InputError, input_errors};
+use ops_api::{ActKind, Awaited, BadRequest, InputError, input_errors};
 use papers::plural;
 use protocol::{
     export::ExportError,
@@ -107,6 +107,8 @@ pub enum Remedy {
     ComparePaper,
     ListOfficers,
     ListRequests,
+    /// Have an officer approve these requests.
+    Approve(Box<Awaited>),
     GiveOfficerToken,
     MakeOfficerSecret,
     /// Add the officer with this name by the hash of a secret that they made.
@@ -160,6 +162,25 @@ impl ServiceError {
 
     pub(crate) fn unavailable(message: impl Into<String>) -> Self {
         Self::new(ErrorKind::Unavailable, message)
+    }
+
+    /// Says that a call has become these requests. `parikshactl` 0.5.0 finds their ids by the wording of the message.
+    pub(crate) fn awaits_approval(kind: ActKind, why: String, requests: Vec<String>) -> Self {
+        let approver = if kind == ActKind::NodeRemoval {
+            "an officer"
+        } else {
+            "a second officer"
+        };
+        let message = format!(
+            "{why}; nothing changes until {approver} approves {} {}",
+            plural::form(requests.len(), "request", "the requests"),
+            requests.join(", ")
+        );
+        Self::new(ErrorKind::AwaitsApproval, message).remedy(Remedy::Approve(Box::new(Awaited {
+            kind,
+            why,
+            requests,
+        })))
     }
 
     /// Refuses a file because of these lines.
@@ -286,6 +307,7 @@ impl From<SheetError> for ServiceError {
             SheetError::Propose(error) => error.into(),
             SheetError::LogMissing(_)
             | SheetError::Tree(_)
+            | SheetError::Differences(_)
             | SheetError::Malformed(..)
             | SheetError::Gone => Self::conflict(error.to_string()),
             SheetError::Disk(_) | SheetError::Failed(_) => Self::fault(error),

@@ -8,6 +8,7 @@
 //! each adapter puts that in its own words.
 
 mod access;
+mod acts;
 mod approvals;
 pub mod blocking;
 mod cache;
@@ -21,6 +22,7 @@ mod changes;
 mod closings;
 mod countersign;
 mod deliveries;
+mod differences;
 mod districts;
 mod error;
 mod exams;
@@ -163,7 +165,12 @@ impl Service {
     /// Carries out an operation, if the caller has the permission that it declares. Refusals and readings of personal data are audited.
     pub async fn call<O: Handler>(&self, caller: Caller, request: O) -> Result<O::Output, ServiceError> {
         let parameters = request.parameters();
-        let outcome = match self.authorize(&caller, O::SPEC.permission, &parameters).await {
+        let allowed = self.authorize(&caller, O::SPEC.permission, &parameters).await;
+        let outcome = match allowed.and(
+            request
+                .check_instants()
+                .map_err(|why| ServiceError::bad_request(why.0)),
+        ) {
             Ok(()) => request.run(self.clone(), caller.clone()).await,
             Err(error) => Err(error),
         };

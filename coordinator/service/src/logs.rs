@@ -12,16 +12,17 @@ use cluster::keys::evidence;
 use ops_api::{
     Document, Download,
     download::{BINARY, TEXT},
-    operations::logs::{ExportFrames, GetSignedLogList, ListForks, ListLogs},
+    operations::logs::{ExportFrames, ForkRow, FrameHex, GetSignedLogList, ListForks, ListLogs},
 };
 use protocol::{
     frame::Frame,
-    ids::{DistrictId, LogId, Sequence},
+    ids::{DistrictId, LogId, Sequence, SittingId},
     log_list::{ListedLog, LogList},
+    record::Event,
     watermark::Watermark,
 };
 
-use crate::{Caller, Handler, Remedy, Service, ServiceError, districts, heard, query};
+use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, districts, heard, query};
 
 /// Bytes of frames that are read from the disk at once.
 const FRAMES_BYTES: usize = 256 * 1024;
@@ -84,8 +85,80 @@ fn listed(
 impl Handler for ListForks {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let log = log_id(&self.log)?;
-        Ok(service.centre.read(|state| query::forks(state, log)))
+        Ok(service
+            .centre
+            .read(|state| state.forks(log).map(|fork| fork_row(state, fork)).collect()))
     }
+}
+
+fn fork_row(state: &state::State, fork: &state::Fork) -> ForkRow {
+    let frame = Frame::parse(fork.bytes.clone()).ok();
+    let is_sealed = frame
+        .iter()
+        .flat_map(answered_sittings)
+        .any(|id| state.are_answers_sealed(id));
+    ForkRow {
+        at: fork.at.0,
+        by: fork.by.clone(),
+        first: fork.first.0,
+        last: frame.map_or(fork.first.0, |frame| frame.last().0),
+        hash: fork.hash.to_string(),
+        frame: FrameHex(if is_sealed {
+            Vec::new()
+        } else {
+            fork.bytes.to_vec()
+        }),
+    }
+}
+
+/// The sittings of which a frame shows answers, or a digest of answers.
+fn answered_sittings(frame: &Frame) -> BTreeSet<SittingId> {
+    let mut sittings = BTreeSet::new();
+    frame.visit(|_, record| {
+        let Some(record) = record else { return };
+        match record.event {
+            Event::Answered { .. } | Event::Submitted(_) | Event::HandedIn(_) => {
+                sittings.insert(record.attempt.sitting);
+            }
+            Event::SignedIn { .. }
+            | Event::Started { .. }
+            | Event::Extended { .. }
+            | Event::Paused { .. }
+            | Event::Resumed { .. }
+            | Event::Reopened { .. }
+            | Event::Moved { .. }
+            | Event::Incident { .. } => {}
+        }
+    });
+    sittings
+}
+
+/// Refuses a range of a log that has sealed answers. It reads the frames, so that a later exam in the same log does not lock away
+/// those of a closed exam. Blocks.
+fn require_no_sealed_answers(
+    service: &Service,
+    log: LogId,
+    from: Sequence,
+    to: Sequence,
+) -> Result<(), ServiceError> {
+    let sealed = service.centre.read(|state| state.sealed_sittings_in(&log));
+    if sealed.is_empty() {
+        return Ok(());
+    }
+    for frames in service.centre.all_frames(log, from, FRAMES_BYTES) {
+        for frame in frames.map_err(ServiceError::fault)? {
+            if frame.last() > to {
+                return Ok(());
+            }
+            if let Some(sitting) = answered_sittings(&frame).intersection(&sealed).next() {
+                return Err(ServiceError::forbidden(format!(
+                    "log {log} has answers to sitting {sitting} from sequence {} on, which stay sealed until that sitting's exam is closed; ask again then, or for earlier frames only",
+                    frame.first()
+                )));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// For each frame its length (4 bytes, big-endian) and its bytes.
@@ -99,7 +172,11 @@ impl Handler for ExportFrames {
             return Err(ServiceError::not_found(format!("there is no log {log}")).remedy(Remedy::ListLogs));
         }
         let from = Sequence(self.from.unwrap_or(1).max(1));
-        let to = self.to.map_or(Sequence(u64::MAX), Sequence);
+        // Frames that arrive during the download have not been checked, so it ends where the log ends now.
+        let held = service.centre.read(|state| state.watermark(&log).sequence);
+        let to = self.to.map_or(held, Sequence).min(held);
+        let worker = service.clone();
+        blocking::run(move || require_no_sealed_answers(&worker, log, from, to)).await??;
         let frames = service.centre.all_frames(log, from, FRAMES_BYTES);
         let holds_wanted = move |frames: &Result<Vec<Frame>, _>| {
             let first = frames.iter().flatten().next();

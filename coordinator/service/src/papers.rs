@@ -3,8 +3,10 @@
 
 pub(crate) mod answer_key;
 pub(crate) mod electives;
+mod fingerprints;
 pub(crate) mod publish;
 mod release;
+pub(crate) mod repeats;
 mod shares;
 pub(crate) mod unsealed;
 pub(crate) mod verdicts;

@@ -6,11 +6,8 @@ mod sittings;
 
 use std::collections::BTreeMap;
 
-use ops_api::{
-    AttemptRow, ForkRow, FrameHex, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead, SubmissionRow,
-};
+use ops_api::{AttemptRow, LogRow, NodeRow, PaperRow, ResponseRow, SignedHead, SubmissionRow};
 use protocol::{
-    frame::Frame,
     ids::{CandidateId, DistrictId, ItemNo, LogId},
     merge::{LatePolicy, MergedAttempt, Register},
     time::Instant,
@@ -103,19 +100,6 @@ pub(crate) fn logs(state: &State) -> Vec<LogRow> {
     state.watermarks().map(|(log, _)| log_row(state, log)).collect()
 }
 
-/// The evidence against a log, oldest first; a handful of frames.
-pub(crate) fn forks(state: &State, log: LogId) -> Vec<ForkRow> {
-    let row = |fork: &state::Fork| ForkRow {
-        at: fork.at.0,
-        by: fork.by.clone(),
-        first: fork.first.0,
-        last: Frame::parse(fork.bytes.clone()).map_or(fork.first.0, |frame| frame.last().0),
-        hash: fork.hash.to_string(),
-        frame: FrameHex(fork.bytes.to_vec()),
-    };
-    state.forks(log).map(row).collect()
-}
-
 fn log_row(state: &State, log: LogId) -> LogRow {
     let counts = state.log_counts(&log);
     LogRow {
@@ -139,7 +123,7 @@ fn log_row(state: &State, log: LogId) -> LogRow {
     }
 }
 
-/// An attempt as the API shows it.
+/// An attempt with its answers. The caller must seal the row while [`State::are_answers_sealed`].
 pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> AttemptRow {
     let submission = attempt.submission().map(|submitted| SubmissionRow {
         id: hex::encode(submitted.submission.id),
@@ -166,6 +150,8 @@ pub(crate) fn attempt_row(candidate: CandidateId, attempt: &MergedAttempt) -> At
         submission,
         under_review: attempt.under_review().map(|item| item.0).collect(),
         digest: in_time.digest().to_string(),
+        answered: in_time.responses().count() as u32,
+        is_sealed: false,
         needs: protocol::needs::noted(attempt),
         answered_after: aside.after.iter().map(|item| item.0).collect(),
         answered_out_of_reach: out_of_reach.iter().map(|item| item.0).collect(),

@@ -168,6 +168,7 @@ impl Handler for ExportAttempts {
 }
 
 fn attempt_lines(attempts: &LoadedSitting, candidates: &[CandidateId]) -> Result<Vec<u8>, ChunkError> {
+    let is_sealed = attempts.read(|state, _| state.are_answers_sealed(attempts.sitting()));
     let attempts: Vec<(CandidateId, MergedAttempt)> = attempts.read(|_, attempts| {
         let attempt = |candidate: &CandidateId| Some((*candidate, attempts.get(*candidate)?));
         candidates
@@ -178,7 +179,11 @@ fn attempt_lines(attempts: &LoadedSitting, candidates: &[CandidateId]) -> Result
     });
     let mut lines = Vec::new();
     for (candidate, attempt) in &attempts {
-        serde_json::to_writer(&mut lines, &query::attempt_row(*candidate, attempt))?;
+        let mut row = query::attempt_row(*candidate, attempt);
+        if is_sealed {
+            row.seal();
+        }
+        serde_json::to_writer(&mut lines, &row)?;
         lines.push(b'\n');
     }
     Ok(lines)

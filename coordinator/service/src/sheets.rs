@@ -4,6 +4,7 @@
 //! so a new leader computes the same ones and writes only those that are missing.
 
 mod corrections;
+mod differences;
 mod draft;
 mod signing;
 
@@ -52,6 +53,8 @@ pub enum SheetError {
     Gone,
     #[error(transparent)]
     Tree(#[from] TreeError),
+    #[error(transparent)]
+    Differences(#[from] exams::difference::ListError),
     #[error(transparent)]
     Propose(#[from] ProposeError),
     #[error(transparent)]
@@ -113,6 +116,9 @@ impl Sheets {
 
     async fn write(&self, draft: Draft) -> Result<(), SheetError> {
         let (exam, number, draft) = (draft.exam, draft.edition.number, std::sync::Arc::new(draft));
+        let edition = draft.edition.clone();
+        let list = self.blocking(move |sheets| Ok(sheets.list_to_sign(exam, &edition)));
+        self.store_list((exam, number), 0, &list.await?).await?;
         let pieces: Vec<Vec<CandidateId>> = draft
             .candidates
             .chunks(SHEETS_AT_ONCE)

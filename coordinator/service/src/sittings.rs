@@ -90,12 +90,13 @@ impl Handler for PlanSitting {
                 versions.min, versions.max
             )));
         }
-        let warnings = warnings::of(&service, sitting.clone().numbered(SittingId(0))).await?;
-        let command = if let Some(reserve) = &request.reserve {
+        let reserve = request.reserve.as_deref().map(paper_ref).transpose()?;
+        let warnings = warnings::of(&service, sitting.clone().numbered(SittingId(0)), reserve).await?;
+        let command = if let Some(reserve) = reserve {
             Command::PlanWithReserve {
                 sitting,
                 versions,
-                reserve: paper_ref(reserve)?,
+                reserve,
             }
         } else if service.centre.read(State::has_withdrawals) {
             Command::PlanPastWithdrawn { sitting, versions }
@@ -112,7 +113,8 @@ impl Handler for PlanSitting {
 impl Handler for PreviewSitting {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let plan = new_sitting(&service, &self.body)?;
-        warnings::of(&service, plan.numbered(SittingId(0))).await
+        let reserve = self.body.reserve.as_deref().map(paper_ref).transpose()?;
+        warnings::of(&service, plan.numbered(SittingId(0)), reserve).await
     }
 }
 
@@ -141,7 +143,7 @@ impl Handler for ReplanSitting {
                 "sitting {id} cannot be planned anew: somebody has begun it; two officers can start it late or cancel it"
             )));
         }
-        let mut warnings = warnings::of(&service, new.clone()).await?;
+        let mut warnings = warnings::of(&service, new.clone(), None).await?;
         if (new.opens, new.closes, new.duration_ms) != (held.opens, held.closes, held.duration_ms) {
             let candidates = exams::with_cards(&service, &held).await?;
             warnings.extend((candidates.count > 0).then_some(PlanWarning::OutdatedCards { candidates }));

@@ -14,7 +14,7 @@ use upkeep::{
     Finding, Findings, Package, block_on,
     bundle::{self, Bundle},
     centre::Reachability,
-    machine,
+    encryption, machine,
 };
 
 use super::{Run, local_client};
@@ -77,6 +77,10 @@ fn findings(run: &Run) -> Result<Findings> {
         Vec::new()
     });
     findings.add(machine::disk(data));
+    findings.add([encryption::check(
+        data,
+        "every candidate's name, date of birth, category and answers",
+    )]);
     let identity = match Identity::load(&data.join(IDENTITY_DIRECTORY)) {
         Ok(identity) => identity,
         Err(error) => {

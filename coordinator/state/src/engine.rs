@@ -5,5 +5,6 @@ pub(crate) mod approvals;
 pub(crate) mod check;
 pub(crate) mod eviction;
 pub(crate) mod level;
+pub(crate) mod needs;
 pub(crate) mod pack;
 pub(crate) mod restore;

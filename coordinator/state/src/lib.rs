@@ -29,11 +29,13 @@ mod tables;
 pub use engine::{
     eviction::{EvictedTally, Eviction, ReloadedAttempts, is_resident},
     level::LEVEL,
+    needs::Needs,
     pack::{PACKED_PREFIX, pack_of, set_of},
 };
 pub use incidents::{Incident, IncidentSource};
 pub use model::{
     act::{AccessChange, Act, Change, Decision, KeyCorrection, NewResit, Profile, SittingChange},
+    actor::Actor,
     alarm::{Alarm, AlarmKind},
     bounds,
     command::{
@@ -43,6 +45,7 @@ pub use model::{
     effects::{Delivery, Effects, Outcome, Row},
     rejection::{Rejection, RejectionKind},
     script::{MarkerRole, ScriptId},
+    wording::time as time_in_india,
 };
 pub use query::{
     Entrant, HallRoll, LogCounts, SittingAttempts,
@@ -56,7 +59,7 @@ pub use storage::{
     table::RestoreError,
 };
 pub use subjects::{
-    access, cases, closings, countersigned, deliveries, departures, exam, hall_codes, incidents,
+    access, cases, closings, countersigned, deliveries, departures, differences, exam, hall_codes, incidents,
     irregularities, keys, locks, places, plans, portal, results, retirement, shares, sites, venues,
 };
 pub use tables::{
@@ -163,6 +166,7 @@ storage::any_table::tables! {
         locks: locks::Locks = locks::Locks::new(),
         places: places::Places = places::Places::new(),
         deliveries: deliveries::Deliveries = deliveries::Deliveries::new(),
+        differences: differences::Differences = differences::Differences::new(),
     }
 }
 

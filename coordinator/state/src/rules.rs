@@ -9,6 +9,7 @@ use crate::{
     model::{
         command::CommandSpec,
         effects::{Changes, Outcome},
+        owner::Owner,
         rejection::Rejection,
     },
     state::State,
@@ -18,7 +19,7 @@ use crate::{
 const SUBJECTS_LEVEL: u16 = 9;
 
 /// Texts by what they belong to, such as `candidate 7`, then by field.
-pub(crate) type Values = BTreeMap<String, BTreeMap<&'static str, String>>;
+pub(crate) type Values = BTreeMap<Owner, BTreeMap<&'static str, String>>;
 
 /// Implemented by each subject's enum of commands, with matches that have no wildcard.
 ///
@@ -74,7 +75,7 @@ impl fmt::Debug for SubjectCommand {
     }
 }
 
-/// Applies a command that comes without officers' approvals.
+/// Checks and applies a command for which [`State::approval_needed`] asks for nobody else.
 pub(crate) fn apply_alone(
     command: &dyn Rules,
     state: &mut State,
@@ -82,9 +83,6 @@ pub(crate) fn apply_alone(
     at: Instant,
     changes: &mut Changes,
 ) -> Result<Outcome, Rejection> {
-    if command.needs_two_officers(state) {
-        return Err(Rejection::OfficerNeeded);
-    }
     command.check(state, at)?;
     command.apply(state, by, at, changes)
 }

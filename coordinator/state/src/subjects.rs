@@ -1,11 +1,13 @@
 //! One module for each subject, with its commands, rules, tables, queries, audit wording and golden bytes. [`incidents`] is a short example.
 
 pub mod access;
+mod case_id;
 pub mod cases;
 pub mod closings;
 pub mod countersigned;
 pub mod deliveries;
 pub mod departures;
+pub mod differences;
 pub mod exam;
 pub mod hall_codes;
 pub mod incidents;

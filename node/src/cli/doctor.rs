@@ -23,7 +23,7 @@ use upkeep::{
 };
 
 use super::{Failure, operator_port::NodeArgs};
-use crate::{app::config::NodeSettings, feed::Feed, service::Report, ship::Backlog};
+use crate::{app::config::NodeSettings, feed::Feed, reason::ReasonKind, service::Report, ship::Backlog};
 
 const RENEW: &str = "sudo pariksha-node renew request --out node.request";
 
@@ -89,6 +89,7 @@ pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Resu
     let (data, settings) = (here.place.data(), here.layers()?.load::<NodeSettings>()?);
     let mut findings = Findings(package.map(Package::findings).unwrap_or_default());
     findings.add(machine::node_disk(&data.0));
+    findings.add([upkeep::encryption::check(&data.0, "names, photos and answers")]);
     findings.add([hall::font(&settings.http)]);
     let identity = match Identity::load(&data.identity()) {
         Ok(identity) => identity,
@@ -110,7 +111,8 @@ pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Resu
     }
     if let Some(status) = &status {
         findings.add(machine::open_files(Package::NODE, &data.0));
-        findings.add(status.reasons.iter().map(|reason| not_ready(reason)));
+        let mut kinds = status.reason_kinds.iter().copied();
+        findings.add(status.reasons.iter().map(|why| not_ready(kinds.next(), why)));
     } else {
         let tcp = [settings.http.https_address, settings.operator.address];
         let ports = || machine::ports(&tcp, &[settings.link.address]);
@@ -201,22 +203,17 @@ fn slow_line(backlog: Backlog) -> Finding {
 }
 
 /// One of the node's own reasons, with the command that goes with it.
-fn not_ready(reason: &str) -> Finding {
-    let remedies = [
-        ("clock confirm", "sudo pariksha-node clock confirm"),
-        ("renew request", RENEW),
-        ("web renew", "sudo parikshactl web renew --help"),
-        ("this node is new", IMPORT),
-        (
-            "this program is",
-            "sudo apt install ./pariksha-node_*.deb && sudo pariksha-node upgrade --exam-days",
-        ),
-        (
-            "the disk",
-            "df -h /var/lib/pariksha-node; df -i /var/lib/pariksha-node",
-        ),
-    ];
-    let remedy = remedies.iter().find(|(words, _)| reason.contains(words));
-    let remedy = remedy.map_or("sudo pariksha-node status", |(_, remedy)| remedy);
+fn not_ready(kind: Option<ReasonKind>, reason: &str) -> Finding {
+    let remedy = match kind.unwrap_or(ReasonKind::Other) {
+        ReasonKind::Clock => "sudo pariksha-node clock confirm",
+        ReasonKind::Certificate => RENEW,
+        ReasonKind::WebCertificate => "sudo parikshactl web renew --help",
+        ReasonKind::Peer => IMPORT,
+        ReasonKind::Version => {
+            "sudo apt install ./pariksha-node_*.deb && sudo pariksha-node upgrade --exam-days"
+        }
+        ReasonKind::Disk => "df -h /var/lib/pariksha-node; df -i /var/lib/pariksha-node",
+        ReasonKind::Other => "sudo pariksha-node status",
+    };
     Finding::fault("exams", format!("Not ready: {reason}."), remedy)
 }

@@ -12,6 +12,7 @@ use protocol::{
 };
 
 use super::{Catalogue, Feed, catalogue::CacheKey};
+use crate::reason::ReasonKind;
 
 /// What is wrong with sittings at one revision: worked out once, for candidates are gone through.
 #[derive(Debug, Default)]
@@ -23,13 +24,13 @@ pub(super) struct Readiness {
 
 #[derive(Debug, Clone, Default)]
 struct Findings {
-    wrong: Vec<String>,
+    wrong: Vec<(ReasonKind, String)>,
     rosters: Vec<(SittingId, Hash)>,
 }
 
 impl Feed {
     /// Why sittings that are not over cannot be served by this program with what is here.
-    pub fn not_ready(&self, program: &str, now: Instant) -> Vec<String> {
+    pub fn not_ready(&self, program: &str, now: Instant) -> Vec<(ReasonKind, String)> {
         self.findings(program, now).wrong
     }
 
@@ -75,8 +76,10 @@ fn examine(catalogue: &Catalogue, program: &str, now: Instant) -> Findings {
             .rosters
             .extend(has_roster.then_some((sitting.id, gate.accommodations)));
         let notice = catalogue.papers.get(&sitting.paper);
-        for why in failures(gate, notice, has_roster, program) {
-            findings.wrong.push(format!("sitting {}: {why}", sitting.id));
+        for (kind, why) in failures(gate, notice, has_roster, program) {
+            findings
+                .wrong
+                .push((kind, format!("sitting {}: {why}", sitting.id)));
         }
     }
     findings
@@ -87,12 +90,18 @@ fn failures(
     notice: Option<&PaperNotice>,
     has_roster: bool,
     program: &str,
-) -> Vec<String> {
-    let mut failures: Vec<String> = gate.versions.refuses(program).into_iter().collect();
+) -> Vec<(ReasonKind, String)> {
+    let mut failures: Vec<(ReasonKind, String)> = gate
+        .versions
+        .refuses(program)
+        .map(|why| (ReasonKind::Version, why))
+        .into_iter()
+        .collect();
     let mut needs = |holds: bool, what: &str| {
         if !holds {
-            failures.push(format!(
-                "{what}: it comes while the WAN is up, or with a new bundle"
+            failures.push((
+                ReasonKind::Other,
+                format!("{what}: it comes while the WAN is up, or with a new bundle"),
             ));
         }
     };

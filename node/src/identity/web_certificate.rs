@@ -122,6 +122,11 @@ impl WebCertificate {
         })
     }
 
+    /// Whether the centre renews the certificate. Otherwise district IT replaces its file.
+    pub fn is_from_centre(&self) -> bool {
+        self.deps.certificate_file.is_none()
+    }
+
     fn settle(&self, may_change: impl FnOnce() -> bool) {
         let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
         let ServedCertificate {

@@ -18,7 +18,7 @@ use super::Service;
 use crate::{
     clock::{DistrictTime, Doubt},
     feed::Catalogue,
-    identity::web_certificate::WebCertificate,
+    reason::ReasonKind,
 };
 
 /// A new node needs a moment for its peer, and about 5 s if it must introduce itself. That raises no alarm.
@@ -27,20 +27,24 @@ const PEER_AWAITED_AFTER_MS: u64 = 8_000;
 impl Service {
     /// Why candidates cannot be served, in sentences for district IT. A cut WAN is no reason.
     pub fn not_ready(&self) -> Vec<String> {
+        self.reasons().into_iter().map(|(_, why)| why).collect()
+    }
+
+    /// The sentences of [`Self::not_ready`], each with its kind.
+    pub(super) fn reasons(&self) -> Vec<(ReasonKind, String)> {
+        let of = |kind| move |why: String| (kind, why);
         let deps = self.deps();
-        let mut reasons = disk_reasons(deps.attempts.log().disk());
-        reasons.extend(open_files().and_then(files_alarm));
+        let disk = disk_reasons(deps.attempts.log().disk());
+        let mut reasons: Vec<_> = disk.into_iter().map(of(ReasonKind::Disk)).collect();
+        reasons.extend(open_files().and_then(files_alarm).map(of(ReasonKind::Other)));
         let catalogue = deps.feed.catalogue();
         if catalogue.has_left {
-            reasons.push(
-                "this node was removed from the cluster and serves nobody: join the machine with a new token"
-                    .into(),
-            );
+            let why =
+                "this node was removed from the cluster and serves nobody: join the machine with a new token";
+            reasons.push((ReasonKind::Other, why.into()));
         } else if catalogue.district.is_none() {
-            reasons.push(
-            "the district's data has not come from the centre yet: check the WAN and link.coordinators, or import a bundle: pariksha-node feed import"
-                .into(),
-        );
+            let why = "the district's data has not come from the centre yet: check the WAN and link.coordinators, or import a bundle: pariksha-node feed import";
+            reasons.push((ReasonKind::Other, why.into()));
         }
         let missing = catalogue
             .papers
@@ -48,19 +52,33 @@ impl Service {
             .filter(|notice| !deps.feed.has_blob(notice.blob))
             .count();
         if missing > 0 {
-            reasons.push(format!(
-            "{missing} sealed papers have not come yet: they are fetched while the WAN is up, or come with a bundle"
-        ));
+            let why = format!(
+                "{missing} sealed papers have not come yet: they are fetched while the WAN is up, or come with a bundle"
+            );
+            reasons.push((ReasonKind::Other, why));
         }
         reasons.extend(deps.feed.not_ready(env!("CARGO_PKG_VERSION"), deps.time.now()));
-        reasons.extend(self.peer_reason(&catalogue));
-        reasons.extend(clock_reason(&deps.time));
-        reasons.extend(deps.renewal.status().urgent(deps.time.now()));
-        reasons.extend(deps.web.as_ref().and_then(WebCertificate::expiry));
+        reasons.extend(self.peer_reason(&catalogue).map(of(ReasonKind::Peer)));
+        reasons.extend(clock_reason(&deps.time).map(of(ReasonKind::Clock)));
+        reasons.extend(
+            deps.renewal
+                .status()
+                .urgent(deps.time.now())
+                .map(of(ReasonKind::Certificate)),
+        );
+        if let Some(web) = &deps.web {
+            let kind = if web.is_from_centre() {
+                ReasonKind::WebCertificate
+            } else {
+                ReasonKind::Other
+            };
+            reasons.extend(web.expiry().map(of(kind)));
+        }
         if let Some(fork) = deps.ship.status().borrow().fork {
-            reasons.push(format!(
-            "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
-        ));
+            let why = format!(
+                "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
+            );
+            reasons.push((ReasonKind::Other, why));
         }
         self.shared
             .was_not_ready

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use store::disk::SpaceState;
 
 use super::{Deps, Service};
-use crate::{clock::DistrictTime, ship::Backlog, storage::retention::RetentionReport};
+use crate::{clock::DistrictTime, reason::ReasonKind, ship::Backlog, storage::retention::RetentionReport};
 
 /// The node's status.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -44,6 +44,9 @@ pub struct Report {
     pub certificates: Certificates,
     pub ready: bool,
     pub reasons: Vec<String>,
+    /// The kind of each of `reasons`, in the same order. Nodes up to version 0.5.0 give none.
+    #[serde(default)]
+    pub reason_kinds: Vec<ReasonKind>,
     pub version: String,
 }
 
@@ -189,7 +192,7 @@ impl Service {
         let table = deps.attempts.table();
         let counts = table.counts();
         let wan = *deps.ship.status().borrow();
-        let reasons = self.not_ready();
+        let (reason_kinds, reasons): (_, Vec<_>) = self.reasons().into_iter().unzip();
         let name = catalogue
             .node(deps.node)
             .map(|entry| entry.name.clone())
@@ -202,11 +205,8 @@ impl Service {
             delivered: deps.ship.watermark(&id).sequence,
         };
         let state = if wan.connected { "connected" } else { "cut" };
-        let durability = if *deps.attempts.log().live_peers().borrow() > 0 {
-            "district"
-        } else {
-            "node"
-        };
+        let has_peer = *deps.attempts.log().live_peers().borrow() > 0;
+        let durability = if has_peer { "district" } else { "node" };
         Report {
             node: NodeReport { id: deps.node, name },
             district: catalogue.district.as_ref().map(|it| DistrictReport {
@@ -253,6 +253,7 @@ impl Service {
             certificates: self.certificates(),
             ready: reasons.is_empty(),
             reasons,
+            reason_kinds,
             version: env!("CARGO_PKG_VERSION").to_owned(),
         }
     }

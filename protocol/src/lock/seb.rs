@@ -13,6 +13,8 @@ use crate::hash::Hash;
 
 /// Remote-access programs that SEB 3 for Windows does not refuse by itself.
 const PROHIBITED: [&str; 3] = ["AnyDesk.exe", "rustdesk.exe", "UltraViewer_Desktop.exe"];
+/// Each screen reader's title, program, and folder under Program Files. SEB also looks in the registry's `App Paths`, where JAWS is.
+const READERS: [(&str, &str, &str); 2] = [("NVDA", "nvda.exe", "NVDA"), ("JAWS", "jfw.exe", "")];
 /// SEB's number for Windows, and for a filter rule that allows.
 const WINDOWS: u8 = 1;
 const ALLOW: u8 = 1;
@@ -68,6 +70,27 @@ impl Settings {
             "sebServiceIgnore": false,
             "sebServicePolicy": 1,
         }))
+    }
+
+    /// The settings for a candidate who uses NVDA or JAWS on Windows. They lock less, and have a Config Key of their own.
+    ///
+    /// SEB's maintainers say that a reader needs the kiosk mode "Disable Explorer Shell", and must be a permitted application
+    /// (<https://github.com/SafeExamBrowser/seb-win-refactoring/issues/616> and 835). Any change here voids the files too.
+    #[must_use]
+    pub fn with_screen_reader(mut self) -> Self {
+        // Without `runInBackground`, SEB would end a reader that already runs. `autostart` would start both readers at once.
+        let permitted = READERS.map(|(title, executable, path)| {
+            json!({
+                "active": true, "os": WINDOWS, "title": title, "executable": executable, "path": path,
+                "runInBackground": true, "autostart": false, "iconInTaskbar": true, "allowUserToChooseApp": false,
+            })
+        });
+        self.0["createNewDesktop"] = false.into();
+        self.0["killExplorerShell"] = true.into();
+        self.0["permittedProcesses"] = json!(permitted);
+        // A reader catches keys and sends them on, and newer versions of SEB can drop keys that a program sent.
+        self.0["enableInjected"] = true.into();
+        self
     }
 
     /// A dictionary of texts, whole numbers, booleans, lists and further dictionaries.

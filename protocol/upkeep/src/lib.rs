@@ -5,7 +5,7 @@
 //! |---|---|
 //! | [`package`] | where a package puts things, and its service |
 //! | [`finding`] | what a check says, with its remedy |
-//! | [`machine`], [`centre`] | the checks of this machine, and of its way to the centre |
+//! | [`machine`], [`encryption`], [`centre`] | the checks of this machine, and of its way to the centre |
 //! | [`network`], [`firewall`] | the networks that this machine is plugged into, and whether it lets them in |
 //! | [`prompt`] | what only a person knows: the invitation, an address |
 //! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
@@ -13,6 +13,7 @@
 
 pub mod bundle;
 pub mod centre;
+pub mod encryption;
 pub mod finding;
 pub mod firewall;
 pub mod machine;

@@ -71,7 +71,7 @@ pub fn storage(data: &Path) -> Vec<Finding> {
     [space(there)].into_iter().chain(volatile).collect()
 }
 
-fn nearest(data: &Path) -> &Path {
+pub(crate) fn nearest(data: &Path) -> &Path {
     data.ancestors()
         .find(|path| path.exists())
         .unwrap_or(Path::new("."))

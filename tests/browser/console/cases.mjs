@@ -103,6 +103,7 @@ export async function afterTheClosing([officer], { name, people }) {
   await officer.follow("Go on");
   await officer.press("Show what would change");
   await officer.sees("Withhold: 1 candidate");
+  await officer.sees("This order decides the case");
   await officer.look("cases-withhold");
 }
 

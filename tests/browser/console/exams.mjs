@@ -222,7 +222,9 @@ async function theLock([officer, second]) {
   await officer.sees("Quit password");
   await officer.look("exam-lock");
   assert.match(readFileSync(await officer.download("tet-1-pune-1.seb"), "utf8"), /<key>startURL<\/key>/u);
-  assert.ok(readFileSync(await officer.download("All files")).includes("tet-1-nagpur-1.seb"));
+  assert.match(readFileSync(await officer.download("Screen reader file of pune-1"), "utf8"), /<key>killExplorerShell<\/key><true/u);
+  const all = readFileSync(await officer.download("All files"));
+  assert.ok(all.includes("tet-1-nagpur-1.seb") && all.includes("tet-1-nagpur-1-screen-reader.seb"));
   await officer.go("Exams", "Locked computers only");
   await officer.press("Allow any computer");
   await second.approve(/take the lock off/iu);
@@ -294,6 +296,8 @@ async function bothExamsWithoutALine(device, officer, who) {
   for (const { title } of EXAMS) await officer.sees(new RegExp(`${title}\\W+Shift 1:\\s+handed in`, "u"));
   assert.equal(await officer.page.getByText("The centre has answers to 2 questions.").count(), 2);
   await officer.look("candidate-of-both");
+  const data = JSON.parse(readFileSync(await officer.download("Download all their data"), "utf8"));
+  assert.deepEqual(data.sittings.map(({ attempt }) => attempt), [null, null]);
 }
 
 /** While Paper I runs, one officer alone can neither score it, nor plan its paper again, nor change a name unnoticed. */
@@ -361,6 +365,7 @@ async function theClosing([first, second], { candidate }) {
   await first.sees("Controller has asked to close it");
   await second.follow("Decide…");
   await second.sees("What the closing would find");
+  for (const text of ["1 change after the candidate had begun", "→ Usha Patil"]) await second.sees(text, "#differences");
   await second.look("request-closing");
   await second.fill({ "The six digits": laterCode(second, 1) });
   await second.follow("Approve");
@@ -370,10 +375,11 @@ async function theClosing([first, second], { candidate }) {
   assert.equal(await first.page.getByLabel("The six digits").isVisible(), false);
   await first.look("closed");
   const files = [];
-  for (const name of ["observer's file", "answer sheets", "names"]) files.push(await first.download(`Download the ${name}`));
-  assert.deepEqual(files.map((one) => basename(one)), ["1.tlog-proof", "1-sheets.jsonl", "1-names.jsonl"]);
-  const [proof, ...lists] = files.map((one) => readFileSync(one, "utf8"));
+  for (const name of ["observer's file", "changes", "answer sheets", "names"]) files.push(await first.download(`Download the ${name}`));
+  assert.deepEqual(files.map((one) => basename(one)), ["1.tlog-proof", "1-differences.jsonl", "1-sheets.jsonl", "1-names.jsonl"]);
+  const [proof, changes, ...lists] = files.map((one) => readFileSync(one, "utf8"));
   assert.notEqual(proof, "");
+  assert.ok(changes.includes(`"candidate":${candidate}`) && !changes.includes("Usha"), changes);
   for (const list of lists) assert.equal(list.trimEnd().split("\n").length, EXAMS[0].count);
 
   await first.follow("Open the page to print");

@@ -223,8 +223,9 @@ async function hasTheList(officer, exam, number, expected) {
 async function theBoardsFiles(officer, exam) {
   await look(officer, exam, "result");
   assert.ok(workbook(await officer.download("Excel")).length > 0);
-  await officer.fill({ "A page to print for": "Pune" });
+  await officer.fill({ "A page to print for": "Pune", "Without names": true });
   const page = readFileSync(await officer.download("Download the page"), "utf8");
+  assert.ok(page.includes("<th>Number</th><th>Medium</th>"));
   for (const { number, district } of exam.people.slice(5, 15)) assert.equal(page.includes(String(number)), district === "Pune", `${number} of ${district}`);
 }
 

@@ -26,7 +26,8 @@ pub struct CentralLog {
     pub frames: Vec<Frame>,
 }
 
-/// Reads every log from the centre and checks each chain from its first frame.
+/// Reads every log from the centre and checks each chain from its first frame. While an open exam's answers are sealed, the logs
+/// come from a backup.
 pub async fn central_logs(cluster: &Cluster) -> anyhow::Result<CentralLogs> {
     let listed = cluster.ctl(&["log", "list"]).await?;
     let mut logs = BTreeMap::new();
@@ -36,23 +37,45 @@ pub async fn central_logs(cluster: &Cluster) -> anyhow::Result<CentralLogs> {
         let dump = cluster
             .ctl_output(&["log", "frames", &name, "--out", &file.to_string_lossy()])
             .await?;
+        if !dump.status.success() && has_open_exam(cluster).await? {
+            let all = super::backup::frames(cluster).await?.into_iter();
+            return all
+                .map(|(name, frames)| checked(&name, frames).map(|log| (name, log)))
+                .collect();
+        }
         ensure!(
             dump.status.success(),
             "log frames {name} failed: {}",
             String::from_utf8_lossy(&dump.stderr)
         );
-        logs.insert(name.clone(), read_frames(&name, &std::fs::read(&file)?)?);
+        logs.insert(name.clone(), checked(&name, split(&std::fs::read(&file)?)?)?);
     }
     Ok(logs)
 }
 
-fn read_frames(name: &str, mut bytes: &[u8]) -> anyhow::Result<CentralLog> {
-    let mut log = CentralLog::default();
+async fn has_open_exam(cluster: &Cluster) -> anyhow::Result<bool> {
+    let listed = cluster.ctl(&["sitting", "list"]).await?;
+    let mut sittings = listed.as_array().context("sitting list is a list")?.iter();
+    Ok(sittings.any(|one| one["exam"].is_string() && one["is_closed"] != true))
+}
+
+/// The frames in a file of `log frames`.
+fn split(mut bytes: &[u8]) -> anyhow::Result<Vec<Frame>> {
+    let mut frames = Vec::new();
     while let Some((length, rest)) = bytes.split_first_chunk::<4>() {
         let (frame, rest) = rest
             .split_at_checked(u32::from_be_bytes(*length) as usize)
             .context("the export is cut off")?;
-        let frame = Frame::parse(bytes::Bytes::copy_from_slice(frame))?;
+        frames.push(Frame::parse(bytes::Bytes::copy_from_slice(frame))?);
+        bytes = rest;
+    }
+    ensure!(bytes.is_empty(), "the export ends in the middle of a length");
+    Ok(frames)
+}
+
+fn checked(name: &str, frames: Vec<Frame>) -> anyhow::Result<CentralLog> {
+    let mut log = CentralLog::default();
+    for frame in frames {
         ensure!(
             frame.log().to_string() == name,
             "a frame of {} lies in {name}",
@@ -74,9 +97,7 @@ fn read_frames(name: &str, mut bytes: &[u8]) -> anyhow::Result<CentralLog> {
             );
         }
         log.frames.push(frame);
-        bytes = rest;
     }
-    ensure!(bytes.is_empty(), "the export ends in the middle of a length");
     Ok(log)
 }
 

@@ -17,6 +17,7 @@ use serde_json::Value;
 use crate::{cluster::Cluster, crowd::Memories, exam::Exam};
 
 /// Every merged attempt at the centre has exactly the responses that its client was told. Says how many were compared.
+/// An exam must be closed first.
 pub async fn merged_attempts_are_what_was_told(
     cluster: &Cluster,
     memories: &Memories,

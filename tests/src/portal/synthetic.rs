@@ -235,6 +235,8 @@ impl Board {
         };
         let manifest = edition::Manifest {
             undelivered: Vec::new(),
+            outside_scope: Vec::new(),
+            differences: None,
             format: edition::FORMAT,
             exam: exam.name.into(),
             title: format!("Teacher Eligibility Test, {}", exam.name),

@@ -81,9 +81,9 @@ impl Run<'_> {
             async |figures| Ok(figures.clone()),
         )
         .await?;
-        self.oracle(model.answers(model.everybody())).await?;
         self.close(sitting.id).await?;
         self.restart().await?;
+        self.oracle(model.answers(model.everybody())).await?;
         Box::pin(self.try_out(sitting)).await?;
         let id = sitting.id.to_string();
         self.scores(&id).await?;

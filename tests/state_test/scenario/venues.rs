@@ -19,7 +19,7 @@ use self::{
 use super::{Run, plan};
 use crate::{
     centre::Centre,
-    model::OTHER_EXAM,
+    model::{EXAM, OTHER_EXAM},
     pacer::Live,
     real_district,
     report::{
@@ -92,7 +92,19 @@ impl Run<'_> {
         tokio::time::timeout(crate::meter::step_limit(model), centre.wait_for(2, has_all))
             .await
             .unwrap_or(Ok(()))?;
+        self.cancel_and_close(&id).await?;
         self.oracle(acknowledged).await
+    }
+
+    /// The oracle can read the frames only after the closing, and the sitting would run for hours.
+    async fn cancel_and_close(&mut self, sitting: &str) -> Result<()> {
+        let centre = self.centre;
+        let cancel = format!("sitting change {sitting} --cancel --districts all --reason Over");
+        self.plain_step("cancel and close", async {
+            centre.ctl(&cancel.split(' ').collect::<Vec<_>>()).await?;
+            centre.ctl(&["exam", "close", EXAM]).await.map(drop)
+        })
+        .await
     }
 
     async fn plain_step(&mut self, name: &str, work: impl Future<Output = Result<()>>) -> Result<()> {

@@ -74,6 +74,10 @@ async fn an_exam_is_closed_without_a_district_and_survives_a_restore() -> Result
     } = sit_in_time().await?;
     let officers = Person::officers(&cluster).await?;
     let backup = care::backup(&cluster).await?;
+    // The backup lacks this change, so its list must come back from the board's copy.
+    let code = cluster.path("new-code.csv");
+    let correct = format!("candidate correct 3 --new-code {}", code.display());
+    officers[0].ctl(&correct).await?;
     close_while_the_leader_dies(&cluster, &officers).await?;
     let used_step = publications::next_step(&officers[0])?;
     let mut of_nagpur = memories.clone();
@@ -421,5 +425,10 @@ async fn take_back(cluster: &Cluster) -> Result<()> {
     refused(ctl(cluster, "result score 1").await, "stays sealed")?;
     oracle::all_is_delivered(cluster).await?;
     with("take-back tet", "safe").await?;
-    until_signed(cluster, 3).await
+    until_signed(cluster, 3).await?;
+    with("close tet --out", "again").await?;
+    let list = fs::read_to_string(cluster.path("again/1-differences.jsonl"))?;
+    ensure!(list.contains(r#""candidate":3,"#), "{list}");
+    ensure!(list == fs::read_to_string(cluster.path("safe/1-differences.jsonl"))?);
+    Ok(())
 }

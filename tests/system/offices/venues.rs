@@ -398,12 +398,19 @@ async fn a_school_sits_its_exam_without_its_line_and_with_one_node() -> Result<(
     every_answer_counts_once(cluster, &memories(at_north.iter().chain(&others))).await
 }
 
+/// Only the closing shows the merged answers. Some candidates could still answer for hours, so the sitting is cancelled first.
+async fn cancel_and_close(cluster: &Cluster) -> Result<()> {
+    ops(cluster, "sitting change 1 --cancel --districts all --reason Over").await?;
+    ops(cluster, "exam close tet").await.map(drop)
+}
+
 async fn every_answer_counts_once(cluster: &Cluster, all: &Memories) -> Result<()> {
     let counts = until("every answer is in", async || {
         oracle::acknowledged_is_there(cluster, all, SITTING).await
     })
     .await?;
     assert_eq!(counts.acknowledged, 3 * PER_VENUE * usize::from(QUESTIONS));
+    cancel_and_close(cluster).await?;
     assert_eq!(
         oracle::merged_attempts_are_what_was_told(cluster, all, SITTING).await?,
         all.len()

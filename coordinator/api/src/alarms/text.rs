@@ -36,6 +36,7 @@ impl Alarm {
                 format!("{}: log {log}: {detail} ({count} times)", fault.as_str().unwrap_or_default())
             }
             Kind::NodeIncident { text, .. } => format!("incident: {text}"),
+            Kind::Irregularity { text, .. } if place.sitting.is_none() => format!("incident: {text}"),
             Kind::Irregularity { text, .. } => format!("incident in sitting {sitting}, {title}: {text}"),
             Kind::UnseenIncidents { omitted: 0 } => "when you have looked at these incidents".to_owned(),
             Kind::UnseenIncidents { omitted } => format!("there are {omitted} more incidents"),

@@ -1,22 +1,27 @@
 //! Requests of one officer that wait for a second.
 
+mod preview;
+
 use serde::{Deserialize, Serialize};
 
+pub use self::preview::ActPreview;
 use super::{
     changes::Preview,
     closings::{ClosingPreview, Confirmation, ExceptionPreview},
     publications::PublicationPreview,
     results::{OrderPreview, RulesPreview},
 };
-use crate::{Decided, KeyChange, KeyEffect, SharesMade, operation::operations};
+use crate::{
+    ActKind, Decided, KeyChange, KeyEffect, KeyPreview, OutstandingSite, SharesMade, operation::operations,
+};
 
 operations! {
     /// Lists the requests that wait for a second officer. The oldest comes first.
     Get "/api/v1/approvals", Records,
     ListRequests {} => Vec<PendingRequest>;
 
-    /// Gives one request that waits. Only this has `preview` and `key_changes`.
-    Get "/api/v1/approvals/{request}", Records,
+    /// Gives one request that waits. Only this has its preview.
+    Get "/api/v1/approvals/{request}", Records [Shows("preview of a request")],
     GetRequest { request: String } => PendingRequest;
 
     /// Approves another officer's request, and carries it out. `shares` is empty unless the request deals a key.
@@ -47,6 +52,9 @@ pub struct Reason {
 pub struct PendingRequest {
     /// Names this request alone. Asking for the same again gives another id.
     pub id: String,
+    /// What the act does.
+    #[serde(default)]
+    pub kind: ActKind,
     /// The act in words.
     pub what: String,
     /// The ids of the cases that it dismisses.
@@ -62,7 +70,7 @@ pub struct PendingRequest {
     pub paper: Option<String>,
     /// The title of the sitting that it is about, or else of that paper.
     pub title: Option<String>,
-    /// The name of the exam that it closes, or that needs the second officer.
+    /// The name of the exam that it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<String>,
     /// For a schedule, the time of the release.
@@ -73,25 +81,31 @@ pub struct PendingRequest {
     pub shares_needed: Option<u8>,
     /// For a change or a resit, what it would do now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub preview: Option<Preview>,
+    pub preview: Option<Box<Preview>>,
     /// For a corrected key, what changes. It shows nothing of the key until the paper's last sitting is over.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_changes: Vec<KeyChange>,
     /// Who gains and loses by those changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_effects: Vec<KeyEffect>,
+    /// For a corrected key, the whole preview. `key_changes` and `key_effects` repeat two of its fields.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<Box<KeyPreview>>,
+    /// For a write-off, the site and who could be affected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub write_off: Option<Box<OutstandingSite>>,
     /// For a closing, what it would find now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub closing: Option<ClosingPreview>,
+    pub closing: Option<Box<ClosingPreview>>,
     /// For an exception, the sheets that it changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub exception: Option<ExceptionPreview>,
+    pub exception: Option<Box<ExceptionPreview>>,
     /// For an exam's rules, what they would do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rules: Option<Box<RulesPreview>>,
     /// For an order to withhold, disqualify or reinstate, whom it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub order: Option<OrderPreview>,
+    pub order: Option<Box<OrderPreview>>,
     /// For a publication, what it declares and how that differs from the one before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub publication: Option<Box<PublicationPreview>>,

@@ -18,14 +18,14 @@ use crate::operation::operations;
 
 operations! {
     /// Finds candidates by number, roll number, certificate number or part of a name. Removed ones are found too.
-    Get "/api/v1/candidates/search", Candidates,
+    Get "/api/v1/candidates/search", Candidates [Shows("search for candidates")],
     FindCandidates {
         /// At most 100 characters. A name may be in another script than the roster's.
         text: String,
     } => CandidatesFound;
 
     /// Gives a candidate with their exams, as far as the nodes have delivered them. It shows no answers and no marks.
-    Get "/api/v1/candidates/{candidate}", Candidates,
+    Get "/api/v1/candidates/{candidate}", Candidates [Shows("one candidate")],
     GetCandidate {
         candidate: CandidateId,
         /// Only this sitting, even if it is `archived`.
@@ -34,7 +34,7 @@ operations! {
 
     /// Takes a candidate off the roster, and out of their exams that are not over. What they have begun goes on and is scored, and their
     /// results stay.
-    Post "/api/v1/candidates/{candidate}/remove", Manage,
+    Post "/api/v1/candidates/{candidate}/remove", Manage [Quotes],
     RemoveCandidate {
         candidate: CandidateId,
         /// Only out of this exam.
@@ -42,7 +42,7 @@ operations! {
     } with Reason => CandidateRecord;
 
     /// Undoes a removal. The candidate has their access code, extra time and needs again.
-    Post "/api/v1/candidates/{candidate}/restore", Manage,
+    Post "/api/v1/candidates/{candidate}/restore", Manage [Quotes],
     RestoreCandidate {
         candidate: CandidateId,
         /// Only into this exam.

@@ -24,7 +24,7 @@ operations! {
     PlanCards {} with CardSelection => CardPlan;
 
     /// Gives what stands on the admit cards of up to 500 people, and says which of their codes works. Changes nothing.
-    Post "/api/v1/cards/read", Records,
+    Post "/api/v1/cards/read", Records [Shows("admit cards")],
     ReadCards {} with CardsWanted => Vec<CardRow>;
 
     /// Notes that up to 2,000 admit cards were made, so that a later change shows which of them are wrong.

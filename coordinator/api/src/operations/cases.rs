@@ -17,7 +17,7 @@ pub const CASES_AT_ONCE: usize = 200;
 
 operations! {
     /// Lists the open cases, the gravest first. Without an exam or a sitting, it covers the sittings of the last 180 days.
-    Get "/api/v1/cases", Candidates,
+    Get "/api/v1/cases", Candidates [Shows("list of cases")],
     ListCases {
         /// Only this exam's.
         exam: Option<String>,
@@ -32,7 +32,7 @@ operations! {
     } => CaseList;
 
     /// Gives one case with all that the hall wrote.
-    Get "/api/v1/cases/{case}", Candidates,
+    Get "/api/v1/cases/{case}", Candidates [Shows("one case")],
     GetCase { case: String } => Case;
 
     /// Decides that nothing follows from some cases. It takes two officers for a report of unfair means, a lead, or a start at two places.

@@ -9,36 +9,40 @@ use crate::{Decided, Download, NamedCandidates, Upload, operation::operations};
 
 operations! {
     /// Says what a closing would find, and whether it is possible now. It reads every attempt.
-    Get "/api/v1/exams/{exam}/closing", Records,
+    Get "/api/v1/exams/{exam}/closing", Records [Shows("preview of a closing")],
     PreviewClosing { exam: String } => ClosingPreview;
 
     /// Closes an exam, or its resits. After the second approval the centre writes the answer sheets by itself.
     Post "/api/v1/exams/{exam}/closing", Officers,
-    CloseExam { exam: String } with Confirmation => Decided;
+    CloseExam {
+        exam: String,
+        /// The `differences.count` of the preview that the officer has read. The approval is refused if there are more by now.
+        differences: Option<u64>,
+    } with Confirmation => Decided;
 
     /// Lists an exam's closings and exceptions, the oldest first.
     Get "/api/v1/exams/{exam}/editions", Records,
     ListEditions { exam: String } => Vec<EditionRow>;
 
     /// Gives one file of a signed closing or exception.
-    Get "/api/v1/exams/{exam}/editions/{number}/{file}", Records,
+    Get "/api/v1/exams/{exam}/editions/{number}/{file}", Records [Shows("file of a closing")],
     ExportClosing {
         exam: String,
         number: u32,
-        /// `proof` (the observer's small file), `sheets` or `names`.
+        /// `proof` (the observer's small file), `sheets`, `names` or `differences`, which is empty if the edition signs none.
         file: String,
     } => Download as [TEXT, NDJSON];
 
     /// Lists the answers that are kept and do not count, because they came after the closing or after the end.
-    Get "/api/v1/exams/{exam}/arrivals", Records,
+    Get "/api/v1/exams/{exam}/arrivals", Records [Shows("arrivals after a closing")],
     ListArrivals { exam: String } => Arrivals;
 
     /// Says which sheets an exception would change. Changes nothing.
-    Post "/api/v1/exams/{exam}/exceptions/preview", Manage,
+    Post "/api/v1/exams/{exam}/exceptions/preview", Manage [Shows("preview of an exception")],
     PreviewException { exam: String } with NewException => ExceptionPreview;
 
     /// Admits an exception. Refused if it would change no sheet.
-    Post "/api/v1/exams/{exam}/exceptions", Officers,
+    Post "/api/v1/exams/{exam}/exceptions", Officers [Quotes],
     AdmitException { exam: String } with NewException => Decided;
 
     /// Makes sittings by batch that are over an exam's. Their reserves, their resits and all sittings of their papers come with them.
@@ -52,6 +56,15 @@ operations! {
     /// Takes some sheets of that edition. The body has each sheet's line, followed by the line of its name.
     Post "/api/v1/exams/{exam}/take-back/{number}/sheets", Manage,
     TakeBackSheets { exam: String, number: u32 } with Upload => EditionRow;
+
+    /// Takes a part of that edition's list of differences, and drops what was sent beyond it.
+    Post "/api/v1/exams/{exam}/take-back/{number}/differences/{offset}", Manage,
+    TakeBackDifferences {
+        exam: String,
+        number: u32,
+        /// How many bytes of the file come before this part.
+        offset: u64,
+    } with Upload => EditionRow;
 
     /// Checks those sheets against the signed root, and makes them count.
     Post "/api/v1/exams/{exam}/take-back/{number}/finish", Manage,
@@ -73,6 +86,9 @@ pub struct Confirmation {
 pub struct ClosingPreview {
     /// Why it is not possible now; null if it is.
     pub refusal: Option<String>,
+    /// Whether the only reason is that everything is closed and signed already.
+    #[serde(default)]
+    pub is_closed: bool,
     /// The sittings that it would close, reserves and resits too.
     pub sittings: Vec<SittingId>,
     /// The exam's candidates.
@@ -92,9 +108,15 @@ pub struct ClosingPreview {
     pub outstanding: Vec<crate::OutstandingSite>,
     /// What one person did alone that may bend a result, in English.
     pub irregularities: Vec<String>,
+    /// Everything that changed since anybody could begin, or since the last closing.
+    #[serde(default)]
+    pub differences: crate::differences::Differences,
     /// How many cases from the halls are open, in English; null if none is. They do not hold up the closing.
     #[serde(default)]
     pub cases: Option<String>,
+    /// For a resit's closing, what it would sign differently from the editions before it, besides the new attempts; in English.
+    #[serde(default)]
+    pub signs_differently: Vec<String>,
 }
 
 /// A node that is not heard, or has not delivered everything.
@@ -131,6 +153,9 @@ pub struct EditionRow {
     pub stage: EditionStage,
     /// The sheets that it has, or has so far.
     pub sheets: u64,
+    /// Whether it has a list of changes during the exam.
+    #[serde(default)]
+    pub has_differences: bool,
     /// The signed root in hexadecimal; null until it is signed.
     pub root: Option<String>,
     /// How many entries of the audit log the signature covers.
@@ -255,12 +280,21 @@ pub struct NewDetails {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExceptionPreview {
+    /// What the halls changed in the records that it admits.
+    #[serde(default)]
+    pub differences: crate::differences::Differences,
     /// What it admits, in English.
     pub what: String,
     /// How many sheets change.
     pub changed: u64,
-    /// The first 1,000 of them.
+    /// The unusual ones, and then the first 1,000 of the others.
     pub sheets: Vec<SheetChange>,
+    /// How many sheets a district's logs change in an unusual way, such as a sheet of another district or an attempt that was handed in.
+    #[serde(default)]
+    pub unusual: usize,
+    /// What else it would sign differently from the edition before it, such as the exam's title; in English.
+    #[serde(default)]
+    pub signs_differently: Vec<String>,
 }
 
 /// How one sheet would change.

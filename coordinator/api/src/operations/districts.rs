@@ -24,7 +24,7 @@ operations! {
 
     /// Gives the feed of a district's own nodes, or of a venue's, as a file. Only its current nodes can decrypt it, and it holds a paper's key only after the release.
     /// Needs a node that has joined, and a majority of the coordinators.
-    Get "/api/v1/districts/{district}/bundle", Bundles,
+    Get "/api/v1/districts/{district}/bundle", Bundles [Shows("bundle")],
     GetBundle {
         /// Its name or number.
         district: String,
@@ -33,7 +33,7 @@ operations! {
     } => Download as [BINARY];
 
     /// Lists the candidates, without access codes. A page has 5,000.
-    Get "/api/v1/candidates", Records,
+    Get "/api/v1/candidates", Records [Shows("list of candidates")],
     ListCandidates {
         /// The `next_after` of the page before.
         after: Option<u32>,
@@ -44,16 +44,16 @@ operations! {
     } => Registered;
 
     /// Registers or changes up to 500 candidates. It takes all or none. In `errors`, `line` is the place in the list, from 1.
-    Post "/api/v1/roster", Manage,
+    Post "/api/v1/roster", Manage [Quotes],
     ImportRoster {} with RosterChunk => RosterTaken;
 
     /// Says whose open exam a roster would concern. Changes nothing.
-    Post "/api/v1/roster/preview", Manage,
+    Post "/api/v1/roster/preview", Manage [Quotes],
     PreviewRoster {} with RosterChunk => RosterTaken;
 
     /// Lists the entries that an import would refuse. It changes nothing and needs no access codes. Check every chunk of a roster
     /// before you import the first.
-    Post "/api/v1/roster/check", Manage,
+    Post "/api/v1/roster/check", Manage [Quotes],
     CheckRoster {} with RosterChunk => RosterChecked;
 }
 

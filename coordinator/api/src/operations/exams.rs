@@ -27,10 +27,11 @@ operations! {
     UpdateExam { exam: String } with ExamChange => ExamDetail;
 
     /// Gives one of an exam's lists.
-    Get "/api/v1/exams/{exam}/export", Records,
+    Get "/api/v1/exams/{exam}/export", Records [Shows("list of an exam")],
     ExportExam {
         exam: String,
-        /// `registrations` (the default), `details` (with all personal columns), `seating` (by hall and seat), `unseated` or `absentees`.
+        /// `registrations` (the default), `details` (with all personal columns), `seating` (by hall and seat), `unseated`, `absentees`, or
+        /// `changes` (all that changed since anybody could begin).
         list: Option<String>,
         /// Only this district, by name or number.
         district: Option<String>,
@@ -46,6 +47,8 @@ operations! {
         exam: String,
         /// Its name or number. Left out: all that the caller sees.
         district: Option<String>,
+        /// Gives the files for NVDA and JAWS instead. Nodes from 0.6.0 on take them, from candidates with the need `reader`.
+        screen_reader: bool,
     } => Vec<SebFile>;
 
     /// Shows the seats that a draw would give. Changes nothing.
@@ -106,6 +109,9 @@ pub struct SebFile {
     pub url: String,
     /// Ends Safe Exam Browser before the receipt. For staff only.
     pub quit_password: String,
+    /// Whether it is the file for screen readers. Coordinators before 0.6.0 have none.
+    #[serde(default)]
+    pub screen_reader: bool,
     /// What to call the file.
     pub name: String,
     /// Its content. With any change to a setting, the nodes refuse it.

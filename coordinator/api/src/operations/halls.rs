@@ -28,11 +28,11 @@ operations! {
     } with NewHallCode => HallSheets;
 
     /// Lists who began without being marked present, and whose medium, electives or seat a hall corrected.
-    Get "/api/v1/sittings/{sitting}/attendance", Candidates,
+    Get "/api/v1/sittings/{sitting}/attendance", Candidates [Shows("attendance")],
     GetAttendance { sitting: SittingId } => Attendance;
 
     /// Gives each candidate's mark beside whether they began, with the hall's corrections and their time by its parts.
-    Get "/api/v1/sittings/{sitting}/attendance/file", Candidates,
+    Get "/api/v1/sittings/{sitting}/attendance/file", Candidates [Shows("file of attendance")],
     ExportAttendance { sitting: SittingId } => Download as [CSV];
 }
 

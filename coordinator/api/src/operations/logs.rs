@@ -15,7 +15,7 @@ operations! {
     GetCluster {} => ClusterRow;
 
     /// Checks a candidate's receipt against what is held and scored.
-    Post "/api/v1/receipts/check", Records,
+    Post "/api/v1/receipts/check", Records [Shows("receipt")],
     CheckReceipt {} with ReceiptQuestion => ReceiptAnswer;
 
     /// Lists the logs and how far the centre holds them.
@@ -44,8 +44,9 @@ operations! {
     Post "/api/v1/logs/import/finish", Recover,
     FinishLogImport {} with ExportEnds => FinishedImport;
 
-    /// Gives a log's frames. Each is its length (4 bytes, big-endian) and its bytes.
-    Get "/api/v1/logs/{log}/frames", Records,
+    /// Gives a log's frames. Each is its length (4 bytes, big-endian) and its bytes. Refused if the frames have answers to a
+    /// sitting of an exam that is not closed yet.
+    Get "/api/v1/logs/{log}/frames", Records [Shows("frames")],
     ExportFrames {
         log: String,
         /// The first sequence that is wanted.
@@ -142,7 +143,7 @@ pub struct ForkRow {
     pub last: u64,
     /// The frame's hash, in hexadecimal digits.
     pub hash: String,
-    /// The whole frame as it came.
+    /// The whole frame as it came. Empty while it has answers to a sitting of an exam that is not closed yet.
     pub frame: FrameHex,
 }
 

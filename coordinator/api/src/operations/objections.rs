@@ -43,7 +43,7 @@ operations! {
     ExportCorrection { exam: String, number: u32, paper: String } => Document as [CSV];
 
     /// Lists the objections to a publication with who made them, those without an answer first.
-    Get "/api/v1/exams/{exam}/objections/{number}", Records,
+    Get "/api/v1/exams/{exam}/objections/{number}", Records [Shows("objections")],
     ListObjections {
         exam: String,
         number: u32,
@@ -58,11 +58,11 @@ operations! {
     AnswerResultObjection { exam: String, number: u32, candidate: CandidateId } with ResultAnswer => ();
 
     /// Fetches the file that was attached to an objection from the portal. It comes from a stranger: offer it only as a download.
-    Get "/api/v1/exams/{exam}/objections/{number}/evidence/{id}", Objections,
+    Get "/api/v1/exams/{exam}/objections/{number}/evidence/{id}", Objections [Shows("evidence of an objection")],
     ExportEvidence { exam: String, number: u32, id: String } => Document as [BINARY];
 
     /// Decrypts such a file from a stick. The body is the file that ends in this id.
-    Post "/api/v1/exams/{exam}/objections/{number}/evidence/{id}", Objections,
+    Post "/api/v1/exams/{exam}/objections/{number}/evidence/{id}", Objections [Shows("evidence of an objection")],
     OpenEvidence { exam: String, number: u32, id: String } with Upload => Document as [BINARY];
 
     /// Takes objections from a stick. The body is a page of encrypted lists, as the portal's reference describes it. Taking one twice, or

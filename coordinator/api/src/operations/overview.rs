@@ -32,7 +32,7 @@ operations! {
     GetProgress { sitting: SittingId } => Arc<Progress>;
 
     /// Lists the candidates whose exam was disturbed. Those who lost the most time come first.
-    Get "/api/v1/sittings/{sitting}/troubled", Candidates,
+    Get "/api/v1/sittings/{sitting}/troubled", Candidates [Shows("disturbed candidates")],
     ListTroubled { sitting: SittingId } => Vec<Troubled>;
 }
 

@@ -39,6 +39,11 @@ operations! {
     Get "/api/v1/papers/{paper}/content", Content,
     ExportPaper { paper: String } => Document as [JSON];
 
+    /// Says how many of a paper's questions have had an open answer key. It is null if none has, and for a paper that only sittings by
+    /// batch use. Show it to an officer who is about to release the paper or deal its shares.
+    Get "/api/v1/papers/{paper}/repeats", Manage,
+    GetRepeats { paper: String } => Option<super::sittings::RepeatedQuestions>;
+
     /// Says which questions of a sealed paper differ from a file. It shows none of their text. The query is that of the import.
     Post "/api/v1/papers/{paper}/compare", Content,
     ComparePaper {
@@ -57,7 +62,7 @@ operations! {
     CorrectKey { paper: String } with Upload => KeyCorrected;
 
     /// Says whose marks a correction would change. It shows nothing of the key until the paper's last sitting is over.
-    Post "/api/v1/papers/{paper}/key/preview", Manage,
+    Post "/api/v1/papers/{paper}/key/preview", Manage [Shows("marks that a key would change")],
     PreviewKey { paper: String } with Upload => KeyPreview;
 
     /// Releases a paper to the districts that sit it.

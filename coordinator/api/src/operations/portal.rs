@@ -27,7 +27,7 @@ operations! {
     ListPortalFiles {} => Vec<PortalFile>;
 
     /// Gives one of those files, for a stick. A publication of 250,000 candidates takes some seconds to begin.
-    Get "/api/v1/portal-files/{file}", Records,
+    Get "/api/v1/portal-files/{file}", Records [Shows("file for a portal")],
     ExportPortalFile { file: String } => Download as [BINARY];
 
     /// Lists an exam's publications with their times on the portals and their objections, the oldest first.

@@ -13,7 +13,7 @@ operations! {
     ListPublications { exam: String } => Vec<PublicationRow>;
 
     /// Says what a publication would declare, how that differs from the one before, and what blocks it. Changes nothing.
-    Post "/api/v1/exams/{exam}/publications/preview", Manage,
+    Post "/api/v1/exams/{exam}/publications/preview", Manage [Shows("preview of a publication")],
     PreviewPublication { exam: String } with NewPublication => PublicationPreview;
 
     /// Publishes. Both officers approve one root, each with a fresh code. If anything changes between them, the first must ask again.
@@ -21,7 +21,7 @@ operations! {
     Publish { exam: String } with NewPublication => Decided;
 
     /// Gives one file of the auditor's set. The sheets come from `ExportClosing`, for as many editions as the publication has.
-    Get "/api/v1/exams/{exam}/publications/{number}/files/{file}", Records,
+    Get "/api/v1/exams/{exam}/publications/{number}/files/{file}", Records [Shows("file of a publication")],
     ExportPublication {
         exam: String,
         number: u32,
@@ -30,7 +30,7 @@ operations! {
     } => Download as [TEXT];
 
     /// Gives the file that proves one candidate's sheet, marks and status.
-    Get "/api/v1/exams/{exam}/publications/{number}/candidates/{candidate}", Records,
+    Get "/api/v1/exams/{exam}/publications/{number}/candidates/{candidate}", Records [Shows("one candidate's file")],
     ExportCandidateFile { exam: String, number: u32, candidate: CandidateId } => Download as [TEXT];
 
     /// Gives a restored centre a publication that it lacks, with its keys, rules and orders. Its closing and the publications before it

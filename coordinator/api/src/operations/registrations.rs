@@ -16,11 +16,11 @@ pub const CHUNK_MAX: usize = 500;
 
 operations! {
     /// Says for each entry what importing it would do. Changes nothing, and compares no entry with another.
-    Post "/api/v1/exams/{exam}/registrations/check", Manage,
+    Post "/api/v1/exams/{exam}/registrations/check", Manage [Quotes],
     CheckRegistrations { exam: String } with RegistrationChunk => Vec<EntryChecked>;
 
     /// Registers candidates for this exam, or changes their registrations in it. Takes the chunk whole or not at all.
-    Post "/api/v1/exams/{exam}/registrations", Manage,
+    Post "/api/v1/exams/{exam}/registrations", Manage [Quotes],
     ImportRegistrations { exam: String } with RegistrationChunk => RegistrationsTaken;
 
     /// Gives the first of `count` consecutive candidate numbers. Nobody has had them, and they are never given out again.
@@ -28,7 +28,7 @@ operations! {
     ReserveNumbers { count: u32 } => CandidateId;
 
     /// Corrects what is registered of one candidate in exams.
-    Post "/api/v1/candidates/{candidate}/registrations", Manage,
+    Post "/api/v1/candidates/{candidate}/registrations", Manage [Quotes],
     CorrectRegistration { candidate: CandidateId } with Correction => Corrected;
 
     /// Lists what the board has said that words in its lists mean.
@@ -91,6 +91,9 @@ pub struct EntryChecked {
     pub stay: Option<Stay>,
     /// The seat that they would have, such as `Pune, Modern College, Hall 3, seat 7`. Equal texts are one seat.
     pub seat: Option<String>,
+    /// That seat's label within its hall, such as `7`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seat_label: Option<String>,
     /// Who has that seat at that time now, by exam. The import is refused unless they give it up first, or in the same chunk.
     pub seat_holders: Vec<(String, CandidateId)>,
 }

@@ -40,7 +40,7 @@ operations! {
     ListRules { exam: String } => Vec<RulesRow>;
 
     /// Says what rules would do. Changes nothing.
-    Post "/api/v1/exams/{exam}/rules/preview", Manage,
+    Post "/api/v1/exams/{exam}/rules/preview", Manage [Shows("preview of rules")],
     PreviewRules { exam: String } with Rules => RulesPreview;
 
     /// Replaces an exam's rules, before or after its closing.
@@ -52,11 +52,11 @@ operations! {
     ListOrders { exam: String } => Vec<OrderRow>;
 
     /// Says whom an order would concern. Changes nothing.
-    Post "/api/v1/exams/{exam}/orders/preview", Manage,
+    Post "/api/v1/exams/{exam}/orders/preview", Manage [Shows("preview of an order")],
     PreviewOrder { exam: String } with NewOrder => OrderPreview;
 
     /// Withholds, disqualifies or reinstates up to 40,000 candidates of a closed exam.
-    Post "/api/v1/exams/{exam}/orders", Officers,
+    Post "/api/v1/exams/{exam}/orders", Officers [Quotes],
     GiveOrder { exam: String } with NewOrder => Decided;
 
     /// Counts an exam's results by status, district, category and medium, and says what blocks them.
@@ -64,11 +64,11 @@ operations! {
     SummariseExam { exam: String, publication: Option<u32> } => Summary;
 
     /// Gives every registration's result, by number.
-    Get "/api/v1/exams/{exam}/results", Records,
+    Get "/api/v1/exams/{exam}/results", Records [Shows("results of an exam")],
     ExportExamResults { exam: String, publication: Option<u32> } => Download as [CSV];
 
     /// Gives 100 results by rank. Those without a declared rank come last, by number.
-    Get "/api/v1/exams/{exam}/ranking", Records,
+    Get "/api/v1/exams/{exam}/ranking", Records [Shows("ranking of an exam")],
     ListExamResults {
         exam: String,
         publication: Option<u32>,
@@ -79,7 +79,7 @@ operations! {
     } => Vec<ExamResult>;
 
     /// Shows how one result came about: each question, each correction, the rule and the status.
-    Get "/api/v1/exams/{exam}/results/{candidate}", Records,
+    Get "/api/v1/exams/{exam}/results/{candidate}", Records [Shows("one result")],
     ExplainResult { exam: String, candidate: CandidateId, publication: Option<u32> } => Explanation;
 }
 
@@ -176,6 +176,40 @@ pub struct OrderPreview {
     pub unchanged: u32,
     /// The others.
     pub difference: ResultDifference,
+    /// Everybody whose disqualification or removal it lifts.
+    #[serde(default)]
+    pub lifted: Vec<LiftedDisqualification>,
+    /// Every case of its candidates that it decides or leaves open, the gravest first.
+    #[serde(default)]
+    pub cases: Vec<OrderCase>,
+}
+
+/// Somebody who is disqualified until a reinstatement.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct LiftedDisqualification {
+    /// The number on the admit card.
+    pub candidate: CandidateId,
+    /// The name on their sheet.
+    pub name: String,
+    /// Why they were disqualified.
+    pub reason: String,
+}
+
+/// What an order does to a case.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct OrderCase {
+    /// The case's name, such as `7-2-5e1ca07b33d0`.
+    pub id: String,
+    /// What the case is about.
+    pub kind: super::cases::CaseKind,
+    /// The order's candidates in the case for whom this holds.
+    pub candidates: Vec<CandidateId>,
+    /// Whether the order decides the case for them, for as long as it stands. Otherwise the case is open afterwards.
+    pub is_decided: bool,
+    /// Whether the case is open for any of them now.
+    pub was_open: bool,
 }
 
 /// An order that two officers approved.

@@ -9,11 +9,11 @@ use crate::{
 
 operations! {
     /// Scores a sitting by its newest answer key.
-    Post "/api/v1/sittings/{sitting}/score", Scoring,
+    Post "/api/v1/sittings/{sitting}/score", Scoring [Quotes],
     ScoreSitting { sitting: SittingId } with ScoreRequest => Scored;
 
     /// Gives the results of a scored sitting. As JSON they are an array of `ResultRow`.
-    Get "/api/v1/sittings/{sitting}/results", Results,
+    Get "/api/v1/sittings/{sitting}/results", Results [Shows("results")],
     ExportResults {
         sitting: SittingId,
         /// `csv` or `json`. Without it, JSON.
@@ -23,7 +23,7 @@ operations! {
     } => Download as [JSON, CSV];
 
     /// Gives one table of a sitting's export.
-    Get "/api/v1/sittings/{sitting}/tables/{table}", Results,
+    Get "/api/v1/sittings/{sitting}/tables/{table}", Results [Shows("table of results")],
     ExportTable {
         sitting: SittingId,
         /// `results`, `responses`, `events` or `marks`.
@@ -40,7 +40,7 @@ operations! {
     ListScoreSets { sitting: SittingId } => Vec<ScoreSetRow>;
 
     /// Lists the candidates whose marks differ between two versions of the key. Each line is a `ChangedRow`.
-    Get "/api/v1/sittings/{sitting}/compare", Results,
+    Get "/api/v1/sittings/{sitting}/compare", Results [Shows("changed marks")],
     CompareScores {
         sitting: SittingId,
         /// The earlier version of the key.
@@ -55,7 +55,7 @@ operations! {
     AnalyseItems { sitting: SittingId, key_version: Option<u16>, count_late: Option<bool> } => AnalysisRow;
 
     /// Gives the merit list across sittings. Refused if a candidate was scored in two of them.
-    Get "/api/v1/normalised", Results,
+    Get "/api/v1/normalised", Results [Shows("merit list")],
     ExportMeritList {
         /// At most 100 numbers, with commas between.
         sittings: String,
@@ -67,7 +67,7 @@ operations! {
     Reconcile { sitting: SittingId } => Reconciliation;
 
     /// Lists the answers under review. Their questions are shown once the paper is released.
-    Get "/api/v1/sittings/{sitting}/review", Results,
+    Get "/api/v1/sittings/{sitting}/review", Results [Shows("answers under review")],
     ListReviews { sitting: SittingId } => Vec<ReviewRow>;
 
     /// Decides an answer under review.
@@ -75,6 +75,6 @@ operations! {
     DecideReview { sitting: SittingId } with Decide => ReviewRow;
 
     /// Corrects up to 500 names in a sitting's results.
-    Post "/api/v1/sittings/{sitting}/names", Manage,
+    Post "/api/v1/sittings/{sitting}/names", Manage [Quotes],
     CorrectResultNames { sitting: SittingId } with CorrectNames => NamesCorrected;
 }

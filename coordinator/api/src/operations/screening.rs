@@ -11,7 +11,7 @@ pub const FALSE_LEADS_MAX: u32 = 100;
 
 operations! {
     /// Compares the answers within each hall and exam centre, and the working times within each medium. Changes nothing.
-    Get "/api/v1/exams/{exam}/screening", Records,
+    Get "/api/v1/exams/{exam}/screening", Records [Shows("leads of a screening")],
     ScreenExam {
         exam: String,
         /// Looks wider: accepts so many false leads, from 1 to 100. Without it, an honest exam names nobody in 19 of 20 cases.
@@ -19,7 +19,7 @@ operations! {
     } => Screening;
 
     /// Screens an exam, and opens a case for those candidates of each lead who have none.
-    Post "/api/v1/exams/{exam}/screening", Manage,
+    Post "/api/v1/exams/{exam}/screening", Manage [Shows("leads of a screening")],
     OpenCasesForLeads { exam: String, false_leads: Option<u32> } => Screening;
 }
 

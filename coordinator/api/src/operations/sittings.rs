@@ -37,11 +37,12 @@ operations! {
 
     /// Opens an exam again that was handed in. If the district does not confirm within 5 s, `deadline` is null and the order waits
     /// until `lapses`.
-    Post "/api/v1/sittings/{sitting}/reopen", Manage,
+    Post "/api/v1/sittings/{sitting}/reopen", Manage [Quotes],
     ReopenAttempt { sitting: SittingId } with Reopen => ReopenOrdered;
 
     /// Gives every candidate's answers. Each line is an `AttemptRow`.
-    Get "/api/v1/sittings/{sitting}/attempts", Records,
+    /// In an exam, answers and digests are empty until the sitting is closed.
+    Get "/api/v1/sittings/{sitting}/attempts", Records [Shows("attempts")],
     ExportAttempts { sitting: SittingId } => Download as [NDJSON];
 }
 
@@ -267,7 +268,46 @@ pub enum PlanWarning {
         /// The candidates whose cards must be made again.
         candidates: NamedCandidates,
     },
+    /// Its paper or its reserve repeats questions whose answer key has been open.
+    RepeatedQuestions(RepeatedQuestions),
     /// A warning of a newer version.
     #[serde(other)]
     Unknown,
+}
+
+/// What a paper has in common with papers whose answer key has been open. It names no question, because the paper may be sealed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct RepeatedQuestions {
+    /// The paper's version that repeats them.
+    pub paper: String,
+    /// How many of its questions have the same words and options. It is 0 for a new version in which all were reworded.
+    pub repeated: usize,
+    /// How many questions it has.
+    pub questions: usize,
+    /// The papers with an open key that have any of those questions, or that are versions of the same paper.
+    pub sources: Vec<String>,
+}
+
+impl std::fmt::Display for RepeatedQuestions {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let Self {
+            paper,
+            repeated,
+            questions,
+            sources,
+        } = self;
+        match repeated {
+            0 => write!(f, "paper {paper} is a version of ")?,
+            _ => write!(
+                f,
+                "paper {paper} repeats {repeated} of its {questions} questions from "
+            )?,
+        }
+        match sources.as_slice() {
+            [only] => write!(f, "paper {only}, whose answer key has been open")?,
+            all => write!(f, "papers {}, whose answer keys have been open", all.join(", "))?,
+        }
+        f.write_str(", so candidates may know the answers")
+    }
 }

@@ -3,9 +3,11 @@
 mod registration;
 
 use ops_api::{
-    CorrectNames, DistrictRow, NameCorrection, Reopen, RosterChunk, RosterEntry, SittingRow,
+    CorrectNames, DistrictRow, Download, NameCorrection, Reopen, RosterChunk, RosterEntry, SittingRow,
+    download::JSON,
     operations::{
         approvals::Reason,
+        candidate_data::ExportCandidate,
         candidates::{
             CandidateExam, CandidateRecord, CandidatesFound, ExamEventKind, ExamStatus, FindCandidates,
             GetCandidate, RemoveCandidate, RestoreCandidate,
@@ -171,6 +173,15 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             not_known,
         },
     )
+}
+
+/// Downloads all that the centre holds about the candidate.
+pub(crate) async fn export(cx: Context) -> Outcome {
+    let candidate = cx.form.get("candidate")?;
+    let data = cx.call(ExportCandidate { candidate }).await?;
+    let json = serde_json::to_vec_pretty(&data).map_err(ServiceError::fault)?;
+    let file = Download::new(JSON, std::iter::once(Ok(json)));
+    Ok(Reply::File(format!("candidate-{candidate}.json"), file))
 }
 
 pub(crate) async fn change(cx: Context) -> Outcome {

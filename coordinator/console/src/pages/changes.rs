@@ -4,7 +4,7 @@ use ops_api::{
     PaperRow, SittingRow,
     operations::{
         changes::{
-            Change, ChangeRequest, ChangeSitting, ListCodes, PlanResit, Preview, PreviewChange, PreviewResit,
+            Change, ChangeRequest, ChangeSitting, ListCodes, PlanResit, PreviewChange, PreviewResit,
             ResitRequest, TelephoneCode,
         },
         overview::{GetOverview, GetProgress, ListTroubled, Overview, Troubled},
@@ -13,18 +13,11 @@ use ops_api::{
 };
 use protocol::ids::SittingId;
 
-use super::{cases::Prefill, problems, sittings::chosen_districts};
+use super::{approval, cases::Prefill, problems, sittings::chosen_districts};
 use crate::{form::unreadable, prelude::*};
 
 /// For more, whole districts are the better choice.
 const TROUBLED_SHOWN_MAX: usize = 1_000;
-
-#[derive(Template)]
-#[template(path = "changes/preview.html")]
-struct PreviewBox<'a> {
-    cx: &'a Context,
-    preview: Preview,
-}
 
 #[derive(Template)]
 #[template(path = "changes/codes.html")]
@@ -117,16 +110,12 @@ pub(crate) async fn change(cx: Context) -> Outcome {
     };
     // A notice about a question of a reserve paper goes under the reserve's number.
     let meant = form.get::<Option<SittingId>>("of")?.unwrap_or(sitting);
-    if form.has("confirmed") {
-        return Ok(Reply::decided(
-            format!("/sittings/{sitting}"),
-            &cx.call(ChangeSitting { sitting: meant, body }).await?,
-        ));
-    }
-    Reply::fragment(&PreviewBox {
-        cx: &cx,
-        preview: cx.call(PreviewChange { sitting: meant, body }).await?,
-    })
+    let preview = PreviewChange {
+        sitting: meant,
+        body: body.clone(),
+    };
+    let change = ChangeSitting { sitting: meant, body };
+    approval::ask(&cx, preview, change, &format!("/sittings/{sitting}")).await
 }
 
 pub(crate) async fn codes(cx: Context) -> Outcome {
@@ -191,14 +180,9 @@ pub(crate) async fn resit(cx: Context) -> Outcome {
         closes: form.time("closes")?,
         reason: form.text("why"),
     };
-    if form.has("confirmed") {
-        return Ok(Reply::decided(
-            "/sittings",
-            &cx.call(PlanResit { sitting, body }).await?,
-        ));
-    }
-    Reply::fragment(&PreviewBox {
-        cx: &cx,
-        preview: cx.call(PreviewResit { sitting, body }).await?,
-    })
+    let preview = PreviewResit {
+        sitting,
+        body: body.clone(),
+    };
+    approval::ask(&cx, preview, PlanResit { sitting, body }, "/sittings").await
 }

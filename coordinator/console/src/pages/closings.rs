@@ -5,14 +5,17 @@ pub(crate) mod exceptions;
 use ops_api::operations::{
     approvals::{ListRequests, PendingRequest},
     closings::{
-        AdoptSittings, Adoption, CloseExam, ClosingPreview, Confirmation, EditionRow, EditionStage,
-        ExportClosing, ListEditions, PreviewClosing,
+        AdoptSittings, Adoption, CloseExam, EditionRow, EditionStage, ExportClosing, ListEditions,
+        PreviewClosing,
     },
     exams::{ExamRow, ExamStep},
 };
 use protocol::ids::SittingId;
 
-use super::exams;
+use super::{
+    approval::{self, confirmation, in_groups},
+    exams,
+};
 use crate::{form::unreadable, prelude::*};
 
 #[derive(Template)]
@@ -32,7 +35,9 @@ struct Closing {
 struct Preview<'a> {
     cx: &'a Context,
     exam: ExamRow,
-    found: ClosingPreview,
+    shown: approval::Shown,
+    /// How many differences the officer sees. The approval is refused if there are more by then.
+    differences: String,
 }
 
 /// The page that the observer takes away on paper.
@@ -54,19 +59,6 @@ fn edition_name(edition: &EditionRow) -> Text {
     name.with("number", edition.number)
 }
 
-/// A hash in groups of eight digits, so that two people can compare it aloud.
-pub(super) fn in_groups(hash: &str) -> String {
-    let groups: Vec<_> = hash.as_bytes().chunks(8).map(String::from_utf8_lossy).collect();
-    groups.join(" ")
-}
-
-/// The code from the officer's app, if they typed one.
-pub(super) fn confirmation(form: &Form) -> Confirmation {
-    Confirmation {
-        code: form.has("code").then(|| form.secret("code")),
-    }
-}
-
 /// The exam that the address names, and its editions with the newest first.
 async fn with_editions(cx: &Context) -> Result<(ExamRow, Vec<EditionRow>), ServiceError> {
     let exam = exams::named(cx).await?;
@@ -84,9 +76,8 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let (exam, mut closings) = with_editions(&cx).await?;
     closings.retain(|edition| !edition.is_exception);
     let mut requests = cx.call(ListRequests {}).await?.into_iter();
-    // A publication needs a code too, and the list has no previews that tell the two apart.
     let request =
-        requests.find(|one| one.what.starts_with("the closing of") && one.exam.as_ref() == Some(&exam.name));
+        requests.find(|one| one.kind == ops_api::ActKind::Closing && one.exam.as_ref() == Some(&exam.name));
     Reply::page(
         t("closings.closing_of_title").with("title", &exam.title),
         &Closing {
@@ -105,11 +96,19 @@ pub(crate) async fn preview(cx: Context) -> Outcome {
             exam: exam.name.clone(),
         })
         .await?;
-    Reply::fragment(&Preview { cx: &cx, exam, found })
+    let differences = found.differences.count.to_string();
+    let shown = approval::show(&cx, &exam.name, found).await?;
+    Reply::fragment(&Preview {
+        cx: &cx,
+        exam,
+        shown,
+        differences,
+    })
 }
 
 pub(crate) async fn close(cx: Context) -> Outcome {
     let request = CloseExam {
+        differences: cx.form.get("differences")?,
         exam: cx.form.text("exam"),
         body: confirmation(&cx.form),
     };

@@ -23,8 +23,8 @@ use ops_api::{
         accounts::{AccountRow, ListAccounts},
         approvals::ListRequests,
         papers::{
-            DealShares, ImportPaper, ListPapers, ReleasePaper, ScheduleRelease, UnscheduleRelease,
-            WithdrawPaper,
+            DealShares, GetRepeats, ImportPaper, ListPapers, ReleasePaper, ScheduleRelease,
+            UnscheduleRelease, WithdrawPaper,
         },
         shares::{DealToAccounts, DealingRow, FetchShare, ListDealings, NewDealing, OwnShare},
         sittings::ListSittings,
@@ -81,6 +81,8 @@ struct Paper<'a> {
     /// Those who can hold a share.
     accounts: Vec<AccountRow>,
     is_in_exam: bool,
+    /// The warning of repeated questions, until the paper is released.
+    repeats: Option<String>,
 }
 
 #[derive(Template)]
@@ -259,11 +261,19 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let dealings = cx.call(ListDealings {}).await?;
     let mut accounts = cx.call_if_allowed(ListAccounts {}).await.unwrap_or_default();
     accounts.retain(|one| one.active);
+    let repeats = if row.released {
+        None
+    } else {
+        cx.call_if_allowed(GetRepeats { paper: paper.clone() })
+            .await
+            .flatten()
+    };
     Reply::page(
         row.title.clone(),
         &Paper {
             dealing: dealings.into_iter().find(|one| one.paper == paper),
             accounts,
+            repeats: repeats.map(|found| found.to_string()),
             is_in_exam: sittings.iter().any(|one| one.exam.is_some()),
             cx: &cx,
             gate,

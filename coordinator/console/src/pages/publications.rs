@@ -1,28 +1,23 @@
 //! Publishing an exam's key or result, and the files by which others check a publication.
 
 use ops_api::operations::{
-    closings::ExportClosing,
+    closings::{ExportClosing, ListEditions},
     exams::ExamRow,
     portal::PortalRow,
     publications::{
         ExportCandidateFile, ExportPublication, ListPublications, NewPublication, PreviewPublication,
-        PublicationPreview, PublicationRow, Publish, Stage,
+        PublicationRow, Publish, Stage,
     },
 };
 use results::publication::names;
 
 use super::{
-    closings::{confirmation, in_groups},
+    approval::{self, confirmation, in_groups},
     exams::has_closing,
     portal::schedule::{self, Schedule, closing, delivery, is_live},
     results::publication,
 };
-use crate::{
-    archive,
-    form::unreadable,
-    naming::{self, Named},
-    prelude::*,
-};
+use crate::{archive, form::unreadable, naming::Named, prelude::*};
 
 #[derive(Template)]
 #[template(path = "publications/page.html")]
@@ -33,14 +28,6 @@ struct Publications<'a> {
     rows: Vec<PublicationRow>,
     schedule: &'a Schedule,
     portals: Vec<PortalRow>,
-}
-
-#[derive(Template)]
-#[template(path = "publications/preview.html")]
-struct Preview<'a> {
-    cx: &'a Context,
-    exam_name: String,
-    publication: PublicationPreview,
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
@@ -65,7 +52,6 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     )
 }
 
-/// The preview has a form of its own, so that Enter after the code asks the second officer.
 pub(crate) async fn publish(cx: Context) -> Outcome {
     let (form, exam) = (&cx.form, cx.form.text("exam"));
     let stage = match form.text("stage").as_str() {
@@ -80,16 +66,11 @@ pub(crate) async fn publish(cx: Context) -> Outcome {
         note: form.text("note"),
         code: confirmation(form).code,
     };
-    if form.has("confirmed") {
-        return Ok(Reply::decided("", &cx.call(Publish { exam, body }).await?));
-    }
-    let exam_name = exam.clone();
-    let publication = cx.call(PreviewPublication { exam, body }).await?;
-    Reply::fragment(&Preview {
-        cx: &cx,
-        exam_name,
-        publication,
-    })
+    let preview = PreviewPublication {
+        exam: exam.clone(),
+        body: body.clone(),
+    };
+    approval::ask(&cx, preview, Publish { exam, body }, "").await
 }
 
 /// Unpacked, it is the folder that `parikshactl verify` reads.
@@ -111,8 +92,15 @@ pub(crate) async fn auditors_set(cx: Context) -> Outcome {
         };
         files.push((name.to_owned(), cx.call(request).await?));
     }
-    for number in 1..=editions {
-        for (file, ending) in [("proof", ".tlog-proof"), ("sheets", "-sheets.jsonl")] {
+    let all = cx.call(ListEditions { exam: exam() }).await?;
+    for (number, edition) in (1..=editions).zip(all) {
+        let differences = edition
+            .has_differences
+            .then_some(("differences", "-differences.jsonl"));
+        for (file, ending) in [("proof", ".tlog-proof"), ("sheets", "-sheets.jsonl")]
+            .into_iter()
+            .chain(differences)
+        {
             let request = ExportClosing {
                 exam: exam(),
                 number,

@@ -1,23 +1,19 @@
 //! The second officer reads a request, and approves or rejects it.
 
 use ops_api::{
-    SharesMade, SittingRow,
+    ActKind, SharesMade,
     operations::{
         approvals::{ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest},
         audit::ListAudit,
-        sittings::ListSittings,
     },
 };
 use protocol::audit::{AuditEntry, AuditOutcome};
 
 use super::{
-    closings::{self, in_groups},
+    approval::{self, Shown},
     scores,
 };
-use crate::{
-    naming::{self, Named},
-    prelude::*,
-};
+use crate::prelude::*;
 
 #[derive(Template)]
 #[template(path = "requests/list.html")]
@@ -31,6 +27,7 @@ struct List<'a> {
 struct Decision<'a> {
     cx: &'a Context,
     request: PendingRequest,
+    shown: Option<Shown>,
     /// Why it cannot be carried out any more.
     obstacle: Option<String>,
 }
@@ -47,6 +44,17 @@ struct Answered {
     entry: Option<AuditEntry>,
 }
 
+impl Decision<'_> {
+    /// Whether nodes must learn of the act, which those without a line do not.
+    fn reaches_nodes(&self) -> bool {
+        use ActKind::{Change, Plan, Release, Resit, Schedule, Unlock, Withdrawal};
+        matches!(
+            self.request.kind,
+            Change | Plan | Release | Resit | Schedule | Unlock | Withdrawal
+        )
+    }
+}
+
 pub(crate) async fn list(cx: Context) -> Outcome {
     let requests = cx.call(ListRequests {}).await?;
     Reply::page(t("requests.waiting_requests"), &List { cx: &cx, requests })
@@ -54,30 +62,26 @@ pub(crate) async fn list(cx: Context) -> Outcome {
 
 pub(crate) async fn page(cx: Context) -> Outcome {
     let id = cx.form.text("request");
-    let (mut request, obstacle) = match cx.call(GetRequest { request: id.clone() }).await {
-        Ok(request) => {
-            let refusal = request
-                .closing
-                .as_ref()
-                .and_then(|found| found.refusal.as_deref());
-            let obstacle = refusal.map(str::sentence);
-            (request, obstacle)
-        }
+    let (request, failure) = match cx.call(GetRequest { request: id.clone() }).await {
+        Ok(request) => (request, None),
         // It must still be possible to reject it.
         Err(error) => {
             let (why, all) = (error.message.sentence(), cx.call(ListRequests {}).await?);
             (all.into_iter().find(|one| one.id == id).ok_or(error)?, Some(why))
         }
     };
-    let sittings = cx.call(ListSittings {}).await?;
-    for effect in &mut request.key_effects {
-        super::labels::relabel(&mut effect.title, effect.sitting.0, &sittings);
-    }
+    let exam = request.exam.as_deref().unwrap_or_default();
+    let shown = match request.act_preview() {
+        Some(preview) => Some(approval::show(&cx, exam, preview).await?),
+        None => None,
+    };
+    let obstacle = failure.or_else(|| Some(shown.as_ref()?.preview.obstacle()?.sentence()));
     Reply::page(
         request.what.capitalised(),
         &Decision {
             cx: &cx,
             request,
+            shown,
             obstacle,
         },
     )
@@ -89,47 +93,38 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
             request: cx.form.text("request"),
         })
         .await?;
-    let (request, body) = (asked.id, closings::confirmation(&cx.form));
+    let (request, body) = (asked.id.clone(), approval::confirmation(&cx.form));
     let made = cx.call(ConfirmRequest { request, body }).await?;
-    if !asked.key_changes.is_empty() {
-        let is_affected = |row: &SittingRow| {
-            asked.paper.as_ref() == Some(&row.paper)
-                || asked.key_effects.iter().any(|one| one.sitting.0 == row.id)
-        };
-        let mut sittings = cx.call(ListSittings {}).await?.into_iter().filter(is_affected);
-        let exam = asked.exam.clone().or_else(|| sittings.find_map(|row| row.exam));
-        return Ok(scores::key_is_corrected(exam, "/results"));
+    if !made.shares.is_empty() {
+        return Reply::fragment(&Shares { made });
     }
-    match asked.exam {
+    let in_exam = |part: &str| {
+        asked
+            .exam
+            .as_ref()
+            .map_or("/today".into(), |exam| format!("/exams/{exam}{part}"))
+    };
+    let to = match asked.kind {
+        ActKind::KeyCorrection => return Ok(scores::key_is_corrected(asked.exam, "/results")),
         // That page says by itself how far the closing is.
-        Some(exam) if asked.closing.is_some() => {
-            return Ok(Reply::done(format!("/exams/{exam}/closing"), ""));
-        }
-        Some(exam) => {
-            let part = if asked.exception.is_some() {
-                "/exceptions"
-            } else if asked.rules.is_some() {
-                "/result"
-            } else if asked.order.is_some() {
-                "/orders"
-            } else if asked.publication.is_some() {
-                "/publications"
-            } else {
-                ""
-            };
-            return Ok(Reply::decided(format!("/exams/{exam}{part}"), &made.decided));
-        }
-        None => {}
-    }
-    let to = match (asked.preview, asked.invites, asked.paper) {
-        _ if !made.shares.is_empty() => return Reply::fragment(&Shares { made }),
-        _ if asked.node.is_some() => "/machines".into(),
-        _ if !asked.cases.is_empty() => "/cases".into(),
-        (Some(preview), ..) if preview.named.is_empty() => format!("/sittings/{}", preview.sitting),
-        (Some(_), ..) => "/sittings".into(),
-        (_, Some(account), _) => format!("/people/accounts/{}", account.percent_encoded()),
-        (.., Some(paper)) => format!("/papers/{paper}"),
-        _ => "/people".into(),
+        ActKind::Closing => return Ok(Reply::done(in_exam("/closing"), "")),
+        ActKind::Exception => in_exam("/exceptions"),
+        ActKind::Rules => in_exam("/result"),
+        ActKind::Order => in_exam("/orders"),
+        ActKind::Publication => in_exam("/publications"),
+        ActKind::NodeRemoval => "/machines".into(),
+        ActKind::Dismissal => "/cases".into(),
+        ActKind::Resit => "/sittings".into(),
+        ActKind::Change => asked.preview.map_or("/sittings".into(), |preview| {
+            format!("/sittings/{}", preview.sitting)
+        }),
+        ActKind::Access => asked.invites.map_or("/people".into(), |account| {
+            format!("/people/accounts/{}", account.percent_encoded())
+        }),
+        // Any other act leads to its paper or its exam.
+        _ => asked
+            .paper
+            .map_or_else(|| in_exam(""), |paper| format!("/papers/{paper}")),
     };
     Ok(Reply::decided(to, &made.decided))
 }
@@ -162,9 +157,8 @@ pub(crate) async fn outcome(cx: Context) -> Outcome {
             .iter()
             .any(|change| change.field == "asked by" && change.new == cx.name())
     };
-    let is_request = |entry: &AuditEntry| {
-        entry.outcome == AuditOutcome::Requested && entry.by.strip_prefix("officer ") == Some(cx.name())
-    };
+    let is_request =
+        |entry: &AuditEntry| entry.outcome == AuditOutcome::Requested && entry.by == cx.audit_name();
     // One that has lapsed has no answer, and must not get that of an earlier one.
     Reply::fragment(&Answered {
         entry: entries

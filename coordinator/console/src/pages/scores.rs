@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use export::workbook::{Converter, Layout};
 use import::spreadsheet;
 use ops_api::{
-    AnalysisRow, Decide, Download, KeyPreview, Reconciliation, ReviewRow, ScoreRequest, ScoreSetRow,
-    SittingRow, Upload,
+    AnalysisRow, Decide, Download, Reconciliation, ReviewRow, ScoreRequest, ScoreSetRow, SittingRow, Upload,
     operations::{
         exams::{ExamRow, ListExams},
         papers::{CorrectKey, PreviewKey},
@@ -69,12 +68,6 @@ struct Analysis<'a> {
     cx: &'a Context,
     report: AnalysisRow,
     chart: Option<Chart>,
-}
-
-#[derive(Template)]
-#[template(path = "scores/key.html")]
-struct KeyEffects {
-    preview: KeyPreview,
 }
 
 #[derive(Template)]
@@ -378,20 +371,6 @@ pub(super) fn key_is_corrected(exam: Option<String>, to: &str) -> Reply {
     }
 }
 
-/// What a correction would do, with each sitting under its label.
-pub(super) async fn preview_key(
-    cx: &Context,
-    paper: String,
-    body: Upload,
-) -> Result<KeyPreview, ServiceError> {
-    let mut preview = cx.call(PreviewKey { paper, body }).await?;
-    let sittings = cx.call(ListSittings {}).await?;
-    for effect in &mut preview.sittings {
-        super::labels::relabel(&mut effect.title, effect.sitting.0, &sittings);
-    }
-    Ok(preview)
-}
-
 pub(crate) async fn correct_key(cx: Context) -> Outcome {
     let (form, SittingRow { id, paper, exam, .. }) = (&cx.form, sitting(&cx).await?);
     let body = match form.text("how").as_str() {
@@ -413,14 +392,14 @@ pub(crate) async fn correct_key(cx: Context) -> Outcome {
         }
     };
     if !form.has("confirmed") {
-        let preview = preview_key(&cx, paper, body).await.map_err(|error| {
+        let preview = cx.call(PreviewKey { paper, body }).await.map_err(|error| {
             if form.has("item") {
                 error.without_lines()
             } else {
                 error
             }
         })?;
-        return Reply::fragment(&KeyEffects { preview });
+        return super::approval::offer(&cx, preview).await.map(Reply::Fragment);
     }
     let to = format!("/results/{id}/score");
     Ok(match cx.call(CorrectKey { paper, body }).await?.waits {

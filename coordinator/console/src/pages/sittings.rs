@@ -9,13 +9,13 @@ use ops_api::{
     operations::{
         approvals::ListRequests,
         changes::SittingDetail,
-        deliveries::{NewWriteOff, WriteOff},
+        deliveries::{NewWriteOff, PreviewWriteOff, WriteOff},
         overview::{GetOverview, GetProgress, Overview, Progress},
         sittings::DistrictTerms,
     },
 };
 
-use super::{halls::Totals, problems, summary::Summary};
+use super::{approval, halls::Totals, problems, summary::Summary};
 use crate::{
     chart::{self, Chart},
     counts::Counts,
@@ -90,7 +90,11 @@ pub(crate) async fn write_off(cx: Context) -> Outcome {
         reason: cx.form.text("reason"),
     };
     let sitting = cx.form.get("sitting")?;
-    Ok(Reply::decided("", &cx.call(WriteOff { sitting, body }).await?))
+    let preview = PreviewWriteOff {
+        sitting,
+        body: body.clone(),
+    };
+    approval::ask(&cx, preview, WriteOff { sitting, body }, "").await
 }
 
 pub(crate) async fn list(cx: Context) -> Outcome {

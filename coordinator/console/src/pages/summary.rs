@@ -1,7 +1,7 @@
 //! A sitting in one line: its gates before the start, and its candidates after it.
 
 use ops_api::{
-    PaperRow, SittingRow,
+    ActKind, PaperRow, SittingRow,
     operations::{approvals::PendingRequest, overview::Overview},
 };
 
@@ -150,6 +150,7 @@ fn gates(row: &SittingRow, overview: &Overview, requests: &[PendingRequest]) -> 
 pub(super) fn release(paper: &PaperRow, requests: &[PendingRequest], now: i64) -> Gate {
     let request = requests
         .iter()
+        .filter(|request| matches!(request.kind, ActKind::Release | ActKind::Schedule))
         .find(|request| request.paper.as_ref() == Some(&paper.paper));
     let (mark, title, note) = match (paper.release_at, request) {
         _ if paper.withdrawn => ("look", t("summary.withdrawn"), t("summary.nobody_can_begin_it")),

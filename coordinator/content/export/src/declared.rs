@@ -9,6 +9,6 @@ mod workbook;
 
 pub use self::{
     overview::Heading,
-    page::{BEGINNING, page},
+    page::{BEGINNING, PageOptions, page},
     workbook::workbook,
 };

@@ -111,6 +111,20 @@ mod tests {
     }
 
     #[test]
+    fn the_file_for_screen_readers_has_the_other_kiosk_mode_and_keeps_its_key() {
+        let lock = ExamLock::new(ExamId(1), true, Hash([1; 32]));
+        let read = parse(&file(
+            &Settings::new(&lock, "https://a.example").with_screen_reader(),
+        ));
+        assert_eq!(read["createNewDesktop"], false);
+        assert_eq!(read["killExplorerShell"], true);
+        assert_eq!(
+            config_key(&read).to_string(),
+            "ac5e77329d1fb8ee2402f9c4a1911d26edec90fbe61f973d707e1938f1253370"
+        );
+    }
+
+    #[test]
     fn a_nodes_name_cannot_lead_out_of_the_folder() {
         assert_eq!(file_name("tet-1", "../pune 2"), "tet-1----pune-2.seb");
     }

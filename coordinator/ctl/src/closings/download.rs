@@ -108,6 +108,11 @@ impl Source<'_> {
     async fn write_sheets(&self, row: &EditionRow) -> Result<Vec<NameHash>, Failure> {
         let paths = Paths::new(self.folder, self.number);
         let proof = self.write_proof(row, &paths.proof).await?;
+        if let Some(summary) = &proof.manifest.differences {
+            let check = |path: &Path| folder::check_differences(summary, path);
+            self.write_checked("differences", &paths.differences, check)
+                .await?;
+        }
         self.write_checked("sheets", &paths.sheets, |path| folder::check_sheets(&proof, path))
             .await
     }

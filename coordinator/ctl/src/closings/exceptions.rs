@@ -9,7 +9,7 @@ use super::{
     arguments::{AddOptions, ExceptionCommand},
     outcome, signing, view,
 };
-use crate::{client::Client, failure::Failure, files::read_input, output::Output};
+use crate::{approver::Approver, client::Client, failure::Failure, files::read_input, output::Output};
 
 /// The result of `exam exception list`, as `--json` prints it.
 #[derive(Serialize)]
@@ -52,35 +52,16 @@ async fn add(options: &AddOptions, client: &Client, output: &Output) -> Result<(
         exam: exam.clone(),
         body: body.clone(),
     };
-    let preview = output.spin("comparing the sheets", client.call(request)).await?;
-    if options.dry_run {
-        output.note("this was a dry run: nothing was approved");
-        return output.show(&preview, view::exception);
-    }
-    output.note(&view::exception(&preview));
-    // The centre refuses one that changes nothing, and says why.
-    if preview.changed > 0 && !output.agreed("Admit this exception?") {
-        return Err(Failure::Other("nothing was approved".into()));
-    }
-    let number = signing::list(exam, client).await?.len() + 1;
+    let approver = Approver::new(client, output).dry_run(options.dry_run);
+    let Some(preview) = approver.review(request, "Admit this exception?").await? else {
+        return Ok(());
+    };
     let request = AdmitException {
         exam: exam.clone(),
         body,
     };
-    let decided = output.spin("approving", client.call(request)).await?;
-    if !decided.done {
-        return outcome::show_waiting(decided, preview, output);
-    }
-    let editions = signing::wait(exam, number, client, output).await?;
-    outcome::finish(
-        exam,
-        (decided, Some(preview)),
-        editions,
-        options.out.as_deref(),
-        client,
-        output,
-    )
-    .await
+    let approval = approver.approve(request);
+    outcome::sign(exam, (approval, preview), options.out.as_deref(), client, output).await
 }
 
 /// The command line has exactly one of these.

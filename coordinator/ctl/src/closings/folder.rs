@@ -9,6 +9,7 @@ use std::{
 
 use exams::{
     chain::{Chain, ChainFault},
+    difference::Summary,
     sheet::Identity,
     tree::Proof,
 };
@@ -23,12 +24,14 @@ pub(crate) const PROOF_BYTES_MAX: u64 = 32 * 1024 * 1024;
 pub(crate) const PROOF_ENDING: &str = ".tlog-proof";
 pub(crate) const SHEETS_ENDING: &str = "-sheets.jsonl";
 pub(crate) const NAMES_ENDING: &str = "-names.jsonl";
+pub(crate) const DIFFERENCES_ENDING: &str = "-differences.jsonl";
 
 /// Where the files of one edition lie.
 pub(super) struct Paths {
     pub(super) proof: PathBuf,
     pub(super) sheets: PathBuf,
     pub(super) names: PathBuf,
+    pub(super) differences: PathBuf,
 }
 
 /// An observer's file that is signed by the key which it names.
@@ -69,15 +72,47 @@ pub(super) struct VerifiedEdition {
     pub(super) names_checked: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) undelivered: Vec<exams::edition::UndeliveredSite>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) differences: Option<Summary>,
+    /// What its manifest says differently from the edition before it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) changes: Vec<String>,
     #[serde(skip)]
     pub(super) districts: results::listed::DistrictNames,
 }
 
 impl Paths {
     pub(super) fn new(folder: &Path, number: u32) -> Self {
-        let [proof, sheets, names] = [PROOF_ENDING, SHEETS_ENDING, NAMES_ENDING]
-            .map(|ending| folder.join(format!("{number}{ending}")));
-        Self { proof, sheets, names }
+        let [proof, sheets, names, differences] =
+            [PROOF_ENDING, SHEETS_ENDING, NAMES_ENDING, DIFFERENCES_ENDING]
+                .map(|ending| folder.join(format!("{number}{ending}")));
+        Self {
+            proof,
+            sheets,
+            names,
+            differences,
+        }
+    }
+}
+
+impl VerifiedEdition {
+    /// What the observer's file alone shows.
+    fn of(Proof { manifest, root, .. }: &Proof) -> Self {
+        let edition = &manifest.edition;
+        Self {
+            number: edition.number,
+            reason: edition.exception.as_ref().map(|one| one.reason.clone()),
+            by: edition.by.clone(),
+            at: edition.at.0,
+            root: *root,
+            sheets: manifest.sheets,
+            sheets_checked: false,
+            names_checked: false,
+            undelivered: manifest.undelivered.clone(),
+            differences: manifest.differences.clone(),
+            changes: Vec::new(),
+            districts: manifest.districts.clone(),
+        }
     }
 }
 
@@ -176,6 +211,13 @@ fn check_chain(all: &[Signed]) -> Result<(), String> {
     Ok(())
 }
 
+fn manifest_changes(all: &[Signed], one: &Signed) -> Vec<String> {
+    let before = all.iter().rfind(|other| other.number() < one.number());
+    before.map_or_else(Vec::new, |before| {
+        results::listed::manifests::differences(&before.proof.manifest, &one.proof.manifest)
+    })
+}
+
 /// Checks all that is there, and says what is not.
 pub(super) fn verify(path: &Path) -> Result<Verified, Failure> {
     let all = read_proofs(path)?;
@@ -209,21 +251,20 @@ pub(super) fn verify(path: &Path) -> Result<Verified, Failure> {
                 "the names of edition {number}: {number}{NAMES_ENDING} is not there"
             ));
         }
-        let edition = &one.proof.manifest.edition;
+        match &one.proof.manifest.differences {
+            Some(summary) if paths.differences.exists() => {
+                check_differences(summary, &paths.differences)?;
+            }
+            Some(_) => unchecked.push(format!(
+                "the changes during the exam: {number}{DIFFERENCES_ENDING} is not there"
+            )),
+            None => {}
+        }
         editions.push(VerifiedEdition {
-            number,
-            reason: edition
-                .exception
-                .as_ref()
-                .map(|exception| exception.reason.clone()),
-            by: edition.by.clone(),
-            at: edition.at.0,
-            root: one.proof.root,
-            sheets: one.proof.manifest.sheets,
             sheets_checked: hashes.is_some(),
             names_checked: names.is_some(),
-            undelivered: one.proof.manifest.undelivered.clone(),
-            districts: one.proof.manifest.districts.clone(),
+            changes: manifest_changes(&all, one),
+            ..VerifiedEdition::of(&one.proof)
         });
     }
     let last = &all
@@ -257,6 +298,13 @@ pub(super) fn check_sheets(proof: &Proof, path: &Path) -> Result<Vec<NameHash>, 
         .check_sheets(lines)
         .map_err(|error| not_proved(path, error))?;
     hashes.map_err(|error| not_proved(path, format!("a sheet cannot be read: {error}")))
+}
+
+/// Checks a closing's list of changes during the exam, and returns its bytes.
+pub(super) fn check_differences(summary: &Summary, path: &Path) -> Result<Vec<u8>, Failure> {
+    let list = std::fs::read(path).map_err(|error| Failure::file(path, &error))?;
+    summary.check(&list).map_err(|error| not_proved(path, error))?;
+    Ok(list)
 }
 
 /// Checks that a file has exactly the names of these sheets, in their order.

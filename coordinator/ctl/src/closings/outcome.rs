@@ -5,7 +5,7 @@ use std::path::Path;
 use ops_api::{Decided, operations::closings::EditionRow};
 use serde::Serialize;
 
-use super::{download, view};
+use super::{download, signing, view};
 use crate::{client::Client, failure::Failure, output::Output, release::summary};
 
 /// As `--json` prints it.
@@ -21,11 +21,24 @@ struct Outcome<'a, Preview> {
     folder: Option<&'a Path>,
 }
 
-pub(super) fn show_waiting(
-    decided: Decided,
-    preview: impl Serialize,
+/// Sends an approval. If it was the second, waits until the new edition is signed, and writes its files.
+pub(crate) async fn sign(
+    exam: &str,
+    (approval, preview): (impl Future<Output = Result<Decided, Failure>>, impl Serialize),
+    folder: Option<&Path>,
+    client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
+    let number = signing::list(exam, client).await?.len() + 1;
+    let decided = approval.await?;
+    if !decided.done {
+        return show_waiting(decided, preview, output);
+    }
+    let editions = signing::wait(exam, number, client, output).await?;
+    finish(exam, (decided, Some(preview)), editions, folder, client, output).await
+}
+
+fn show_waiting(decided: Decided, preview: impl Serialize, output: &Output) -> Result<(), Failure> {
     let outcome = Outcome {
         decided,
         preview: Some(preview),

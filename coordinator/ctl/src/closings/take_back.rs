@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use ops_api::operations::closings::{
-    EditionRow, EditionStage, FinishTakeBack, TakeBackEdition, TakeBackSheets,
+    EditionRow, EditionStage, FinishTakeBack, TakeBackDifferences, TakeBackEdition, TakeBackSheets,
 };
 
 use super::{
@@ -63,6 +63,7 @@ impl Transfer<'_> {
             // Beginning freezes the exam, so it waits until the files are known to be whole.
             let hashes = folder::check_sheets(&self.signed.proof, &self.paths.sheets)?;
             folder::check_names(&hashes, &self.paths.names)?;
+            self.differences()?;
         }
         if let Some(row) =
             held.filter(|row| row.stage == EditionStage::TakingBack && self.is_same_edition(row))
@@ -80,6 +81,14 @@ impl Transfer<'_> {
         match self.client.call(request).await? {
             row if row.stage == EditionStage::Signed => Ok(row),
             _ => self.send(0).await,
+        }
+    }
+
+    /// The checked list of changes during the exam; empty if the edition signs none.
+    fn differences(&self) -> Result<Vec<u8>, Failure> {
+        match &self.signed.proof.manifest.differences {
+            Some(summary) => folder::check_differences(summary, &self.paths.differences),
+            None => Ok(Vec::new()),
         }
     }
 
@@ -106,6 +115,18 @@ impl Transfer<'_> {
             };
             let row = self.client.call(request).await.map_err(repeatable)?;
             bar.set_position(row.sheets);
+        }
+        for (offset, part) in (0..)
+            .step_by(UPLOAD_BYTES)
+            .zip(self.differences()?.chunks(UPLOAD_BYTES))
+        {
+            let request = TakeBackDifferences {
+                exam: exam.clone(),
+                number,
+                offset,
+                body: part.to_vec().into(),
+            };
+            self.client.call(request).await.map_err(repeatable)?;
         }
         bar.finish_and_clear();
         let finished = self.client.call(FinishTakeBack { exam, number });

@@ -68,6 +68,8 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
     if lines.len() == 1 {
         lines.push("everybody who began has handed in, and every node has delivered".to_owned());
     }
+    lines.extend(super::differences::lines(&preview.differences));
+    lines.extend(signs_differently(&preview.signs_differently));
     lines.extend(
         preview.cases.iter().map(|text| {
             format!("{text}: `parikshactl case list`. Results can be withheld after the closing")
@@ -80,6 +82,12 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
             .map(|why| format!("NOT POSSIBLE NOW: {why}")),
     );
     lines.join("\n")
+}
+
+fn signs_differently(changes: &[String]) -> impl Iterator<Item = String> {
+    changes
+        .iter()
+        .map(|text| format!("CHANGED SINCE THE LAST EDITION: {}", printable(text)))
 }
 
 fn missing_node(one: &MissingNode) -> String {
@@ -103,25 +111,28 @@ pub(crate) fn exception(preview: &ExceptionPreview) -> String {
         preview.what,
         counted(preview.changed, "answer sheet", "answer sheets")
     )];
+    lines.extend(signs_differently(&preview.signs_differently));
+    if preview.differences.count > 0 {
+        lines.extend(super::differences::lines(&preview.differences));
+        lines.push("the sheets:".into());
+    }
     // Details come 500 at most, and an officer must see every name that changes.
-    let is_long = preview.changed > 500;
-    let shown = preview
-        .sheets
-        .iter()
-        .take(if is_long { SHOWN_MAX } else { usize::MAX });
-    lines.extend(shown.map(|one| {
+    let shown = if preview.changed > 500 {
+        preview.unusual + SHOWN_MAX
+    } else {
+        preview.sheets.len()
+    };
+    lines.extend(preview.sheets.iter().take(shown).enumerate().map(|(place, one)| {
         format!(
-            "  {} {}: {}",
+            "  {}{} {}: {}",
+            if place < preview.unusual { "UNUSUAL: " } else { "" },
             one.candidate,
             printable(&one.name),
             printable(&one.changes.join("; "))
         )
     }));
-    if is_long {
-        lines.push(format!(
-            "  {} (--json lists the first 1,000)",
-            and_more(preview.changed - SHOWN_MAX as u64)
-        ));
+    if let more @ 1.. = preview.changed.saturating_sub(shown as u64) {
+        lines.push(format!("  {} (--json lists the first 1,000)", and_more(more)));
     }
     lines.join("\n")
 }
@@ -229,13 +240,23 @@ pub(super) fn verified(verified: &Verified) -> String {
             .concat()
         });
         let undelivered: String = undelivered.collect();
+        let in_manifest: String = one
+            .changes
+            .iter()
+            .map(|text| ["\n  ", &printable(text)].concat())
+            .collect();
+        let changes = one
+            .differences
+            .as_ref()
+            .map(|summary| printable(&summary.to_string()));
+        let changes = changes.map_or_else(String::new, |text| format!("\n  changes during the exam: {text}"));
         let checked = match (one.sheets_checked, one.names_checked) {
             (true, true) => "the signature, the sheets and the names hold",
             (true, false) => "the signature and the sheets hold",
             (false, _) => "the signature holds",
         };
         format!(
-            "edition {}: {what}, by {} on {}\n  {}, root {}\n  {checked}{undelivered}",
+            "edition {}: {what}, by {} on {}\n  {}, root {}\n  {checked}{changes}{undelivered}{in_manifest}",
             one.number,
             printable(&one.by),
             times::shown(one.at),

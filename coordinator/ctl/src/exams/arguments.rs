@@ -92,8 +92,8 @@ pub(crate) struct ExportOptions {
     /// The file to write (mode 0600); a workbook where the name ends in .xlsx
     #[arg(long, value_name = "FILE")]
     pub(super) out: PathBuf,
-    /// details has all personal columns, and seating is sorted by hall and seat
-    #[arg(long, default_value = "registrations", value_parser = ["registrations", "details", "seating", "unseated", "absentees"])]
+    /// details has all personal columns, seating is sorted by hall and seat, and changes has all that changed since anybody could begin
+    #[arg(long, default_value = "registrations", value_parser = ["registrations", "details", "seating", "unseated", "absentees", "changes"])]
     pub(super) list: String,
     #[command(flatten)]
     pub(super) among: Among,
@@ -109,6 +109,9 @@ pub(crate) struct SebOptions {
     /// Only this district, by name or number
     #[arg(long)]
     pub(super) district: Option<String>,
+    /// Write the files for candidates who use NVDA or JAWS instead
+    #[arg(long)]
+    pub(super) screen_reader: bool,
 }
 
 #[derive(Debug, clap::Args)]

@@ -7,7 +7,7 @@ use ops_api::{
 use papers::plural::counted;
 use protocol::wording::and_more;
 
-use crate::{client::Client, failure::Failure, output::Output};
+use crate::{approver::Approver, client::Client, failure::Failure, output::Output};
 
 /// Candidates of a sitting that a person is shown; `--json` has more.
 const NAMED_MAX: usize = 20;
@@ -20,26 +20,19 @@ pub(crate) async fn correct(
     output: &Output,
 ) -> Result<(), Failure> {
     let (paper, body) = (paper.to_owned(), Upload::from(file));
-    let work = client.call(PreviewKey {
+    let approver = Approver::new(client, output).dry_run(dry_run).yes(yes);
+    let preview = PreviewKey {
         paper: paper.clone(),
         body: body.clone(),
-    });
-    let preview: KeyPreview = output.spin("comparing the keys", work).await?;
-    if dry_run {
-        output.show(&preview, described)?;
-    } else {
-        output.note(&described(&preview));
-    }
-    output.list("look at these:", &preview.warnings);
-    if dry_run {
+    };
+    if approver
+        .review(preview, "Make this the answer key?")
+        .await?
+        .is_none()
+    {
         return Ok(());
     }
-    if !yes && !preview.changes.is_empty() && !output.agreed("Make this the answer key?") {
-        return Err(Failure::Other("nothing was changed".to_owned()));
-    }
-    let work = client.call(CorrectKey { paper, body });
-    let corrected: KeyCorrected = output.spin("correcting the answer key", work).await?;
-    output.show(&corrected, correction)
+    output.show(&approver.approve(CorrectKey { paper, body }).await?, correction)
 }
 
 fn correction(corrected: &KeyCorrected) -> String {
@@ -79,7 +72,7 @@ fn score_command(again: &ScoreAgain) -> String {
     format!("  parikshactl result score {}{late}", again.sitting)
 }
 
-fn described(preview: &KeyPreview) -> String {
+pub(crate) fn key_preview(preview: &KeyPreview) -> String {
     let mut lines: Vec<String> = preview.changes.iter().map(key_change).collect();
     if lines.is_empty() {
         lines.push("the file changes nothing of the key that is held".to_owned());
@@ -91,7 +84,7 @@ fn described(preview: &KeyPreview) -> String {
     lines.join("\n")
 }
 
-pub(crate) fn key_change(change: &KeyChange) -> String {
+fn key_change(change: &KeyChange) -> String {
     let question = match change.question.as_str() {
         "" => String::new(),
         question => format!(" ({question})"),
@@ -103,7 +96,7 @@ pub(crate) fn key_change(change: &KeyChange) -> String {
 }
 
 /// Who gains and loses in one sitting.
-pub(crate) fn key_effect(effect: &KeyEffect) -> String {
+fn key_effect(effect: &KeyEffect) -> String {
     let KeyEffect {
         sitting,
         title,

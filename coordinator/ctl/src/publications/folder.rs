@@ -15,7 +15,7 @@ use results::{
 use tempfile::NamedTempFile;
 
 use crate::{
-    closings::folder::{NAMES_ENDING, PROOF_BYTES_MAX, PROOF_ENDING, SHEETS_ENDING},
+    closings::folder::{DIFFERENCES_ENDING, NAMES_ENDING, PROOF_BYTES_MAX, PROOF_ENDING, SHEETS_ENDING},
     failure::Failure,
     output::printable,
 };
@@ -95,12 +95,14 @@ pub(super) fn read_editions(path: &Path, sheets: Sheets) -> Result<Vec<EditionFi
     let mut all = Vec::new();
     for proof in proofs {
         let stem = proof.file_stem().unwrap_or_default().to_string_lossy();
-        let beside = proof.with_file_name(format!("{stem}{SHEETS_ENDING}"));
+        let [sheets, differences] = [SHEETS_ENDING, DIFFERENCES_ENDING].map(|ending| {
+            let beside = proof.with_file_name(format!("{stem}{ending}"));
+            (sheets == Sheets::Read && beside.exists()).then(|| take(&beside, EDITIONS_BYTES_MAX))
+        });
         all.push(EditionFiles {
             proof: text(take(&proof, PROOF_BYTES_MAX)?),
-            sheets: (sheets == Sheets::Read && beside.exists())
-                .then(|| take(&beside, EDITIONS_BYTES_MAX))
-                .transpose()?,
+            sheets: sheets.transpose()?,
+            differences: differences.transpose()?,
         });
     }
     all.sort_by_key(|one| one.sheets.is_none());

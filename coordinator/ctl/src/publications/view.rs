@@ -71,25 +71,27 @@ pub(super) fn report(report: &Report) -> String {
     lines.extend(report.candidate.as_ref().map(candidate));
     lines.extend(section("checked:", &report.checked));
     lines.extend(section(
+        "changes during the exam, which two officers signed:",
+        &report.during_exam,
+    ));
+    lines.extend(section(
         "listed changes, which only people can judge:",
-        &report.listed,
+        &report.listed_briefly(),
     ));
     lines.extend(section("not checked:", &report.unchecked));
+    let faults = report.faults_briefly();
     lines.extend(
-        report
-            .faults
+        faults
             .iter()
             .map(|fault| format!("FAULT: {}", printable(&fault.text))),
     );
-    match report
-        .fault_counts
-        .values()
-        .sum::<u64>()
-        .saturating_sub(report.faults.len() as u64)
-    {
+    match report.faults.len() - faults.len() {
         0 if report.faults.is_empty() => lines.push("no fault was found".to_owned()),
         0 => {}
-        more => lines.push(format!("{} faults of these kinds", and_more(more))),
+        more => lines.push(format!(
+            "{} faults of these kinds, which --json names",
+            and_more(more)
+        )),
     }
     lines.join("\n")
 }

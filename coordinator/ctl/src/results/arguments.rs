@@ -89,6 +89,9 @@ pub(crate) struct ListOptions {
     /// For a page to print: only the candidates of the district with this name
     #[arg(long, requires = "out")]
     pub(super) district: Option<String>,
+    /// For a page to print: no names and roll numbers, which would show whose answers the auditor's set has
+    #[arg(long, requires = "out")]
+    pub(super) without_names: bool,
 }
 
 #[derive(Debug, clap::Args)]

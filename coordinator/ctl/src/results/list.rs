@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use export::declared::{self, Heading};
+use export::declared::{self, Heading, PageOptions};
 use ops_api::operations::{
     exams::GetExam,
     publications::ListPublications,
@@ -25,9 +25,10 @@ pub(super) async fn run(options: &ListOptions, client: &Client, output: &Output)
     if let Some(path) = &options.out {
         files::check_name(path)?;
         check_ending(path)?;
-        if options.district.is_some() && !is_page(path) {
+        if (options.district.is_some() || options.without_names) && !is_page(path) {
             return Err(Failure::Usage(
-                "--district is for a page to print; name a file that ends in .html".into(),
+                "--district and --without-names are for a page to print; name a file that ends in .html"
+                    .into(),
             ));
         }
     }
@@ -88,7 +89,10 @@ async fn write(
             &heading(options, client).await?,
             summary,
             &csv,
-            options.district.as_deref(),
+            PageOptions {
+                district: options.district.as_deref(),
+                without_names: options.without_names,
+            },
         )?;
         NewFile::replacing(path, declared::BEGINNING)?.save(&page)
     } else {

@@ -7,7 +7,10 @@ use ops_api::operations::results::{
     ResultDifference, RulesPreview, RulesRow, StatusChange, Summary,
 };
 use protocol::wording::and_more;
-use results::{listed::some_of, rules::Treatment};
+use results::{
+    listed::{all_of, some_of},
+    rules::Treatment,
+};
 
 use crate::{
     output::{printable, table},
@@ -53,12 +56,29 @@ pub(crate) fn order_preview(preview: &OrderPreview) -> String {
         0 => String::new(),
         count => format!(", and changes nothing for {count} of them"),
     };
-    format!(
-        "the {} names {}{unchanged}\n{}",
-        preview.kind,
-        preview.named,
-        difference(&preview.difference)
-    )
+    let lifted = preview.lifted.iter().map(|one| {
+        printable(&format!(
+            "LIFTS THE DISQUALIFICATION of {} {}: {}",
+            one.candidate, one.name, one.reason
+        ))
+    });
+    let mut lines: Vec<_> = lifted.collect();
+    lines.push(format!("the {} names {}{unchanged}", preview.kind, preview.named));
+    lines.extend(preview.cases.iter().map(|one| {
+        let effect = match (one.is_decided, one.was_open) {
+            (true, _) => "is decided for as long as this order stands",
+            (false, true) => "stays open",
+            (false, false) => "is open again; `parikshactl case decide` ends it",
+        };
+        format!(
+            "case {} ({}) of {} {effect}",
+            one.id,
+            one.kind,
+            all_of(one.candidates.iter())
+        )
+    }));
+    lines.push(difference(&preview.difference));
+    lines.join("\n")
 }
 
 pub(super) fn orders(rows: &[OrderRow]) -> String {

@@ -11,6 +11,7 @@ use protocol::ids::{ItemNo, SittingId};
 
 use super::{venues::VenueOptions, view};
 use crate::{
+    approver::Approver,
     client::Client,
     failure::Failure,
     output::Output,
@@ -168,18 +169,11 @@ impl Confirmation {
         output: &Output,
     ) -> Result<(), Failure> {
         let client = self.officer.on(client)?;
-        let preview = output.spin("counting", client.call(preview)).await?;
-        if self.dry_run {
-            return output.show(&preview, view::preview);
-        }
-        output.note(&view::preview(&preview));
-        for warning in preview.warnings.iter().filter(|_| output.is_json()) {
-            output.warn(&warning.text);
-        }
-        if !self.yes && !preview.changes_nothing() && !output.agreed("Ask for this?") {
-            return Err(Failure::Other("nothing was changed".into()));
-        }
-        let decided = client.call(request).await?;
+        let approver = Approver::new(&client, output).dry_run(self.dry_run).yes(self.yes);
+        let Some(preview) = approver.review(preview, "Ask for this?").await? else {
+            return Ok(());
+        };
+        let decided = approver.approve(request).await?;
         output.show(&decided, summary)?;
         if decided.done {
             next_steps(&preview, &client, output).await;

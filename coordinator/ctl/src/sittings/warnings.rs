@@ -14,12 +14,8 @@ pub(crate) async fn of_shared_seats(client: &Client, output: &Output) {
 }
 
 pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
-    let replan = |flag: &str| {
-        format!(
-            "if that is a slip: parikshactl sitting replan {} --{flag} TIME",
-            row.id
-        )
-    };
+    let id = row.id;
+    let replan = |flag: &str| format!("if that is a slip: parikshactl sitting replan {id} --{flag} TIME");
     match warning {
         PlanWarning::ShortWindow => format!(
             "the exam lasts {}, but the sitting closes {} after it opens: nobody gets the full time",
@@ -35,6 +31,7 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
             "no node has joined in {}, so nobody can sit there yet; invite one with parikshactl node invite",
             districts.join(", ")
         ),
+        PlanWarning::RepeatedQuestions(repeated) => format!("{repeated}; consider another paper"),
         PlanWarning::PaperKnown => format!(
             "paper {} was used before: its questions may be known, and accounts see no results of it until this sitting is over",
             row.paper

@@ -4,9 +4,10 @@ use ops_api::operations::deliveries::{NewWriteOff, PreviewWriteOff, WriteOff};
 use protocol::ids::SittingId;
 
 use crate::{
+    approver::Approver,
     client::Client,
     failure::Failure,
-    output::{Output, printable},
+    output::Output,
     release::{OfficerToken, summary},
 };
 
@@ -38,15 +39,17 @@ pub(super) async fn run(options: WriteOffOptions, client: &Client, output: &Outp
         district: options.district,
         reason: options.reason.unwrap_or_default(),
     };
-    let site = client
-        .call(PreviewWriteOff {
-            sitting,
-            body: body.clone(),
-        })
-        .await?;
-    if options.dry_run {
-        return output.show(&site, |site| printable(&site.to_string()));
+    let approver = Approver::new(&client, output).dry_run(options.dry_run);
+    let preview = PreviewWriteOff {
+        sitting,
+        body: body.clone(),
+    };
+    if approver
+        .review(preview, "Write these answers off?")
+        .await?
+        .is_none()
+    {
+        return Ok(());
     }
-    output.note(&printable(&site.to_string()));
-    output.show(&client.call(WriteOff { sitting, body }).await?, summary)
+    output.show(&approver.approve(WriteOff { sitting, body }).await?, summary)
 }

@@ -104,6 +104,8 @@ mod tests {
             districts: BTreeMap::new(),
             key: "key".into(),
             undelivered: Vec::new(),
+            outside_scope: Vec::new(),
+            differences: None,
         };
         Proof {
             manifest,

@@ -100,6 +100,12 @@ pub struct Manifest {
     /// The sites that had not delivered one of those sittings when the edition was approved. Format 1 does not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub undelivered: Vec<UndeliveredSite>,
+    /// The candidates whose sheets an exception writes [outside its scope](Scope::is_outside). Format 1 does not say.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub outside_scope: Vec<CandidateId>,
+    /// What changed in the exam before this closing, or in the records that this exception admits. `None` if nothing did, and in format 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub differences: Option<crate::difference::Summary>,
 }
 
 /// A site whose answers in a sitting may be missing from the sheets.
@@ -171,12 +177,25 @@ impl Scope {
         }
     }
 
+    /// Whether a district's logs write the sheet of somebody who is not registered in that district. That can be honest: somebody who was
+    /// moved has records in two districts. `registered` is the district on the replaced sheet, or `None` if there was no sheet.
+    pub fn is_outside(&self, registered: Option<DistrictId>) -> bool {
+        matches!(self, Self::Logs(district) if registered != Some(*district))
+    }
+
     /// Whom it names. `None` for a district's logs.
     pub fn candidates(&self) -> Option<&BTreeSet<CandidateId>> {
         match self {
             Self::Logs(_) => None,
             Self::Attempts(all) | Self::LateAnswers(all) | Self::Details(all) => Some(all),
         }
+    }
+}
+
+impl UndeliveredSite {
+    /// Whether both are about one site in one sitting, for whatever reasons.
+    pub fn is_same_site(&self, other: &Self) -> bool {
+        (self.sitting, self.district, &self.venue) == (other.sitting, other.district, &other.venue)
     }
 }
 
@@ -239,15 +258,23 @@ impl Basis {
 
     /// Whether a record of the sitting counts.
     pub fn admits(&self, log: &LogId, sequence: Sequence, record: &Record) -> bool {
+        self.admits_at((log, sequence), record.attempt.candidate, record.when.at)
+    }
+
+    /// Whether a candidate's record with this position and time counts.
+    pub fn admits_at(
+        &self,
+        (log, sequence): (&LogId, Sequence),
+        candidate: CandidateId,
+        at: Instant,
+    ) -> bool {
         sequence <= self.closing.heads.of(log)
             || self.scopes().any(|(scope, heads)| {
                 sequence <= heads.of(log)
                     && match scope {
                         // Later ones may be from somebody who has read the key.
-                        Scope::Logs(_) => record.when.at <= self.closing.at,
-                        Scope::Attempts(named) | Scope::LateAnswers(named) => {
-                            named.contains(&record.attempt.candidate)
-                        }
+                        Scope::Logs(_) => at <= self.closing.at,
+                        Scope::Attempts(named) | Scope::LateAnswers(named) => named.contains(&candidate),
                         Scope::Details(_) => false,
                     }
             })

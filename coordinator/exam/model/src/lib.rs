@@ -7,6 +7,7 @@
 pub mod allot;
 pub mod chain;
 mod corrections;
+pub mod difference;
 pub mod edition;
 mod hold;
 mod meaning;
@@ -21,7 +22,7 @@ pub mod tree;
 mod venue;
 
 pub use corrections::Corrections;
-pub use hold::Hold;
+pub use hold::{Hold, StandingOrders};
 pub use meaning::{Meaning, Topic, fold};
 pub use registration::{DISABILITY_PERMILLE, Details, Patch, Registration};
 pub use shift::{Shift, Stay};

@@ -160,6 +160,8 @@ mod tests {
             districts: BTreeMap::new(),
             key: key.public(),
             undelivered: Vec::new(),
+            outside_scope: Vec::new(),
+            differences: None,
         };
         sign(&manifest, lines(sheets), &key).unwrap()
     }

@@ -221,25 +221,17 @@ impl Inputs {
 
 impl Decisions {
     /// For each candidate whom any order names, the one that stands.
-    pub fn standing_orders(&self) -> BTreeMap<CandidateId, &Order> {
-        let mut standing = BTreeMap::<_, &Order>::new();
+    pub fn standing_orders(&self) -> exams::StandingOrders<&Order> {
+        let mut standing = exams::StandingOrders::default();
         for order in &self.orders {
-            for id in &order.candidates {
-                let held = standing.entry(*id).or_insert(order);
-                if (held.kind, order.kind) != (Hold::Disqualify, Hold::Withhold) {
-                    *held = order;
-                }
-            }
+            standing.add(order.kind, &order.candidates, order);
         }
         standing
     }
 
     /// Whether the same site is undelivered in the same sitting, for whatever reason.
     pub(crate) fn lists_site_of(&self, other: &UndeliveredSite) -> bool {
-        let mut all = self.undelivered.iter();
-        all.any(|one| {
-            (one.sitting, one.district, &one.venue) == (other.sitting, other.district, &other.venue)
-        })
+        self.undelivered.iter().any(|one| one.is_same_site(other))
     }
 
     /// Of the attempts that were not cancelled, the last: a resit comes after all papers of the sitting that it repeats.

@@ -1,36 +1,49 @@
 //! What people changed after the closing, in words. Arithmetic cannot judge these, so the second officer and the auditor both read them.
+//! These lists group what is alike, and never leave a candidate out.
+
+pub mod manifests;
+pub mod sheets;
 
 use std::{collections::BTreeMap, fmt::Display};
 
-use exams::edition::{Edition, Scope, Undelivered, UndeliveredSite};
+use exams::{
+    Hold, StandingOrders,
+    edition::{Edition, Manifest, Scope, Undelivered, UndeliveredSite},
+};
 use papers::plural;
-use protocol::{ids::DistrictId, india, time::Instant, wording::first_few};
+use protocol::{
+    ids::{CandidateId, DistrictId},
+    india,
+    time::Instant,
+    wording::first_few,
+};
 
-use crate::{Decisions, Inputs, keys};
+use crate::{Decisions, Inputs, keys, publication::Publication};
 
-/// Numbers that one sentence names.
+/// The most numbers that a refusal or a warning names.
 const NAMED_MAX: usize = 20;
-
-/// Changed marks that get a line each.
-const MARKS_MAX: usize = 1_000;
 
 /// As the manifest of an edition has them.
 pub type DistrictNames = BTreeMap<DistrictId, String>;
 
-/// One line for each change that `previous` does not have. `editions` are those that it lacks.
-pub fn changes<'a>(
-    inputs: &Inputs,
-    previous: Option<&Inputs>,
-    editions: impl IntoIterator<Item = &'a Edition>,
-    districts: &DistrictNames,
-) -> Vec<String> {
+/// One line for each change that `previous` does not have. `editions` are all of the exam's, the oldest first.
+pub fn changes(inputs: &Inputs, editions: &[&Manifest], previous: Option<&Publication>) -> Vec<String> {
     let none = Inputs::default();
-    let previous = previous.unwrap_or(&none);
-    let mut lines: Vec<_> = editions
-        .into_iter()
-        .filter(|one| one.number > 1)
-        .map(edition)
-        .collect();
+    let (previous, published) = previous.map_or((&none, 0), |one| (&one.inputs, one.manifest.editions.len()));
+    let districts = &editions.iter().flat_map(|one| one.districts.clone()).collect();
+    let mut lines = Vec::new();
+    for pair in editions.windows(2).skip(published.saturating_sub(1)) {
+        let (number, outside) = (pair[1].edition.number, &pair[1].outside_scope);
+        lines.push(edition(&pair[1].edition));
+        lines.extend((!outside.is_empty()).then(|| {
+            format!(
+                "edition {number} reaches outside that district, to {}",
+                all_of(outside.iter())
+            )
+        }));
+        let differences = manifests::differences(pair[0], pair[1]);
+        lines.extend(differences.iter().map(|what| format!("edition {number}: {what}")));
+    }
     lines.extend(corrections(inputs, previous));
     for one in inputs.rules.iter().skip(previous.rules.len()) {
         lines.push(format!("rules, by {}, {}: {}", one.by, day(one.at), one.rules));
@@ -47,7 +60,7 @@ pub fn changes<'a>(
             lines.push(format!(
                 "sitting {id} is a resit on paper {} for {}",
                 facts.paper,
-                some_of(facts.resit.iter())
+                all_of(facts.resit.iter())
             ));
         }
         let is_new = |district| before.is_none_or(|before| !before.cancelled.contains_key(district));
@@ -58,33 +71,51 @@ pub fn changes<'a>(
         }
         lines.extend(of_venues(*id, facts, before));
     }
-    for one in inputs
-        .decisions
-        .orders
-        .iter()
-        .skip(previous.decisions.orders.len())
-    {
-        let whom = some_of(one.candidates.iter());
-        lines.push(format!(
-            "{} of {whom}, by {}, {}: {}",
-            one.kind,
-            one.by,
-            day(one.at),
-            one.reason
-        ));
-    }
+    lines.extend(orders(&inputs.decisions, previous.decisions.orders.len()));
     lines.extend(marks(inputs, previous));
     lines.extend(deliveries(&inputs.decisions, &previous.decisions, districts));
     lines
 }
 
-fn deliveries(now: &Decisions, before: &Decisions, districts: &DistrictNames) -> Vec<String> {
-    let new = now
-        .undelivered
-        .iter()
-        .filter(|one| !before.undelivered.contains(one));
+/// The orders after the first `published`. A line before a reinstatement says whose disqualification it lifts.
+fn orders(decisions: &Decisions, published: usize) -> Vec<String> {
+    let (mut lines, mut standing) = (Vec::new(), StandingOrders::default());
+    for (place, one) in decisions.orders.iter().enumerate() {
+        if place >= published {
+            let approval = format!("by {}, {}: {}", one.by, day(one.at), one.reason);
+            let lifted: Vec<_> = one
+                .candidates
+                .iter()
+                .filter(|id| one.kind == Hold::Reinstate && standing.kind(**id) == Some(Hold::Disqualify))
+                .collect();
+            if !lifted.is_empty() {
+                lines.push(format!(
+                    "a reinstatement lifts the disqualification of {}, {approval}",
+                    all_of(lifted.iter())
+                ));
+            }
+            lines.push(format!(
+                "{} of {}, {approval}",
+                one.kind,
+                all_of(one.candidates.iter())
+            ));
+        }
+        standing.add(one.kind, &one.candidates, ());
+    }
+    lines
+}
+
+/// One line for each site that is newly undelivered, is so for another reason, or has delivered since.
+pub fn site_changes(
+    now: &[UndeliveredSite],
+    before: &[UndeliveredSite],
+    districts: &DistrictNames,
+) -> Vec<String> {
+    let new = now.iter().filter(|one| !before.contains(one));
     let mut lines: Vec<_> = new.map(|one| undelivered(one, districts)).collect();
-    let received = before.undelivered.iter().filter(|one| !now.lists_site_of(one));
+    let received = before
+        .iter()
+        .filter(|one| !now.iter().any(|other| other.is_same_site(one)));
     lines.extend(received.map(|one| {
         format!(
             "sitting {}: {} has delivered its answers",
@@ -92,10 +123,15 @@ fn deliveries(now: &Decisions, before: &Decisions, districts: &DistrictNames) ->
             site(one, districts)
         )
     }));
+    lines
+}
+
+fn deliveries(now: &Decisions, before: &Decisions, districts: &DistrictNames) -> Vec<String> {
+    let mut lines = site_changes(&now.undelivered, &before.undelivered, districts);
     if !now.not_received.is_empty() && now.not_received != before.not_received {
         lines.push(format!(
             "the sheets have no answers of {}, who may have sat there",
-            some_of(now.not_received.iter())
+            all_of(now.not_received.iter())
         ));
     }
     lines.extend(incomplete(now).filter(|_| now.incomplete != before.incomplete));
@@ -104,7 +140,7 @@ fn deliveries(now: &Decisions, before: &Decisions, districts: &DistrictNames) ->
 
 /// Names those whose marks may be too low, because the last of their answers may not have arrived.
 pub fn incomplete(decisions: &Decisions) -> Option<String> {
-    let whom = some_of(decisions.incomplete.iter());
+    let whom = all_of(decisions.incomplete.iter());
     (!decisions.incomplete.is_empty())
         .then(|| format!("the sheets may lack the last answers of {whom}, who began there"))
 }
@@ -169,9 +205,9 @@ fn edition(one: &Edition) -> String {
         Some(exception) => {
             let admitted = match &exception.scope {
                 Scope::Logs(district) => format!("the late logs of district {district}"),
-                Scope::Attempts(all) => format!("the attempts of {}", some_of(all.iter())),
-                Scope::LateAnswers(all) => format!("the late answers of {}", some_of(all.iter())),
-                Scope::Details(all) => format!("other personal details of {}", some_of(all.iter())),
+                Scope::Attempts(all) => format!("the attempts of {}", all_of(all.iter())),
+                Scope::LateAnswers(all) => format!("the late answers of {}", all_of(all.iter())),
+                Scope::Details(all) => format!("other personal details of {}", all_of(all.iter())),
             };
             format!("an exception for {admitted}: {}", exception.reason)
         }
@@ -185,19 +221,16 @@ fn edition(one: &Edition) -> String {
 }
 
 fn marks(inputs: &Inputs, previous: &Inputs) -> Vec<String> {
-    let changed = || inputs.marks.iter().filter_map(|one| Some((one, one.was?)));
-    let line = |(one, was): (&crate::Mark, _)| {
-        format!(
-            "candidate {}, question {} in sitting {}: had {was}, and has {}",
-            one.candidate, one.item, one.sitting, one.ruling
-        )
-    };
-    let mut lines: Vec<_> = changed().take(MARKS_MAX).map(line).collect();
-    if let more @ 1.. = changed().count().saturating_sub(MARKS_MAX) {
-        lines.push(format!(
-            "{more} more marks have changed; marks.jsonl has each with `was`"
-        ));
-    }
+    let changed = inputs.marks.iter().filter_map(|one| {
+        let what = format!(
+            "question {} in sitting {}: had {}, and has {}",
+            one.item, one.sitting, one.was?, one.ruling
+        );
+        Some((one.candidate, what))
+    });
+    let mut lines: Vec<_> = grouped(changed)
+        .map(|(whom, what)| format!("{whom}, {what}"))
+        .collect();
     let is_new = |one: &&crate::Mark| {
         let published = previous
             .marks
@@ -213,10 +246,32 @@ fn marks(inputs: &Inputs, previous: &Inputs) -> Vec<String> {
     lines
 }
 
-/// `candidate 7`, or `300 candidates (7, 8, … and 280 more)`.
+/// Each distinct change after the candidates who have it. The smallest groups come first, because a single change is the unusual one.
+pub fn grouped(
+    changes: impl IntoIterator<Item = (CandidateId, String)>,
+) -> impl Iterator<Item = (String, String)> {
+    let mut groups = BTreeMap::<String, Vec<CandidateId>>::new();
+    for (id, what) in changes {
+        groups.entry(what).or_default().push(id);
+    }
+    let mut groups = Vec::from_iter(groups);
+    groups.sort_by_key(|(_, whom)| whom.len());
+    groups.into_iter().map(|(what, whom)| (all_of(whom.iter()), what))
+}
+
+/// `candidate 7`, or `3 candidates (7, 8, 9)` with every number.
+pub fn all_of(all: impl ExactSizeIterator<Item: Display>) -> String {
+    candidates(all, usize::MAX)
+}
+
+/// `candidate 7`, or `300 candidates (7, 8, … and 280 more)`, for a refusal or a warning.
 pub fn some_of(all: impl ExactSizeIterator<Item: Display>) -> String {
+    candidates(all, NAMED_MAX)
+}
+
+fn candidates(all: impl ExactSizeIterator<Item: Display>, named_max: usize) -> String {
     let count = all.len();
-    let named = first_few(all, NAMED_MAX);
+    let named = first_few(all, named_max);
     match count {
         1 => format!("candidate {named}"),
         _ => format!("{count} candidates ({named})"),

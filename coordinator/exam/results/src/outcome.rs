@@ -24,6 +24,9 @@ const THREADS_MAX: usize = 4;
 /// Fewer are scored in less time than a thread takes to prepare its keys.
 const SHEETS_PER_THREAD_MIN: usize = 1_000;
 
+/// How many have each status. A status that nobody has is left out.
+pub type Counts = BTreeMap<Status, u32>;
+
 /// What has become of one registration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
@@ -146,7 +149,7 @@ fn score(entries: &[Entry], inputs: &Inputs, rules: &Rules) -> Result<Vec<Row>, 
     let mut rows = Vec::with_capacity(entries.len());
     for entry in entries {
         let attempt = inputs.decisions.counting(entry);
-        let status = match (orders.get(&entry.candidate).map(|order| order.kind), attempt) {
+        let status = match (orders.kind(entry.candidate), attempt) {
             (Some(Hold::Disqualify), _) => Status::Disqualified,
             (_, Some(_)) if entry.removed && !reinstated.contains(&entry.candidate) => Status::Disqualified,
             (Some(Hold::Withhold), _) => Status::Withheld,

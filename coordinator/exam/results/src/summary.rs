@@ -8,15 +8,13 @@ use protocol::ids::DistrictId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub use crate::outcome::Counts;
 use crate::{
     Entry, PaperGroup, Points, Results, Rules, Status, Table,
     equating::CANDIDATES_MIN,
     listed::some_of,
     rules::{Percent, TieBreak},
 };
-
-/// How many have each status. A status that nobody has is left out.
-pub type Counts = BTreeMap<Status, u32>;
 
 /// One exam's result, without any candidate's own.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]

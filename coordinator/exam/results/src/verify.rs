@@ -3,6 +3,7 @@
 //! What binds the board is the closing that the observer took away, and its own earlier publications. Everything after those must be listed,
 //! and every result must follow.
 
+mod differences;
 mod edition;
 mod history;
 mod leaves;
@@ -59,27 +60,13 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
     let previous = evidence.previous.as_ref().map(SignedFiles::open).transpose();
     let previous = previous.map_err(|why| Error(format!("the previous publication: {why}")))?;
     let editions = sheets::editions(&mut report, manifest, &set.editions)?;
-    let districts = editions
-        .iter()
-        .flat_map(|one| one.proof.manifest.districts.clone())
-        .collect();
-    report.listed = listed::changes(
-        inputs,
-        None,
-        editions.iter().map(|one| &one.proof.manifest.edition),
-        &districts,
-    );
+    let manifests: Vec<_> = editions.iter().map(|one| &one.proof.manifest).collect();
+    report.listed.extend(listed::changes(inputs, &manifests, None));
     if let Some((previous, _)) = previous
         .as_ref()
         .filter(|(one, _)| one.manifest.heading.number < manifest.heading.number)
     {
-        let later = editions.iter().skip(previous.manifest.editions.len());
-        let new = listed::changes(
-            inputs,
-            Some(&previous.inputs),
-            later.map(|one| &one.proof.manifest.edition),
-            &districts,
-        );
+        let new = listed::changes(inputs, &manifests, Some(previous));
         let new: std::collections::BTreeSet<_> = new.into_iter().collect();
         for line in report.listed.iter_mut().filter(|line| new.contains(*line)) {
             line.insert_str(0, "new: ");
@@ -90,6 +77,8 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
         (&editions, &kept),
         &inputs.decisions,
     )?)?;
+    differences::check(&mut report, &editions);
+    history::list_readmitted(&mut report, inputs, &table);
     history::check_keys(&mut report, &publication, &editions);
     history::check_sittings(&mut report, inputs, &editions);
     history::check_deliveries(&mut report, &publication, &editions);

@@ -330,6 +330,8 @@ impl Centre {
         let manifest = edition::Manifest {
             format: edition::FORMAT,
             undelivered: Vec::new(),
+            outside_scope: Vec::new(),
+            differences: None,
             exam: self.exam.into(),
             title: "शिक्षक पात्रता परीक्षा".into(),
             board: self.board.name.clone(),

@@ -5,7 +5,8 @@ use ops_api::{
     download::NDJSON,
     operations::audit::{ExportAudit, ListAudit},
 };
-use protocol::audit::AuditEntry;
+use protocol::{audit::AuditEntry, ids::CandidateId};
+use state::State;
 
 use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking};
 
@@ -50,6 +51,25 @@ impl Handler for ExportAudit {
         });
         Ok(Download::new(NDJSON, chunks))
     }
+}
+
+/// The entries that name a candidate, without the changes to anybody else. An entry is stored as text, so this searches its words.
+pub(crate) async fn about_candidate(
+    service: &Service,
+    id: CandidateId,
+) -> Result<Vec<AuditEntry>, ServiceError> {
+    if !service.centre.read(State::has_accounts) {
+        return Ok(Vec::new());
+    }
+    let (all, words) = (
+        pages(service.clone(), length(service).await?),
+        format!("candidate {id}"),
+    );
+    let own = all.flatten().filter_map(move |mut entry| {
+        entry.changes.retain(|change| mentions(&change.field, &words));
+        (!entry.changes.is_empty() || mentions(&entry.subject, &words)).then_some(entry)
+    });
+    blocking::run(move || own.collect()).await
 }
 
 /// A coordinator that lags would seem to have lost entries.

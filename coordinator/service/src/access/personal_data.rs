@@ -1,75 +1,14 @@
 //! What the audit log says of candidates' personal data: who read it, and nothing of the data itself. A hash chain cannot forget a name.
 
 use daemon::Clock;
-use ops_api::{Operation, Parameters, Spec, operations as op};
+use ops_api::{Parameters, PersonalData, Spec};
 use state::{State, access::AccessCommand};
 
 use super::records::Recorded;
 use crate::{Caller, ErrorKind, Service, ServiceError};
 
-/// The operations that export or look up personal data, and what the log calls it.
-const READINGS: &[(Spec, &str)] = &[
-    (op::candidates::FindCandidates::SPEC, "search for candidates"),
-    (op::candidates::GetCandidate::SPEC, "one candidate"),
-    (op::cards::ReadCards::SPEC, "admit cards"),
-    (op::cases::GetCase::SPEC, "one case"),
-    (op::cases::ListCases::SPEC, "list of cases"),
-    (op::closings::ExportClosing::SPEC, "file of a closing"),
-    (op::closings::ListArrivals::SPEC, "arrivals after a closing"),
-    (op::closings::PreviewException::SPEC, "preview of an exception"),
-    (op::districts::GetBundle::SPEC, "bundle"),
-    (op::districts::ListCandidates::SPEC, "list of candidates"),
-    (op::results::ExplainResult::SPEC, "one result"),
-    (op::results::ExportExamResults::SPEC, "results of an exam"),
-    (op::results::ListExamResults::SPEC, "ranking of an exam"),
-    (op::results::PreviewOrder::SPEC, "preview of an order"),
-    (op::results::PreviewRules::SPEC, "preview of rules"),
-    (op::exams::ExportExam::SPEC, "list of an exam"),
-    (op::halls::ExportAttendance::SPEC, "file of attendance"),
-    (op::halls::GetAttendance::SPEC, "attendance"),
-    (op::logs::CheckReceipt::SPEC, "receipt"),
-    (op::logs::ExportFrames::SPEC, "frames"),
-    (op::objections::ExportEvidence::SPEC, "evidence of an objection"),
-    (op::objections::ListObjections::SPEC, "objections"),
-    (op::objections::OpenEvidence::SPEC, "evidence of an objection"),
-    (op::overview::ListTroubled::SPEC, "disturbed candidates"),
-    (op::papers::PreviewKey::SPEC, "marks that a key would change"),
-    (op::portal::ExportPortalFile::SPEC, "file for a portal"),
-    (
-        op::publications::ExportCandidateFile::SPEC,
-        "one candidate's file",
-    ),
-    (op::publications::ExportPublication::SPEC, "file of a publication"),
-    (
-        op::publications::PreviewPublication::SPEC,
-        "preview of a publication",
-    ),
-    (op::scores::CompareScores::SPEC, "changed marks"),
-    (op::scores::ExportMeritList::SPEC, "merit list"),
-    (op::scores::ExportResults::SPEC, "results"),
-    (op::scores::ExportTable::SPEC, "table of results"),
-    (op::scores::ListReviews::SPEC, "answers under review"),
-    (op::screening::OpenCasesForLeads::SPEC, "leads of a screening"),
-    (op::screening::ScreenExam::SPEC, "leads of a screening"),
-    (op::sittings::ExportAttempts::SPEC, "attempts"),
-];
-
-/// Further operations whose errors may quote a candidate's name or the like.
-const QUOTING: &[Spec] = &[
-    op::closings::AdmitException::SPEC,
-    op::districts::CheckRoster::SPEC,
-    op::districts::ImportRoster::SPEC,
-    op::districts::PreviewRoster::SPEC,
-    op::results::GiveOrder::SPEC,
-    op::registrations::CheckRegistrations::SPEC,
-    op::registrations::CorrectRegistration::SPEC,
-    op::registrations::ImportRegistrations::SPEC,
-    op::scores::CorrectResultNames::SPEC,
-    op::sittings::ReopenAttempt::SPEC,
-];
-
 /// The parameters that say whose data was read. No other reaches the log.
-const SUBJECTS: [&str; 12] = [
+const SUBJECTS: [&str; 13] = [
     "candidate",
     "district",
     "exam",
@@ -78,6 +17,7 @@ const SUBJECTS: [&str; 12] = [
     "list",
     "log",
     "number",
+    "request",
     "sitting",
     "sittings",
     "table",
@@ -93,7 +33,9 @@ impl Service {
     /// Enters a successful operation in the audit log if it gave out personal data. The pages of one list, and a page of the console
     /// that asks again, get one entry.
     pub(crate) async fn audit_reading(&self, caller: &Caller, spec: Spec, parameters: &Parameters) {
-        let Some(what) = reading(spec) else { return };
+        let PersonalData::Shows(what) = spec.personal_data else {
+            return;
+        };
         let (by, what) = (caller.audit_name(), describe(what, parameters));
         let words = parameters.0.iter().find(|(name, _)| name == SEARCH_WORDS);
         let key = blake3::hash(format!("{by:?} {what:?} {words:?}").as_bytes());
@@ -119,7 +61,7 @@ impl Service {
 
 /// Why an operation was refused, in words that the audit log may keep.
 pub(super) fn reason(spec: Spec, error: &ServiceError) -> String {
-    let may_quote = reading(spec).is_some() || QUOTING.iter().any(|one| one.name == spec.name);
+    let may_quote = spec.personal_data != PersonalData::None;
     let why = match error.kind {
         ErrorKind::Conflict if may_quote => "it contradicts what is stored",
         ErrorKind::Invalid if may_quote => "a value is not allowed",
@@ -134,11 +76,6 @@ pub(super) fn reason(spec: Spec, error: &ServiceError) -> String {
     numbers.fold(why.to_owned(), |text, number| {
         format!("{text}; candidate {number}")
     })
-}
-
-fn reading(spec: Spec) -> Option<&'static str> {
-    let found = READINGS.iter().find(|(one, _)| one.name == spec.name);
-    found.map(|(_, what)| *what)
 }
 
 fn describe(what: &str, parameters: &Parameters) -> String {
@@ -157,6 +94,8 @@ fn describe(what: &str, parameters: &Parameters) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ops_api::{Operation, operations as op};
+
     use super::*;
 
     #[test]

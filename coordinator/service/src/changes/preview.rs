@@ -14,7 +14,7 @@ use state::{Act, Change, ChangePlan, NewResit, SittingChange, State, Terms};
 use super::nodes;
 use crate::{
     Service, ServiceError, blocking,
-    papers::{answer_key, verdicts},
+    papers::{answer_key, repeats, verdicts},
     sittings::sitting_detail,
     venue_names::some_of,
 };
@@ -60,6 +60,7 @@ pub(crate) async fn of_change(
         service
             .centre
             .read(|state| warn_of_new_paper(&mut preview, state, paper));
+        warn_of_repeats(&mut preview, service, &original, paper).await?;
     }
     warn_of_candidates(&mut preview, &asked.change, places.begun, places.finished);
     warn_of_numbering(&mut preview, service, &asked.change)?;
@@ -154,6 +155,7 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Prev
             );
         }
     });
+    warn_of_repeats(&mut preview, service, &sitting, resit.paper).await?;
     if sitting.closes.since_ms(sitting.opens) < sitting.duration_ms.into() {
         warn(
             &mut preview,
@@ -165,6 +167,24 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Prev
         .warnings
         .extend(nodes::warnings(service, &sites, "a bundle").await);
     Ok(preview)
+}
+
+async fn warn_of_repeats(
+    preview: &mut Preview,
+    service: &Service,
+    sitting: &Sitting,
+    paper: PaperRef,
+) -> Result<(), ServiceError> {
+    if sitting.exam_name().is_some()
+        && let Some(repeated) = repeats::of_paper(service, paper).await?
+    {
+        warn(
+            preview,
+            Kind::PaperKnown,
+            format!("{repeated}; consider another paper"),
+        );
+    }
+    Ok(())
 }
 
 fn warn_of_new_paper(preview: &mut Preview, state: &State, paper: PaperRef) {

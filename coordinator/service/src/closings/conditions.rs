@@ -2,49 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use ops_api::operations::closings::Confirmation;
 use papers::plural;
 use protocol::{exam::ExamId, ids::SittingId};
-use state::{Act, State, SubjectCommand, closings::ClosingCommand, results::ResultCommand};
+use state::State;
 
-use crate::{Caller, Service, ServiceError, blocking, heard, papers::verdicts};
-
-/// Whether an officer approves it with a fresh code from their app.
-pub(crate) fn needs_code(act: &Act) -> bool {
-    matches!(
-        act,
-        Act::Subject(
-            SubjectCommand::Closing(ClosingCommand::Close(..))
-                | SubjectCommand::Results(ResultCommand::Publish(..))
-        )
-    )
-}
-
-/// What the state cannot check of an approval: that nobody can still answer in an exam that closes, that none was closed before a restore, and the officer's code.
-pub(crate) async fn confirm(
-    service: &Service,
-    caller: &Caller,
-    act: &Act,
-    given: Confirmation,
-) -> Result<(), ServiceError> {
-    if let Act::Subject(SubjectCommand::Closing(ClosingCommand::Close(exam, sittings))) = act {
-        require_over(service, *exam, sittings.clone()).await?;
-        crate::deliveries::await_confirmations(service, |id, _| sittings.contains(&id)).await;
-    }
-    if let Act::Subject(SubjectCommand::Closing(ClosingCommand::Close(..) | ClosingCommand::Except(..))) = act
-    {
-        require_nodes_after_restore(service).await?;
-    }
-    if needs_code(act) {
-        service
-            .require_fresh_code(caller, given.code.as_ref().map(|code| code.0.as_str()))
-            .await?;
-    }
-    Ok(())
-}
+use crate::{Service, ServiceError, blocking, heard, papers::verdicts};
 
 /// Only the nodes can tell a restored centre that it has signed an edition before. A centre that hears none is let through after a day.
-async fn require_nodes_after_restore(service: &Service) -> Result<(), ServiceError> {
+pub(crate) async fn require_nodes_after_restore(service: &Service) -> Result<(), ServiceError> {
     const WAIT_MS: i64 = 24 * 3_600_000;
     let now = service.now();
     if service

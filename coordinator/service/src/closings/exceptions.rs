@@ -18,13 +18,14 @@ use protocol::{
     ids::{CandidateId, LogId},
     record::Event,
 };
+use results::listed::sheets::is_routine;
 use state::{
     State,
     closings::{ClosingCommand, NewException},
     irregularities::is_material,
 };
 
-use super::{act, conditions};
+use super::{act, further};
 use crate::{
     Caller, Handler, Service, ServiceError, approvals, districts,
     logs::reconciliation,
@@ -33,7 +34,18 @@ use crate::{
     sheets::{SheetError, Sheets},
 };
 
+/// The most sheets that a preview lists beside the unusual ones.
 const LISTED_MAX: usize = 1000;
+
+/// How much attention the change of a sheet needs. A preview lists the sheets in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Attention {
+    OutsideScope,
+    Unusual,
+    Expected,
+}
+
+type ChangedSheet = (Attention, CandidateId, Vec<String>);
 
 impl Handler for ListArrivals {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -142,7 +154,6 @@ impl Handler for AdmitException {
             )));
         }
         let act = act(ClosingCommand::Except(exam, new));
-        conditions::confirm(&service, &caller, &act, api::Confirmation::default()).await?;
         approvals::decide(&service, &caller, act).await
     }
 }
@@ -228,7 +239,9 @@ pub(crate) async fn preview(
         .caches
         .exceptions
         .get(key, service.feed_version(), compare(service, exam, new));
-    Ok(ExceptionPreview::clone(&*found.await?))
+    let mut preview = ExceptionPreview::clone(&*found.await?);
+    preview.signs_differently = further::manifest_changes(service, exam)?;
+    Ok(preview)
 }
 
 async fn compare(
@@ -236,34 +249,34 @@ async fn compare(
     exam: ExamId,
     new: NewException,
 ) -> Result<ExceptionPreview, ServiceError> {
-    let (what, number) = service.centre.read(|state| {
-        (
-            state.describe_scope(&new.exception.scope),
-            state.editions(exam).count() as u32 + 1,
-        )
-    });
-    let mut changes: Vec<(CandidateId, Vec<String>)> = if new.patches.is_empty() {
+    let scope = new.exception.scope.clone();
+    let what = service.centre.read(|state| state.describe_scope(&scope));
+    let mut differences = ops_api::differences::Differences::default();
+    let mut changes: Vec<ChangedSheet> = if new.patches.is_empty() {
         let edition = Edition {
-            number,
-            at: service.now(),
-            by: String::new(),
-            sittings: BTreeSet::new(),
             exception: Some(new.exception),
-            heads: new.heads,
-            audit_entries: 0,
-            audit_hash: Hash::ZERO,
+            ..further::edition(service, exam, new.heads)
         };
         let sheets = service.sheets();
-        let draft = sheets.draft(exam, edition).await?;
+        let draft = sheets.draft(exam, edition.clone()).await?;
+        let starts = draft.first_starts();
+        let arranged = sheets.blocking(move |sheets| {
+            let admitted = sheets.admitted_differences(exam, &edition);
+            Ok(crate::differences::arrange(
+                &sheets.centre,
+                exam,
+                admitted,
+                &starts,
+            ))
+        });
+        differences = arranged.await?;
         let compared = sheets.blocking(move |sheets| {
             let replaced = draft
                 .candidates
                 .iter()
                 .filter_map(|id| sheets.replaced(&draft, *id).transpose());
             replaced
-                .map(|one| {
-                    one.map(|(before, after, _)| (after.candidate, other_attempts(before.as_ref(), &after)))
-                })
+                .map(|one| one.map(|(before, after, _)| changed_sheet(&scope, before.as_ref(), &after)))
                 .collect()
         });
         compared.await?
@@ -271,13 +284,15 @@ async fn compare(
         service.centre.read(|state| {
             new.patches
                 .iter()
-                .map(|(id, patch)| (*id, other_details(state, exam, *id, patch)))
+                .map(|(id, patch)| (Attention::Expected, *id, other_details(state, exam, *id, patch)))
                 .collect()
         })
     };
-    changes.retain(|(_, changes)| !changes.is_empty());
+    changes.retain(|(.., changes)| !changes.is_empty());
+    changes.sort();
+    let unusual = changes.partition_point(|(attention, ..)| *attention < Attention::Expected);
     let changed = changes.len() as u64;
-    let row = |(candidate, changes)| SheetChange {
+    let row = |(_, candidate, changes)| SheetChange {
         candidate,
         name: service
             .centre
@@ -286,10 +301,31 @@ async fn compare(
         changes,
     };
     Ok(ExceptionPreview {
+        differences,
         what,
         changed,
-        sheets: changes.into_iter().take(LISTED_MAX).map(row).collect(),
+        sheets: changes.into_iter().take(unusual + LISTED_MAX).map(row).collect(),
+        unusual,
+        signs_differently: Vec::new(),
     })
+}
+
+fn changed_sheet(scope: &Scope, before: Option<&Sheet>, after: &Sheet) -> ChangedSheet {
+    let mut changes = other_attempts(before, after);
+    let attention = if scope.is_outside(before.map(|sheet| sheet.district)) {
+        changes.insert(
+            0,
+            before
+                .map_or("was never registered", |_| "is registered in another district")
+                .to_owned(),
+        );
+        Attention::OutsideScope
+    } else if scope.candidates().is_some() || before.is_some_and(|before| is_routine(scope, before, after)) {
+        Attention::Expected
+    } else {
+        Attention::Unusual
+    };
+    (attention, after.candidate, changes)
 }
 
 /// The sheet's medium, where the hall made it another than the registration's. A new sheet is made from the registration.
@@ -334,6 +370,8 @@ fn other_attempts(before: Option<&Sheet>, after: &Sheet) -> Vec<String> {
             .count();
         let end = if old.receipt == new.receipt {
             ""
+        } else if old.receipt.is_none() {
+            "; the hand-in has arrived"
         } else {
             "; the hand-in changes"
         };

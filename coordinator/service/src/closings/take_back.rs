@@ -2,7 +2,9 @@
 //! the board's signature shows that two approved, and no sheet counts until all of them fit the signed root.
 
 use exams::{Patch, tree::Proof};
-use ops_api::operations::closings::{EditionRow, FinishTakeBack, TakeBackEdition, TakeBackSheets};
+use ops_api::operations::closings::{
+    EditionRow, FinishTakeBack, TakeBackDifferences, TakeBackEdition, TakeBackSheets,
+};
 use protocol::{exam::ExamId, ids::CandidateId, limits::ROSTER_PAGE_MAX};
 use state::closings::{self, ClosingCommand, SheetPart, Stage, StoredSheet};
 
@@ -72,6 +74,22 @@ impl Handler for TakeBackSheets {
     }
 }
 
+impl Handler for TakeBackDifferences {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = taking_back(&service, &self.exam, self.number)?;
+        if self.offset > u64::from(u32::MAX) {
+            return Err(ServiceError::bad_request(
+                "offset: a list of differences has at most 4 GiB",
+            ));
+        }
+        let sheets = service.sheets();
+        sheets
+            .store_list((exam, self.number), self.offset, &self.body.0)
+            .await?;
+        current(&service, exam, self.number).await
+    }
+}
+
 impl Handler for FinishTakeBack {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = taking_back(&service, &self.exam, self.number)?;
@@ -135,6 +153,6 @@ fn read(service: &Service, exam: ExamId, body: &[u8]) -> Result<Read, ServiceErr
 async fn current(service: &Service, exam: ExamId, number: u32) -> Result<EditionRow, ServiceError> {
     service.centre.is_up_to_date(APPLIED_WITHIN).await;
     service
-        .wait_until_applied(|state| Some(shown(service, state, state.edition(exam, number)?)))
+        .wait_until_applied(|state| Some(shown(service, state, exam, state.edition(exam, number)?)))
         .await
 }

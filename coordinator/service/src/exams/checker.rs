@@ -110,9 +110,11 @@ impl<'a> Checker<'a> {
         let is_removed = row.is_some_and(|row| row.removed.is_some());
         let mut holders = Vec::new();
         if is_moved && !is_removed {
-            state
-                .check_time(timetable, key, &new)
-                .map_err(|why| ("", why.to_string().replace("candidate 0", "this candidate")))?;
+            let fits = match number {
+                Some(_) => state.check_time(timetable, key, &new),
+                None => state.check_time_naming(timetable, key, &new, "this candidate"),
+            };
+            fits.map_err(|why| ("", why.to_string()))?;
             holders = state.seat_holders(timetable, key, &new);
         }
         let replaces_code = held_code.zip(code_hash).is_some_and(|(old, new)| old != new);
@@ -148,6 +150,7 @@ impl<'a> Checker<'a> {
                     seat_in_words(&new.seat)
                 )
             }),
+            seat_label: new.is_seated().then(|| new.seat.label.clone()),
             seat_holders: holders
                 .into_iter()
                 .filter_map(|(exam, id)| Some((state.exam(exam)?.name.clone(), id)))

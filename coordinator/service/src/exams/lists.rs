@@ -111,6 +111,7 @@ impl Area {
 
 impl Handler for ExportExam {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let is_whole = self.district.is_none() && self.venue.is_none();
         let (exam, area) = (
             lookup::exam(&service, &self.exam)?,
             Area::new(&service, self.district, self.venue)?,
@@ -121,8 +122,17 @@ impl Handler for ExportExam {
             "seating" => (List::Seating, SEATING.to_vec()),
             "unseated" => (List::Unseated, REGISTRATIONS.to_vec()),
             "absentees" => (List::Absentees, REGISTRATIONS.to_vec()),
+            "changes" if is_whole => {
+                let rows = crate::differences::table(service.centre.clone(), exam.id());
+                return download(crate::differences::COLUMNS.to_vec(), rows, self.workbook).await;
+            }
+            "changes" => {
+                return Err(ServiceError::bad_request(
+                    "the list of changes covers the whole exam; leave the district and the venue out",
+                ));
+            }
             other => {
-                let lists = "registrations, details, seating, unseated or absentees";
+                let lists = "registrations, details, seating, unseated, absentees or changes";
                 return Err(ServiceError::bad_request(format!(
                     "there is no list `{other}`; ask for {lists}"
                 )));
@@ -148,18 +158,25 @@ impl Handler for ExportExam {
             });
             rows
         });
-        if !self.workbook {
-            let header = spreadsheet::rows([header]).map_err(ServiceError::fault)?;
-            return Ok(blocking::table(header, rows.map(Ok)));
-        }
-        let workbook =
-            blocking::run(move || export::sheet::table(&header, &["number", "sitting"], rows.flatten()))
-                .await?;
-        Ok(Download::new(
-            XLSX,
-            std::iter::once(Ok(workbook.map_err(ServiceError::fault)?)),
-        ))
+        download(header, rows, self.workbook).await
     }
+}
+
+async fn download(
+    header: Vec<&'static str>,
+    rows: impl Iterator<Item = Vec<Vec<String>>> + Send + 'static,
+    is_workbook: bool,
+) -> Result<Download, ServiceError> {
+    if !is_workbook {
+        let header = spreadsheet::rows([header]).map_err(ServiceError::fault)?;
+        return Ok(blocking::table(header, rows.map(Ok)));
+    }
+    let workbook =
+        blocking::run(move || export::sheet::table(&header, &["number", "sitting"], rows.flatten())).await?;
+    Ok(Download::new(
+        XLSX,
+        std::iter::once(Ok(workbook.map_err(ServiceError::fault)?)),
+    ))
 }
 
 /// The list's candidates in its order. Blocks.

@@ -38,7 +38,8 @@ impl Handler for ListSebFiles {
         );
         let only = self
             .district
-            .map(|name| districts::find(&service, &name))
+            .as_ref()
+            .map(|name| districts::find(&service, name))
             .transpose()?;
         if !service.centre.read(|state| state.needs_lock(exam.id())) {
             return Err(ServiceError::conflict(format!(
@@ -56,7 +57,7 @@ impl Handler for ListSebFiles {
         blocking::run(move || {
             let mut files: Vec<SebFile> = sites
                 .into_iter()
-                .flat_map(|site| service.centre.read(|state| files_at(state, &exam, site)))
+                .flat_map(|site| service.centre.read(|state| files_at(state, &exam, site, &self)))
                 .collect();
             files.sort_by_cached_key(|one| (exams::fold(&one.district), one.venue.clone(), one.node.clone()));
             files
@@ -66,18 +67,23 @@ impl Handler for ListSebFiles {
 }
 
 /// A node that has not joined has no address, and so no file.
-fn files_at(state: &State, exam: &Exam, site: Site) -> Vec<SebFile> {
+fn files_at(state: &State, exam: &Exam, site: Site, asked: &ListSebFiles) -> Vec<SebFile> {
     let lock = state.exam_lock(site, exam.id());
     let files = state.nodes_at(site).filter_map(|(_, node)| {
         let (lock, url) = (lock.as_ref()?, &node.contact.as_ref()?.candidate_url);
+        let (mut settings, mut name) = (Settings::new(lock, url), node.name.clone());
+        if asked.screen_reader {
+            (settings, name) = (settings.with_screen_reader(), name + "-screen-reader");
+        }
         Some(SebFile {
             district: district_name(state, site.district),
             venue: state.venue_name(site).unwrap_or_default().to_owned(),
             node: node.name.clone(),
             url: url.clone(),
             quit_password: quit_password(lock),
-            name: export::seb::file_name(&exam.name, &node.name),
-            text: export::seb::file(&Settings::new(lock, url)),
+            screen_reader: asked.screen_reader,
+            name: export::seb::file_name(&exam.name, &name),
+            text: export::seb::file(&settings),
         })
     });
     files.collect()

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use cluster::raft::MemberRole;
 use ops_api::{
-    JoinTokenMade,
+    ActKind, JoinTokenMade,
     operations::machines::{InviteCoordinator, InviteNode, ListNodes, RemoveCoordinator, RemoveNode},
 };
 use papers::plural;
@@ -14,14 +14,13 @@ use protocol::{
     wire::join::{JoinToken, Newcomer},
 };
 use state::{
-    Command, NewNewcomer, Outcome, SubjectCommand,
+    Command, Needs, NewNewcomer, Outcome, SubjectCommand,
     departures::{Departure, DepartureCommand},
 };
 
 use super::ca;
 use crate::{
-    Caller, ErrorKind, Handler, Remedy, Service, ServiceError, deliveries, districts, logs::reconciliation,
-    query,
+    Caller, Handler, Remedy, Service, ServiceError, deliveries, districts, logs::reconciliation, query,
 };
 
 /// How long a join token may be used: long enough to drive to the district.
@@ -80,19 +79,20 @@ impl Handler for RemoveNode {
             )).remedy(Remedy::RemoveUndelivered));
         }
         let (token_key, now) = (Hash(rand::random()), service.now());
-        if service
+        let command = Command::RemoveNode { node, token_key };
+        let needs = service
             .centre
-            .read(|state| state.removal_needs_officer(node, now))
-        {
+            .read(|state| state.approval_needed(&command, &caller.audit_name(), now))?;
+        if needs == Needs::OfficerForLastNode {
             let request = ask_to_remove(&service, &caller, Departure { node, token_key }).await?;
-            let message = format!(
-                "the node is not removed yet: it is the last one of a district or exam centre that sits an exam now or within a day, so an officer must approve request {request}"
-            );
-            return Err(ServiceError::new(ErrorKind::AwaitsApproval, message).remedy(Remedy::ListRequests));
+            let why = "the node is not removed yet: it is the last one of a district or exam centre that sits an exam now or within a day";
+            return Err(ServiceError::awaits_approval(
+                ActKind::NodeRemoval,
+                why.into(),
+                vec![request],
+            ));
         }
-        service
-            .propose(&caller, Command::RemoveNode { node, token_key })
-            .await?;
+        service.propose(&caller, command).await?;
         let is_gone = |state: &state::State| state.nodes().all(|(id, _)| id != node);
         service
             .wait_until_applied(|state| is_gone(state).then_some(()))

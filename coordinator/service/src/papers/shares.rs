@@ -2,7 +2,7 @@
 
 use cluster::keys::paper_key::{make_check, paper_key, shares_of};
 use ops_api::{
-    Decided, Permission, ShareRow,
+    Permission, ShareRow,
     operations::shares::{DealToAccounts, DealingRow, FetchShare, HolderRow, ListDealings, OwnShare},
 };
 use protocol::ids::PaperRef;
@@ -29,12 +29,7 @@ impl Handler for DealToAccounts {
             holders,
             need: self.body.need,
         });
-        let decided =
-            approvals::decide(&service, &caller, Act::Subject(SubjectCommand::Shares(deal))).await?;
-        Ok(Decided {
-            paper: Some(paper.to_string()),
-            ..decided
-        })
+        approvals::decide(&service, &caller, Act::Subject(SubjectCommand::Shares(deal))).await
     }
 }
 

@@ -67,7 +67,9 @@ pub(crate) async fn is_open(
     paper: PaperRef,
 ) -> Result<bool, ServiceError> {
     let (is_sealed, sittings) = service.centre.read(|state| {
-        let sittings = state.sittings().filter(|one| one.paper == paper);
+        // A later sitting by batch on a closed exam's paper does not seal its key again.
+        let is_by_batch = state.exam_of_paper(paper).is_none();
+        let sittings = state.sittings().filter(|one| is_by_batch && one.paper == paper);
         (
             state.sealed_by_exam(paper).is_some(),
             sittings.map(|one| one.id).collect(),
@@ -85,15 +87,14 @@ pub(crate) async fn is_open(
 async fn why_sealed(
     service: &Service,
     must_wait: bool,
-    sittings: BTreeSet<SittingId>,
+    mut sittings: BTreeSet<SittingId>,
 ) -> Result<Option<String>, ServiceError> {
     let now = service.now();
     let (by_exam, unrecorded) = service.centre.read(|state| {
+        // A closed sitting waits for no other. If its paper was not used, it has no verdicts, and its key cannot be opened.
+        sittings.retain(|id| !state.is_closed(*id));
         let all = || sittings.iter().filter_map(|id| state.sitting(*id));
-        // A closed sitting on an unused paper has no verdicts, and its key cannot be opened.
-        let by_exam = all()
-            .filter(|one| !state.is_closed(one.id))
-            .find_map(|one| state.sealed_by_exam(one.paper));
+        let by_exam = all().find_map(|one| state.sealed_by_exam(one.paper));
         let is_unrecorded = |paper: &PaperRef| {
             state.has_exams()
                 && state.has_officers()

@@ -8,15 +8,12 @@ use std::{
 use exams::Stage;
 use ops_api::{Alarm, AlarmKind, Place};
 use protocol::time::Instant;
-use state::State;
+use state::{State, portal::CORRECTION_WITHIN_MS};
 
 use crate::{Service, cache::PortalTask};
 
 /// A restored centre can have a problem with every file of a portal.
 const PROBLEMS_NAMED_MAX: usize = 3;
-
-/// A correction that goes live later than this counts as not scheduled: a far date must not silence the alarm.
-const CORRECTION_WITHIN_MS: i64 = 24 * 3_600_000;
 
 pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     let portals = service.centre.read(State::portal_board).portals;
@@ -87,6 +84,7 @@ fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
             .rfind(|one| one.value.stage == Stage::Correction)?
             .value;
         state.timings(exam.id()).next()?;
+        // A far date must not silence the alarm.
         let is_due = state.timings(exam.id()).any(|(number, timing)| {
             number >= newest.number && timing.live_at.since_ms(now) <= CORRECTION_WITHIN_MS
         });

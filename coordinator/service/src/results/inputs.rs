@@ -33,7 +33,8 @@ pub(super) fn current(
             .map(|(id, one)| (*id, facts(state, sheets, *id, &one.paper)))
             .collect()
     });
-    inputs.keys = key_versions(service, sheets)?;
+    let previous = stored::last(service, exam)?;
+    inputs.keys = key_versions(service, sheets, previous.as_ref().map(|one| &one.inputs))?;
     inputs.keys.extend(instead.map(|set| keys::KeyVersion {
         paper: set.common.paper.to_string(),
         version: u16::MAX,
@@ -55,7 +56,7 @@ pub(super) fn current(
         was: None,
     };
     inputs.marks = rulings.into_iter().map(mark).collect();
-    if let Some(previous) = stored::last(service, exam)? {
+    if let Some(previous) = previous {
         inputs.continue_from(&previous.inputs);
     }
     super::undelivered::add(service, sheets, &mut inputs.decisions);
@@ -177,8 +178,13 @@ fn facts(state: &State, sheets: &Sheets, id: SittingId, paper: &str) -> SittingF
     facts
 }
 
-/// Each open key, from the version that its closing signed. The key of an unused reserve stays sealed.
-fn key_versions(service: &Service, sheets: &Sheets) -> Result<Vec<keys::KeyVersion>, ServiceError> {
+/// Each open key, from the version that its closing signed. The key of an unused reserve stays out, also after a later exam has
+/// opened it, unless it was `published` with this exam before.
+fn key_versions(
+    service: &Service,
+    sheets: &Sheets,
+    published: Option<&Inputs>,
+) -> Result<Vec<keys::KeyVersion>, ServiceError> {
     let mut papers = BTreeMap::<PaperRef, (KeyVersion, u32)>::new();
     for one in sheets
         .editions
@@ -192,6 +198,13 @@ fn key_versions(service: &Service, sheets: &Sheets) -> Result<Vec<keys::KeyVersi
     }
     let mut versions = Vec::new();
     for (paper, (first, attempts)) in papers {
+        let owner = service
+            .centre
+            .read(|state| state.exam_of_paper(paper).map(ExamId::of));
+        let was_published = published.is_some_and(|inputs| inputs.key(&paper.to_string()).is_some());
+        if attempts == 0 && owner != Some(sheets.exam) && !was_published {
+            continue;
+        }
         match service.centre.read(|state| state.sealed_by_exam(paper)) {
             Some(why) if attempts > 0 => return Err(ServiceError::forbidden(why)),
             Some(_) => continue,

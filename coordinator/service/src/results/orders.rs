@@ -1,10 +1,17 @@
 //! Orders that withhold, disqualify or reinstate candidates.
 
+use std::collections::BTreeSet;
+
 use exams::Hold;
-use ops_api::operations::results::{GiveOrder, ListOrders, NewOrder, OrderPreview, OrderRow, PreviewOrder};
+use ops_api::operations::results::{
+    GiveOrder, LiftedDisqualification, ListOrders, NewOrder, OrderCase, OrderPreview, OrderRow, PreviewOrder,
+};
 use protocol::exam::ExamId;
-use results::listed::some_of;
-use state::results::{Order, ResultCommand};
+use results::{Status, listed::some_of};
+use state::{
+    cases::{CaseId, OrderedCase},
+    results::{Approved, GivenOrder, Order, ResultCommand},
+};
 
 use super::{
     difference,
@@ -25,7 +32,7 @@ impl Handler for ListOrders {
             standing: one
                 .candidates
                 .iter()
-                .filter(|id| std::ptr::eq(standing[id], one))
+                .filter(|id| standing.get(**id).is_some_and(|order| std::ptr::eq(order, one)))
                 .count() as u32,
             reason: one.reason.clone(),
             by: one.by.clone(),
@@ -38,7 +45,9 @@ impl Handler for ListOrders {
 impl Handler for PreviewOrder {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         on_exam(&service, &self.exam, |service, exam| {
-            preview(service, exam, resolved(service, exam, self.body)?)
+            let order = resolved(service, exam, self.body)?;
+            let cases = cases_to_name(service, exam, &order);
+            preview(service, exam, order, cases.as_ref())
         })
         .await
     }
@@ -48,17 +57,28 @@ impl Handler for GiveOrder {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let command = on_exam(&service, &self.exam, |service, exam| {
             let order = resolved(service, exam, self.body)?;
-            let found = preview(service, exam, order.clone())?;
-            if found.unchanged == found.named {
+            let cases = cases_to_name(service, exam, &order);
+            let found = preview(service, exam, order.clone(), cases.as_ref())?;
+            // A case that arrived after its candidate was withheld needs the same order again.
+            let ends_case = found.cases.iter().any(|one| one.was_open && one.is_decided);
+            if found.unchanged == found.named && !ends_case {
                 return Err(ServiceError::conflict(format!(
                     "this {} changes nobody's status; nothing was done",
                     order.kind
                 )));
             }
-            Ok(ResultCommand::Order(exam, order))
+            Ok(match cases {
+                Some(cases) => ResultCommand::OrderWithCases(exam, order, cases),
+                None => ResultCommand::Order(exam, order),
+            })
         });
         approvals::decide(&service, &caller, act(command.await?)).await
     }
+}
+
+fn cases_to_name(service: &Service, exam: ExamId, order: &Order) -> Option<BTreeSet<CaseId>> {
+    let now = service.now();
+    service.centre.read(|state| state.cases_to_name(exam, order, now))
 }
 
 /// Refuses a number that is probably mistyped. Blocks.
@@ -100,7 +120,7 @@ fn resolved(service: &Service, exam: ExamId, new: NewOrder) -> Result<Order, Ser
         };
         let free: Vec<_> = candidates
             .iter()
-            .filter(|id| !standing.contains_key(id) && !is_removed(**id))
+            .filter(|id| standing.get(**id).is_none() && !is_removed(**id))
             .collect();
         if !free.is_empty() {
             let whom = some_of(free.iter());
@@ -117,7 +137,13 @@ fn resolved(service: &Service, exam: ExamId, new: NewOrder) -> Result<Order, Ser
 }
 
 /// Computes the result without the order and with it. Blocks.
-pub(super) fn preview(service: &Service, exam: ExamId, order: Order) -> Result<OrderPreview, ServiceError> {
+pub(crate) fn preview(
+    service: &Service,
+    exam: ExamId,
+    order: Order,
+    cases: Option<&BTreeSet<CaseId>>,
+) -> Result<OrderPreview, ServiceError> {
+    let cases = cases_after(service, exam, &order, cases);
     let (kind, before) = (order.kind, View::of(service, exam, None)?);
     let places: Vec<_> = order
         .candidates
@@ -135,10 +161,47 @@ pub(super) fn preview(service: &Service, exam: ExamId, order: Order) -> Result<O
     })?;
     let is_unchanged =
         |place: &&usize| before.results.rows[**place].status == after.results.rows[**place].status;
+    let is_disqualified = |view: &View, place: usize| view.results.rows[place].status == Status::Disqualified;
+    let lifted = places
+        .iter()
+        .filter(|place| is_disqualified(&before, **place) && !is_disqualified(&after, **place));
+    let lifted = lifted
+        .map(|place| before.line(*place))
+        .map(|line| LiftedDisqualification {
+            candidate: line.candidate,
+            name: line.name,
+            reason: line.remark,
+        });
     Ok(OrderPreview {
+        lifted: lifted.collect(),
+        cases,
         kind,
         named: places.len() as u32,
         unchanged: places.iter().filter(is_unchanged).count() as u32,
         difference: difference::between(&before, &after),
     })
+}
+
+fn cases_after(
+    service: &Service,
+    exam: ExamId,
+    order: &Order,
+    cases: Option<&BTreeSet<CaseId>>,
+) -> Vec<OrderCase> {
+    let order = &Approved {
+        value: order.clone(),
+        by: String::new(),
+        at: service.now(),
+    };
+    let found = service
+        .centre
+        .read(|state| state.cases_after_order(exam, GivenOrder { order, cases }));
+    let row = |one: OrderedCase| OrderCase {
+        id: one.id.to_string(),
+        kind: crate::cases::kind(one.kind),
+        candidates: one.candidates,
+        is_decided: one.is_decided,
+        was_open: one.was_open,
+    };
+    found.into_iter().map(row).collect()
 }

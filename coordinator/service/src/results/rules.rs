@@ -62,7 +62,7 @@ fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
 }
 
 /// Compares the results under both rules, once the exam is closed. Blocks.
-pub(super) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<RulesPreview, ServiceError> {
+pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<RulesPreview, ServiceError> {
     let mut preview = RulesPreview {
         before: present(service, exam)?.to_string(),
         after: rules.to_string(),

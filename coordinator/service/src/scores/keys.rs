@@ -7,7 +7,7 @@ mod effect;
 use cluster::keys::cluster_key::Secret;
 use import::key_correction::{CorrectedSet, correct_paper, correct_sealed, correct_set};
 use ops_api::{
-    InputError, KeyChange, KeyCorrected, KeyPreview, ScoreAgain,
+    InputError, KeyCorrected, KeyPreview, ScoreAgain,
     operations::papers::{CorrectKey, PreviewKey},
 };
 use papers::KeySet;
@@ -35,27 +35,17 @@ impl Handler for PreviewKey {
             let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
             let texts = publish::opened(&service, paper)?;
             let corrected = held.correct(&before, &texts, &self.body.0)?;
-            let after = corrected.set;
-            let mut warnings: Vec<_> = corrected.warnings.into_iter().map(InputError::from).collect();
-            let is_hidden = !held.is_open || !verdicts::may_see_key(&service, &caller, paper);
-            let (changes, sittings) = if is_hidden {
-                // Whether a file changes anything would tell what is right.
-                (vec![unsealed::not_yet()], Vec::new())
-            } else {
-                warnings.extend(effect::replaced_whole(&before, &after));
-                (
-                    effect::changes(&texts, &before, &after),
-                    effect::effects(&service, paper, &before, &after)?,
-                )
-            };
-            Ok::<_, ServiceError>(KeyPreview {
-                paper: paper.to_string(),
-                key_version: held.version.0,
-                changes: [changes, crate::marks::scalings(&before.common, &after.common)].concat(),
-                sittings,
-                is_hidden,
-                warnings,
-            })
+            let mut preview = compare(
+                &service,
+                &caller,
+                (paper, &texts),
+                &held,
+                (&before, &corrected.set),
+            )?;
+            preview
+                .warnings
+                .splice(..0, corrected.warnings.into_iter().map(InputError::from));
+            Ok(preview)
         };
         blocking::run(work).await?
     }
@@ -191,26 +181,50 @@ async fn correct_alone(
     Ok(())
 }
 
-/// What a correction that waits would change.
-pub(crate) async fn changes_of(
-    service: Service,
-    caller: Caller,
-    correction: KeyCorrection,
-) -> Result<(Vec<KeyChange>, Vec<ops_api::KeyEffect>), ServiceError> {
-    let paper = correction.paper;
-    let is_open = verdicts::is_open(&service, &caller, paper).await?;
+/// The preview of a correction that waits. The file is not stored, so this lacks the warnings about its lines.
+pub(crate) async fn preview_waiting(
+    service: &Service,
+    caller: &Caller,
+    correction: &KeyCorrection,
+) -> Result<KeyPreview, ServiceError> {
+    let (paper, wrapped) = (correction.paper, correction.wrapped.clone());
+    let held = held(service, caller, paper).await?;
+    let (service, caller) = (service.clone(), caller.clone());
     blocking::run(move || {
-        if !is_open || !verdicts::may_see_key(&service, &caller, paper) {
-            return Ok((vec![unsealed::not_yet()], Vec::new()));
-        }
-        let before = answer_key::set_of_version(&service, paper, correction.follows)?;
-        let after = answer_key::open(&service.cluster_key, paper, &correction.wrapped)?;
-        Ok((
-            effect::changes(&publish::opened(&service, paper)?, &before, &after),
-            effect::effects(&service, paper, &before, &after)?,
-        ))
+        let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
+        let after = answer_key::open(&service.cluster_key, paper, &wrapped)?;
+        let texts = publish::opened(&service, paper)?;
+        compare(&service, &caller, (paper, &texts), &held, (&before, &after))
     })
     .await?
+}
+
+/// What both officers read of a correction. It scores the paper's attempts, so it blocks.
+fn compare(
+    service: &Service,
+    caller: &Caller,
+    (paper, texts): (PaperRef, &Paper),
+    held: &Held,
+    (before, after): (&KeySet, &KeySet),
+) -> Result<KeyPreview, ServiceError> {
+    let mut preview = KeyPreview {
+        paper: paper.to_string(),
+        key_version: held.version.0,
+        is_hidden: !held.is_open || !verdicts::may_see_key(service, caller, paper),
+        ..KeyPreview::default()
+    };
+    if preview.is_hidden {
+        // Whether a file changes anything would tell what is right.
+        preview.changes = vec![unsealed::not_yet()];
+    } else {
+        preview.changes = effect::changes(texts, before, after);
+        preview.sittings = effect::effects(service, paper, before, after)?;
+        preview.warnings.extend(effect::replaced_whole(before, after));
+    }
+    preview
+        .changes
+        .extend(crate::marks::scalings(&before.common, &after.common));
+    Ok(preview)
 }
 
 async fn held(service: &Service, caller: &Caller, paper: PaperRef) -> Result<Held, ServiceError> {

@@ -52,7 +52,11 @@ fn answer(
     let receipt = &signed.receipt;
     let mut differences = Vec::new();
     let genuine = is_genuine(state, signed, &mut differences);
-    let held = is_held(state, attempt.as_ref(), receipt, contradicted, &mut differences);
+    let is_sealed = state.are_answers_sealed(receipt.attempt.sitting);
+    // A forged receipt would test a guess at somebody's sealed answers.
+    let may_compare = genuine || !is_sealed;
+    let attempt = attempt.filter(|_| may_compare);
+    let held = may_compare && is_held(state, attempt.as_ref(), receipt, contradicted, &mut differences);
     let held_digest = attempt
         .as_ref()
         .map(|attempt| attempt.digest(LatePolicy::InTimeOnly));
@@ -73,13 +77,16 @@ fn answer(
         counting.unwrap_or(receipt.digest)
     };
     let now = "the responses that the centre holds now";
-    differs(
-        now,
-        held_digest,
-        expected(LatePolicy::InTimeOnly),
-        &mut differences,
-    );
-    let set = state.current_scores(receipt.attempt.sitting);
+    let in_time = expected(LatePolicy::InTimeOnly);
+    if !is_sealed {
+        differs(now, held_digest, in_time, &mut differences);
+    } else if held_digest.is_some_and(|digest| digest != in_time) {
+        differences.push(format!("{now} are not those of the receipt"));
+    }
+    // An adopted sitting has scores before its closing.
+    let set = state
+        .current_scores(receipt.attempt.sitting)
+        .filter(|_| !is_sealed);
     let score = set.and_then(|set| state.score(set, receipt.attempt.candidate));
     if set.is_some() && score.is_none() {
         differences.push("the sitting is scored, but this candidate has no score".to_owned());
@@ -99,7 +106,9 @@ fn answer(
         held,
         scored_from_it: set.map(|_| scored_digest == Some(expected(policy))),
         receipt_digest: receipt.digest.to_string(),
-        held_digest: held_digest.map(|digest| digest.to_string()),
+        held_digest: held_digest
+            .filter(|_| !is_sealed)
+            .map(|digest| digest.to_string()),
         scored_digest: scored_digest.map(|digest| digest.to_string()),
         total: score.map(|score| score.total.clone()),
         differences,

@@ -10,6 +10,7 @@ use std::{
 
 use exams::{
     Registration,
+    difference::FirstStart,
     edition::{Basis, Edition, Scope},
     sheet::{Identity, Salts, Sheet, SheetAttempt},
 };
@@ -45,6 +46,21 @@ pub struct Draft {
     corrections: NewCorrections,
     /// Whether each attempt gets its place, which is so from format 2 on.
     has_places: bool,
+}
+
+impl Draft {
+    /// When each candidate first began, among the attempts that the edition writes.
+    pub(crate) fn first_starts(&self) -> BTreeMap<CandidateId, FirstStart> {
+        let first_start = |id: &CandidateId| {
+            let own = self.attempts.values().filter_map(|all| all.get(id)?.as_ref());
+            let starts = own.map(|one| {
+                one.time
+                    .map_or(FirstStart::Unknown, |[start, _]| FirstStart::At(start))
+            });
+            Some((*id, starts.min()?))
+        };
+        self.candidates.iter().filter_map(first_start).collect()
+    }
 }
 
 impl Sheets {

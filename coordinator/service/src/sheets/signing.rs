@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster::keys::cluster_key::ClusterKey;
 use exams::{
+    difference::{ListError, Summary, read_list},
     edition::{ClosedSitting, Edition, Manifest},
     sheet::{Salts, Sheet},
     tree::{self, Proof},
@@ -33,18 +34,23 @@ impl Sheets {
                 .ok_or(SheetError::Gone)?;
             let (lines, sat) = sheets.read_stored(exam, &row)?;
             let proof = match &row.stage {
-                Stage::Writing => sheets.new_proof(exam, &row.edition, lines, &sat)?,
+                Stage::Writing => sheets.new_proof(exam, &row, lines, &sat)?,
                 Stage::TakingBack(proof) => Proof::verify(proof)?
                     .check_sheets(lines)
                     .map(|()| proof.clone())?,
                 Stage::Signed(..) => return Err(SheetError::Gone),
             };
+            let signed = Proof::verify(&proof)?;
+            let list: Vec<u8> = sheets.stored_list(exam, number).flatten().collect();
+            if summary(&list)? != signed.manifest.differences {
+                return Err(ListError::Altered.into());
+            }
             Ok(ClosingCommand::Sign {
                 exam,
                 number,
                 writes: row.writes,
                 signature: Signature {
-                    root: Proof::verify(&proof)?.root,
+                    root: signed.root,
                     mac: sheets.cluster_key.edition_mac(exam, number),
                     proof,
                 },
@@ -109,34 +115,60 @@ impl Sheets {
     fn new_proof(
         &self,
         exam: ExamId,
-        edition: &Edition,
+        row: &EditionRow,
         lines: Vec<Vec<u8>>,
         sat: &Sat,
     ) -> Result<String, SheetError> {
+        let mut manifest = self.manifest(exam, &row.edition, sat).ok_or(SheetError::Gone)?;
+        manifest.sheets = lines.len() as u32;
+        manifest.differences = summary(&self.list_to_sign(exam, &row.edition))?;
+        if let Some(exception) = row.edition.exception.as_ref().filter(|_| manifest.format >= 2) {
+            // The edition is not signed yet, so the sheet that counts is still the one that it replaces.
+            let registered = |id| {
+                Some(
+                    self.centre
+                        .read(|state| state.sheet(exam, id))?
+                        .sheet()
+                        .ok()?
+                        .district,
+                )
+            };
+            manifest.outside_scope = row
+                .candidates()
+                .filter(|id| exception.scope.is_outside(registered(*id)))
+                .collect();
+        }
+        Ok(tree::sign(&manifest, lines, &self.cluster_key.board_key())?)
+    }
+
+    /// The manifest of an edition that need not be approved yet, still without `sheets`, `differences` and `outside_scope`.
+    pub(crate) fn manifest(&self, exam: ExamId, edition: &Edition, sat: &Sat) -> Option<Manifest> {
         let key = self.cluster_key.board_key();
-        let manifest = self.centre.read(|state| {
-            let named = state.exam(exam)?;
+        self.centre.read(|state| {
+            let (named, labels) = (state.exam(exam)?, state.edition_labels(exam, edition.number)?);
             let (format, undelivered) = state.edition_format(exam, edition.number);
             Some(Manifest {
                 format,
                 undelivered: undelivered.to_vec(),
+                differences: None,
                 exam: named.name.clone(),
-                title: named.settings.title.clone(),
-                board: named.settings.board.clone(),
+                title: labels.title,
+                board: labels.board,
                 edition: edition.clone(),
                 previous: state.sheets_root(exam),
-                sheets: lines.len() as u32,
+                sheets: 0,
                 sittings: closed_sittings(state, &self.cluster_key, exam, sat)?,
-                districts: state
-                    .districts()
-                    .map(|(id, row)| (id, row.name.clone()))
-                    .collect(),
+                districts: labels.districts,
                 key: key.public(),
+                outside_scope: Vec::new(),
             })
-        });
-        let manifest = manifest.ok_or(SheetError::Gone)?;
-        Ok(tree::sign(&manifest, lines, &key)?)
+        })
     }
+}
+
+/// `None` for an edition without a list of differences.
+fn summary(list: &[u8]) -> Result<Option<Summary>, ListError> {
+    (!list.is_empty()).then(|| Ok(read_list(list)?.0)).transpose()
 }
 
 fn closed_sittings(

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ops_api::PlanWarning;
 use protocol::{
     hall::Day,
-    ids::{CandidateId, DistrictId},
+    ids::{CandidateId, DistrictId, PaperRef},
     sitting::Sitting,
     time::Instant,
 };
@@ -14,7 +14,7 @@ use state::{Group, State};
 use super::shared_seats;
 use crate::{
     Service, ServiceError, blocking,
-    papers::{electives, publish},
+    papers::{electives, publish, repeats},
     query,
 };
 
@@ -26,15 +26,29 @@ const CLIENT_SKEW_MS: i64 = 5 * 60_000;
 const DAYTIME: std::ops::Range<i64> = 6..22;
 
 /// `plan` has the number 0, or that of the sitting which it would replace.
-pub(super) async fn of(service: &Service, plan: Sitting) -> Result<Vec<PlanWarning>, ServiceError> {
+pub(super) async fn of(
+    service: &Service,
+    plan: Sitting,
+    reserve: Option<PaperRef>,
+) -> Result<Vec<PlanWarning>, ServiceError> {
     // A warning must not stop a plan. An unknown paper is refused when the sitting is planned.
     let languages = publish::languages(service, plan.paper)
         .await
         .inspect_err(|error| tracing::warn!(%error, paper = %plan.paper, "mediums are not checked"))
         .ok();
+    let mut warnings = Vec::new();
+    if plan.exam_name().is_some() {
+        for paper in [plan.paper].into_iter().chain(reserve) {
+            warnings.extend(
+                repeats::of_paper(service, paper)
+                    .await?
+                    .map(PlanWarning::RepeatedQuestions),
+            );
+        }
+    }
     let service = service.clone();
     blocking::run(move || {
-        let mut warnings = times(&plan, service.now());
+        warnings.extend(times(&plan, service.now()));
         warnings.extend(
             service
                 .centre

@@ -6,7 +6,7 @@ use ops_api::{
     Alarm, AlarmKind, IncidentRow, LogFault, Place,
     operations::monitoring::{AcknowledgeIncidents, ListIncidents},
 };
-use protocol::{india, time::Instant};
+use protocol::{ids::PaperRef, india, time::Instant};
 use state::{Command, Incident, IncidentSource, State, incidents::SEEN_PER_COMMAND_MAX};
 
 use crate::{Caller, Handler, Service, ServiceError, districts::place::node_place};
@@ -43,7 +43,7 @@ impl Handler for AcknowledgeIncidents {
             .await?;
         if own > 0 {
             return Err(ServiceError::forbidden(format!(
-                "you had a part in {own} of these incidents of an exam, so somebody else must mark them as seen; the other {} are marked",
+                "you had a part in {own} of these incidents, so somebody else must mark them as seen; the other {} are marked",
                 new.len()
             )));
         }
@@ -64,13 +64,18 @@ fn has_caused(state: &State, caller: &Caller, incident: &Incident) -> bool {
         IncidentSource::Note(text) => state.share_fetchers().any(|(paper, name)| {
             caller.profile().is_some_and(|profile| profile.is_named(name))
                 && state.exam_of_paper(paper).is_some()
-                && text.contains("shares")
-                && text
-                    .split(|sign: char| !sign.is_alphanumeric())
-                    .any(|word| word == paper.to_string())
+                && names_paper(text, paper)
         }),
+        IncidentSource::Portal(one) => one.by == caller.audit_name() || caller.is_shared_token(),
         IncidentSource::Log(_) => false,
     }
+}
+
+/// A node's note is stored as free text. Any note with the paper's id counts, so that no rewording at a node switches the guard off.
+fn names_paper(note: &str, paper: PaperRef) -> bool {
+    let id = paper.to_string();
+    note.split(|sign: char| !sign.is_alphanumeric())
+        .any(|word| word == id)
 }
 
 /// The incidents that nobody has seen, followed by one alarm that asks to mark them.
@@ -106,6 +111,13 @@ fn rows(service: &Service, incidents: impl IntoIterator<Item = Incident>) -> Vec
 fn alarm(state: &State, incident: Incident) -> Alarm {
     let id = hex_id(incident.id);
     match incident.source {
+        IncidentSource::Portal(one) => {
+            let kind = AlarmKind::Irregularity {
+                incident: id,
+                text: one.text(),
+            };
+            Alarm::new(kind, Place::CENTRE).since(one.at)
+        }
         IncidentSource::Log(stored) => {
             let kind = AlarmKind::LogIncident {
                 incident: id,
@@ -157,4 +169,20 @@ fn parse_note_prefix(note: &str) -> Option<(Instant, &str)> {
         Instant(time.timestamp().as_millisecond()),
         rest.split_once(": ")?.0,
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_note_names_a_paper_in_whatever_words() {
+        let paper = "1v1".parse().unwrap();
+        assert!(names_paper(
+            "paper 1v1 was opened at this node by the shares of officers 1, 3",
+            paper
+        ));
+        assert!(names_paper("officers 1 and 3 unlocked 1v1.", paper));
+        assert!(!names_paper("shares opened the papers 11v1 and 1v12", paper));
+    }
 }

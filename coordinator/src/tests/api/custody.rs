@@ -181,7 +181,16 @@ async fn an_officer_approves_the_removal_of_the_last_node_during_an_exam() {
     assert_eq!(problem["type"], "urn:pariksha:problem:awaits-approval");
     let [request]: [PendingRequest; 1] = cluster.get("approvals").await;
     assert_eq!((&*request.by, request.node.as_deref()), ("ravi", Some("pune-1")));
-    assert!(problem["detail"].as_str().unwrap().contains(&request.id));
+    assert_eq!(problem["awaited"]["requests"], json!([request.id]));
+    assert_eq!(problem["awaited"]["kind"], "node-removal");
+    assert_eq!(request.exam.as_deref(), Some("tet"));
+    // The released command line finds the id only after these words.
+    let (_, ids) = problem["detail"]
+        .as_str()
+        .unwrap()
+        .split_once("; nothing changes until")
+        .unwrap();
+    assert!(ids.contains(&request.id));
 
     let approve = format!("approval approve {} --json", request.id);
     assert_eq!(board.person("ravi", &approve).await, 4);

@@ -1,15 +1,21 @@
 //! What one person can do alone, in an exam and without one, each beside the honest case that two officers put right.
 
+mod approvals;
 mod board;
 mod cases;
+mod differences;
 mod door;
 mod editions;
+mod further_editions;
 mod hall;
+mod instants;
 mod lock;
 mod mediums;
 mod objections;
+mod orders;
 mod properties;
 mod publications;
+mod repeats;
 mod screening;
 mod venues;
 
@@ -269,6 +275,9 @@ async fn marks_under_another_name_are_flagged_and_in_an_exam_take_two() {
         for marker in ["meena", "nitin"] {
             board.mark(marker, marker, 2).await.unwrap();
         }
+        let data = board.get("auditor", "candidates/1/export").await.unwrap();
+        let second = &data["sittings"][0]["judgements"][1];
+        assert_eq!([&second["by"], &second["what"]], ["nitin", "marked 2/10"]);
         for marker in ["meena", "nitin"] {
             assert_eq!(board.mark("asha", marker, 10).await.is_ok(), mode == Mode::Batch);
         }

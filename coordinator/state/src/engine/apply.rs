@@ -34,17 +34,18 @@ impl State {
         };
         let draft = self.draft_audit_entry(stamped);
         let watch = self.watch(stamped);
+        let before = self.exams_before(stamped);
         let outcome = match self.registry.initialised() {
             Err(rejection) if !matches!(stamped.command, Command::InitCluster { .. }) => Err(rejection),
-            Ok(_) | Err(_) => match self.why_two_officers(&stamped.command, &stamped.by) {
-                Ok(None) => self.decide(stamped, &mut changes),
-                Ok(Some(why)) => Err(Rejection::NotPossible(why)),
-                Err(rejection) => Err(rejection),
-            },
+            Ok(_) | Err(_) => self
+                .check_needs(stamped)
+                .and_then(|()| self.decide(stamped, &mut changes)),
         };
         self.ledger.prefetched.clear();
         if let Ok(outcome) = &outcome {
             self.record_watched(watch, stamped, outcome, &mut changes);
+            let asked_by = draft.as_ref().and_then(|draft| draft.asked_by.as_deref());
+            self.record_differences(before, (stamped, asked_by), &mut changes);
         }
         if let (Some(draft), Ok(outcome)) = (draft, &outcome) {
             self.write_audit_entry(draft, stamped, outcome, &mut changes);
@@ -74,7 +75,7 @@ impl State {
             | Command::MoveNode { .. }
             | Command::MoveSharingPrivate { .. } => self.decide_world(&stamped.command, changes),
             Command::RenameDistrict { district, name } => registry.rename_district(*district, name, changes),
-            Command::RemoveNode { node, token_key } => self.remove_node_alone(*node, *token_key, at, changes),
+            Command::RemoveNode { node, token_key } => self.remove_node(*node, *token_key, at, changes),
             Command::ImportCandidates { .. }
             | Command::Enrol { .. }
             | Command::EnrolPastWithdrawn { .. }

@@ -29,7 +29,7 @@ impl State {
     ) -> Result<Outcome, Rejection> {
         self.check_act(act, at)?;
         let what = self.describe(act);
-        if !self.registry.consent.needs_two(act) {
+        if !self.registry.consent.has_officers_for(act) {
             self.carry_out(act, &[officer.unwrap_or("ops")], at, changes)?;
             return Ok(Outcome::Decided(Decision::Done { what }));
         }

@@ -54,6 +54,11 @@ impl State {
     pub fn tracks_deliveries(&self) -> bool {
         self.level() >= 10
     }
+
+    /// Whether running exams are compared before and after each command.
+    pub fn records_differences(&self) -> bool {
+        self.level() >= 10
+    }
 }
 
 impl Command {

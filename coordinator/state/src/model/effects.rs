@@ -119,6 +119,8 @@ pub(crate) struct Changes {
     /// The time of the command that makes them.
     pub(crate) at: protocol::time::Instant,
     pub(crate) rows: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    /// The rows of the tables that keep old values, as they were before the command; `None` for a new row.
+    pub(crate) overwritten: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     pub(crate) frames: Vec<Frame>,
     pub(crate) alarms: Vec<Alarm>,
 }

@@ -300,7 +300,9 @@ pub enum Rejection {
     #[error("somebody else has changed the CA just now")]
     AuthoritiesChanged = 57,
     /// No approval with this id waits.
-    #[error("no request {0} is waiting; it may have been approved or rejected, or have lapsed")]
+    #[error(
+        "no request {0} is waiting; it may have been approved or rejected, or have lapsed. A request for a closing or an exception also ends when its exam is changed"
+    )]
     UnknownRequest(String) = 58,
     /// No roster ever had this number.
     #[error("there is no candidate {0}; give the number on the admit card")]

@@ -4,7 +4,7 @@ use jiff::{Timestamp, tz::Offset};
 use protocol::{india, time::Instant};
 
 /// Like `2027-01-31 09:00:00 IST`.
-pub(crate) fn time(at: Instant) -> String {
+pub fn time(at: Instant) -> String {
     Timestamp::from_millisecond(at.plus_ms(india::OFFSET_MS).0).map_or_else(
         |_| at.to_string(),
         |shifted| {

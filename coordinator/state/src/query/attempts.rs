@@ -85,6 +85,12 @@ impl State {
             .on(((attempt.sitting, attempt.candidate), item), register)
     }
 
+    /// Every decision that was made on an item of an attempt, also those that count no more, the oldest first.
+    pub fn decisions_on(&self, attempt: AttemptKey, item: ItemNo) -> &[ReviewDecision] {
+        let key = ((attempt.sitting, attempt.candidate), item);
+        self.decisions.items.get(&key).map_or(&[], Vec::as_slice)
+    }
+
     /// How far an attempt is: everything but its answers. Where the sitting is evicted, only what came since.
     pub fn progress(&self, key: AttemptKey) -> Option<&MergedAttempt> {
         self.attempts.get(key).map(PackedAttempt::remainder)

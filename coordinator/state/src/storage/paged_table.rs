@@ -19,7 +19,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use crate::{
     model::effects::Changes,
     storage::{
-        row::{RowKey, key_bytes, value_bytes},
+        row::{RowKey, key_bytes, read_value, value_bytes},
         table::{RestoreError, decode_row},
     },
 };
@@ -66,6 +66,7 @@ pub(crate) struct PagedTable<K, V> {
     tick: AtomicU32,
     /// Without one, nothing is evicted.
     source: Option<Arc<dyn RowSource>>,
+    keeps_old_values: bool,
 }
 
 /// Each value with the [`checksum`] of its stored row.
@@ -108,10 +109,38 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
             len: 0,
             tick: AtomicU32::new(0),
             source: None,
+            keeps_old_values: false,
+        }
+    }
+
+    /// A table that can say, until a command ends, which values that command has [overwritten](Self::overwritten).
+    pub(crate) fn keeping_old_values(tag: impl Into<u8>) -> Self {
+        Self {
+            keeps_old_values: true,
+            ..Self::new(tag)
+        }
+    }
+
+    /// The keys that the current command has written or removed, each with its value from before the command.
+    pub(crate) fn overwritten(&self, changes: &Changes) -> impl Iterator<Item = (K, Option<V>)> {
+        let own = changes.overwritten.iter().filter(|(key, _)| key[0] == self.tag);
+        own.map(|(key, old)| {
+            let old = old
+                .as_ref()
+                .map(|old| read_value(old).expect("this command encoded the value"));
+            (K::read(&key[1..]).expect("this command encoded the key"), old)
+        })
+    }
+
+    fn keep_old_value(&self, changes: &mut Changes, key: &K) {
+        if self.keeps_old_values {
+            let kept = changes.overwritten.entry(key_bytes(self.tag, key));
+            kept.or_insert_with(|| self.get(key).map(value_bytes));
         }
     }
 
     pub(crate) fn put(&mut self, changes: &mut Changes, key: K, value: V) {
+        self.keep_old_value(changes, &key);
         let (stored_key, stored) = (key_bytes(self.tag, &key), value_bytes(&value));
         self.insert(key, value, checksum(&stored_key[1..], &stored));
         changes.rows.insert(stored_key, Some(stored));
@@ -119,6 +148,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
 
     pub(crate) fn remove(&mut self, changes: &mut Changes, key: &K) {
         if self.contains(key) {
+            self.keep_old_value(changes, key);
             let mut rows = self.take_page(key);
             rows.remove(key);
             self.add_page(rows);
@@ -322,6 +352,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned + Clone> Clone for PagedTable<K,
     fn clone(&self) -> Self {
         let mut copy = Self {
             len: self.len,
+            keeps_old_values: self.keeps_old_values,
             ..Self::with_paging(self.tag, self.paging)
         };
         for page in &self.pages {

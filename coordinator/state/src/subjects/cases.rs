@@ -6,7 +6,6 @@
 mod command;
 #[cfg(test)]
 mod golden;
-mod id;
 mod index;
 mod lead;
 mod remedies;
@@ -28,10 +27,11 @@ pub(crate) use self::index::is_indexed;
 use self::remedies::Remedies;
 pub use self::{
     command::{CaseCommand, DISMISSED_AT_ONCE_MAX},
-    id::{CaseId, InvalidCaseId, Source},
     index::INCIDENTS_MAX,
     lead::{LEADS_AT_ONCE_MAX, Lead},
+    remedies::OrderedCase,
 };
+pub use super::case_id::{CaseId, InvalidCaseId, Source};
 use crate::{
     state::State,
     storage::{
@@ -185,7 +185,7 @@ pub struct Case<'a> {
 pub enum Decision<'a> {
     /// They are named in this resit, and it takes place.
     Resit(SittingId),
-    /// The last order that names them.
+    /// The order that stands for them, and that names the case.
     Order(&'a Approved<Order>),
     /// Nothing follows, or nothing more, for this reason.
     Dismissed(&'a Approved<String>),
@@ -272,8 +272,15 @@ impl State {
 
     /// The halls' corrections in an original sitting, by candidate and then the oldest first.
     pub fn door_corrections(&self, original: SittingId) -> Vec<DoorCorrection> {
-        let all =
-            ((original, CandidateId(0)), Number(0))..=((original, CandidateId(u32::MAX)), Number(u64::MAX));
+        self.door_corrections_of(original, CandidateId(0)..=CandidateId(u32::MAX))
+    }
+
+    pub(crate) fn door_corrections_of(
+        &self,
+        original: SittingId,
+        who: std::ops::RangeInclusive<CandidateId>,
+    ) -> Vec<DoorCorrection> {
+        let all = ((original, *who.start()), Number(0))..=((original, *who.end()), Number(u64::MAX));
         let read = |(((_, candidate), number), row): (&(Attempt, Number), &CorrectionRow)| {
             let id = EntryId::of_record(GrantId(number.0))?;
             Some(DoorCorrection {

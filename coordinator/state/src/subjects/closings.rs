@@ -9,6 +9,8 @@ mod command;
 #[cfg(test)]
 mod golden;
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use exams::{
     edition::{Edition, Heads, UndeliveredSite},
@@ -17,7 +19,7 @@ use exams::{
 use protocol::{
     exam::ExamId,
     hash::Hash,
-    ids::{AttemptKey, CandidateId, Revision, SittingId},
+    ids::{AttemptKey, CandidateId, DistrictId, Revision, SittingId},
     merge::MergedAttempt,
     sitting::Sitting,
     time::Instant,
@@ -30,14 +32,19 @@ pub use self::command::{ClosingCommand, NewException, Signature};
 pub(crate) use self::golden::{PAST_SITTING, golden};
 use crate::{
     state::State,
-    storage::{any_table::tables, paged_table::PagedTable, row::Offset, table::Table},
+    storage::{
+        any_table::tables,
+        paged_table::{PagedTable, Paging},
+        row::{Number, Offset},
+        table::Table,
+    },
 };
 
 /// The bytes of the parts in one [`ClosingCommand::Write`].
 pub const SHEETS_BYTES_PER_COMMAND_MAX: usize = 512 * 1024;
 
-/// A sheet with long essays has several parts.
-const PART_BYTES_MAX: usize = 128 * 1024;
+/// A sheet with long essays has several parts, and so has a long list of differences.
+pub const PART_BYTES_MAX: usize = 128 * 1024;
 
 /// An exam, the edition's number, the candidate, and the part's index.
 type PartKey = ((ExamId, Offset), (CandidateId, Offset));
@@ -56,6 +63,10 @@ tables! {
         restored: Table<(), Instant> = Table::new(91_u8),
         /// The editions in format 2, each with the sites that had not delivered when it was approved.
         undelivered: Table<(ExamId, Offset), Vec<UndeliveredSite>> = Table::new(150_u8),
+        /// The editions in format 2, each with the labels that it was approved with.
+        labels: Table<(ExamId, Offset), EditionLabels> = Table::new(221_u8),
+        /// The list of differences that each closing signs, by the offset of each part.
+        differences: PagedTable<((ExamId, Offset), Number), Bytes> = PagedTable::with_paging(204_u8, Paging::BLOB_CHUNKS),
     }
 }
 
@@ -69,6 +80,17 @@ pub struct EditionRow {
     /// Counts the commands that wrote to it, so that a signature covers exactly what was read.
     pub writes: u64,
     candidates: RoaringBitmap,
+}
+
+/// The texts of a manifest that one person can change. The approval fixes them, because the signature comes only after all sheets are written.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EditionLabels {
+    /// The exam's title.
+    pub title: String,
+    /// The board's name.
+    pub board: String,
+    /// The names of all districts.
+    pub districts: BTreeMap<DistrictId, String>,
 }
 
 /// How far an edition is.
@@ -195,6 +217,27 @@ impl State {
         undelivered.map_or((1, &[]), |sites| (2, sites))
     }
 
+    /// The labels that an edition was approved with. An edition that is not approved yet, or has format 1, gets the present ones.
+    pub fn edition_labels(&self, exam: ExamId, number: u32) -> Option<EditionLabels> {
+        let approved = self.subjects.closings.labels.get(&(exam, Offset(number)));
+        approved.cloned().or_else(|| {
+            let settings = &self.exam(exam)?.settings;
+            Some(EditionLabels {
+                title: settings.title.clone(),
+                board: settings.board.clone(),
+                districts: self.districts().map(|(id, row)| (id, row.name.clone())).collect(),
+            })
+        })
+    }
+
+    /// The sites that have not delivered a sitting of the exam that is closed, or is being closed.
+    pub fn undelivered_in_closed(&self, exam: ExamId) -> Vec<UndeliveredSite> {
+        let closed = self
+            .originals()
+            .filter(|one| one.exam() == Some(exam) && self.closing_of(one.id).is_some());
+        closed.flat_map(|one| self.undelivered_sites(one)).collect()
+    }
+
     /// The format of the editions and publications that are approved now.
     pub fn current_format(&self) -> u16 {
         if self.tracks_deliveries() { 2 } else { 1 }
@@ -273,6 +316,12 @@ impl State {
             }
         }
         Some(StoredSheet(whole.into()))
+    }
+
+    /// The part of an edition's list of differences that begins at this byte; `None` at the list's end.
+    pub fn differences_part(&self, exam: ExamId, number: u32, offset: u64) -> Option<&[u8]> {
+        let key = ((exam, Offset(number)), Number(offset));
+        Some(self.subjects.closings.differences.get(&key)?)
     }
 
     /// The sheet that counts: that of the newest signed edition which has one.

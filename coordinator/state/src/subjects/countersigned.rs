@@ -14,6 +14,7 @@ use crate::{
     SubjectCommand,
     model::{
         act::{Act, Change, Profile},
+        actor::Actor,
         command::{Audit::Audited, Command, CommandSpec, NewSitting, Retry::AtMostOnce, Stamped},
         effects::{Changes, Outcome},
         rejection::Rejection,
@@ -28,7 +29,7 @@ use crate::{
 #[numbered::numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Countersigned {
-    /// A command for which [`State::why_two_officers`] has a reason.
+    /// A command for which [`State::approval_needed`] asks for a countersignature.
     Command(Box<Command>) = 0,
 }
 
@@ -55,12 +56,9 @@ impl Command {
 
 /// Whether the caller whom the audit log calls `by` has the account or token of this name.
 pub(crate) fn is_own_name(by: &str, name: &str) -> bool {
-    let own = ["user ", "officer ", "token "]
-        .into_iter()
-        .find_map(|kind| by.strip_prefix(kind));
-    own.is_some_and(|own| {
+    Actor::parse(by).is_some_and(|own| {
         let profile = Profile {
-            name: own.into(),
+            name: own.name().into(),
             ..Profile::default()
         };
         profile.is_named(name)
@@ -69,11 +67,7 @@ pub(crate) fn is_own_name(by: &str, name: &str) -> bool {
 
 impl State {
     /// Why `by` cannot do this alone, or an error if nobody can.
-    pub fn why_two_officers(&self, command: &Command, by: &str) -> Result<Option<String>, Rejection> {
-        Ok(self.exam_rule(command, by)?.filter(|_| self.has_officers()))
-    }
-
-    fn exam_rule(&self, command: &Command, by: &str) -> Result<Option<String>, Rejection> {
+    pub(crate) fn exam_rule(&self, command: &Command, by: &str) -> Result<Option<String>, Rejection> {
         let refused = |why: String| Err(Rejection::NotPossible(why));
         let exam_of = |id: &SittingId| self.sitting(*id).and_then(Sitting::exam_name);
         let two = |sitting: &SittingId, what: &str| {

@@ -75,13 +75,6 @@ impl State {
         near.find(|terms| terms.exam.is_some()).map(|terms| terms.planned)
     }
 
-    /// Whether [`crate::Command::RemoveNode`] would be refused, so that it takes [`DepartureCommand::Ask`].
-    pub fn removal_needs_officer(&self, node: NodeId, at: Instant) -> bool {
-        self.has_exams()
-            && self.registry.consent.active().next().is_some()
-            && self.sitting_that_needs(node, at).is_some()
-    }
-
     /// The request to remove this node that an officer could approve now.
     pub fn removal_request(&self, node: NodeId, at: Instant) -> Option<&ApprovalRow> {
         self.removal_requests(at)
@@ -95,32 +88,16 @@ impl State {
         })
     }
 
-    /// Applies [`crate::Command::RemoveNode`].
-    pub(crate) fn remove_node_alone(
+    /// Removes a node for good. A venue that loses its last node is served by its district's.
+    pub(crate) fn remove_node(
         &mut self,
         node: NodeId,
         token_key: Hash,
         at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        if self.removal_needs_officer(node, at) {
-            return Err(Rejection::NotPossible(
-                "this is the last node of a district or exam centre that sits an exam; ask again, and an officer can approve it"
-                    .into(),
-            ));
-        }
-        self.remove_node(&Departure { node, token_key }, at, changes)
-    }
-
-    /// A venue that loses its last node is served by its district's.
-    fn remove_node(
-        &mut self,
-        one: &Departure,
-        at: Instant,
-        changes: &mut Changes,
-    ) -> Result<Outcome, Rejection> {
-        let site = self.site_of_node(one.node);
-        let outcome = self.registry.remove_node(one.node, one.token_key, at, changes)?;
+        let site = self.site_of_node(node);
+        let outcome = self.registry.remove_node(node, token_key, at, changes)?;
         if let Some(site) = site {
             self.reroute(site, changes);
         }
@@ -167,7 +144,7 @@ impl Rules for DepartureCommand {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         let (departure, asker) = match self {
-            Self::Remove(one) => return state.remove_node(one, at, changes),
+            Self::Remove(one) => return state.remove_node(one.node, one.token_key, at, changes),
             Self::Ask { departure, asker } => (departure, asker),
         };
         let held = state.removal_request(departure.node, at).cloned();

@@ -36,7 +36,7 @@ pub use self::{
 };
 use self::{index::Index, pages::EntrantsRow};
 use crate::{
-    model::rejection::Rejection,
+    model::{effects::Changes, rejection::Rejection},
     state::State,
     storage::{
         any_table::tables,
@@ -52,9 +52,9 @@ const REGISTRATIONS_TAG: u8 = 73;
 tables! {
     pub(crate) struct Exams {
         all: Table<ExamId, Exam> = Table::new(72_u8),
-        registrations: PagedTable<(ExamId, CandidateId), RegistrationRow> = PagedTable::new(REGISTRATIONS_TAG),
+        registrations: PagedTable<(ExamId, CandidateId), RegistrationRow> = PagedTable::keeping_old_values(REGISTRATIONS_TAG),
         /// Never removed, so that no number is given out twice.
-        people: PagedTable<CandidateId, PersonRow> = PagedTable::new(74_u8),
+        people: PagedTable<CandidateId, PersonRow> = PagedTable::keeping_old_values(74_u8),
         /// By the hash of an application number.
         applications: PagedTable<Hash, CandidateId> = PagedTable::new(75_u8),
         /// The documents in which sites get their registrations. Emptied ones stay, so that nodes empty them too.
@@ -282,6 +282,22 @@ impl State {
     pub fn code_hash(&self, id: CandidateId) -> Option<Hash> {
         let in_exams = self.subjects.exams.people.get(&id).map(|person| person.code_hash);
         in_exams.or_else(|| Some(self.roster_entry(id)?.code_hash))
+    }
+
+    /// The registrations in an exam that the current command has written, as they were before it.
+    pub(crate) fn overwritten_registrations(
+        &self,
+        exam: ExamId,
+        changes: &Changes,
+    ) -> impl Iterator<Item = (CandidateId, Option<RegistrationRow>)> {
+        let all = self.subjects.exams.registrations.overwritten(changes);
+        all.filter_map(move |((of, id), old)| (of == exam).then_some((id, old)))
+    }
+
+    /// The people whose access code the current command has replaced.
+    pub(crate) fn replaced_codes(&self, changes: &Changes) -> impl Iterator<Item = CandidateId> {
+        let all = self.subjects.exams.people.overwritten(changes);
+        all.filter_map(|(id, old)| (Some(old?.code_hash) != self.code_hash(id)).then_some(id))
     }
 
     /// The sitting that a registration has: its own, or the exam's only one in its district.

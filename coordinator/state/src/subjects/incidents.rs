@@ -17,7 +17,7 @@ use crate::{
     rules::Rules,
     state::State,
     storage::{any_table::tables, row::Number, table::Table},
-    subjects::irregularities::Irregularity,
+    subjects::{irregularities::Irregularity, portal::PortalIrregularity},
 };
 
 /// Incidents that a person has seen: 30 bytes each.
@@ -63,6 +63,8 @@ pub enum IncidentSource {
     Note(String),
     /// Something may have bent a result.
     Irregular(Irregularity),
+    /// One person changed what the portals show or take.
+    Portal(PortalIrregularity),
 }
 
 impl State {
@@ -79,7 +81,11 @@ impl State {
         let irregular = self
             .irregularities()
             .map(|one| (one.id(), IncidentSource::Irregular(one.clone())));
+        let of_portals = self
+            .portal_irregularities()
+            .map(|(id, one)| (id, IncidentSource::Portal(one.clone())));
         alarms
+            .chain(of_portals)
             .chain(irregular)
             .chain(notes.map(|(id, note)| (id.0, IncidentSource::Note(note.clone()))))
             .map(|(id, source)| Incident {

@@ -209,7 +209,8 @@ impl State {
                     );
                 }
             }
-            Command::Subject(SubjectCommand::Exam(command)) => {
+            // From level 10 on, `differences` finds these.
+            Command::Subject(SubjectCommand::Exam(command)) if !self.records_differences() => {
                 if let Some((sitting, changed)) = self.changed_after_opening(command, *at) {
                     add(sitting, Kind::Registrations, changed);
                 }
@@ -303,6 +304,24 @@ impl State {
         let by = format!("node {}", self.node(log.node).map_or("", |row| &row.name));
         for ((sitting, kind), candidates) in found {
             self.record_irregularity((sitting, kind, &by), candidates, at, changes);
+        }
+    }
+
+    /// Raises the alarm at once if one person has added, removed or renamed candidates of a running exam.
+    pub(crate) fn record_changed_persons(
+        &mut self,
+        sitting: SittingId,
+        candidates: Vec<CandidateId>,
+        stamped: &Stamped,
+        changes: &mut Changes,
+    ) {
+        if self.has_officers() && !candidates.is_empty() {
+            self.record_irregularity(
+                (sitting, Kind::Registrations, &stamped.by),
+                candidates,
+                stamped.at,
+                changes,
+            );
         }
     }
 

@@ -1,12 +1,14 @@
 //! When an answer key is open. In an exam, the closing opens it. Outside one it opens when somebody first uses it after its sittings, and
 //! that moment is recorded: whatever changes a result afterwards is irregular.
+//!
+//! Candidates' answers are sealed like the key, because the most frequent answers are the key.
 
 use std::collections::BTreeSet;
 
 use numbered::numbered;
 use protocol::{
     exam::ExamId,
-    ids::{AttemptKey, CandidateId, PaperRef, SittingId},
+    ids::{AttemptKey, CandidateId, LogId, PaperRef, SittingId},
     sitting::Sitting,
     time::Instant,
 };
@@ -26,11 +28,14 @@ use crate::{
     rules::Rules,
     state::State,
     storage::{any_table::tables, table::Table},
+    tables::ledger::Folded,
 };
 
 /// Each comparison tells whether one guess at the whole key is right.
 const COMPARISONS_PER_DAY_MAX: usize = 10;
 const DAY_MS: i64 = 24 * 3_600_000;
+/// Below this command level, planning another version of a paper seals a closed exam's key again.
+const KEYS_STAY_OPEN_LEVEL: u16 = 10;
 
 /// What is recorded about the use of an answer key.
 #[numbered]
@@ -61,6 +66,21 @@ impl State {
     /// Since when a paper's answer key has been open.
     pub fn key_opened(&self, paper: PaperRef) -> Option<Instant> {
         self.subjects.keys.opened.get(&paper).copied()
+    }
+
+    /// Whether staff must not be shown a sitting's answers or their digests: it belongs to an exam, and its closing is not signed yet.
+    /// That includes a sitting that a restored centre knows only from its nodes.
+    pub fn are_answers_sealed(&self, sitting: SittingId) -> bool {
+        let lost = || self.lost_sittings().find(|one| one.id == sitting);
+        let exam = self.sitting(sitting).or_else(lost).and_then(Sitting::exam_name);
+        exam.is_some() && !self.is_closed(sitting)
+    }
+
+    /// The sittings with sealed answers of which a log has any record, even if that is only a sign-in.
+    pub fn sealed_sittings_in(&self, log: &LogId) -> BTreeSet<SittingId> {
+        let held = self.ledger.folded.get(log);
+        let sittings = held.into_iter().flat_map(Folded::sittings);
+        sittings.filter(|id| self.are_answers_sealed(*id)).collect()
     }
 
     /// Whether a paper has left the centre and had its sitting. Until then, no sitting that is past opens its key: one officer can plan that.
@@ -100,14 +120,15 @@ impl State {
         !taken_out.map(CandidateId).all(has_handed_in)
     }
 
-    /// The exam that has this version of a paper, or that is not closed and has another version: versions share most of their key.
+    /// The open exam that keeps a paper's key sealed, or else the last exam that had this version. Earlier exams had it as an unused reserve.
     pub fn exam_of_paper(&self, paper: PaperRef) -> Option<&str> {
         let own = || {
             self.sittings()
                 .filter(|one| one.paper == paper)
-                .find_map(Sitting::exam_name)
+                .filter_map(Sitting::exam_name)
+                .last()
         };
-        self.open_sittings_of(paper)
+        self.sittings_sealing(paper)
             .find_map(Sitting::exam_name)
             .or_else(own)
     }
@@ -115,13 +136,25 @@ impl State {
     /// Why a paper's key is sealed for everybody, if an exam keeps it so.
     pub fn sealed_by_exam(&self, paper: PaperRef) -> Option<String> {
         let exam = self.exam_of_paper(paper)?;
-        if self.open_sittings_of(paper).next().is_some() {
+        if self.sittings_sealing(paper).next().is_some() {
             return Some(format!(
                 "the answer key of paper {paper} stays sealed until two officers have closed exam {exam}; scoring, marking and corrections begin then"
             ));
         }
         let unused = || format!("nobody sat paper {paper} in exam {exam}, so its answer key stays sealed");
         self.key_opened(paper).is_none().then(unused)
+    }
+
+    /// The sittings whose closing a paper's key waits for. Versions share most of their key, so any version counts. But a key that a
+    /// closing has opened is public, and sealing it again for a later version would only lock the closed exam.
+    fn sittings_sealing(&self, paper: PaperRef) -> impl Iterator<Item = &Sitting> {
+        let is_public = self.level() >= KEYS_STAY_OPEN_LEVEL
+            && self.key_opened(paper).is_some()
+            && self
+                .sittings()
+                .any(|one| one.paper == paper && self.is_closed(one.id));
+        self.open_sittings_of(paper)
+            .filter(move |one| !is_public || one.paper == paper)
     }
 
     /// The sittings in exams that have any version of a paper and are not closed.

@@ -66,6 +66,15 @@ impl State {
         fixed.or_else(|| Placement::of(&self.registered(original.exam()?, id)?.registration))
     }
 
+    /// The places that a registration had before, each with the time until which it held, the oldest first.
+    pub fn former_places(&self, exam: ExamId, id: CandidateId) -> &[(Instant, Placement)] {
+        self.subjects
+            .places
+            .former
+            .get(&(exam, id))
+            .map_or(&[], Vec::as_slice)
+    }
+
     /// The places in a sitting that no longer follow the registrations.
     pub(crate) fn fixed_places(
         &self,

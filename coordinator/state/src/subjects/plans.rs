@@ -155,7 +155,7 @@ impl Rules for PlanCommand {
                 ("closes", time(one.closes)),
                 ("duration", length(one.duration_ms / 1000)),
             ];
-            (format!("sitting {}", one.id), fields.into())
+            (format!("sitting {}", one.id).into(), fields.into())
         };
         state.sitting(plan.sitting).map(fields).into_iter().collect()
     }

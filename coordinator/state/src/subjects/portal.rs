@@ -6,6 +6,7 @@
 mod command;
 #[cfg(test)]
 mod golden;
+mod irregularity;
 #[cfg(test)]
 mod tests;
 
@@ -23,13 +24,14 @@ use serde::{Deserialize, Serialize};
 pub use self::command::{OBJECTIONS_PER_COMMAND_MAX, PortalCommand};
 #[cfg(test)]
 pub(crate) use self::golden::golden;
+pub use self::irregularity::{CORRECTION_WITHIN_MS, PortalIrregularity};
 use crate::{
     model::effects::Changes,
     state::State,
     storage::{
         any_table::tables,
         paged_table::{PagedTable, Paging},
-        row::Offset,
+        row::{Number, Offset},
         table::Table,
     },
 };
@@ -57,6 +59,8 @@ tables! {
         result_answers: PagedTable<(Round, CandidateId), Answered<ResultAnswer>> = PagedTable::with_paging(111_u8, OBJECTIONS),
         /// How far each portal's objections are collected, by BLAKE3 of its address.
         cursors: Table<(Hash, ExamId), String> = Table::new(112_u8),
+        /// Numbered in the order in which they happened.
+        irregularities: Table<Number, PortalIrregularity> = Table::new(225_u8),
     }
 }
 

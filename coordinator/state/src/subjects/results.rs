@@ -10,7 +10,7 @@ mod golden;
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
-use exams::{Hold, Stage};
+use exams::{Hold, Stage, StandingOrders};
 use protocol::{exam::ExamId, hash::Hash, ids::CandidateId, time::Instant};
 use serde::{Deserialize, Serialize};
 
@@ -25,6 +25,7 @@ use crate::{
         row::Offset,
         table::Table,
     },
+    subjects::case_id::CaseId,
 };
 
 /// The bytes in one [`ResultCommand::Draft`].
@@ -32,6 +33,9 @@ pub const PART_BYTES_MAX: usize = 256 * 1024;
 
 /// Of one publication: 256 MiB.
 pub const PARTS_MAX: u32 = 1024;
+
+/// The most cases that one order decides. The less grave ones beyond that stay open.
+pub const ORDER_CASES_MAX: usize = 10_000;
 
 /// An exam, and a number from 1 within it.
 type Numbered = (ExamId, Offset);
@@ -44,6 +48,8 @@ tables! {
         /// The draft lies under the number that is next.
         parts: PagedTable<(Numbered, Offset), Bytes> = PagedTable::with_paging(103_u8, Paging::BLOB_CHUNKS),
         drafts: Table<ExamId, Draft> = Table::new(104_u8),
+        /// The cases that each order names. An order from before level 10 has no row.
+        order_cases: Table<Numbered, BTreeSet<CaseId>> = Table::new(220_u8),
     }
 }
 
@@ -67,6 +73,15 @@ pub struct Order {
     pub candidates: BTreeSet<CandidateId>,
     /// In the first officer's words.
     pub reason: String,
+}
+
+/// An order with the cases that its officers were shown.
+#[derive(Debug, Clone, Copy)]
+pub struct GivenOrder<'a> {
+    /// What was ordered, by whom and when.
+    pub order: &'a Approved<Order>,
+    /// `None` for a [`ResultCommand::Order`], which cannot name cases.
+    pub cases: Option<&'a BTreeSet<CaseId>>,
 }
 
 /// What two officers approve of a publication.
@@ -112,6 +127,24 @@ impl State {
     /// An exam's orders, the oldest first.
     pub fn orders_of(&self, exam: ExamId) -> impl Iterator<Item = &Approved<Order>> {
         of_exam(&self.subjects.publications.orders, exam)
+    }
+
+    /// The order that stands for each candidate of an exam.
+    pub(crate) fn standing_orders(&self, exam: ExamId) -> StandingOrders<GivenOrder<'_>> {
+        let mut standing = StandingOrders::default();
+        for (number, order) in (1..).zip(self.orders_of(exam)) {
+            let cases = self
+                .subjects
+                .publications
+                .order_cases
+                .get(&(exam, Offset(number)));
+            standing.add(
+                order.value.kind,
+                &order.value.candidates,
+                GivenOrder { order, cases },
+            );
+        }
+        standing
     }
 
     /// An exam's publications, the oldest first.

@@ -147,9 +147,11 @@ impl State {
         };
         let mut sittings = self.sittings().filter(|one| one.paper == paper);
         match sittings.find_map(|one| one.exam_name()) {
-            Some(exam) if self.registry.consent.needs_two(act) => Err(Rejection::NotPossible(format!(
-                "paper {paper} belongs to exam {exam}, so no officer may get all its shares; name an account for each share"
-            ))),
+            Some(exam) if self.registry.consent.has_officers_for(act) => {
+                Err(Rejection::NotPossible(format!(
+                    "paper {paper} belongs to exam {exam}, so no officer may get all its shares; name an account for each share"
+                )))
+            }
             Some(_) | None => Ok(()),
         }
     }

@@ -213,7 +213,7 @@ impl Rules for VenueCommand {
                 state.registry.district_names([&venue.district])
             );
             (
-                owner,
+                owner.into(),
                 [("address", venue.address.clone()), ("halls", list(halls))].into(),
             )
         };

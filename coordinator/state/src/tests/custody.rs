@@ -332,8 +332,14 @@ fn one_engineer_removes_it_without_an_exam_or_officers_and_on_other_days() {
 
     let mut world = with_officers();
     plan_exam(&mut world, 48 * HOUR);
-    let needs =
-        [23, 24, 49, 50, 51].map(|hour| world.state.removal_needs_officer(NODE, Instant(hour * HOUR)));
+    let needs = [23, 24, 49, 50, 51].map(|hour| {
+        let removal = Command::RemoveNode {
+            node: NODE,
+            token_key: Hash::ZERO,
+        };
+        world.state.approval_needed(&removal, "ops", Instant(hour * HOUR))
+            == Ok(crate::Needs::OfficerForLastNode)
+    });
     assert_eq!(needs, [false, true, true, true, false]);
     world.apply(remove(NODE));
 }

@@ -191,3 +191,31 @@ fn an_exam_is_retired_only_once_it_is_closed_and_a_resit_brings_its_candidates_b
     review(&mut world);
     assert_eq!(entrants(&world, before), 1);
 }
+
+#[test]
+fn an_edition_keeps_the_labels_that_were_approved_while_its_sheets_are_written() {
+    let mut world = world();
+    for command in [begin(1), sign(1), Command::FinishUpgrade { level: 10 }] {
+        world.apply(command);
+    }
+    let new = crate::closings::NewException {
+        exception: Exception {
+            scope: Scope::Logs(PUNE),
+            reason: "cut off".into(),
+        },
+        heads: Heads::default(),
+        patches: Vec::new(),
+    };
+    let act = Act::Subject(SubjectCommand::Closing(ClosingCommand::Except(exam(), new)));
+    let shown = world.state.edition_labels(exam(), 2).unwrap();
+    world.apply(Command::Decide { act, officer: None });
+    world.apply(Command::RenameDistrict {
+        district: PUNE,
+        name: "Beed".into(),
+    });
+    assert_eq!(world.state.edition_labels(exam(), 2).unwrap(), shown);
+    assert_eq!(
+        world.state.edition_labels(exam(), 3).unwrap().districts[&PUNE],
+        "Beed"
+    );
+}

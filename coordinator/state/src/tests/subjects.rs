@@ -4,10 +4,7 @@ use protocol::{hash::Hash, time::Instant};
 
 use super::World;
 use crate::{
-    Act, Command, CommandSpec, Decision, Outcome, Rejection, State, SubjectCommand,
-    model::effects::Changes,
-    rules::{Rules, apply_alone},
-    subjects::incidents::SEEN_PER_COMMAND_MAX,
+    Act, Command, Decision, Outcome, Rejection, SubjectCommand, subjects::incidents::SEEN_PER_COMMAND_MAX,
 };
 
 fn approve(ids: &[u64], officer: &str) -> Command {
@@ -52,7 +49,7 @@ fn one_is_applied_when_two_officers_have_approved_the_same() {
         world.refused(approve(&[7], "Asha")),
         Rejection::SameOfficer("Asha".into())
     );
-    assert_eq!(world.state.subjects, State::new().subjects);
+    assert_eq!(world.state.subjects, crate::State::new().subjects);
 
     let what = "see incidents: 1 incidents".into();
     assert_eq!(
@@ -66,32 +63,11 @@ fn one_is_applied_when_two_officers_have_approved_the_same() {
 
 #[test]
 fn one_that_needs_two_officers_is_refused_without_them() {
-    struct NeedsTwo;
-
-    impl Rules for NeedsTwo {
-        fn spec(&self) -> CommandSpec {
-            unreachable!()
-        }
-        fn needs_two_officers(&self, _: &State) -> bool {
-            true
-        }
-        fn check(&self, _: &State, _: Instant) -> Result<(), Rejection> {
-            Ok(())
-        }
-        fn apply(&self, _: &mut State, _: &str, _: Instant, _: &mut Changes) -> Result<Outcome, Rejection> {
-            Ok(Outcome::Done)
-        }
-        fn describe(&self, _: &State) -> String {
-            unreachable!()
-        }
-    }
-
-    let outcome = apply_alone(
-        &NeedsTwo,
-        &mut State::new(),
-        "ops",
-        Instant(0),
-        &mut Changes::default(),
-    );
-    assert_eq!(outcome, Err(Rejection::OfficerNeeded));
+    let close = crate::closings::ClosingCommand::Close(protocol::exam::ExamId::of("tet"), [].into());
+    let effects = World::ready().state.apply(&crate::Stamped {
+        at: Instant(0),
+        by: "ops".into(),
+        command: Command::Subject(SubjectCommand::Closing(close)),
+    });
+    assert_eq!(effects.outcome, Err(Rejection::OfficerNeeded));
 }

@@ -48,16 +48,30 @@ pub(crate) async fn activate(plan: &Plan, name: &str, invitation: &str) -> Resul
 pub(crate) async fn both(plan: &Plan, command: &[&str]) -> Result<()> {
     for name in NAMES {
         session(plan, name).await?;
-        approved(succeeded(&ctl(plan, name, command, "").await?))?;
+        if let Err(refusal) = succeeded(&ctl(plan, name, command, "").await?) {
+            let listed = ctl(plan, name, &["approval", "list"], "").await?;
+            unless_asked(
+                refusal,
+                name,
+                &serde_json::from_slice(&listed.stdout).unwrap_or_default(),
+            )?;
+        }
     }
     Ok(())
 }
 
-/// An approval that an interrupted start has given is as good as a new one.
-pub(crate) fn approved(outcome: Result<()>) -> Result<()> {
-    match outcome {
-        Err(refusal) if refusal.to_string().contains("has approved this already") => Ok(()),
-        other => other,
+/// Passes a refusal on, unless one of the listed `requests` is this officer's. An interrupted start leaves such a first approval, which
+/// is as good as a new one. Any other cause refuses the second officer too.
+pub(crate) fn unless_asked(
+    refusal: anyhow::Error,
+    officer: &str,
+    requests: &serde_json::Value,
+) -> Result<()> {
+    let mut requests = requests.as_array().into_iter().flatten();
+    if requests.any(|request| request["by"] == officer) {
+        Ok(())
+    } else {
+        Err(refusal)
     }
 }
 

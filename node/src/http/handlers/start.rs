@@ -14,6 +14,7 @@ use protocol::{
     epoch::Epoch,
     ids::{AttemptKey, DeviceTag, GrantId, ResponseSeq, SittingId},
     lock::seb,
+    needs::{Need, Needs},
     order,
     outline::Outline,
     roster::Candidate,
@@ -67,7 +68,7 @@ pub async fn start(
     let listing = catalogue.listing(sitting.exam(), candidate);
     let choices = Placement::of(&catalogue, backend.attempts().table(), sitting, candidate).choices;
     let electives = offered.map(|offered| electives(offered, &choices.electives, stay));
-    let release = catalogue.releases.get(&sitting.paper);
+    let (release, needs) = (catalogue.releases.get(&sitting.paper), listing.needs());
     let request = StartRequest {
         sitting,
         board: catalogue.amendment(sitting.id).time,
@@ -79,10 +80,10 @@ pub async fn start(
         release: release_state(release.is_some(), backend.feed().has_blob(notice.blob)),
         stay,
     };
-    let lock = lock_check(&catalogue, sitting, claims.device, client, &form);
+    let lock = lock_check(&catalogue, sitting, &needs, claims.device, client, &form);
     let started = backend.attempts().start(key, request, lock.as_ref()).await;
     let slot = started.map_err(|failure| refused(&backend, key, failure, claims.device))?;
-    backend.attempts().note_needs(key, &listing.needs()).await;
+    backend.attempts().note_needs(key, &needs).await;
     let state = slot.read(Clone::clone);
     let started = state.merged.started.ok_or_else(Problem::not_started)?;
     let epoch = state.merged.epoch().unwrap_or(Epoch::first(claims.device));
@@ -122,16 +123,19 @@ pub async fn start(
 fn lock_check(
     catalogue: &Catalogue,
     sitting: &Sitting,
+    needs: &Needs,
     device: DeviceTag,
     client: Client,
     form: &StartForm,
 ) -> Option<LockCheck> {
     sitting.exam()?;
     let of_seb = |SebForm { url, hash }: &SebForm| {
-        let expected = catalogue
-            .lock(sitting)
-            .map(|lock| seb::Settings::new(lock, url).page_hash(url));
-        if expected.is_some_and(|expected| hash.parse().ok() == Some(expected)) {
+        let fits = |settings: &seb::Settings| hash.parse().ok() == Some(settings.page_hash(url));
+        let settings = catalogue.lock(sitting).map(|lock| seb::Settings::new(lock, url));
+        // The file for screen readers locks less, so it counts only for those who need a reader.
+        if settings.is_some_and(|usual| {
+            fits(&usual) || (needs.contains(&Need::Reader) && fits(&usual.with_screen_reader()))
+        }) {
             Lock::Seb
         } else {
             Lock::OtherSeb

@@ -143,7 +143,11 @@ async fn a_node_that_holds_something_else_than_its_gate_says_which() {
     let before = sitting.opens;
     let says = |gate: &protocol::gate::SittingGate| {
         deliver(&node, Document::Gate(gate.clone()));
-        node.feed.not_ready("1.2.0", before).join("; ")
+        let reasons = node.feed.not_ready("1.2.0", before).into_iter();
+        reasons
+            .map(|(kind, why)| format!("{kind:?}: {why}"))
+            .collect::<Vec<_>>()
+            .join("; ")
     };
     assert_eq!(says(&gate), "");
     let zero = protocol::hash::Hash::ZERO;
@@ -156,12 +160,8 @@ async fn a_node_that_holds_something_else_than_its_gate_says_which() {
     assert!(says(&other(|gate, hash| gate.outline = hash)).contains("outline is not"));
     assert!(says(&other(|gate, hash| gate.accommodations = hash)).contains("extra time"));
     let newer = other(|gate, _| gate.versions.min = "1.3.0".into());
-    assert!(says(&newer).contains("sitting 1: this program is 1.2.0, 1.3.0 or newer"));
-    assert_eq!(
-        node.feed.not_ready("1.2.0", sitting.closes),
-        [""; 0],
-        "it is over"
-    );
+    assert!(says(&newer).contains("Version: sitting 1: this program is 1.2.0, 1.3.0 or newer"));
+    assert_eq!(node.feed.not_ready("1.2.0", sitting.closes), [], "it is over");
     deliver(&node, withdrawal());
     assert_eq!(says(&newer), "", "a withdrawn sitting blocks nothing");
     node.stop().await;

@@ -41,6 +41,7 @@ async fn a_replacement_links_with_a_survivor_that_has_no_line() -> Result<()> {
     .await?;
     println!("{counts}");
     assert_eq!(counts.acknowledged, 2 * PER_VENUE * usize::from(QUESTIONS));
+    super::cancel_and_close(cluster).await?;
     let attempts = until("every hand-in is in", async || {
         oracle::merged_attempts_are_what_was_told(cluster, &all, SITTING).await
     });

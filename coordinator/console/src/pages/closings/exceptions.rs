@@ -5,15 +5,15 @@ use std::collections::BTreeSet;
 
 use ops_api::operations::{
     closings::{
-        Admit, AdmitException, Arrivals, EditionRow, EditionStage, ExceptionPreview, ListArrivals,
-        NewDetails, NewException, PreviewException,
+        Admit, AdmitException, Arrivals, EditionRow, EditionStage, ListArrivals, NewDetails, NewException,
+        PreviewException,
     },
     exams::ExamRow,
 };
 use protocol::{ids::CandidateId, language::Language};
 
 use super::{edition_name, with_editions};
-use crate::{form::unreadable, prelude::*};
+use crate::{form::unreadable, pages::approval, prelude::*};
 
 /// Each has a form of its own. The others move up as these are admitted.
 const ATTEMPTS_SHOWN_MAX: usize = 100;
@@ -50,12 +50,6 @@ struct Waiting<'a> {
     /// How many there were of each before the lists were cut.
     attempt_count: usize,
     late_count: usize,
-}
-
-#[derive(Template)]
-#[template(path = "closings/exception.html")]
-struct Preview {
-    exception: ExceptionPreview,
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
@@ -103,17 +97,12 @@ pub(crate) async fn admit(cx: Context) -> Outcome {
         admit,
         reason: form.text("reason"),
     };
-    if form.has("confirmed") {
-        let decided = cx
-            .call(AdmitException {
-                exam: exam.clone(),
-                body,
-            })
-            .await?;
-        return Ok(Reply::decided(format!("/exams/{exam}/exceptions"), &decided));
-    }
-    let exception = cx.call(PreviewException { exam, body }).await?;
-    Reply::fragment(&Preview { exception })
+    let to = format!("/exams/{exam}/exceptions");
+    let preview = PreviewException {
+        exam: exam.clone(),
+        body: body.clone(),
+    };
+    approval::ask(&cx, preview, AdmitException { exam, body }, &to).await
 }
 
 fn named(form: &Form) -> Result<BTreeSet<CandidateId>, ServiceError> {

@@ -18,7 +18,7 @@ struct Page<'a> {
 pub(crate) async fn page(cx: Context) -> Outcome {
     let exam = &super::named(&cx).await?;
     let files = if exam.needs_lock {
-        list(&cx).await?
+        cx.call(request(&cx)?).await?
     } else {
         Vec::new()
     };
@@ -35,10 +35,13 @@ pub(crate) async fn set(cx: Context) -> Outcome {
     Ok(Reply::done("", t("lock.it_is_saved")))
 }
 
-/// One node's file, or all of them as an archive.
+/// One node's file, or all files of both kinds as an archive.
 pub(crate) async fn file(cx: Context) -> Outcome {
-    let (files, node) = (list(&cx).await?, cx.form.text("node"));
+    let (mut files, node) = (cx.call(request(&cx)?).await?, cx.form.text("node"));
     if node.is_empty() {
+        let mut others = request(&cx)?;
+        others.screen_reader = !others.screen_reader;
+        files.extend(cx.call(others).await?);
         let all = archive::zipped(files.into_iter().map(download).collect());
         return Ok(Reply::File(format!("{} seb.zip", cx.form.text("exam")), all));
     }
@@ -47,9 +50,13 @@ pub(crate) async fn file(cx: Context) -> Outcome {
     Ok(Reply::File(name, file))
 }
 
-async fn list(cx: &Context) -> Result<Vec<SebFile>, ServiceError> {
+fn request(cx: &Context) -> Result<ListSebFiles, ServiceError> {
     let (exam, district) = (cx.form.text("exam"), cx.form.get("district")?);
-    cx.call(ListSebFiles { exam, district }).await
+    Ok(ListSebFiles {
+        exam,
+        district,
+        screen_reader: cx.form.get("screen_reader")?,
+    })
 }
 
 fn download(file: SebFile) -> (String, Download) {

@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeSet};
 
 use ops_api::{
-    KeyPreview, Upload,
+    Upload,
     operations::{
         exams::ExamRow,
         objections::{
@@ -11,7 +11,7 @@ use ops_api::{
             ListQuestionObjections, MediumObjections, ObjectedQuestion, ObjectionPage, QuestionAnswer,
             QuestionText,
         },
-        papers::CorrectKey,
+        papers::{CorrectKey, PreviewKey},
         portal::ScheduledPublication,
     },
 };
@@ -67,7 +67,8 @@ struct OneQuestion<'a> {
 #[derive(Template)]
 #[template(path = "objections/correction.html")]
 struct Correction {
-    preview: KeyPreview,
+    /// The HTML of the preview and its button.
+    offer: String,
     /// Of the correction that the preview shows.
     digest: String,
 }
@@ -323,8 +324,9 @@ pub(crate) async fn correct(cx: Context) -> Outcome {
     let file = cx.call(request).await?.bytes;
     let (digest, body) = (blake3::hash(&file).to_string(), Upload(file.into()));
     if !form.has("confirmed") {
-        let preview = scores::preview_key(&cx, paper, body).await?;
-        return Reply::fragment(&Correction { preview, digest });
+        let preview = cx.call(PreviewKey { paper, body }).await?;
+        let offer = crate::pages::approval::offer(&cx, preview).await?;
+        return Reply::fragment(&Correction { offer, digest });
     }
     if form.text("digest") != digest {
         return Err(ServiceError::bad_request(t("objections.answers_have_changed")));

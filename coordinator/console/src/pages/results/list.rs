@@ -1,6 +1,6 @@
 //! Each candidate's result: in the ranking, in the files for the board, and with how it came about.
 
-use export::declared::{self, Heading};
+use export::declared::{self, Heading, PageOptions};
 use ops_api::{
     Download,
     operations::results::{
@@ -92,6 +92,7 @@ pub(crate) async fn file(cx: Context) -> Outcome {
         chosen.summary(&cx).await?,
         cx.form.get::<Option<String>>("district")?,
     );
+    let without_names = cx.form.get("without_names")?;
     let heading = Heading {
         board: chosen.exam.board,
         title: chosen.exam.title,
@@ -107,8 +108,11 @@ pub(crate) async fn file(cx: Context) -> Outcome {
         if format != "page" {
             return Reply::workbook(&name, declared::workbook(&heading, &summary, &csv));
         }
-        let page =
-            declared::page(&heading, &summary, &csv, district.as_deref()).map_err(ServiceError::fault)?;
+        let options = PageOptions {
+            district: district.as_deref(),
+            without_names,
+        };
+        let page = declared::page(&heading, &summary, &csv, options).map_err(ServiceError::fault)?;
         let name = format!("{name} {}", district.unwrap_or_default());
         let page = Download::new("text/html; charset=utf-8", std::iter::once(Ok(page)));
         Ok(Reply::File(format!("{}.html", name.trim_end()), page))

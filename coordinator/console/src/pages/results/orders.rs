@@ -3,13 +3,14 @@
 use lists::numbers_file;
 use ops_api::operations::{
     exams::ExamRow,
-    results::{GiveOrder, Hold, ListOrders, NewOrder, OrderPreview, OrderRow, PreviewOrder},
+    results::{GiveOrder, Hold, ListOrders, NewOrder, OrderRow, PreviewOrder},
 };
 
 use crate::{
     form::unreadable,
     naming::Named,
     pages::{
+        approval,
         cases::Prefill,
         exams::{self, has_closing},
     },
@@ -27,12 +28,6 @@ struct OrdersPage<'a> {
     /// The newest first.
     orders: Vec<OrderRow>,
     prefill: Prefill,
-}
-
-#[derive(Template)]
-#[template(path = "results/order_preview.html")]
-struct Preview {
-    order: OrderPreview,
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
@@ -57,11 +52,11 @@ pub(crate) async fn page(cx: Context) -> Outcome {
 
 pub(crate) async fn give(cx: Context) -> Outcome {
     let (exam, body) = (cx.form.text("exam"), read(&cx.form).await?);
-    if cx.form.has("confirmed") {
-        return Ok(Reply::decided("", &cx.call(GiveOrder { exam, body }).await?));
-    }
-    let order = cx.call(PreviewOrder { exam, body }).await?;
-    Reply::fragment(&Preview { order })
+    let preview = PreviewOrder {
+        exam: exam.clone(),
+        body: body.clone(),
+    };
+    approval::ask(&cx, preview, GiveOrder { exam, body }, "").await
 }
 
 async fn read(form: &Form) -> Result<NewOrder, ServiceError> {

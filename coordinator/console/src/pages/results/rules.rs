@@ -5,15 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use exams::fold;
 use ops_api::operations::{
     exams::{ExamDetail, ExamRow, GetExam},
-    results::{ListRules, PreviewRules, Rules, RulesPreview, RulesRow, SetRules, SummariseExam, Summary},
+    results::{ListRules, PreviewRules, Rules, RulesRow, SetRules, SummariseExam, Summary},
 };
 use results::rules::{Percent, Relaxed, TieBreak};
 use serde::de::{DeserializeOwned, value::StrDeserializer};
 
 use crate::{
     form::unreadable,
-    naming::{self, Named},
-    pages::exams::has_closing,
+    pages::{approval, exams::has_closing},
     prelude::*,
 };
 
@@ -45,13 +44,6 @@ struct Group {
     /// Every category that the exam or its rules have, and whether it is ticked.
     categories: Vec<(String, bool)>,
     has_disability: bool,
-}
-
-#[derive(Template)]
-#[template(path = "results/rules_preview.html")]
-struct Preview {
-    exam_name: String,
-    rules: RulesPreview,
 }
 
 impl<'a> RulesForm<'a> {
@@ -137,12 +129,11 @@ pub(crate) async fn page(cx: Context) -> Outcome {
 
 pub(crate) async fn set(cx: Context) -> Outcome {
     let (exam, body) = (cx.form.text("exam"), read(&cx.form)?);
-    if cx.form.has("confirmed") {
-        return Ok(Reply::decided("", &cx.call(SetRules { exam, body }).await?));
-    }
-    let exam_name = exam.clone();
-    let rules = cx.call(PreviewRules { exam, body }).await?;
-    Reply::fragment(&Preview { exam_name, rules })
+    let preview = PreviewRules {
+        exam: exam.clone(),
+        body: body.clone(),
+    };
+    approval::ask(&cx, preview, SetRules { exam, body }, "").await
 }
 
 /// The fields of the pass marks are not sent if the officer chose to have none.

@@ -160,6 +160,9 @@ fn words(warning: &PlanWarning) -> Option<Text> {
         PlanWarning::NoNode { districts } => {
             t("sittings.there_is_no_node").with("districts", districts.join(", "))
         }
+        PlanWarning::RepeatedQuestions(repeated) => {
+            t("sittings.finding_consider_another_paper").with("finding", repeated.to_string().sentence())
+        }
         PlanWarning::PaperKnown => t("sittings.this_paper_was_used"),
         PlanWarning::UnknownElective { elective, candidates } => t("sittings.paper_has_no_elective")
             .with("elective", elective)

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use import::{
     mapping::ColumnMapping,
     roster::{self, Place, RosterRow},
-    spreadsheet,
+    spreadsheet, survey,
 };
 use ops_api::{DistrictRow, InputError};
 use protocol::{
@@ -134,11 +134,13 @@ fn as_roster(
     let anybody = |number| Some(RosterRow::new(0, number, String::new(), DistrictId(0)));
     let read = |mapping: &ColumnMapping| roster::read_mapped(bytes, &names, &anybody, "", mapping);
     let mut file = read(mapping);
-    if file
-        .errors
-        .iter()
-        .any(|error| InputError::from(error.clone()).problem.contains("`application`"))
-    {
+    let has_applications = || {
+        let columns = survey::roster(bytes, mapping).unwrap_or_default();
+        columns
+            .iter()
+            .any(|column| column.header.trim().eq_ignore_ascii_case("application"))
+    };
+    if !file.errors.is_empty() && has_applications() {
         // An exam's codes file has this column, and a roster has not.
         file = read(
             &"application=skip"

@@ -83,7 +83,7 @@ pub(super) fn tables(summary: &Summary) -> Vec<Table> {
         rows: groups
             .iter()
             .map(|(name, counts)| row(&shown(name), counts))
-            .chain([row("All", &summary.counts)])
+            .chain((!groups.is_empty()).then(|| row("All", &summary.counts)))
             .collect(),
     };
     let pass_marks = summary.pass_marks.iter().map(|one| {

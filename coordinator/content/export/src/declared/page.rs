@@ -1,5 +1,5 @@
-//! The list to print on A4. It may hang on a wall, so it has nobody's disability and no reason of an order. The marks that somebody needs would
-//! show a disability too.
+//! The list to print on A4. It may hang on a wall, so it has nobody's category or disability, and no reason of an order. The marks that
+//! somebody needs would show a category or disability too.
 
 use std::collections::BTreeMap;
 
@@ -16,12 +16,11 @@ use crate::{Error, proof::html::escaped};
 /// What each [`page`] begins with.
 pub const BEGINNING: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Results: ";
 
-/// The columns that are printed, each with its head. `page.css` aligns them by their places.
-const PRINTED: [(&str, &str); 10] = [
+/// The columns that are printed, each with its head. `page.css` aligns them by their places from the end.
+const PRINTED: [(&str, &str); 9] = [
     ("number", "Number"),
     ("roll", "Roll"),
     ("name", "Name"),
-    ("category", "Category"),
     ("medium", "Medium"),
     ("status", "Status"),
     ("total", "Marks"),
@@ -30,15 +29,28 @@ const PRINTED: [(&str, &str); 10] = [
     ("remark", "Remark"),
 ];
 
-/// One HTML file that needs nothing else. `csv` is the whole reply of `ExportExamResults`. With a district's name the list has only its
-/// candidates, and the summaries are still those of the whole exam.
+/// What a [`page`] leaves out.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct PageOptions<'a> {
+    /// Lists only this district's candidates. The summaries are still those of the whole exam.
+    pub district: Option<&'a str>,
+    /// Lists candidates by their number alone. A name or roll number beside it would identify their sheet in the auditor's set.
+    pub without_names: bool,
+}
+
+/// One HTML file that needs nothing else. `csv` is the whole reply of `ExportExamResults`.
 pub fn page(
     heading: &Heading,
     summary: &Summary,
     csv: &[u8],
-    district: Option<&str>,
+    PageOptions {
+        district,
+        without_names,
+    }: PageOptions<'_>,
 ) -> Result<Vec<u8>, Error> {
-    let districts = rows_by_district(csv, district)?;
+    let is_printed = |(name, _): &(&str, &str)| !(without_names && ["name", "roll"].contains(name));
+    let (printed, heads): (Vec<_>, Vec<_>) = PRINTED.into_iter().filter(is_printed).unzip();
+    let districts = rows_by_district(csv, &printed, district)?;
     let (title, mark) = (escaped(&heading.title), heading.mark());
     let mut facts = heading.facts();
     if district.is_some() {
@@ -58,13 +70,18 @@ pub fn page(
         escaped(&heading.board),
         facts.join("<br>")
     );
-    html.extend(overview::tables(summary).iter().map(summary_table));
-    let heads = row("th", PRINTED.map(|(_, head)| head));
+    // Counts by category would tell the category of whoever is alone with their status.
+    let public = Summary {
+        categories: BTreeMap::new(),
+        ..summary.clone()
+    };
+    html.extend(overview::tables(&public).iter().map(summary_table));
+    let heads = row("th", heads);
     for (name, rows) in districts {
         // In the table's head, so that every printed page says what it is.
         let above = format!(
             "<table class=\"list\"><thead><tr><th colspan=\"{}\">{} · {title} · {mark}</th></tr>{heads}</thead><tbody>\n",
-            PRINTED.len(),
+            printed.len(),
             escaped(or_none(&name))
         );
         html.extend([above.as_str(), &rows, "</tbody></table>\n"]);
@@ -74,10 +91,14 @@ pub fn page(
 }
 
 /// Each district's rows as HTML, in the order of the list.
-fn rows_by_district(csv: &[u8], only: Option<&str>) -> Result<BTreeMap<String, String>, Error> {
+fn rows_by_district(
+    csv: &[u8],
+    printed: &[&str],
+    only: Option<&str>,
+) -> Result<BTreeMap<String, String>, Error> {
     let (columns, records) = list::read(csv)?;
     let (places, district) = (
-        PRINTED.map(|(name, _)| columns.place(name)),
+        printed.iter().map(|name| columns.place(name)).collect::<Vec<_>>(),
         columns.place("district"),
     );
     let (status, remark) = (columns.place("status"), columns.place("remark"));
@@ -90,7 +111,7 @@ fn rows_by_district(csv: &[u8], only: Option<&str>) -> Result<BTreeMap<String, S
         if only.as_ref().is_none_or(|only| *only == fold(or_none(name))) {
             // Their remark is a missed minimum. That of others may be the reason of an order.
             let has_remark = record[status] == *not_qualified;
-            let cells = places.map(|place| {
+            let cells = places.iter().map(|&place| {
                 if place == remark && !has_remark {
                     ""
                 } else {

@@ -54,7 +54,19 @@ fn published() -> Heading {
 }
 
 fn html(heading: &Heading, district: Option<&str>) -> String {
-    String::from_utf8(page(heading, &summary(), &csv(), district).unwrap()).unwrap()
+    String::from_utf8(
+        page(
+            heading,
+            &summary(),
+            &csv(),
+            PageOptions {
+                district,
+                without_names: false,
+            },
+        )
+        .unwrap(),
+    )
+    .unwrap()
 }
 
 #[test]
@@ -87,7 +99,6 @@ fn a_page_names_its_publication_and_escapes_every_text() {
         "2027",
         "&lt;b&gt;Asha",
         "<td>=1+1</td>",
-        "<td>(none)</td>",
         "<td>Marathi</td>",
     ] {
         assert!(html.contains(wanted), "{wanted}");
@@ -105,6 +116,31 @@ fn a_page_names_its_publication_and_escapes_every_text() {
 }
 
 #[test]
+fn a_page_shows_nobodys_category_and_can_leave_the_names_out() {
+    for (without_names, start) in [
+        (
+            false,
+            "<td>7</td><td>007</td><td>&lt;b&gt;Asha&lt;/b&gt;</td><td>mr</td>",
+        ),
+        (true, "<td>7</td><td>mr</td>"),
+    ] {
+        let options = PageOptions {
+            district: None,
+            without_names,
+        };
+        let html = String::from_utf8(page(&published(), &summary(), &csv(), options).unwrap()).unwrap();
+        assert!(
+            html.contains(start) && !html.contains("SC") && !html.contains("Category"),
+            "{html}"
+        );
+        assert_eq!(
+            [html.contains("Asha"), html.contains("<th>Name")],
+            [!without_names; 2]
+        );
+    }
+}
+
+#[test]
 fn a_draft_says_so_above_each_district() {
     let draft = Heading {
         publication: None,
@@ -117,7 +153,16 @@ fn a_draft_says_so_above_each_district() {
 fn a_districts_page_has_only_its_candidates() {
     let html = html(&published(), Some("pune"));
     assert!(html.contains("Asha") && !html.contains("=1+1"));
-    let refused = page(&published(), &summary(), &csv(), Some("Poona")).unwrap_err();
+    let refused = page(
+        &published(),
+        &summary(),
+        &csv(),
+        PageOptions {
+            district: Some("Poona"),
+            without_names: false,
+        },
+    )
+    .unwrap_err();
     assert!(refused.to_string().contains("Akola, Pune"), "{refused}");
 }
 
@@ -136,7 +181,13 @@ fn a_list_that_broke_off_or_has_other_columns_is_refused() {
 fn a_page_tells_a_missed_minimum_but_not_the_marks_that_somebody_needs() {
     let row =
         b"9,Bala,,91,150,83,not-qualified,2,3,009,Pune,mr,yes,1v1,91,150,50,below the minimum in Maths\n";
-    let html = page(&published(), &summary(), &[&csv()[..], row].concat(), None).unwrap();
+    let html = page(
+        &published(),
+        &summary(),
+        &[&csv()[..], row].concat(),
+        PageOptions::default(),
+    )
+    .unwrap();
     let html = String::from_utf8(html).unwrap();
     assert!(html.contains("<td>below the minimum in Maths</td>"));
     assert!(!html.contains("<td>83</td>"));

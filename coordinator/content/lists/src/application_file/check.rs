@@ -78,6 +78,7 @@ pub(super) struct Entry {
     pub(super) changed_fields: u32,
     pub(super) stay: Option<Stay>,
     pub(super) seat: Option<Box<str>>,
+    pub(super) seat_label: Option<Box<str>>,
     pub(super) seat_holders: Vec<(String, CandidateId)>,
     /// The changes and the other name, for the first few.
     pub(super) example: Option<Box<(Vec<FieldChange>, Option<String>)>>,
@@ -316,11 +317,7 @@ impl Plan {
             patch.preferences.take_if(|_| entry.keeps_preferences);
             if entry.gives_way && patch.seat.is_none() {
                 // They move to another hall or sitting under the label that they had to give up for a moment.
-                patch.seat = entry
-                    .seat
-                    .as_deref()
-                    .and_then(|seat| seat.rsplit_once("seat "))
-                    .map(|(_, label)| label.to_owned());
+                patch.seat = entry.seat_label.as_deref().map(str::to_owned);
             }
             RegistrationEntry {
                 number: person.number,
@@ -383,6 +380,9 @@ impl Plan {
                 .any(|change| PLACE.contains(&change.field.as_str()));
         (entry.is_new, entry.is_removed, entry.outdates_card) =
             (checked.is_new, checked.is_removed, checked.outdates_card);
+        // A centre of version 0.5.0 sends the label only at the end of the seat's text.
+        let older = || Some(checked.seat.as_deref()?.rsplit_once("seat ")?.1);
+        entry.seat_label = checked.seat_label.as_deref().or_else(older).map(Into::into);
         (entry.stay, entry.seat, entry.seat_holders) =
             (checked.stay, checked.seat.map(Into::into), checked.seat_holders);
         entry.keeps_correction = checked.keeps_correction;

@@ -71,6 +71,7 @@ impl State {
             seat: new
                 .is_seated()
                 .then(|| format!("{}, seat {}", new.seat.hall, new.seat.label)),
+            seat_label: new.is_seated().then(|| new.seat.label.clone()),
             seat_holders: holders.map(|(key, _)| key.clone()).collect(),
             ..EntryChecked::default()
         };

@@ -29,6 +29,8 @@ impl Sample {
         let manifest = Manifest {
             format: FORMAT,
             undelivered: Vec::new(),
+            outside_scope: Vec::new(),
+            differences: None,
             exam: "tet-1".into(),
             title: "TET".into(),
             board: "Board".into(),

@@ -9,7 +9,7 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::{Entry, OutOf, Points, Results, Row, Status, Table, summary::Counts};
+use crate::{Entry, OutOf, Points, Results, Row, Status, Table, outcome::Counts};
 
 /// What is declared about one registration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -14,7 +14,7 @@ use crate::{
     Error, RulesVersion, SCORING,
     json::parse,
     keys::{self, KeyChange, KeyVersion},
-    summary::Counts,
+    outcome::Counts,
 };
 
 /// The newest version of the manifest and of all files under it. Format 2 adds the undelivered sites and their candidates' status, and

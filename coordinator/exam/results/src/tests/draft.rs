@@ -47,6 +47,7 @@ impl Exam {
             EditionFiles {
                 proof,
                 sheets: Some(text_of(&lines)),
+                differences: None,
             }
         };
         self.editions.iter().map(sign).collect()

@@ -163,6 +163,8 @@ impl Exam {
         let manifest = edition::Manifest {
             format: self.format,
             undelivered: Vec::new(),
+            outside_scope: Vec::new(),
+            differences: None,
             exam: "tet-1".into(),
             title: "शिक्षक पात्रता परीक्षा".into(),
             board: "State Council".into(),

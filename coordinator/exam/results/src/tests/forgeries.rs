@@ -3,6 +3,7 @@
 mod candidates;
 mod history;
 mod keys;
+mod long_lists;
 mod marks;
 mod sheets;
 

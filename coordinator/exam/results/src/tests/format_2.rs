@@ -48,6 +48,7 @@ impl Exam {
             one.set_attempt(SittingId(1), Some(late));
             sat_in(one, 1);
         });
+        exam.editions[3].0.outside_scope = vec![CandidateId(700_110)];
         let waiting = ["Hill School", "River School"].map(|venue| site(venue, Undelivered::Waiting));
         exam.editions[3].0.undelivered = waiting.into();
         let written_off = Undelivered::WrittenOff {

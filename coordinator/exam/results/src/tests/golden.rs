@@ -35,6 +35,7 @@ fn assert_golden_stands(format: u16, editions: u32, expected: [u32; 9]) {
         EditionFiles {
             proof,
             sheets: Some(sheets.into_bytes()),
+            differences: None,
         }
     };
     let [proof, decisions, keys, marks] =

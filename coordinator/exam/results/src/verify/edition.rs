@@ -11,12 +11,15 @@ pub struct EditionFiles {
     pub proof: String,
     /// The text of its sheets, if they are there.
     pub sheets: Option<Vec<u8>>,
+    /// The text of its list of changes during the exam, if that is there.
+    pub differences: Option<Vec<u8>>,
 }
 
 /// An edition whose signature holds.
 pub(super) struct Edition<'a> {
     pub(super) proof: Proof,
     pub(super) sheets: Option<&'a [u8]>,
+    pub(super) differences: Option<&'a [u8]>,
 }
 
 impl<'a> Edition<'a> {
@@ -27,6 +30,7 @@ impl<'a> Edition<'a> {
             Ok(Self {
                 proof,
                 sheets: one.sheets.as_deref(),
+                differences: one.differences.as_deref(),
             })
         };
         let mut all = files.iter().map(open).collect::<Result<Vec<_>, Error>>()?;

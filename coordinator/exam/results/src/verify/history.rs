@@ -1,6 +1,8 @@
 //! Checks that keys, sittings, rules, orders and marks begin with what the board had signed before, and that each change since is listed.
 
-use exams::Stage;
+use std::collections::BTreeSet;
+
+use exams::{Hold, Stage};
 use protocol::hash::Hash;
 
 use super::{
@@ -8,7 +10,7 @@ use super::{
     report::{FaultKind, Report},
 };
 use crate::{
-    Inputs, Mark, Ruling, keys,
+    Inputs, Mark, Ruling, Table, keys,
     publication::{ListedKey, Manifest, Publication},
 };
 
@@ -53,6 +55,26 @@ pub(super) fn check_keys(report: &mut Report, publication: &Publication, edition
     report
         .checked
         .push("each answer key is the closing's, with only the listed corrections".into());
+}
+
+/// Names those who have a result only because an order undoes their removal. A long reinstatement would hide them.
+pub(super) fn list_readmitted(report: &mut Report, inputs: &Inputs, table: &Table) {
+    let reinstatements = inputs
+        .decisions
+        .orders
+        .iter()
+        .filter(|one| one.kind == Hold::Reinstate);
+    let reinstated: BTreeSet<_> = reinstatements.flat_map(|one| &one.candidates).collect();
+    for one in table
+        .entries()
+        .iter()
+        .filter(|one| one.removed && reinstated.contains(&one.candidate))
+    {
+        report.list_first(format!(
+            "candidate {} was taken out of the exam or was never in it, and an order reinstates them",
+            one.candidate
+        ));
+    }
 }
 
 pub(super) fn check_sittings(report: &mut Report, inputs: &Inputs, editions: &[Edition<'_>]) {
@@ -206,7 +228,6 @@ fn check_marks(report: &mut Report, (now, then): (&Inputs, &Inputs), number: u32
             .unchecked
             .push("whether all changed marks are listed: that takes the publication just before it".into());
     }
-    let mut changed = Vec::new();
     for then in then.marks.iter().filter(|one| one.ruling != Ruling::default()) {
         let found = now
             .marks
@@ -230,8 +251,9 @@ fn check_marks(report: &mut Report, (now, then): (&Inputs, &Inputs), number: u32
                 format!("{}, and that is not listed", words()),
             );
         } else if !is_next && ruling != then.ruling {
-            changed.push(format!("since publication {number}: {}", words()));
+            report
+                .listed
+                .push(format!("since publication {number}: {}", words()));
         }
     }
-    report.list(changed, "marks have changed since then");
 }

@@ -68,6 +68,13 @@ pub(super) fn check(
         );
         let blockers = summary::blockers(table, &results, &publication.inputs.current_rules());
         misplaced.extend(blockers.into_iter().filter(|_| stage.has_results()));
+        let undecided = results.undecided().filter(|_| stage.has_results());
+        misplaced.extend(undecided.map(|place| {
+            format!(
+                "candidate {} has an answer without a mark",
+                table.entries()[place].candidate
+            )
+        }));
         for text in misplaced {
             report.fault(FaultKind::WrongResult, text);
         }

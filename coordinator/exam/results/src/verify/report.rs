@@ -11,11 +11,8 @@ use crate::{
     summary::Counts,
 };
 
-/// Faults of one kind that are named. The others are counted.
-const NAMED_MAX: u64 = 20;
-
-/// Changed sheets of one edition, or changed marks, that get a line each.
-const LISTED_MAX: usize = 1_000;
+/// The most faults of one kind, or routine changes of one group, that a report for people shows. It counts the others.
+const SHOWN_MAX: usize = 20;
 
 /// What was found. The publication stands if there are no `faults`.
 #[derive(Debug, Clone, Serialize)]
@@ -47,14 +44,25 @@ pub struct Report {
     pub candidate: Option<Candidate>,
     /// What was compared or computed, in English.
     pub checked: Vec<String>,
-    /// What the board changed after the closing, for people to judge.
+    /// What the board changed after the closing, for people to judge. The unusual comes first and the routine last, and nothing is left out.
     pub listed: Vec<String>,
+    /// What changed between the first opening and a closing, for people to judge. Routine changes are counted.
+    pub during_exam: Vec<String>,
     /// What these files cannot show.
     pub unchecked: Vec<String>,
-    /// At most 20 of each kind.
+    /// Every fault that was found.
     pub faults: Vec<Fault>,
     /// How many there are of each kind.
     pub fault_counts: BTreeMap<FaultKind, u64>,
+    /// The lines that [`Self::finish`] moves to the start of `listed`.
+    #[serde(skip)]
+    first: Vec<String>,
+    /// The lines that [`Self::finish`] moves to the end of `listed`.
+    #[serde(skip)]
+    routine: Vec<String>,
+    /// For each group of routine lines, how many it has and what they are.
+    #[serde(skip)]
+    groups: Vec<(usize, String)>,
 }
 
 /// Whom a candidate's file is about.
@@ -118,9 +126,13 @@ impl Report {
             candidate: None,
             checked: Vec::new(),
             listed: Vec::new(),
+            during_exam: Vec::new(),
             unchecked: Vec::new(),
             faults: Vec::new(),
             fault_counts: BTreeMap::new(),
+            first: Vec::new(),
+            routine: Vec::new(),
+            groups: Vec::new(),
         };
         let (number, earlier) = (manifest.heading.number, manifest.heading.previous.len());
         if number as usize != earlier + 1 {
@@ -133,22 +145,51 @@ impl Report {
     }
 
     pub(super) fn fault(&mut self, kind: FaultKind, text: String) {
-        let count = self.fault_counts.entry(kind).or_default();
-        *count += 1;
-        if *count <= NAMED_MAX {
-            self.faults.push(Fault { kind, text });
-        }
+        *self.fault_counts.entry(kind).or_default() += 1;
+        self.faults.push(Fault { kind, text });
     }
 
-    /// Lists changes for people to judge. `more` says what those beyond the bound are.
+    /// Lists a change that an honest exam rarely has, before all others.
+    pub(super) fn list_first(&mut self, line: String) {
+        self.first.push(line);
+    }
+
+    /// Lists routine changes, which [`Self::listed_briefly`] may count. `more` follows that count. Any other change goes into `listed`.
     pub(super) fn list(&mut self, lines: Vec<String>, more: &str) {
-        let beyond = lines.len().saturating_sub(LISTED_MAX);
-        self.listed.extend(lines.into_iter().take(LISTED_MAX));
-        self.listed
-            .extend((beyond > 0).then(|| format!("{beyond} more {more}")));
+        self.groups.push((lines.len(), more.to_owned()));
+        self.routine.extend(lines);
+    }
+
+    /// `listed` for people: a count stands for the rest of each long group of routine changes.
+    pub fn listed_briefly(&self) -> Vec<String> {
+        let routine: usize = self.groups.iter().map(|(count, _)| count).sum();
+        let mut from = self.listed.len().saturating_sub(routine);
+        let mut lines = self.listed[..from].to_vec();
+        for (count, more) in &self.groups {
+            lines.extend(self.listed.iter().skip(from).take(SHOWN_MAX.min(*count)).cloned());
+            lines.extend(
+                (*count > SHOWN_MAX)
+                    .then(|| format!("{} more {more}; the report as JSON has each", count - SHOWN_MAX)),
+            );
+            from += count;
+        }
+        lines
+    }
+
+    /// `faults` for people: every added candidate, and the first faults of each other kind.
+    pub fn faults_briefly(&self) -> Vec<&Fault> {
+        let mut seen = BTreeMap::<FaultKind, usize>::new();
+        let is_shown = |one: &&Fault| {
+            let count = seen.entry(one.kind).or_default();
+            *count += 1;
+            *count <= SHOWN_MAX || one.kind == FaultKind::AddedCandidate
+        };
+        self.faults.iter().filter(is_shown).collect()
     }
 
     pub(super) fn finish(mut self) -> Self {
+        self.listed.splice(..0, self.first.drain(..));
+        self.listed.append(&mut self.routine);
         self.unchecked
             .push(format!("whether a publication after {} exists", self.number));
         if !self.faults.is_empty() {

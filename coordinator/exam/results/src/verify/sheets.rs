@@ -5,12 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use exams::{
     chain::{Chain, ChainFault},
     edition::Scope,
-    sheet::{Sheet, SheetAttempt},
+    sheet::Sheet,
 };
 use protocol::{
-    ids::{CandidateId, ItemNo, SittingId},
+    ids::{CandidateId, SittingId},
     limits::ITEMS_MAX,
-    wording::and_more,
 };
 use serde::Deserialize;
 
@@ -20,10 +19,21 @@ use super::{
 };
 use crate::{
     Decisions, Error,
+    listed::sheets::{differences, differences_beside_attempts, is_routine},
     publication::{ListedEdition, Manifest, parse},
 };
 
 type Lines<'a> = BTreeMap<CandidateId, &'a [u8]>;
+
+/// The line about one replaced sheet, by its place in the report.
+enum Change {
+    /// The edition's purpose does not explain it.
+    Unusual(String),
+    /// The edition may make it, and people must judge it sheet by sheet.
+    Single(String),
+    /// Late logs or a resit do the same to many sheets.
+    Routine(String),
+}
 
 /// The editions that the manifest lists, as an unbroken chain under its key.
 pub(super) fn editions<'a>(
@@ -59,17 +69,10 @@ pub(super) fn editions<'a>(
         );
         report.fault(FaultKind::UnlistedException, text);
     }
-    let (Some(first), Some(last)) = (all.first(), all.last()) else {
+    let Some(last) = all.last().map(|one| &one.proof.manifest) else {
         return Err(Error("the publication lists no closing".into()));
     };
-    let [first, last] = [first, last].map(|one| (&one.proof.manifest.title, &one.proof.manifest.board));
-    if first != last {
-        report.listed.push(format!(
-            "at its closing the exam was `{}` of `{}`",
-            first.0, first.1
-        ));
-    }
-    if last != (&manifest.title, &manifest.board) {
+    if (&last.title, &last.board) != (&manifest.title, &manifest.board) {
         report.fault(
             FaultKind::UnlistedChange,
             "the exam's title or its board is not the closing's".into(),
@@ -138,7 +141,12 @@ pub(super) fn counting<'a>(
         if let Some(other) = other.filter(|other| fits.is_err() || other.proof.root != one.proof.root) {
             compare_with_kept(report, &own, other)?;
         }
-        let mut changed = Vec::new();
+        // A board that has signed format 2 cannot escape its rule by going back to format 1.
+        let must_sign = editions[..=place]
+            .iter()
+            .any(|one| one.proof.manifest.format >= 2);
+        let signed: BTreeSet<_> = one.proof.manifest.outside_scope.iter().collect();
+        let mut routine = Vec::new();
         for (id, line) in own {
             let before = counting.insert(id, line);
             if place > 0 {
@@ -147,10 +155,21 @@ pub(super) fn counting<'a>(
                     before.fix_places();
                 }
                 check_admitted(report, one, before.clone(), &after);
-                changed.extend(change(one, decisions, before.as_ref(), &after));
+                if must_sign && !signed.contains(&id) {
+                    check_within_scope(report, one, before.as_ref(), &after);
+                }
+                match change(one, decisions, before.as_ref(), &after) {
+                    Some(Change::Unusual(line)) => report.list_first(line),
+                    Some(Change::Single(line)) => report.listed.push(line),
+                    Some(Change::Routine(line)) => routine.push(line),
+                    None => {}
+                }
             }
         }
-        report.list(changed, &format!("sheets are replaced by edition {number}"));
+        report.list(
+            routine,
+            &format!("sheets have routine changes in edition {number}"),
+        );
     }
     report.checked.push(format!(
         "all {} sheets are those that were signed",
@@ -226,20 +245,22 @@ fn sheet(line: &[u8]) -> Result<Sheet, Error> {
     Ok(sheet)
 }
 
-/// What a later edition does to one sheet, in words. `None` for somebody who sat a resit that names them, which is listed already.
+/// What a later edition does to one sheet, in words. `None` if it only adds the attempt in a resit that names them, which is listed already.
 fn change(
     edition: &Edition<'_>,
     decisions: &Decisions,
     before: Option<&Sheet>,
     after: &Sheet,
-) -> Option<String> {
+) -> Option<Change> {
     let (approved, id) = (&edition.proof.manifest.edition, after.candidate);
     let lead = format!(
         "edition {}, candidate {id} of district {}",
         approved.number, after.district
     );
     let Some(before) = before else {
-        return Some(format!("{lead}: gets a sheet, and was never registered"));
+        return Some(Change::Unusual(format!(
+            "{lead}: gets a sheet, and was never registered"
+        )));
     };
     let is_named = |sitting: &SittingId| {
         let own = decisions.sittings.get(sitting);
@@ -247,8 +268,33 @@ fn change(
         after.attempt(*sitting).is_none()
             || own.into_iter().chain(original).any(|one| one.resit.contains(&id))
     };
-    let is_resit = approved.exception.is_none() && approved.sittings.iter().all(is_named);
-    (!is_resit || before.medium != after.medium).then(|| format!("{lead}: {}", differences(before, after)))
+    let line = || format!("{lead}: {}", differences(before, after));
+    Some(match approved.exception.as_ref().map(|one| &one.scope) {
+        Some(scope) if scope.is_outside(Some(before.district)) => Change::Unusual(format!(
+            "{}. The exception is for the logs of another district",
+            line()
+        )),
+        Some(scope) if is_routine(scope, before, after) => Change::Routine(line()),
+        Some(_) => Change::Single(line()),
+        None if !approved.sittings.iter().all(is_named) => Change::Unusual(line()),
+        None if (before.district, &before.medium) != (after.district, &after.medium) => {
+            Change::Single(line())
+        }
+        None => return differences_beside_attempts(before, after).map(|_| Change::Routine(line())),
+    })
+}
+
+/// A district's logs may write only the sheets of its own candidates, unless the manifest signs the number.
+fn check_within_scope(report: &mut Report, edition: &Edition<'_>, before: Option<&Sheet>, after: &Sheet) {
+    let exception = edition.proof.manifest.edition.exception.as_ref();
+    if exception.is_some_and(|one| one.scope.is_outside(before.map(|sheet| sheet.district))) {
+        let (kind, verb) = match before {
+            Some(_) => (FaultKind::ChangedSheet, "changes"),
+            None => (FaultKind::AddedCandidate, "adds"),
+        };
+        let (number, id) = (edition.number(), after.candidate);
+        report.fault(kind, format!("edition {number} {verb} candidate {id}, who was not registered in the district of its logs, and does not sign that number"));
+    }
 }
 
 /// A later edition may change only what its scope admits.
@@ -300,104 +346,5 @@ fn check_admitted(report: &mut Report, edition: &Edition<'_>, before: Option<She
             FaultKind::ChangedSheet,
             format!("edition {number} changes more of candidate {id} than it admits: {what}"),
         );
-    }
-}
-
-fn quoted(value: &str) -> String {
-    if value.is_empty() {
-        "empty".into()
-    } else {
-        format!("`{value}`")
-    }
-}
-
-fn other_place(before: &SheetAttempt, after: &SheetAttempt) -> Option<String> {
-    let places = [before.place.as_ref()?, after.place.as_ref()?];
-    let [old, new] = places.map(|one| {
-        format!(
-            "{} in district {}",
-            quoted(one.seat.join(" ").trim()),
-            one.district
-        )
-    });
-    (old != new).then(|| format!("the place in sitting {} was {old} and is {new}", after.sitting))
-}
-
-/// What a sheet says besides the answers, each with its name.
-fn facts(one: &Sheet) -> [(&'static str, String); 10] {
-    let attempt = |one: &SheetAttempt| {
-        let electives = one.electives.iter().map(ToString::to_string);
-        [format!("sitting {}", one.sitting)]
-            .into_iter()
-            .chain(electives)
-            .collect::<Vec<_>>()
-            .join(" ")
-    };
-    [
-        ("the category", one.category.clone()),
-        ("the disability", one.disability.to_string()),
-        ("the date of birth", one.date_of_birth.clone()),
-        ("the medium", one.medium.clone()),
-        ("the seat", one.seat.join(" ").trim().to_owned()),
-        ("the district", one.district.to_string()),
-        ("the name's hash", one.name_hash.to_string()),
-        ("the removal", one.removed.to_string()),
-        (
-            "the sitting",
-            one.sitting.map(|id| id.to_string()).unwrap_or_default(),
-        ),
-        (
-            "the list of attempts",
-            one.attempts.iter().map(attempt).collect::<Vec<_>>().join(", "),
-        ),
-    ]
-}
-
-fn differences(before: &Sheet, after: &Sheet) -> String {
-    const NAMED_MAX: usize = 10;
-    let changed = facts(before)
-        .into_iter()
-        .zip(facts(after))
-        .filter(|(old, new)| old != new);
-    let mut found: Vec<_> = changed
-        .map(|((what, old), (_, new))| format!("{what} was {} and is {}", quoted(&old), quoted(&new)))
-        .collect();
-    found.extend(
-        after
-            .attempts
-            .iter()
-            .filter_map(|one| other_place(before.attempt(one.sitting)?, one)),
-    );
-    let answers = |sheet: &Sheet| -> BTreeMap<(SittingId, ItemNo), _> {
-        let all = sheet.attempts.iter().flat_map(|one| {
-            one.answers()
-                .into_iter()
-                .map(|(no, given)| ((one.sitting, no), given))
-        });
-        all.collect()
-    };
-    let (old, new) = (answers(before), answers(after));
-    // Each answer of an attempt that is new was blank before, which tells nothing more.
-    let places = old
-        .keys()
-        .chain(new.keys())
-        .filter(|(sitting, _)| before.attempt(*sitting).is_some());
-    for place in places.collect::<BTreeSet<_>>() {
-        let what = match (old.get(place), new.get(place)) {
-            (old, new) if old == new => continue,
-            (None, _) => "was blank and is filled in",
-            (_, None) => "was answered and is blank",
-            _ => "has another answer",
-        };
-        found.push(format!("question {} {what}", place.1));
-    }
-    match found.len() {
-        0 => "its seat, its times or its receipt".into(),
-        1..=NAMED_MAX => found.join("; "),
-        count => format!(
-            "{}; {}",
-            found[..NAMED_MAX].join("; "),
-            and_more(count - NAMED_MAX)
-        ),
     }
 }

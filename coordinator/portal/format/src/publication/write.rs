@@ -133,7 +133,7 @@ impl Source<'_> {
     fn record(
         &self,
         place: usize,
-        orders: &BTreeMap<CandidateId, &Order>,
+        orders: &exams::StandingOrders<&Order>,
         centre: &CentreKey,
     ) -> Result<Record, Error> {
         let Publication { manifest, inputs, .. } = self.publication;
@@ -149,7 +149,7 @@ impl Source<'_> {
         let reason = match row.status {
             Status::Cancelled => inputs.decisions.why_cancelled(entry),
             Status::Withheld | Status::Disqualified if self.has_results() => orders
-                .get(&id)
+                .get(id)
                 .filter(|order| order.kind != Hold::Reinstate)
                 .map(|order| order.reason.as_str()),
             _ => None,

@@ -56,6 +56,7 @@ impl Handler for Publish {
             ask(service, exam, stage, note)
         })
         .await?;
+        // Writing a draft replaces the one that waits, so the code is checked before the act exists.
         let code = self.body.code.as_ref().map(|code| code.0.as_str());
         service.require_fresh_code(&caller, code).await?;
         let new = match asked {
@@ -65,7 +66,9 @@ impl Handler for Publish {
             }
         };
         let number = new.number;
-        let decided = approvals::decide(&service, &caller, act(ResultCommand::Publish(exam, new))).await?;
+        let decided = approvals::submit_checked(&service, &caller, act(ResultCommand::Publish(exam, new)))
+            .await?
+            .decided;
         if decided.done {
             service
                 .wait_until_applied(|state| (state.next_publication(exam) > number).then_some(()))
@@ -148,10 +151,11 @@ fn has(publication: &Publication, sheets: &Sheets, inputs: &Inputs) -> bool {
 }
 
 /// Refuses the approval of a publication that is out of date.
-pub(crate) async fn require_current(service: &Service, act: &Act) -> Result<(), ServiceError> {
-    let Act::Subject(SubjectCommand::Results(ResultCommand::Publish(exam, new))) = act.clone() else {
-        return Ok(());
-    };
+pub(crate) async fn require_current(
+    service: &Service,
+    exam: ExamId,
+    new: state::results::Publication,
+) -> Result<(), ServiceError> {
     service.centre.is_up_to_date(APPLIED_WITHIN).await;
     let service = service.clone();
     let why =
@@ -208,8 +212,7 @@ fn preview(
         None => ResultDifference::default(),
     };
     let previous = stored::last(service, exam)?;
-    let editions = view.sheets.editions.iter().map(|one| &one.manifest.edition);
-    let editions = editions.skip(previous.as_ref().map_or(0, |one| one.manifest.editions.len()));
+    let editions: Vec<_> = view.sheets.editions.iter().map(|one| &one.manifest).collect();
     let mut summary = view.summary();
     summary.blockers = blockers(service, view, (stage, &note))?;
     if stage.has_results() && view.inputs.current_rules().pass.is_none() {
@@ -238,12 +241,7 @@ fn preview(
         summary,
         compared_with,
         difference,
-        changes: listed::changes(
-            &view.inputs,
-            previous.as_ref().map(|one| &one.inputs),
-            editions,
-            &view.sheets.manifest().districts,
-        ),
+        changes: listed::changes(&view.inputs, &editions, previous.as_deref()),
     })
 }
 

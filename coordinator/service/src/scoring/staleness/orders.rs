@@ -1,18 +1,16 @@
 //! The candidates of a set of scores whom their exam's results treat otherwise. The warning counts them and names nobody, because more
 //! people may read it than may read the orders.
 
-use std::collections::BTreeMap;
-
-use exams::Hold;
+use exams::{Hold, StandingOrders};
 use ops_api::{ScoreWarning, WarningKind};
-use protocol::ids::{CandidateId, SittingId};
+use protocol::ids::SittingId;
 use state::{Entrant, State};
 
 /// Counts the scored candidates of one closed sitting who are withheld, disqualified or removed.
 #[derive(Debug)]
 pub(super) struct Orders {
     exam: String,
-    standing: BTreeMap<CandidateId, Hold>,
+    standing: StandingOrders<()>,
     withheld: u32,
     disqualified: u32,
     removed: u32,
@@ -22,14 +20,9 @@ impl Orders {
     /// `None` unless an exam has closed the sitting.
     pub(super) fn of(state: &State, id: SittingId) -> Option<Self> {
         let sitting = state.sitting(id).filter(|_| state.is_closed(id))?;
-        let mut standing = BTreeMap::new();
+        let mut standing = StandingOrders::default();
         for order in state.orders_of(sitting.exam()?).map(|approved| &approved.value) {
-            for candidate in &order.candidates {
-                let held = standing.entry(*candidate).or_insert(order.kind);
-                if (*held, order.kind) != (Hold::Disqualify, Hold::Withhold) {
-                    *held = order.kind;
-                }
-            }
+            standing.add(order.kind, &order.candidates, ());
         }
         Some(Self {
             exam: sitting.exam_name()?.to_owned(),
@@ -42,7 +35,7 @@ impl Orders {
 
     /// Takes note of somebody who has a score.
     pub(super) fn add(&mut self, scored: &Entrant<'_>) {
-        match self.standing.get(&scored.id) {
+        match self.standing.kind(scored.id) {
             Some(Hold::Withhold) => self.withheld += 1,
             Some(Hold::Disqualify) => self.disqualified += 1,
             Some(Hold::Reinstate) => {}

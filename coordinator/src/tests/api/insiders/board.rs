@@ -45,9 +45,11 @@ pub(super) struct Board {
     pub(super) cluster: Cluster,
     pub(super) mode: Mode,
     http: reqwest::Client,
-    tokens: BTreeMap<&'static str, String>,
+    pub(super) tokens: BTreeMap<&'static str, String>,
     /// Of Mumbai's node and of Pune's, each with its end and its last record's time.
     pub(super) logs: Mutex<Vec<(LogId, Watermark, i64)>>,
+    /// The keys with which those nodes sign receipts.
+    pub(super) node_keys: Vec<ed25519_dalek::SigningKey>,
 }
 
 #[track_caller]
@@ -63,23 +65,26 @@ pub(super) fn tet() -> ExamId {
 impl Board {
     /// With the sealed paper `1v1`, and in [`Mode::Exam`] with the exam `tet`.
     pub(super) async fn with_paper(mode: Mode, paper: &str) -> Self {
-        let cluster = Cluster::start().await;
-        let mut logs = Vec::new();
+        Self::on(Cluster::start().await, mode, paper).await
+    }
+
+    /// Like [`Self::with_paper`], on a cluster with the test's own settings.
+    pub(super) async fn on(cluster: Cluster, mode: Mode, paper: &str) -> Self {
+        let (mut logs, mut node_keys) = (Vec::new(), Vec::new());
         for district in ["mumbai", "pune"] {
             cluster
                 .post::<Value>("districts", json!({ "name": district }))
                 .await;
             let token = cluster.node_token(&format!("{district}-1"), district).await;
-            logs.push((
-                cluster.join_node(&token).await.unwrap().log,
-                Watermark::default(),
-                0,
-            ));
+            let node = cluster.join_node(&token).await.unwrap();
+            logs.push((node.log, Watermark::default(), 0));
+            node_keys.push(node.signing);
         }
         let mut board = Self {
             http: cluster.http(),
             tokens: [("ops", cluster.context.token.clone())].into(),
             logs: logs.into(),
+            node_keys,
             cluster,
             mode,
         };

@@ -24,7 +24,7 @@ fn crossed_out(id: u8) -> Vec<Event> {
     entry(id + 100, Act::CrossedOut { entry: entry_id })
 }
 
-fn report(text: &str) -> Deed {
+pub(super) fn report(text: &str) -> Deed {
     let report = Report::new(
         "A phone".into(),
         "It is not mine".into(),
@@ -34,7 +34,7 @@ fn report(text: &str) -> Deed {
 }
 
 /// Each case as its kind, its candidates and how it ended.
-async fn listed(board: &Board, who: &str, query: &str) -> Value {
+pub(super) async fn listed(board: &Board, who: &str, query: &str) -> Value {
     let list = board.get(who, &format!("cases?{query}")).await.unwrap();
     let brief = |one: &Value| json!([one["kind"], one["candidates"], one["decision"]["outcome"]]);
     list["cases"].as_array().unwrap().iter().map(brief).collect()
@@ -189,6 +189,8 @@ async fn a_report_stays_whole_and_open_past_the_closing_until_two_officers_end_i
     assert_eq!(case["text"], text);
     let rest = json!({ "found": "A phone", "statement": "It is not mine", "witnesses": ["Patil, clerk"], "crossed_out_by": "Kale" });
     assert_eq!(case["report"], rest);
+    let data = board.get("auditor", "candidates/1/export").await.unwrap();
+    assert_eq!(data["sittings"][0]["cases"], json!([case]));
     let publication = board
         .post(
             "asha",

@@ -43,6 +43,12 @@ async fn an_exams_lock_reaches_the_nodes_and_each_district_gets_only_its_own_fil
     };
     let settings = Settings::new(&lock, mumbai["url"].as_str().unwrap());
     assert_eq!(mumbai["text"], export::seb::file(&settings));
+    let reader = &board
+        .get("clerk", "exams/tet/seb?screen_reader=true")
+        .await
+        .unwrap()[0];
+    assert_eq!(reader["name"], "tet-mumbai-1-screen-reader.seb");
+    assert_eq!(reader["text"], export::seb::file(&settings.with_screen_reader()));
     assert_ne!(mumbai["quit_password"], pune["quit_password"]);
     assert_eq!(
         board.get("clerk", "exams/tet/seb").await.unwrap(),

@@ -2,6 +2,8 @@
 
 mod help_desk;
 mod lists;
+mod personal_data;
+mod portal_changes;
 mod portal_files;
 mod remedies;
 

@@ -1,4 +1,6 @@
-//! Two properties over the table of operations: no reply depends on a key that is not open, and nobody alone changes a closed exam.
+//! Properties over the table of operations: no reply depends on a sealed key or on sealed answers, and nobody alone changes a closed exam.
+
+mod answers;
 
 use ops_api::{Method, Spec, operations::specs};
 use protocol::{ids::OptionId, response::Response};
@@ -90,6 +92,10 @@ fn bodies(spec: Spec) -> Option<Vec<String>> {
 
 /// Every request that this account has the permission for.
 fn requests(who: &str) -> Vec<(Spec, String, String)> {
+    requests_with(who, bodies)
+}
+
+fn requests_with(who: &str, bodies: impl Fn(Spec) -> Option<Vec<String>>) -> Vec<(Spec, String, String)> {
     let role = ACCOUNTS
         .iter()
         .find(|(name, _)| *name == who)
@@ -135,12 +141,11 @@ async fn ask(board: &Board, who: &str, (spec, path, body): &(Spec, String, Strin
 
 /// Without times, hashes and ids: every word of five or more signs that has a digit, and each clock's digits.
 fn comparable(spec: Spec, reply: &Reply) -> String {
-    if OF_THE_MACHINE.iter().any(|part| {
-        spec.path
-            .split("/candidates")
-            .next()
-            .is_some_and(|path| path.contains(part))
-    }) {
+    let path = format!("{}/", spec.path);
+    if OF_THE_MACHINE
+        .iter()
+        .any(|part| path.contains(&format!("{part}/")))
+    {
         return reply.is_ok().to_string();
     }
     let mut text = format!("{reply:?}");

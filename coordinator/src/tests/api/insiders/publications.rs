@@ -48,7 +48,7 @@ impl Board {
         csv.lines().skip(1).map(row).collect()
     }
 
-    async fn audit_set(&self, number: u32) -> AuditSet {
+    pub(super) async fn audit_set(&self, number: u32) -> AuditSet {
         let file = async |name| {
             self.text(&format!("exams/tet/publications/{number}/files/{name}"))
                 .await
@@ -57,6 +57,11 @@ impl Board {
         let mut editions = Vec::new();
         for edition in 1..=listed[number as usize - 1]["editions"].as_u64().unwrap() {
             editions.push(EditionFiles {
+                differences: Some(
+                    self.text(&format!("exams/tet/editions/{edition}/differences"))
+                        .await
+                        .into(),
+                ),
                 proof: self.text(&format!("exams/tet/editions/{edition}/proof")).await,
                 sheets: Some(
                     self.text(&format!("exams/tet/editions/{edition}/sheets"))

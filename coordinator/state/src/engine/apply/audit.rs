@@ -24,7 +24,7 @@ pub(super) struct Draft {
     /// The act that the command asks for, approves or rejects.
     act: Option<Act>,
     /// The officer who asked for it before.
-    asked_by: Option<String>,
+    pub(super) asked_by: Option<String>,
     before: Values,
 }
 

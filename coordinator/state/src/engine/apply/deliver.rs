@@ -118,13 +118,18 @@ impl State {
     fn advance(&mut self, frame: &Frame, bringer: Courier<'_>, changes: &mut Changes) -> Watermark {
         let log = frame.log();
         let (mut indexed, has_cases) = (Vec::new(), self.has_exams());
-        let mut activity = Activity::default();
+        let (mut activity, mut times) = (Activity::default(), Vec::new());
         let unreadable = self.ledger.fold(frame, &mut self.attempts, |sequence, record| {
             activity.add(record);
             if has_cases && cases::is_indexed(record) {
                 indexed.push((sequence, record.clone()));
+            } else if crate::subjects::differences::changes_time(record) {
+                times.push((sequence, record.clone()));
             }
         });
+        for (sequence, record) in times {
+            self.record_grant((log, sequence), &record, "", changes);
+        }
         for (sequence, record) in indexed {
             self.index_record((log, sequence), &record, bringer.at, changes);
         }

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use exams::difference::FieldChange;
 use protocol::{
     hall::{Act, Deed, EntryId, FullEntry, IncidentKind},
     ids::{AttemptKey, CandidateId, DistrictId, GrantId, LogId, NodeId, Sequence, SittingId},
@@ -95,21 +96,46 @@ impl State {
                 tables.mark(attempt, mark, changes);
             }
             Deed::Corrected(_) | Deed::Act(Act::Reseated { .. }) => {
-                let row = CorrectionRow {
-                    log,
-                    sequence,
-                    when: record.when,
-                    entry: serde_json::to_string(&entry).expect("an entry was read from JSON"),
-                };
-                tables.correct((attempt, Number(id.0)), row, changes);
+                self.index_correction((log, sequence), record, (*id, &entry), changes);
+            }
+            Deed::Act(Act::CodeGiven) => self.record_grant((log, sequence), record, &entry.by, changes),
+            Deed::Act(Act::MoreTime { .. } | Act::Reopened { .. }) => {
+                self.attribute_grant(log, record, &entry.by, changes);
             }
             _ => {}
         }
     }
 
+    fn index_correction(
+        &mut self,
+        (log, sequence): (LogId, Sequence),
+        record: &Record,
+        (id, entry): (GrantId, &FullEntry),
+        changes: &mut Changes,
+    ) {
+        let AttemptKey { sitting, candidate } = record.attempt;
+        let key = ((self.registry.original_of(sitting), candidate), Number(id.0));
+        let row = CorrectionRow {
+            log,
+            sequence,
+            when: record.when,
+            entry: serde_json::to_string(entry).expect("an entry was read from JSON"),
+        };
+        let before = self.values_in_hall(record.attempt);
+        self.subjects.cases.correct(key, row, changes);
+        let fields = FieldChange::between(&before, &self.values_in_hall(record.attempt));
+        self.record_from_hall((log, sequence), record, (&entry.by, fields), changes);
+    }
+
     /// Whether somebody's start of an original sitting has arrived, on any paper. It holds after the eviction too.
     pub fn has_begun(&self, original: SittingId, who: CandidateId) -> bool {
         self.subjects.cases.has_begun((original, who))
+    }
+
+    /// Whether any start of an original sitting has arrived.
+    pub(crate) fn has_anybody_begun(&self, original: SittingId) -> bool {
+        let all = (original, Offset(0))..=(original, Offset(u32::MAX));
+        self.subjects.cases.begun.range(all).next().is_some()
     }
 
     /// Whether a district has written more incidents in a sitting than become cases.

@@ -1,21 +1,109 @@
-//! Which cases the board has decided, by the resits, orders and dismissals that exist.
+//! Which cases the board has decided, by the resits, orders and dismissals that exist, and what a further order would do to them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use protocol::{amendment::Replacement, ids::CandidateId, sitting::Sitting};
+use exams::{Hold, StandingOrders};
+use protocol::{amendment::Replacement, exam::ExamId, ids::CandidateId, sitting::Sitting, time::Instant};
 
-use super::{Case, Decision, Kind};
+use super::{Case, CaseId, Decision, Kind};
 use crate::{
     state::State,
-    subjects::results::{Approved, Order},
+    subjects::results::{GivenOrder, ORDER_CASES_MAX, Order},
 };
+
+/// A case that an order decides or leaves open, for some of the order's candidates.
+#[derive(Debug, Clone)]
+pub struct OrderedCase {
+    /// The case's name.
+    pub id: CaseId,
+    /// What the case is about.
+    pub kind: Kind,
+    /// The candidates of the case for whom this holds.
+    pub candidates: Vec<CandidateId>,
+    /// Whether the order decides the case for them. Otherwise the case is open afterwards.
+    pub is_decided: bool,
+    /// Whether the case is open for any of them before the order.
+    pub was_open: bool,
+}
 
 /// What was done for the candidates of one sitting.
 pub(super) struct Remedies<'a> {
     state: &'a State,
     resits: Vec<(&'a Sitting, &'a BTreeSet<CandidateId>)>,
-    /// The last that names each.
-    orders: BTreeMap<CandidateId, &'a Approved<Order>>,
+    orders: StandingOrders<GivenOrder<'a>>,
+}
+
+impl State {
+    /// The cases that a new order is to name, or `None` until all coordinators know such orders.
+    ///
+    /// A withholding or a disqualification names its candidates' cases that no resit or dismissal has ended. A reinstatement names none: it
+    /// may be about missing documents, and must clear nobody of anything else.
+    pub fn cases_to_name(&self, exam: ExamId, order: &Order, now: Instant) -> Option<BTreeSet<CaseId>> {
+        if self.level() < 10 {
+            return None;
+        }
+        match order.kind {
+            Hold::Reinstate => return Some(BTreeSet::new()),
+            Hold::Withhold | Hold::Disqualify => {}
+        }
+        let mut gravest_first = BTreeSet::new();
+        for sitting in self.originals().filter(|one| one.exam() == Some(exam)) {
+            let remedies = Remedies::of(self, sitting);
+            for case in self.cases(sitting, now) {
+                let needs_order = |id: &CandidateId| {
+                    order.candidates.contains(id)
+                        && remedies.orders.would_stand(order.kind, *id)
+                        && remedies.resit(&case, *id).is_none()
+                };
+                if remedies.dismissal(&case).is_none() && case.candidates.iter().any(needs_order) {
+                    gravest_first.insert((case.kind, case.id));
+                }
+            }
+        }
+        Some(
+            gravest_first
+                .into_iter()
+                .take(ORDER_CASES_MAX)
+                .map(|(_, id)| id)
+                .collect(),
+        )
+    }
+
+    /// The cases of a new order's candidates that it would decide or leave open, the gravest first.
+    pub fn cases_after_order(&self, exam: ExamId, new: GivenOrder<'_>) -> Vec<OrderedCase> {
+        let (order, mut found) = (&new.order.value, Vec::new());
+        for sitting in self.originals().filter(|one| one.exam() == Some(exam)) {
+            let mut after = Remedies::of(self, sitting);
+            after.orders.add(order.kind, &order.candidates, new);
+            for case in self.cases(sitting, new.order.at) {
+                let (mut decided, mut open) = (Vec::new(), Vec::new());
+                for id in case.candidates.iter().filter(|id| order.candidates.contains(id)) {
+                    match after.remedy(&case, *id).or_else(|| after.dismissal(&case)) {
+                        Some(Decision::Order(one)) if std::ptr::eq(one, new.order) => decided.push(*id),
+                        Some(_) => {}
+                        None => open.push(*id),
+                    }
+                }
+                let groups = [(decided, true), (open, false)]
+                    .into_iter()
+                    .filter(|(some, _)| !some.is_empty());
+                found.extend(groups.map(|(candidates, is_decided)| {
+                    OrderedCase {
+                        id: case.id,
+                        kind: case.kind,
+                        was_open: case.decision.is_none()
+                            && candidates
+                                .iter()
+                                .any(|id| case.unsettled.binary_search(id).is_ok()),
+                        candidates,
+                        is_decided,
+                    }
+                }));
+            }
+        }
+        found.sort_by_key(|one| (one.kind, one.id));
+        found
+    }
 }
 
 impl<'a> Remedies<'a> {
@@ -28,49 +116,72 @@ impl<'a> Remedies<'a> {
                 }
                 Replacement::Resit { .. } | Replacement::Reserve { .. } => None,
             });
-        let orders = sitting.exam().into_iter().flat_map(|exam| state.orders_of(exam));
         Self {
             state,
             resits: resits.collect(),
-            orders: orders
-                .flat_map(|order| order.value.candidates.iter().map(move |id| (*id, order)))
-                .collect(),
+            orders: sitting
+                .exam()
+                .map(|exam| state.standing_orders(exam))
+                .unwrap_or_default(),
         }
     }
 
-    /// A resit does not settle unfair means, a lead or a start at the wrong place: one for a whole district would hide them.
     pub(super) fn settle(&self, case: &mut Case<'a>) {
-        let is_cheating =
-            case.kind.is_suspicion() || matches!(case.kind, Kind::SatTwice | Kind::SatElsewhere);
-        let remedy = |id: &CandidateId| {
-            // A reinstatement clears somebody of what they did before it. It makes up for nothing that they lost.
-            let is_accused = is_cheating || case.kind == Kind::Conduct;
-            let settles = |order: &&Approved<Order>| {
-                order.value.kind != exams::Hold::Reinstate || (is_accused && case.at < order.at)
-            };
-            let order = self.orders.get(id).copied().filter(settles).map(Decision::Order);
-            let takes_place = |resit| {
-                let site = self.state.terms_for(resit, *id, case.id.district).site;
-                self.state.selected(resit, site).takes_place()
-            };
-            let resit = self
-                .resits
-                .iter()
-                .rfind(|(resit, named)| !is_cheating && named.contains(id) && takes_place(resit));
-            order.or(resit.map(|(resit, _)| Decision::Resit(resit.id)))
-        };
         let unsettled: Vec<_> = case
             .candidates
             .iter()
-            .filter(|id| remedy(id).is_none())
             .copied()
+            .filter(|id| self.remedy(case, *id).is_none())
             .collect();
         let decision = if unsettled.is_empty() {
-            case.candidates.first().and_then(remedy)
+            case.candidates.first().and_then(|id| self.remedy(case, *id))
         } else {
-            let dismissals = &self.state.subjects.cases.dismissals;
-            dismissals.get(&case.id.key()).map(Decision::Dismissed)
+            self.dismissal(case)
         };
         (case.unsettled, case.decision) = (unsettled, decision);
     }
+
+    fn remedy(&self, case: &Case<'_>, id: CandidateId) -> Option<Decision<'a>> {
+        let order = self.orders.get(id).filter(|given| decides(*given, case));
+        order
+            .map(|given| Decision::Order(given.order))
+            .or_else(|| self.resit(case, id))
+    }
+
+    /// A resit does not settle unfair means, a lead or a start at the wrong place: one for a whole district would hide them.
+    fn resit(&self, case: &Case<'_>, id: CandidateId) -> Option<Decision<'a>> {
+        let takes_place = |resit| {
+            let site = self.state.terms_for(resit, id, case.id.district).site;
+            self.state.selected(resit, site).takes_place()
+        };
+        let found = self
+            .resits
+            .iter()
+            .rfind(|(resit, named)| !is_cheating(case.kind) && named.contains(&id) && takes_place(resit));
+        found.map(|(resit, _)| Decision::Resit(resit.id))
+    }
+
+    fn dismissal(&self, case: &Case<'_>) -> Option<Decision<'a>> {
+        self.state
+            .subjects
+            .cases
+            .dismissals
+            .get(&case.id.key())
+            .map(Decision::Dismissed)
+    }
+}
+
+fn decides(GivenOrder { order, cases }: GivenOrder<'_>, case: &Case<'_>) -> bool {
+    match (cases, order.value.kind) {
+        (Some(named), _) => named.contains(&case.id),
+        // Orders from before level 10 keep the rule under which they were given, so that an upgrade reopens no case.
+        (None, Hold::Withhold | Hold::Disqualify) => true,
+        (None, Hold::Reinstate) => {
+            (is_cheating(case.kind) || case.kind == Kind::Conduct) && case.at < order.at
+        }
+    }
+}
+
+fn is_cheating(kind: Kind) -> bool {
+    kind.is_suspicion() || matches!(kind, Kind::SatTwice | Kind::SatElsewhere)
 }

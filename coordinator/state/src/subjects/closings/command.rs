@@ -33,7 +33,7 @@ use crate::{
     },
     rules::{Rules, Values},
     state::State,
-    storage::row::Offset,
+    storage::row::{Number, Offset},
 };
 
 /// Of one exam.
@@ -76,6 +76,8 @@ pub enum ClosingCommand {
     FinishAdoption(ExamId) = 9,
     /// The centre was just restored or recovered.
     NoteRestored = 10,
+    /// Cuts the unsigned edition's list of differences at this offset, and appends these bytes.
+    WriteDifferences(ExamId, u32, u64, bytes::Bytes) = 11,
 }
 
 /// An exception as the first officer asks for it.
@@ -114,6 +116,9 @@ impl Rules for ClosingCommand {
             Self::Enlist(..) => ("register candidates of adopted sitting", Idempotent, Unaudited),
             Self::FinishAdoption(_) => ("finish adoption", Idempotent, Unaudited),
             Self::NoteRestored => ("note restore", Idempotent, Unaudited),
+            Self::WriteDifferences(..) => {
+                return CommandSpec::new("write differences", 10, Idempotent, Unaudited);
+            }
         };
         CommandSpec::new(name, 9, retry, audit)
     }
@@ -139,6 +144,10 @@ impl Rules for ClosingCommand {
             } if unsigned(state, *exam, *number)?.writes != *writes => Err(Rejection::NotPossible(
                 "sheets were written while they were being checked; try again".into(),
             )),
+            Self::WriteDifferences(exam, number, _, bytes) => {
+                unsigned(state, *exam, *number)?;
+                size("one command's differences", bytes.len(), super::PART_BYTES_MAX)
+            }
             Self::TakeBack(exam, edition, _) => check_take_back(state, *exam, edition),
             Self::Reinstate(exam, number, patches) => match unsigned(state, *exam, *number)?.stage {
                 Stage::TakingBack(_) => state.check_personal_patches(*exam, patches),
@@ -203,13 +212,8 @@ impl Rules for ClosingCommand {
                 state.open_keys_of(*exam, sat, since, changes);
             }
             Self::TakeBack(exam, edition, proof) => {
-                begin(
-                    state,
-                    *exam,
-                    edition.clone(),
-                    Stage::TakingBack(proof.clone()),
-                    changes,
-                );
+                let stage = Stage::TakingBack(proof.clone());
+                begin(state, *exam, edition.clone(), stage, changes);
             }
             Self::Reinstate(exam, number, patches) => {
                 write(state, (*exam, *number), &[], changes)?;
@@ -217,16 +221,17 @@ impl Rules for ClosingCommand {
             }
             Self::NoteLost(exam, number) => {
                 let lost = &mut state.subjects.closings.lost;
-                lost.put(
-                    changes,
-                    *exam,
-                    lost.get(exam).copied().unwrap_or_default().max(*number),
-                );
+                let highest = lost.get(exam).copied().unwrap_or_default().max(*number);
+                lost.put(changes, *exam, highest);
             }
             Self::Adopt(exam, sittings) => {
                 for sitting in sittings {
                     state.subjects.closings.adopting.put(changes, *sitting, *exam);
                 }
+            }
+            Self::WriteDifferences(exam, number, offset, bytes) => {
+                write(state, (*exam, *number), &[], changes)?;
+                write_differences(state, (*exam, Offset(*number)), *offset, bytes, changes);
             }
             Self::NoteRestored => state.subjects.closings.restored.put(changes, (), at),
             Self::Enlist(sitting, ids) => state.enlist(*sitting, ids, changes),
@@ -263,6 +268,7 @@ impl Rules for ClosingCommand {
             } => (exam, format!("edition {number} has the root {}", signature.root)),
             Self::TakeBack(exam, Edition { number, .. }, _)
             | Self::Write(exam, number, _)
+            | Self::WriteDifferences(exam, number, ..)
             | Self::Reinstate(exam, number, _)
             | Self::NoteLost(exam, number) => (exam, format!("edition {number}")),
             Self::FinishAdoption(exam) => (exam, "adopted sittings".into()),
@@ -334,6 +340,13 @@ impl State {
             )),
             None => Ok(()),
         }
+    }
+
+    /// Whether every sitting of an exam has its signed closing, and nothing keeps a further edition from being made.
+    pub fn is_closing_complete(&self, exam: ExamId) -> bool {
+        self.editions(exam).next().is_some()
+            && self.unclosed_sittings(exam).next().is_none()
+            && self.check_next_edition(exam).is_ok()
     }
 
     /// Why an exception cannot be admitted.
@@ -438,6 +451,10 @@ fn next_edition(state: &State, exam: ExamId, (by, at): (&str, Instant), heads: H
 
 /// Replaces an unsigned edition of the same number. Its rows stay, but the edition no longer lists them.
 fn begin(state: &mut State, exam: ExamId, edition: Edition, stage: Stage, changes: &mut Changes) {
+    write_differences(state, (exam, Offset(edition.number)), 0, &[], changes);
+    if edition.exception.is_none() {
+        state.close_differences(exam, edition.number, changes);
+    }
     let is_format_2 = stage == Stage::Writing && state.current_format() == 2;
     let (closings, key) = (&mut state.subjects.closings, (exam, Offset(edition.number)));
     for sitting in closings
@@ -459,11 +476,11 @@ fn begin(state: &mut State, exam: ExamId, edition: Edition, stage: Stage, change
     };
     closings.editions.put(changes, key, row);
     if is_format_2 {
-        let closed = state
-            .originals()
-            .filter(|one| one.exam() == Some(exam) && state.closing_of(one.id).is_some());
-        let undelivered = closed.flat_map(|one| state.undelivered_sites(one)).collect();
+        let undelivered = state.undelivered_in_closed(exam);
         state.subjects.closings.undelivered.put(changes, key, undelivered);
+        if let Some(labels) = state.edition_labels(exam, key.1.0) {
+            state.subjects.closings.labels.put(changes, key, labels);
+        }
     }
     // Cached views go by the revision.
     state.registry.bump(changes);
@@ -488,4 +505,24 @@ fn write(
     row.writes += 1;
     closings.editions.put(changes, key, row);
     Ok(())
+}
+
+fn write_differences(
+    state: &mut State,
+    edition: (ExamId, Offset),
+    offset: u64,
+    bytes: &[u8],
+    changes: &mut Changes,
+) {
+    let (parts, key) = (
+        &mut state.subjects.closings.differences,
+        (edition, Number(offset)),
+    );
+    let later = parts.range(key..=(edition, Number(u64::MAX)));
+    for later in later.map(|(key, _)| *key).collect::<Vec<_>>() {
+        parts.remove(changes, &later);
+    }
+    if !bytes.is_empty() {
+        parts.put(changes, key, bytes.to_vec().into());
+    }
 }

@@ -61,6 +61,7 @@ pub(crate) fn golden() -> Golden {
         C::TakeBack(exam, edition, "p".into()),
         C::Reinstate(exam, 3, Vec::new()),
         C::NoteRestored,
+        C::WriteDifferences(exam, 3, 0, "d".into()),
     ];
     let expected = commands.into_iter().zip(EXPECTED);
     Golden {
@@ -86,10 +87,16 @@ impl super::Closings {
         });
         self.undelivered
             .put(changes, (ExamId(2), super::Offset(1)), sites.into());
+        let labels = super::EditionLabels {
+            title: "t".into(),
+            board: "b".into(),
+            districts: [(protocol::ids::DistrictId(1), "d".into())].into(),
+        };
+        self.labels.put(changes, (ExamId(2), super::Offset(1)), labels);
     }
 }
 
-const EXPECTED: [(&str, &str); 12] = [
+const EXPECTED: [(&str, &str); 13] = [
     (
         "0407fde9f58b102e49bb2701fbe903",
         "level 9|adopt sittings|the adoption of sitting 1001 by exam e||asked by  Asha",
@@ -126,12 +133,14 @@ const EXPECTED: [(&str, &str); 12] = [
         "level 9|reinstate registrations|exam e: edition 3||",
     ),
     ("040a", "level 9"),
+    ("040bfde9f58b102e49bb2703000164", "level 10"),
 ];
 
 const ROWS: &[&str] = &[
-    "5227bb492e108bf5e900000003, 01030a0162000102014d01720112312d 30x14 3464 00x33 04 03x32 01017001083a30000000000000",
+    "5227bb492e108bf5e900000003, 01030a0162000102014d01720112312d 30x14 3464 00x33 04 03x32 01017002083a30000000000000",
     "5327bb492e108bf5e9000000010000004d00000000, 0103730a6e01",
     "54000003e9, 01fde9f58b102e49bb2701",
     "5527bb492e108bf5e9, 0103",
     "5b, 01c8",
+    "cc27bb492e108bf5e900000003 00x8, 010164",
 ];

@@ -57,6 +57,10 @@ pub(crate) fn prepare_golden(state: &mut State) {
         .cases
         .put_golden_start((PAST_SITTING, who), site, &mut changes);
     state.subjects.closings.put_golden_undelivered(&mut changes);
+    state
+        .subjects
+        .differences
+        .put_golden((PAST_SITTING, who), &mut changes);
 }
 
 const ROWS: &[&str] = &[
@@ -70,4 +74,9 @@ const ROWS: &[&str] = &[
     "94000003e90001 00x8, 0101720d4173686120616e642042616c75c8",
     "95000003e9, 01c8",
     "96000000000000000200000001, 0102fbe90301017600fbe9030101760101720162 06",
+    "dd000000000000000200000001, 01 0174 0162 01 01 0164",
+    "c80000000000000002 00000001 00x8, 01 06 0162 02 014d 01fbe903 010170 01 0166 016f 016e 01 014d 04",
+    "c90000000000000002, 0106",
+    "ca000000000000000200000001, 0101",
+    "cb000003e90000004d00000001 00x7 02, 0103",
 ];

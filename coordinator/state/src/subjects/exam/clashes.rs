@@ -122,6 +122,17 @@ impl State {
         key: (ExamId, CandidateId),
         one: &Registration,
     ) -> Result<(), Rejection> {
+        self.check_time_naming(timetable, key, one, format_args!("candidate {}", key.1))
+    }
+
+    /// Like [`Self::check_time`], but the refusal calls the person `who`. An applicant may have no number yet.
+    pub fn check_time_naming(
+        &self,
+        timetable: &Timetable,
+        key: (ExamId, CandidateId),
+        one: &Registration,
+        who: impl std::fmt::Display,
+    ) -> Result<(), Rejection> {
         let Some(shift) = timetable.slot(key.0, one).shift() else {
             return Ok(());
         };
@@ -134,8 +145,7 @@ impl State {
         let [first, second] =
             both.map(|(id, _)| self.sitting(id).map_or_else(|| "the new sitting".into(), named));
         Err(Rejection::NotPossible(format!(
-            "with any extra time, candidate {} may write in {first} until {}, but {second} opens at {}; leave more time between the two",
-            key.1,
+            "with any extra time, {who} may write in {first} until {}, but {second} opens at {}; leave more time between the two",
             time(both[0].1.until),
             time(both[1].1.from),
         )))

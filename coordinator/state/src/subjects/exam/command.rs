@@ -28,6 +28,7 @@ use crate::{
             Retry::{AtMostOnce, Idempotent},
         },
         effects::{Changes, Outcome},
+        owner::Owner,
         rejection::Rejection,
         wording::list,
     },
@@ -301,7 +302,7 @@ impl Rules for ExamCommand {
                         ("board", board),
                         ("minutes to report before", report_before_minutes.to_string()),
                     ];
-                    (format!("exam {}", exam.name), fields.into())
+                    (format!("exam {}", exam.name).into(), fields.into())
                 };
                 state.exam(*exam).map(fields).into_iter().collect()
             }
@@ -328,13 +329,13 @@ impl State {
         &self,
         exam: ExamId,
         id: CandidateId,
-    ) -> Option<(String, BTreeMap<&'static str, String>)> {
+    ) -> Option<(Owner, BTreeMap<&'static str, String>)> {
         let one = &self.registered(exam, id)?.registration;
         let fields = one.fields(|district| self.registry.district_names([&district]));
         // Enough to see that it was replaced.
         let code = self.code_hash(id)?.to_string().chars().take(8).collect();
         let fields = fields.into_iter().chain([("hash of the access code", code)]);
-        Some((format!("candidate {id}"), fields.collect()))
+        Some((id.into(), fields.collect()))
     }
 }
 

@@ -107,7 +107,7 @@ impl State {
         }
     }
 
-    /// If the exam has begun: its first sitting that has opened, and those whom the command makes somebody else.
+    /// If the exam has begun: its first sitting that has opened, and those whom the command makes somebody else. This is level 9's rule.
     pub(crate) fn changed_after_opening(
         &self,
         command: &ExamCommand,

@@ -171,6 +171,7 @@ impl Rules for PortalCommand {
                 at,
             }
         }
+        let before = state.portal_board().portals;
         let tables = &mut state.subjects.portal;
         match self {
             Self::SetPortal(new) => change_board(state, at, changes, |board| board.set_portal(new)),
@@ -185,7 +186,10 @@ impl Rules for PortalCommand {
                 board.notices.retain(|one| one.at != *id);
             }),
             Self::Schedule(exam, number, timing) => {
-                tables.timings.put(changes, (*exam, Offset(*number)), *timing);
+                let late = state.late_correction((*exam, *number), *timing, at);
+                state.record_portal_irregularities(late, by, at, changes);
+                let timings = &mut state.subjects.portal.timings;
+                timings.put(changes, (*exam, Offset(*number)), *timing);
                 revise_schedule(state, *exam, at, changes);
                 let name = state.exam(*exam).map(|one| one.settings.board.clone());
                 if let Some(name) = name.filter(|name| *name != state.portal_board().name) {
@@ -208,6 +212,7 @@ impl Rules for PortalCommand {
                 revise_schedule(state, *exam, at, changes);
             }
         }
+        state.record_portal_irregularities(state.portal_changes(&before), by, at, changes);
         Ok(Outcome::Done)
     }
 
@@ -350,13 +355,20 @@ fn check_timing(
     let live = state
         .timings(exam)
         .find(|(of, held)| *of == number && held.live_at <= at);
+    // Older versions took any number as a closing time, also one in nanoseconds.
+    let is_repair = state.watches_portals()
+        && held_until >= Some(Instant::PLAUSIBLE.end)
+        && new.objections_until > Some(at);
     match live {
         Some((_, held)) if new.live_at != held.live_at => Err(Rejection::NotPossible(format!(
             "publication {number} is live, and cannot be taken down; publish another to correct it"
         ))),
-        Some((_, held)) if new.objections_until < held.objections_until => Err(Rejection::NotPossible(
-            "candidates have read the closing time for objections, so it can only move to a later one".into(),
-        )),
+        Some((_, held)) if new.objections_until < held.objections_until && !is_repair => {
+            Err(Rejection::NotPossible(
+                "candidates have read the closing time for objections, so it can only move to a later one"
+                    .into(),
+            ))
+        }
         Some(_) | None => Ok(()),
     }
 }

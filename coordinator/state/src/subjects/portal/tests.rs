@@ -366,3 +366,18 @@ fn an_answer_needs_its_objection_replaces_the_last_and_leaves_no_text_in_the_aud
         "{audit}"
     );
 }
+
+#[test]
+fn a_closing_time_in_nanoseconds_can_be_moved_back_once_from_level_ten() {
+    let mut world = world();
+    world.apply(schedule(1, 0, Some(1_800_000_000_000_000_000)));
+    assert_refused(&mut world, schedule(1, 0, Some(LATER)), "only move to a later");
+    world.apply(Command::FinishUpgrade { level: 10 });
+    assert_refused(&mut world, schedule(1, 0, Some(1)), "only move to a later");
+    world.apply(schedule(1, 0, Some(LATER)));
+    assert_refused(
+        &mut world,
+        schedule(1, 0, Some(LATER - 1)),
+        "only move to a later",
+    );
+}

@@ -1,11 +1,13 @@
 //! The commands that decide about an exam's result, and their entries in the audit log.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
 use numbered::numbered;
 use protocol::{exam::ExamId, ids::PaperRef, time::Instant};
 use serde::{Deserialize, Serialize};
 
-use super::{Approved, Draft, Order, PART_BYTES_MAX, PARTS_MAX, Publication};
+use super::{Approved, Draft, ORDER_CASES_MAX, Order, PART_BYTES_MAX, PARTS_MAX, Publication};
 use crate::{
     model::{
         bounds::{REASON_BYTES_MAX, RESIT_CANDIDATES_MAX, count_within, room, size, text},
@@ -21,6 +23,7 @@ use crate::{
     rules::{Rules, Values},
     state::State,
     storage::row::Offset,
+    subjects::case_id::CaseId,
 };
 
 /// Of one exam's rules and publications, each.
@@ -36,7 +39,7 @@ const JSON_BYTES_MAX: usize = 16 * 1024;
 pub enum ResultCommand {
     /// Two officers replace the rules. The proposer has checked the JSON.
     SetRules(ExamId, String) = 0,
-    /// Two officers give an order about candidates.
+    /// Two officers give an order about candidates. From level 10 on, [`Self::OrderWithCases`] is proposed instead.
     Order(ExamId, Order) = 1,
     /// Adds a part to the draft of a publication.
     Draft {
@@ -53,23 +56,43 @@ pub enum ResultCommand {
     TakeBack(ExamId, Publication) = 4,
     /// Such a publication has this wrapped answer key, and the centre lacks it.
     TakeBackKey(PaperRef, Vec<u8>) = 5,
+    /// Two officers give an order, which decides these cases and no other.
+    OrderWithCases(ExamId, Order, BTreeSet<CaseId>) = 6,
+}
+
+impl ResultCommand {
+    /// The cases that an order names, or `None` for any command that cannot name cases.
+    pub fn cases(&self) -> Option<&BTreeSet<CaseId>> {
+        let Self::OrderWithCases(_, _, cases) = self else {
+            return None;
+        };
+        Some(cases)
+    }
 }
 
 impl Rules for ResultCommand {
     fn spec(&self) -> CommandSpec {
         let (name, audit) = match self {
             Self::SetRules(..) => ("set rules of result", Audited),
-            Self::Order(..) => ("give order about results", Audited),
+            Self::Order(..) | Self::OrderWithCases(..) => ("give order about results", Audited),
             Self::Draft { .. } => ("write draft of publication", Unaudited),
             Self::Publish(..) => ("publish", Audited),
             Self::TakeBack(..) => ("take publication back", Audited),
             Self::TakeBackKey(..) => ("take published answer key back", Audited),
         };
-        CommandSpec::new(name, 9, AtMostOnce, audit)
+        let level = if matches!(self, Self::OrderWithCases(..)) {
+            10
+        } else {
+            9
+        };
+        CommandSpec::new(name, level, AtMostOnce, audit)
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
-        matches!(self, Self::SetRules(..) | Self::Order(..) | Self::Publish(..))
+        matches!(
+            self,
+            Self::SetRules(..) | Self::Order(..) | Self::OrderWithCases(..) | Self::Publish(..)
+        )
     }
 
     fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
@@ -83,13 +106,18 @@ impl Rules for ResultCommand {
                     VERSIONS_MAX,
                 )
             }
-            Self::Order(exam, order) => {
+            Self::Order(exam, order) | Self::OrderWithCases(exam, order, _) => {
                 state.known_exam(*exam)?;
                 text("the reason", &order.reason, REASON_BYTES_MAX)?;
                 count_within(
                     "candidates of one order",
                     order.candidates.len(),
                     RESIT_CANDIDATES_MAX,
+                )?;
+                count_within(
+                    "cases of one order",
+                    self.cases().map_or(0, BTreeSet::len),
+                    ORDER_CASES_MAX,
                 )?;
                 room("orders in an exam", state.orders_of(*exam).count(), ORDERS_MAX)
             }
@@ -128,13 +156,20 @@ impl Rules for ResultCommand {
                     .rules
                     .put(changes, key, approved(rules, by, at));
             }
-            Self::Order(exam, order) => {
+            Self::Order(exam, order) | Self::OrderWithCases(exam, order, _) => {
                 let key = (*exam, Offset(state.orders_of(*exam).count() as u32 + 1));
                 state
                     .subjects
                     .publications
                     .orders
                     .put(changes, key, approved(order, by, at));
+                if let Some(cases) = self.cases() {
+                    state
+                        .subjects
+                        .publications
+                        .order_cases
+                        .put(changes, key, cases.clone());
+                }
             }
             Self::Draft { exam, after, part } => {
                 let key = (*exam, Offset(state.next_publication(*exam)));
@@ -165,13 +200,20 @@ impl Rules for ResultCommand {
     fn describe(&self, state: &State) -> String {
         match self {
             Self::SetRules(exam, _) => format!("the rules of exam {}", state.exam_name(*exam)),
-            Self::Order(exam, Order { kind, candidates, .. }) => {
+            Self::Order(exam, Order { kind, candidates, .. })
+            | Self::OrderWithCases(exam, Order { kind, candidates, .. }, _) => {
                 let whom = match candidates.len() {
                     1 => format!("candidate {}", list(candidates)),
                     count if count <= NAMED_MAX => format!("{count} candidates ({})", list(candidates)),
                     count => format!("{count} candidates"),
                 };
-                format!("the {kind} of {whom} in exam {}", state.exam_name(*exam))
+                let cases = match self.cases().map(|all| (all, all.len())) {
+                    None | Some((_, 0)) => String::new(),
+                    Some((all, 1)) => format!(", which decides case {}", list(all)),
+                    Some((all, ..=NAMED_MAX)) => format!(", which decides cases {}", list(all)),
+                    Some((_, count)) => format!(", which decides {count} cases"),
+                };
+                format!("the {kind} of {whom} in exam {}{cases}", state.exam_name(*exam))
             }
             Self::Draft { exam, .. } => format!("exam {}", state.exam_name(*exam)),
             Self::Publish(exam, new) | Self::TakeBack(exam, new) => format!(
@@ -186,7 +228,9 @@ impl Rules for ResultCommand {
     }
 
     fn reason(&self) -> Option<&str> {
-        let Self::Order(_, order) = self else { return None };
+        let (Self::Order(_, order) | Self::OrderWithCases(_, order, _)) = self else {
+            return None;
+        };
         Some(&order.reason)
     }
 
@@ -196,7 +240,7 @@ impl Rules for ResultCommand {
         };
         let rules = state.rules_of(*exam).next_back().map(|one| one.value.clone());
         let fields = [("rules", rules.unwrap_or_default())].into();
-        [(format!("exam {}", state.exam_name(*exam)), fields)].into()
+        [(format!("exam {}", state.exam_name(*exam)).into(), fields)].into()
     }
 }
 

@@ -27,13 +27,14 @@ pub(crate) fn golden() -> Golden {
     };
     let commands = [
         C::SetRules(exam, "{}".into()),
-        C::Order(exam, order),
+        C::Order(exam, order.clone()),
         draft(),
         C::Publish(exam, publication(1, Stage::Final)),
         draft(),
         C::TakeBack(exam, publication(2, Stage::Correction)),
         C::TakeBackKey("1v1".parse().unwrap(), vec![7]),
         draft(),
+        C::OrderWithCases(exam, order, ["1-2-n77".parse().unwrap()].into()),
     ];
     let expected = commands.into_iter().zip(EXPECTED);
     Golden {
@@ -46,7 +47,7 @@ pub(crate) fn golden() -> Golden {
 
 const DRAFT: (&str, &str) = ("0a02fde9f58b102e49bb27 00 00x32 0166", "level 9");
 
-const EXPECTED: [(&str, &str); 8] = [
+const EXPECTED: [(&str, &str); 9] = [
     (
         "0a00fde9f58b102e49bb27 027b7d",
         "level 9|set rules of result|the rules of exam e||exam e: rules  {}|asked by  Asha",
@@ -70,6 +71,10 @@ const EXPECTED: [(&str, &str); 8] = [
         "level 9|take published answer key back|paper 1v1||",
     ),
     DRAFT,
+    (
+        "0a06fde9f58b102e49bb27 01 014d 0172 01 0102014d",
+        "level 10|give order about results|the disqualification of candidate 77 in exam e, which decides case 1-2-n77|r|asked by  Asha",
+    ),
 ];
 
 const ROWS: &[&str] = &[
@@ -78,4 +83,5 @@ const ROWS: &[&str] = &[
     "6627bb492e108bf5e900000001, 01 0102 01x32 01 8aa03b6f45b546a757194c7d4907ecd52f3e43b4b7ec88d7a65aa82d8678a545 0173 0d4173686120616e642042616c75 c8",
     "6727bb492e108bf5e90000000100000000, 01 0166",
     "6827bb492e108bf5e9, 01 01 8aa03b6f45b546a757194c7d4907ecd52f3e43b4b7ec88d7a65aa82d8678a545",
+    "dc27bb492e108bf5e900000002, 01 01 0102014d",
 ];

@@ -135,8 +135,8 @@ impl Consent {
             && (approval.act.leaving_node().is_some() || self.require_active(&approval.officer).is_ok())
     }
 
-    /// The first officers are added, and the last but one may go, without two others who could say so.
-    pub(crate) fn needs_two(&self, act: &Act) -> bool {
+    /// Whether the rule of two is in force for an act. One operator acts alone until there is an officer, and adds the first two.
+    pub(crate) fn has_officers_for(&self, act: &Act) -> bool {
         let officers = self.active().count();
         match act {
             Act::AddOfficer { .. }

@@ -131,6 +131,16 @@ impl Registry {
         rows.map(|((_, site), _)| *site).collect()
     }
 
+    /// The amendments of a sitting, in the districts and at the venues that have one.
+    pub(crate) fn amendments_of(&self, original: SittingId) -> impl Iterator<Item = (Site, &Amendment)> {
+        let districts = (original, DistrictId(0))..=(original, DistrictId(u16::MAX));
+        let districts = self.amendments.by_district.range(districts);
+        let venues = self.amendments.venues.rows.range(everywhere(original));
+        districts
+            .map(|((_, district), row)| (Site::from(*district), &row.amendment))
+            .chain(venues.map(|((_, site), row)| (*site, &row.effective.amendment)))
+    }
+
     /// A site's amendment once these are written.
     pub(super) fn amendment_after<'a>(
         &'a self,

@@ -67,6 +67,7 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Portal(_)) {
             // Commands of other subjects write this table.
             state.note_new_code(ExamId::of("e"), Instant(120), &mut Changes::default());
+            state.put_golden_portal_irregularities();
         }
         if matches!(golden.commands[0].1, SubjectCommand::Cases(_)) {
             crate::subjects::cases::deliver_golden(&mut state);

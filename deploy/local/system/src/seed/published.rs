@@ -127,7 +127,9 @@ impl Board {
             let approval = self
                 .ask(&[command, &["--officer-token", &secret.to_string_lossy()]].concat())
                 .await;
-            officers::approved(approval.map(drop))?;
+            if let Err(refusal) = approval {
+                officers::unless_asked(refusal, deputy, &self.ask(&["approval", "list"]).await?)?;
+            }
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 use protocol::{
     exam::{Entrant, EntrantsPage, ExamId, batch_of},
     lock::{ExamLock, seb::Settings as Seb},
-    needs::Needs,
+    needs::{Need, Needs},
 };
 use reqwest::Method;
 
@@ -28,14 +28,15 @@ fn in_seb(lock: &ExamLock) -> Value {
 }
 
 impl School {
-    /// The morning's people sit the exam `tet`.
+    /// The morning's people sit the exam `tet`. Candidate 4 needs a reader.
     async fn with_exam(lock: Option<ExamLock>) -> Self {
         let school = Self::open().await;
         let catalogue = school.node.feed.catalogue();
         let entrant = |id| {
             let one = catalogue.listed(None, CandidateId(id)).unwrap();
             let (seat, choices) = (one.seat.unwrap().clone(), one.choices.clone());
-            Entrant::new(one.candidate.clone(), None, seat, choices, Needs::new())
+            let needs = Needs::from_iter((id == 4).then_some(Need::Reader));
+            Entrant::new(one.candidate.clone(), None, seat, choices, needs)
         };
         let page = EntrantsPage::new(ExamId::of("tet"), 0, (1..=4).map(entrant).collect());
         school.node.receive(Document::Entrants(page));
@@ -112,6 +113,22 @@ async fn an_unlocked_computer_waits_until_the_invigilator_allows_that_one_with_a
             ["computer-used", "none"]
         ])
     );
+    school.stop().await;
+}
+
+#[tokio::test]
+async fn the_file_for_screen_readers_lets_in_only_those_who_need_a_reader() {
+    let school = School::with_exam(Some(lock(true))).await;
+    let url = format!("{ELSEWHERE}/");
+    let hash = Seb::new(&lock(true), &url).with_screen_reader().page_hash(&url);
+    let body = json!({ "seb": { "url": url, "hash": hash } });
+    let start = async |id| {
+        school
+            .start_with(&school.device_of(id).await, BROWSER, &body)
+            .await
+    };
+    assert_eq!(start(1).await.problem(409), "lock-needed");
+    start(4).await.ok();
     school.stop().await;
 }
 

@@ -14,15 +14,13 @@ use crate::{
     model::{
         act::{AccessChange, Act, KeyCorrection, Profile},
         command::Command,
+        owner::Owner,
         script::ScriptId,
         wording::{length, time},
     },
     rules::Values,
     state::State,
 };
-
-/// A hash chain cannot forget, so from level 9 on it says only that these changed.
-const HIDDEN: [&str; 3] = ["name", "mother's name", "date of birth"];
 
 struct Reader<'a> {
     state: &'a State,
@@ -62,9 +60,7 @@ pub(super) fn changes(
                 .and_then(|fields| fields.get(field))
                 .map_or("", String::as_str);
             if old != new {
-                let is_hidden =
-                    state.has_exams() && owner.starts_with("candidate ") && HIDDEN.contains(field);
-                let (old, new) = if is_hidden {
+                let (old, new) = if owner.hides(field, state.level()) {
                     ("", "changed")
                 } else {
                     (old.as_str(), new)
@@ -81,8 +77,8 @@ pub(super) fn changes(
 }
 
 impl Reader<'_> {
-    fn put<const N: usize>(&mut self, owner: String, fields: [(&'static str, String); N]) {
-        self.values.insert(owner, fields.into());
+    fn put<const N: usize>(&mut self, owner: impl Into<Owner>, fields: [(&'static str, String); N]) {
+        self.values.insert(owner.into(), fields.into());
     }
 
     fn marks(
@@ -109,7 +105,7 @@ impl Reader<'_> {
         let chosen = self.state.choices(id);
         if chosen != Choices::NONE {
             self.put(
-                format!("candidate {id}"),
+                id,
                 [
                     ("medium", chosen.medium.clone()),
                     ("electives", choices::listed(&chosen.electives)),
@@ -134,7 +130,7 @@ impl Reader<'_> {
                 for (id, district, _) in seats {
                     if let Some(Seat { hall, label }) = state.seat(*id, *district).cloned() {
                         self.put(
-                            format!("candidate {id}"),
+                            *id,
                             [("centre", hall.centre), ("hall", hall.name), ("seat", label)],
                         );
                     }
@@ -145,10 +141,7 @@ impl Reader<'_> {
                     .iter()
                     .filter_map(|(id, _)| Some((id, state.person(*sitting, *id)?)))
                 {
-                    self.put(
-                        format!("candidate {id}"),
-                        [("name", person.name.into()), ("roll", person.roll.into())],
-                    );
+                    self.put(*id, [("name", person.name.into()), ("roll", person.roll.into())]);
                 }
             }
             Command::AssignMarks {
@@ -181,7 +174,7 @@ impl Reader<'_> {
                 );
             }
             Command::FinishUpgrade { .. } => {
-                self.put("cluster".into(), [("level", state.level().to_string())]);
+                self.put("cluster".to_owned(), [("level", state.level().to_string())]);
             }
             Command::CorrectKey { paper, .. } => self.paper(*paper)?,
             Command::TakeBackSitting { sitting } => self.sitting(*sitting, &BTreeSet::new())?,
@@ -227,7 +220,7 @@ impl Reader<'_> {
             // Enough of the keyed hash to show that the code changed.
             ("access code", format!("#{:.8}", one.code_hash.to_string())),
         ];
-        self.put(format!("candidate {id}"), fields);
+        self.put(id, fields);
     }
 
     fn paper(&mut self, paper: PaperRef) -> Option<()> {

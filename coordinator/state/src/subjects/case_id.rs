@@ -35,7 +35,7 @@ pub enum Source {
     NotBegun(CandidateId) = 1,
     /// Starts at two sites.
     SatTwice(CandidateId) = 2,
-    /// A [`super::Lead`].
+    /// A [`super::cases::Lead`].
     Lead(EntryId) = 3,
     /// A start at another site than the registered one.
     SatElsewhere(CandidateId) = 4,

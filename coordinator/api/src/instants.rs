@@ -1,0 +1,71 @@
+//! The one bound on the instants in requests. A time in the wrong unit would otherwise be stored, and some times can never be moved back.
+//!
+//! The service checks each request before its handler runs. A test sends wrong units to every instant that the OpenAPI document has.
+
+use protocol::time::Instant;
+
+use crate::{
+    BadRequest, CreateSitting, ScheduleRequest,
+    operations::{
+        changes::{Change, ChangeRequest, ResitRequest},
+        portal::NewTiming,
+        sittings::Replan,
+    },
+};
+
+/// Zero passes: it is the same in every unit, and programs send it for "from the beginning".
+fn check(field: &str, ms: impl Into<Option<i64>>) -> Result<(), BadRequest> {
+    match ms.into() {
+        Some(ms) if ms != 0 && !Instant::PLAUSIBLE.contains(&Instant(ms)) => Err(BadRequest(format!(
+            "the time `{field}` must lie in the years 2000 to 2199; check its year. A program must send milliseconds since 1970, and this was {ms}"
+        ))),
+        Some(_) | None => Ok(()),
+    }
+}
+
+impl CreateSitting {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        check("opens", self.opens)?;
+        check("closes", self.closes)
+    }
+}
+
+impl Replan {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        check("opens", self.opens)?;
+        check("closes", self.closes)
+    }
+}
+
+impl ResitRequest {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        check("opens", self.opens)?;
+        check("closes", self.closes)
+    }
+}
+
+impl ScheduleRequest {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        check("at", self.at)
+    }
+}
+
+impl NewTiming {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        check("live_at", self.live_at)?;
+        check("objections_until", self.objections_until)
+    }
+}
+
+impl ChangeRequest {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        match self.change {
+            Change::Move { opens } => check("opens", opens),
+            Change::StartLate { .. }
+            | Change::MoreTime { .. }
+            | Change::Paper { .. }
+            | Change::Cancel
+            | Change::Notice { .. } => Ok(()),
+        }
+    }
+}

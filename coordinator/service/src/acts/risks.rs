@@ -1,0 +1,46 @@
+//! The risks that an officer should weigh before approving an act, in English.
+
+use protocol::ids::NodeId;
+use state::{AccessChange, State};
+
+pub(super) const OF_WRITE_OFF: &str =
+    "whoever has no attempt gets the status `not received`, and every publication lists the write-off";
+
+/// What is risky only while fewer than three officers can sign in.
+pub(super) fn of_access(state: &State, change: &AccessChange) -> Option<String> {
+    let officers: Vec<_> = state
+        .accounts()
+        .filter(|one| one.profile.is_officer() && one.credentials.is_some())
+        .collect();
+    match change {
+        _ if officers.len() > 2 => None,
+        AccessChange::SetStrict(true) => Some("only two officers can sign in. If one loses their phone, nothing can be approved ever again; add a third".into()),
+        AccessChange::ResetAccount(name) if officers.iter().any(|one| one.profile.name == *name) => Some(format!(
+            "no third officer can sign in, so one officer gets the whole invitation and could act as {name}; activate the account together, at once"
+        )),
+        _ => None,
+    }
+}
+
+/// What the removal of a site's last node costs.
+pub(super) fn of_removal(state: &State, node: NodeId) -> Option<String> {
+    let district = &state.district(state.node(node)?.district)?.name;
+    Some(format!(
+        "nobody in {district} can sit the exam until another node has joined. Answers that this node has not delivered must be imported from its disk"
+    ))
+}
+
+/// Names the holders whose shares one officer could get at.
+pub(super) fn of_dealing(state: &State, holders: &[String]) -> Option<String> {
+    let others: Vec<&str> = holders
+        .iter()
+        .map(String::as_str)
+        .filter(|name| state.account(name).is_ok_and(|one| !one.profile.is_officer()))
+        .collect();
+    (!others.is_empty()).then(|| {
+        format!(
+            "one officer alone could have used the invitations of {}; ask each whether they can sign in with a password of their own",
+            others.join(", ")
+        )
+    })
+}

@@ -1,0 +1,154 @@
+//! The differences that nodes report: added time, pauses, reopenings, one-time codes, and corrections at the door. An officer can print a
+//! hall's code, so these need the second officer's eyes as much as the centre's commands do.
+//!
+//! It reads only records and replicated tables, because each coordinator evicts attempts when it likes.
+
+use exams::difference::{Difference, FieldChange, Origin, field};
+use protocol::{
+    choices,
+    exam::ExamId,
+    hall,
+    ids::{AttemptKey, GrantId, LogId, Sequence, SittingId},
+    record::{Event, Record},
+};
+
+use super::{Arrival, Recorded, key};
+use crate::{
+    model::{effects::Changes, wording::length},
+    state::State,
+    storage::row::{Number, Offset},
+};
+
+/// A node writes the entry with the invigilator's name right after the act. These bound the search for that act.
+const ENTRY_LAG_ROWS_MAX: u64 = 1_000;
+const ENTRY_LAG_MS_MAX: u64 = 5_000;
+
+/// Whether a record changes one candidate's time. The board's grants to everybody are a difference in their sitting instead.
+pub(crate) fn changes_time(record: &Record) -> bool {
+    match record.event {
+        Event::Extended { id, .. } => ![GrantId::BOARD_TIME, GrantId::LATE_START].contains(&id),
+        Event::Paused { .. } | Event::Reopened { .. } => true,
+        _ => false,
+    }
+}
+
+impl State {
+    /// Records a change of time or the entry of a one-time code, unless another log has brought it already.
+    pub(crate) fn record_grant(
+        &mut self,
+        position: (LogId, Sequence),
+        record: &Record,
+        invigilator: &str,
+        changes: &mut Changes,
+    ) {
+        let time = |ms: u32| length(ms.div_ceil(1000));
+        let (kind, id, amount, name, value) = match record.event {
+            Event::Extended { id, extra_ms } => (0, id, extra_ms, field::ADDED_TIME, time(extra_ms)),
+            Event::Paused { id } => (1, id, 1, field::ATTEMPT, "paused".into()),
+            Event::Reopened { id } => (2, id, 1, field::ATTEMPT, "opened again".into()),
+            Event::Incident { id, .. } => (3, id, 1, field::ACCESS_CODE, "one-time code".into()),
+            _ => return,
+        };
+        let AttemptKey { sitting, candidate } = record.attempt;
+        let key = ((sitting, candidate), (Offset(kind), Number(id.0)));
+        let amounts = &self.subjects.differences.amounts;
+        let held = amounts.get(&key).copied().unwrap_or_default();
+        if held < amount && self.list_of(sitting).is_some() {
+            self.subjects.differences.amounts.put(changes, key, amount);
+            let fields = FieldChange::between(&[(name, time(held))], &[(name, value)]);
+            self.record_from_hall(position, record, (invigilator, fields), changes);
+        }
+    }
+
+    /// Adds an invigilator's name to the time or the reopening that their entry follows. Those records have no name themselves.
+    pub(crate) fn attribute_grant(
+        &mut self,
+        log: LogId,
+        entry: &Record,
+        invigilator: &str,
+        changes: &mut Changes,
+    ) {
+        let AttemptKey { sitting, candidate } = entry.attempt;
+        let Some(list) = self.list_of(sitting) else { return };
+        let (count, unnamed) = (self.difference_count(list), self.author(log, ""));
+        let recent = count.saturating_sub(ENTRY_LAG_ROWS_MAX)..count;
+        let is_its_act = |one: &Difference| {
+            (one.candidate, one.sitting, &one.by) == (Some(candidate), Some(sitting), &unnamed)
+                && one.at.0.abs_diff(entry.when.at.0) <= ENTRY_LAG_MS_MAX
+        };
+        let all = recent.clone().zip(self.differences_in(list, recent));
+        let acts = all.filter(|(_, one)| is_its_act(&one.difference));
+        for (number, mut one) in acts
+            .map(|(number, one)| (number, one.clone()))
+            .collect::<Vec<_>>()
+        {
+            one.difference.by = self.author(log, invigilator);
+            self.subjects.differences.all.put(changes, key(list, number), one);
+        }
+    }
+
+    /// A candidate's seat and choices with the corrections that their hall has made so far.
+    pub(crate) fn values_in_hall(&self, attempt: AttemptKey) -> Vec<(&'static str, String)> {
+        let (original, id) = (self.registry.original_of(attempt.sitting), attempt.candidate);
+        let Some(row) = self
+            .sitting(original)
+            .and_then(|one| self.registered(one.exam()?, id))
+        else {
+            return Vec::new();
+        };
+        let corrections = self.door_corrections_of(original, id..=id);
+        let entries: Vec<_> = corrections.into_iter().map(|one| one.entry).collect();
+        let held = &row.registration;
+        let (seat, chosen) = hall::corrected(held.seat.clone(), held.choices.clone(), &entries);
+        vec![
+            ("venue", seat.hall.centre),
+            ("hall", seat.hall.name),
+            ("seat", seat.label),
+            ("electives", choices::listed(&chosen.electives)),
+            ("medium", chosen.medium),
+        ]
+    }
+
+    /// Appends what a node's record has changed, if it belongs to an exam.
+    pub(crate) fn record_from_hall(
+        &mut self,
+        position: (LogId, Sequence),
+        record: &Record,
+        (invigilator, fields): (&str, Vec<FieldChange>),
+        changes: &mut Changes,
+    ) {
+        let AttemptKey { sitting, candidate } = record.attempt;
+        let Some(list) = self.list_of(sitting) else { return };
+        let difference = Difference {
+            at: record.when.at,
+            by: self.author(position.0, invigilator),
+            origin: Origin::Hall,
+            candidate: Some(candidate),
+            sitting: Some(sitting),
+            places: Vec::new(),
+            changes: fields,
+        };
+        let record = Some(position);
+        self.append_difference(list, Recorded { difference, record }, changes);
+    }
+
+    /// The list that takes a sitting's differences now; `None` if they are not recorded.
+    fn list_of(&self, sitting: SittingId) -> Option<(ExamId, Arrival)> {
+        let exam = self
+            .sitting(sitting)?
+            .exam()
+            .filter(|_| self.records_differences())?;
+        Some(match self.closing_of(sitting) {
+            None => (exam, Arrival::BeforeClosing),
+            Some(_) => (exam, Arrival::AfterClosing),
+        })
+    }
+
+    fn author(&self, log: LogId, invigilator: &str) -> String {
+        let node = self.node(log.node).map_or("", |row| &row.name);
+        match invigilator {
+            "" => format!("node {node}"),
+            name => format!("{name} at node {node}"),
+        }
+    }
+}

@@ -1,0 +1,50 @@
+//! The centre's frames, read from a backup with the cluster key. Staff cannot read the answers of an exam that is not closed.
+
+use std::{collections::BTreeMap, fs, io::BufReader, path::Path, process::Stdio};
+
+use ::cluster::keys::{backup_file, cluster_key::ClusterKey};
+use anyhow::{Result, bail};
+use bytes::Bytes;
+use protocol::{codec, frame::Frame};
+
+use crate::cluster::Cluster;
+
+/// The first byte of a backup's piece that has frames.
+const FRAMES_TAG: u8 = 0;
+
+/// Each log's frames in order, by the log's name, from the first coordinator that makes a backup.
+pub(super) async fn frames(cluster: &Cluster) -> Result<BTreeMap<String, Vec<Frame>>> {
+    let folder = tempfile::tempdir()?;
+    let (file, mut errors) = (folder.path().join("centre.backup"), Vec::new());
+    for coordinator in cluster.plan.coordinators() {
+        let made = tokio::process::Command::new(&cluster.program)
+            .args(["as-coordinator", "backup"])
+            .arg(&file)
+            .arg("--data")
+            .arg(&coordinator.data)
+            .stdin(Stdio::null())
+            .output()
+            .await?;
+        if made.status.success() {
+            return read(&file, &ClusterKey::read(&cluster.plan.cluster_key())?);
+        }
+        errors.extend(made.stderr);
+    }
+    bail!(
+        "no coordinator made a backup: {}",
+        String::from_utf8_lossy(&errors)
+    )
+}
+
+fn read(file: &Path, key: &ClusterKey) -> Result<BTreeMap<String, Vec<Frame>>> {
+    let mut logs = BTreeMap::<String, Vec<Frame>>::new();
+    for piece in backup_file::opened(key, BufReader::new(fs::File::open(file)?))? {
+        if let [FRAMES_TAG, frames @ ..] = piece?.as_slice() {
+            for bytes in codec::decode_large::<Vec<Bytes>>(frames)? {
+                let frame = Frame::parse(bytes)?;
+                logs.entry(frame.log().to_string()).or_default().push(frame);
+            }
+        }
+    }
+    Ok(logs)
+}

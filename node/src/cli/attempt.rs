@@ -12,7 +12,7 @@ use super::{Failure, operator_port::NodeArgs};
 pub(super) enum AttemptCommand {
     /// Let another device go on with a candidate's open exam: once, within ten minutes, at this node; look at who asks first
     Unlock(unlock::Unlock),
-    /// Give candidates more time than planned, after a power cut for example; giving the command again adds nothing
+    /// Give candidates more time than planned, after a power cut for example; only with --minutes is it safe to repeat
     Extend(extend::Extend),
     /// Open an exam again that a candidate submitted by mistake
     Reopen(reopen::Reopen),

@@ -42,6 +42,7 @@ pub(super) fn check(report: &mut Report, editions: &[Edition<'_>]) {
                 };
                 let starts = first_starts(&editions[place..], &sittings);
                 report.during_exam.extend(describe(&all, &starts));
+                report.differences.extend(all);
                 report.checked.push(format!(
                     "the changes during the exam are those that edition {number} signed"
                 ));

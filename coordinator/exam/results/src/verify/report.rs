@@ -48,6 +48,8 @@ pub struct Report {
     pub listed: Vec<String>,
     /// What changed between the first opening and a closing, for people to judge. Routine changes are counted.
     pub during_exam: Vec<String>,
+    /// Each of those changes as its edition signed it, the routine ones too.
+    pub differences: Vec<exams::difference::Difference>,
     /// What these files cannot show.
     pub unchecked: Vec<String>,
     /// Every fault that was found.
@@ -127,6 +129,7 @@ impl Report {
             checked: Vec::new(),
             listed: Vec::new(),
             during_exam: Vec::new(),
+            differences: Vec::new(),
             unchecked: Vec::new(),
             faults: Vec::new(),
             fault_counts: BTreeMap::new(),

@@ -103,6 +103,7 @@ async fn a_swap_of_names_stands_before_300_routine_changes_and_is_signed_without
     assert_eq!(signed.unwrap().to_string(), "302 (mother's name 300, name 2)");
     let report = verify::audit_set(&set, &Evidence::default()).unwrap();
     assert_eq!((report.faults, report.during_exam.len()), (Vec::new(), 3));
+    assert_eq!(report.differences.len(), 302);
     assert!(report.during_exam[0].contains("had begun: candidate 1: name changed (officer asha"));
     let list = String::from_utf8(set.editions[0].differences.clone().unwrap()).unwrap();
     assert!(!list.contains("Teacher") && !list.contains("Sita"));

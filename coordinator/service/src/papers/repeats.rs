@@ -9,6 +9,7 @@ use ops_api::operations::{papers::GetRepeats, sittings::RepeatedQuestions};
 use protocol::{
     ids::{PaperRef, SittingId},
     sitting::Sitting,
+    time::Instant,
 };
 use state::State;
 
@@ -74,17 +75,21 @@ pub(crate) async fn of_sittings(
     Ok(sentences)
 }
 
-/// Outside an exam, the opening of a key is recorded only where there are officers. So a scored sitting counts too.
-fn papers_with_open_keys(state: &State) -> BTreeSet<PaperRef> {
-    let is_open =
-        |one: &&Sitting| state.key_opened(one.paper).is_some() || state.current_scores(one.id).is_some();
+/// Outside an exam, the opening of a key is recorded only where there are officers. So a scored sitting counts too, but only
+/// if its paper was sat. Otherwise one officer could score an empty sitting on guessed questions, and test them against a sealed paper.
+fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
+    let is_open = |one: &&Sitting| {
+        state.key_opened(one.paper).is_some()
+            || (state.current_scores(one.id).is_some() && state.was_sat(one.paper, now))
+    };
     state.sittings().filter(is_open).map(|one| one.paper).collect()
 }
 
 fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
+    let now = service.now();
     let mut others = service
         .centre
-        .read(|state| state.paper(paper).map(|_| papers_with_open_keys(state)))?;
+        .read(|state| state.paper(paper).map(|_| papers_with_open_keys(state, now)))?;
     others.remove(&paper);
     if others.is_empty() {
         return None;

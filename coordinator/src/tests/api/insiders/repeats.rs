@@ -169,3 +169,19 @@ async fn an_unused_reserve_that_a_later_exam_opens_stays_out_of_the_earlier_exam
     assert!(keys.contains(r#"{"paper":1,"version":1}"#), "{keys}");
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn one_officer_cannot_test_guessed_questions_against_a_sealed_paper() {
+    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    board.send("asha", "papers?title=Guess", PAPER).await.unwrap();
+    let past = Board::plan_body(Mode::Batch, "2v1", "nobody", -300..-240);
+    board.post("asha", "sittings", past).await.unwrap();
+    board.score("asha", 1).await.unwrap();
+    assert!(board.read(|state| state.current_scores(protocol::ids::SittingId(1)).is_some()));
+    let repeats = async || board.get("asha", "papers/1v1/repeats").await.unwrap();
+    assert!(repeats().await.get("repeated").is_none());
+    // Once two officers have released that paper, its questions count as known.
+    board.release("2v1").await;
+    assert_eq!(repeats().await["repeated"], 3);
+    board.stop().await;
+}

@@ -72,7 +72,7 @@ pub async fn start(
     let identity = Identity::load(&identity_directory)?;
     let PeerName::Coordinator(id) = identity.name() else {
         anyhow::bail!(
-            "{} is a node's identity; give a coordinator's data directory",
+            "{} is an exam server's identity; give a data directory of the main server",
             identity_directory.display()
         );
     };
@@ -325,13 +325,15 @@ fn hosts(data: &Path, addresses: &[&str]) -> Vec<String> {
 }
 
 fn founding(data: &Path) -> Result<Founding> {
-    if let Some(members) = MembersFile::read(data).context("the list of the coordinators cannot be read")? {
+    if let Some(members) =
+        MembersFile::read(data).context("the list of the main server's machines cannot be read")?
+    {
         return Ok(Founding::Joined(members.coordinators));
     }
     let has_founded = raft::has_begun(data) || founding_file::read(data)?.is_some();
     anyhow::ensure!(
         has_founded,
-        "{} holds an identity and nothing else: what this coordinator knew is gone. Take the directory away and join the machine with a new token; the other coordinators have everything",
+        "{} holds an identity and nothing else: what this machine knew is gone. Take the directory away and join the machine with a new token; the other machines have everything",
         data.display()
     );
     Ok(Founding::First)

@@ -320,7 +320,7 @@ impl Own {
         let identity = Identity::load(&data.identity())?;
         let PeerName::Node(node) = identity.name() else {
             bail!(
-                "the identity in {} is a coordinator's, not a node's",
+                "the identity in {} is the main server's, not an exam server's",
                 data.0.display()
             );
         };

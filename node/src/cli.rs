@@ -42,7 +42,7 @@ const NOT_SOUND: u8 = 4;
 #[command(
     name = "pariksha-node",
     version,
-    after_help = "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the node could not be reached,\n\
+    after_help = "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the exam server could not be reached,\n\
                   4 what was verified or imported is altered, incomplete or in doubt.\n\
                   Every setting of node.toml is also an environment variable: PARIKSHA_NODE_HTTP__HTTPS_ADDRESS \
                   is http.https_address."

@@ -132,7 +132,9 @@ impl Disk {
 #[derive(Debug, thiserror::Error)]
 pub enum FeedError {
     /// A file or directory.
-    #[error("{path}: {source}; check the disk's space and that the directory belongs to the node's user")]
+    #[error(
+        "{path}: {source}; check the disk's space and that the directory belongs to the exam server's user"
+    )]
     File {
         /// The file or directory that could not be used.
         path: PathBuf,

@@ -49,7 +49,7 @@ pub enum PhotoError {
     NoPhoto,
     /// Nobody here needs it, so it is not kept.
     #[error(
-        "candidate {0} is not on this node's roster; if the roster has not come yet, import the photo afterwards"
+        "candidate {0} is not registered at this exam server; if the registration has not come yet, import the photo afterwards"
     )]
     NotOfDistrict(CandidateId),
     /// Reading or writing the photo's file failed.

@@ -127,7 +127,7 @@ pub enum AnswersFileError {
     TooLong(&'static str),
     /// Altered, cut off, or sealed under another key.
     #[error(
-        "the file does not open: it was altered or is not whole, or it is of another cluster; save it at the candidate's device again"
+        "the file does not open: it was altered or is not whole, or it is of another main server; save it at the candidate's device again"
     )]
     DoesNotOpen,
     /// It opens, but this build does not understand it.
@@ -237,7 +237,10 @@ fn unpack(packed: &[u8]) -> Result<Vec<u8>, AnswersFileError> {
 fn read(text: &[u8]) -> Result<AnswersFile, AnswersFileError> {
     let file: AnswersFile = serde_json::from_slice(text).map_err(not_understood)?;
     if file.version != VERSION {
-        let words = format!("its version is {}, this node reads {VERSION}", file.version);
+        let words = format!(
+            "its version is {}, this exam server reads {VERSION}",
+            file.version
+        );
         return Err(AnswersFileError::NotUnderstood(words));
     }
     if file.responses.len() + file.told.len() > RESPONSES_MAX {

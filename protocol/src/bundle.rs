@@ -117,48 +117,52 @@ pub enum Part {
 pub enum BundleError {
     /// It does not begin as one.
     #[error(
-        "this is not a bundle; the centre makes one with `parikshactl district bundle DISTRICT --out FILE`"
+        "this is not a bundle; the board makes one with `parikshactl district bundle DISTRICT --out FILE`"
     )]
     NotABundle,
     /// A later format.
     #[error(
-        "this bundle has format version {0}, which this program does not know; install the centre's version here"
+        "this bundle has format version {0}, which this program does not know; install the main server's version here"
     )]
     Version(u8),
     /// Signed by somebody else.
     #[error(
-        "this bundle is from another centre than the one that this machine belongs to; ask your centre for one"
+        "this bundle is from another main server than the one that this machine belongs to; ask your board for one"
     )]
     OtherCluster,
     /// Made for the nodes of another district.
     #[error(
-        "this bundle is for the district {0}, not for this one; ask the centre for this district's bundle"
+        "this bundle is for the district {0}, not for this one; ask the board for this district's bundle"
     )]
     OtherDistrict(String),
     /// It is not encrypted to this node's key.
     #[error(
-        "this bundle was made before this node joined, or after it was removed: only {0} can read it. Ask the centre for a new bundle"
+        "this bundle was made before this exam server joined, or after it was removed: only {0} can read it. Ask the board for a new bundle"
     )]
     NotARecipient(String),
     /// A signature or a length does not fit.
     #[error(
-        "the file is damaged or was altered, from byte {0} on; copy it again, or ask the centre for a new bundle"
+        "the file is damaged or was altered, from byte {0} on; copy it again, or ask the board for a new bundle"
     )]
     Damaged(u64),
     /// It ends too early.
-    #[error("the file is cut off after {0} bytes; copy it again, and eject the stick before you pull it out")]
+    #[error(
+        "the file is cut off after {0} bytes; copy it again, and eject the USB drive before you pull it out"
+    )]
     CutOff(u64),
     /// Its medium failed.
     #[error("the file cannot be read: {0}; copy it again")]
     Unreadable(io::Error),
     /// Nobody could read it.
-    #[error("no node of this district has joined yet, so nobody could read a bundle; set its nodes up first")]
+    #[error(
+        "no exam server of this district has joined yet, so nobody could read a bundle; set its exam servers up first"
+    )]
     NoRecipients,
     /// It would exceed [`FILE_BYTES_MAX`] or [`HEAD_BYTES_MAX`].
-    #[error("the bundle would be larger than the {FILE_BYTES_MAX} bytes that a node takes")]
+    #[error("the bundle would be larger than the {FILE_BYTES_MAX} bytes that an exam server takes")]
     TooLarge,
     /// A node's key in the directory is no key.
-    #[error("nothing can be encrypted to the key of node {0}; replace that node")]
+    #[error("nothing can be encrypted to the key of exam server {0}; replace that exam server")]
     BadKey(String),
 }
 

@@ -114,7 +114,7 @@ const DAYS = {
     const { opens } = await plan(person, released, "+25h", "+28h");
     await line(person, new RegExp(`^Wait: it opens on \\d+ \\w+.*${hour(opens)} IST`, "u")).waitFor();
     await page.getByText("You will have 80 minutes. This includes your extra time of 20 min.").waitFor();
-    assert.doesNotMatch(await page.locator("body").innerText(), /Roll number/u);
+    assert.doesNotMatch(await page.locator("body").innerText(), /Admit card/u);
     await board("roster", "import", fileWith("name.csv", `number,name\n${person.candidate},Corrected name\n`));
     await page.getByRole("heading", { name: "Welcome, Corrected name" }).waitFor();
     await page.locator("#bar").getByText("Corrected name").waitFor();

@@ -303,7 +303,7 @@ async fn clock_alarms(cluster: &Cluster) -> Result<Vec<String>, String> {
     let alarms = status["alarms"].as_array().ok_or("no alarms in the status")?;
     let texts = alarms.iter().filter_map(|alarm| alarm.as_str());
     Ok(texts
-        .filter(|text| text.contains("the clock of coordinator"))
+        .filter(|text| text.contains("the clock of the main server's machine"))
         .map(str::to_owned)
         .collect())
 }
@@ -311,7 +311,7 @@ async fn clock_alarms(cluster: &Cluster) -> Result<Vec<String>, String> {
 /// The jump has really happened, and whoever must act sees it.
 async fn jump_is_told(cluster: &Cluster, name: &str, jump: &str) -> anyhow::Result<()> {
     let number = name.trim_start_matches("coordinator-");
-    let whose = format!("the clock of coordinator {number}'s machine is ");
+    let whose = format!("the clock of machine {number} of the main server is ");
     let direction = if jump.starts_with('-') {
         "behind"
     } else {

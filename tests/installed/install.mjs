@@ -56,13 +56,13 @@ export async function theCentre() {
   const [second, its] = [machines["centre-2"], await desk().follow("sudo parikshactl coordinator invite")];
   await second.follow("sudo apt install ./pariksha-coordinator");
   await second.do("sudo pariksha-coordinator setup --cluster Mistake");
-  await second.do((await second.try(`sudo pariksha-coordinator setup ${its}`)).all.match(/belongs to another centre.*\n(.*)/u)[1]);
+  await second.do((await second.try(`sudo pariksha-coordinator setup ${its}`)).all.match(/belongs to another main server.*\n(.*)/u)[1]);
   await furtherCoordinator(second, its);
 
   const [third, invitation] = [machines["centre-3"], await desk().follow("sudo parikshactl coordinator invite")];
   await third.follow("sudo apt install ./pariksha-coordinator");
   third.write("cluster.key", "ab".repeat(32));
-  assert.match((await third.try(`sudo pariksha-coordinator setup ${invitation} --cluster-key cluster.key`)).all, /FAULT cluster key/u);
+  assert.match((await third.try(`sudo pariksha-coordinator setup ${invitation} --cluster-key cluster.key`)).all, /FAULT key file/u);
   await furtherCoordinator(third, invitation);
   await eventually(async () => assert.match(await desk().follow("sudo parikshactl status"), /(\bup\b.*){3}no alarms/su));
   await desk().do("ls /usr/share/man/man1/parikshactl-node-invite.1.gz /usr/share/bash-completion/completions/parikshactl");
@@ -81,7 +81,7 @@ export async function aDistrict() {
   const used = await second.try(`sudo pariksha-node setup ${first}`);
   assert.match(used.all, /FAULT invitation .* used already.*NOT READY/su);
   await sh(`cp -r ${desk().root}/media/stick ${second.root}/media/; cmp ${second.root}/media/stick/pariksha/*.deb ${second.root}/home/it/pariksha-node_*`);
-  assert.match(await node(second), /ok +other node +mumbai-1 confirms copies, and reaches/u);
+  assert.match(await node(second), /ok +other server +mumbai-1 confirms copies, and reaches/u);
   assert.match((await second.try("pariksha-node status")).all, /put sudo before/u);
   assert.equal(await second.do("stat -c '%U %a' /var/lib/pariksha-node"), "pariksha 700");
 }

@@ -1,4 +1,4 @@
-// docs/operating/recover.md, backup.md and monitor.md: each thing breaks, its alarm fires, and the guide's commands bring it back.
+// docs/operating/recover.md and monitor.md: each thing breaks, its alarm fires, and the guide's commands bring it back.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -26,21 +26,21 @@ export async function nodesAndLines() {
   await second.do("sudo systemctl stop pariksha-node");
   await board.answer(2);
   await fires("ParikshaNodeSilent");
-  await doctor(first, /LOOK +other node +mumbai-2 does not answer/u);
+  await doctor(first, /LOOK +other server +mumbai-2 does not answer/u);
   await doctor(second, /FAULT service +It does not run/u);
   await second.follow("sudo systemctl start pariksha-node");
   await doctor(first, /mumbai-2 confirms copies/u);
   await first.drop("tcp sport 443");
-  await doctor(first, /FAULT other node +mumbai-2 cannot open this node's exam page/u);
+  await doctor(first, /FAULT other server +mumbai-2 cannot open this exam server's exam page/u);
 
   for (const machine of [first, second]) await machine.drop("ip daddr 10.77.0.11-10.77.0.13");
   await board.answer(2);
-  await doctor(first, /LOOK +centre +The centre does not answer.*^Ready/msu);
+  await doctor(first, /LOOK +main server +The main server does not answer.*^Ready/msu);
   await fires("ParikshaDistrictSilent", "ParikshaDeliveryLags");
   for (const machine of [first, second]) await machine.cutPower();
   await first.boot();
   await doctor(first, /FAULT exams .*\n.*Type: sudo pariksha-node clock confirm/u);
-  assert.match(await first.follow("sudo pariksha-node clock confirm", {}, "y\n"), /The node knows the time now/u);
+  assert.match(await first.follow("sudo pariksha-node clock confirm", {}, "y\n"), /The exam server knows the time now/u);
   await second.boot();
   for (const machine of [first, second]) await machine.drop();
   assert.match(await first.follow("sudo journalctl"), /WARN/u);
@@ -169,11 +169,11 @@ export async function coordinatorsAreLost() {
   await board.answer(1);
   const invitation = await eventually(() => desk().follow("sudo parikshactl coordinator replace"));
   await furtherCoordinator(await replaced("centre-3"), invitation);
-  assert.match(await desk().follow("sudo pariksha-coordinator doctor"), /3 of 3 coordinators answer/u);
+  assert.match(await desk().follow("sudo pariksha-coordinator doctor"), /3 of 3 machines of the main server answer/u);
 
   for (const name of ["centre-2", "centre-3"]) await machines[name].lose();
   await fires("ParikshaNoLeader");
-  assert.match((await desk().try("sudo pariksha-coordinator doctor")).all, /FAULT centre +Nothing can be decided/u);
+  assert.match((await desk().try("sudo pariksha-coordinator doctor")).all, /FAULT main server +Nothing can be decided/u);
   await board.answer(1);
   await desk().follow("sudo systemctl stop pariksha-coordinator");
   await desk().follow("sudo pariksha-coordinator recover");
@@ -198,7 +198,7 @@ export async function allAreLost() {
   };
   const elsewhere = await arrives("centre-3");
   assert.match(await elsewhere.follow("sudo pariksha-coordinator restore --check"), /It is whole.*candidates 12/u);
-  assert.match((await elsewhere.try("sudo pariksha-coordinator restore centre.backup --cluster-key cluster.key")).all, /never be two centres/u);
+  assert.match((await elsewhere.try("sudo pariksha-coordinator restore centre.backup --cluster-key cluster.key")).all, /never be two main servers/u);
 
   await board.answer(2);
   for (const name of ["centre-1", "centre-2"]) await machines[name].lose();
@@ -226,7 +226,7 @@ export async function aDiskIsCopied() {
   // With the original gone, the same is a node at another address.
   await original.lose();
   await clone();
-  assert.match((await copy.try("sudo pariksha-node setup")).all, /FAULT address +Others look for this node/u);
-  await eventually(async () => assert.match(await copy.follow("sudo pariksha-node move", { "mumbai-1": "mumbai-2" }), /Candidates reach this node/u));
+  assert.match((await copy.try("sudo pariksha-node setup")).all, /FAULT address +Others look for this exam server/u);
+  await eventually(async () => assert.match(await copy.follow("sudo pariksha-node move", { "mumbai-1": "mumbai-2" }), /Candidates reach this exam server/u));
   await doctor(copy, /mumbai-1 confirms copies, and reaches.*^Ready/msu);
 }

@@ -152,7 +152,7 @@ async function duringAnExam() {
 async function oneByOneAndBack() {
   await switchTo(NEW, ["centre-a", "nashik-1"]);
   await sitAnExam();
-  assert.match((await desk().try("sudo parikshactl upgrade finish")).all, /not finished: coordinator 2, 3 /u);
+  assert.match((await desk().try("sudo parikshactl upgrade finish")).all, /not finished: machine 2, 3 /u);
   await switchTo(NEW, ["centre-b", "centre-c", "nashik-2"]);
   await eventually(async () => {
     const shown = await desk().follow("sudo parikshactl upgrade show");

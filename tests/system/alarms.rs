@@ -18,7 +18,7 @@ use tests::{
     exam::Exam,
 };
 
-const ONE_DISK: &str = "mumbai: no other node confirms the answers of mumbai-1 and mumbai-2";
+const ONE_DISK: &str = "mumbai: no other exam server confirms the answers of mumbai-1 and mumbai-2";
 const NO_SITTING: &str = "pune is cut off, and has not confirmed that it has sitting 2 ";
 const EXPIRED: &str = "nashik-1: its certificate for browsers HAS ENDED";
 

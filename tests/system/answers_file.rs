@@ -164,7 +164,7 @@ async fn another_district_says_where_to_go(cluster: &Cluster, good: &str) -> any
     let outcomes: Value = serde_json::from_slice(&output.stdout).with_context(|| said(&output))?;
     let error = text(&outcomes[0], "error")?;
     assert!(
-        error.contains("a node of the place where the candidate sat"),
+        error.contains("an exam server of the place where the candidate sat"),
         "{error}"
     );
     Ok(())

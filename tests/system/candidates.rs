@@ -171,7 +171,8 @@ async fn import_photos(cluster: &Cluster) -> anyhow::Result<()> {
         let refused = import.arg(&stranger).output().await?;
         ensure!(
             refused.status.code() == Some(4)
-                && String::from_utf8(refused.stdout)?.contains("candidate 99 is not on this node's roster")
+                && String::from_utf8(refused.stdout)?
+                    .contains("candidate 99 is not registered at this exam server")
         );
     }
     Ok(())

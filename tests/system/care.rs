@@ -62,7 +62,7 @@ async fn the_doctors_see_what_is_so(cluster: &Cluster) -> anyhow::Result<()> {
     let (nodes, first) = (cluster.nodes_of("mumbai"), cluster.plan.coordinator(1));
     let doctor = async || at_node(&nodes[0], "doctor").await;
     let whole = [
-        "3 of 3 coordinators answer",
+        "3 of 3 machines of the main server answer",
         "mumbai-2 confirms copies, and reaches",
         "exit 0",
     ];
@@ -83,7 +83,7 @@ async fn the_doctors_see_what_is_so(cluster: &Cluster) -> anyhow::Result<()> {
     says(
         centre,
         &[
-            "3 of 3 coordinators answer",
+            "3 of 3 machines of the main server answer",
             "LOOK  backup",
             "encryption",
             "exit 0",
@@ -201,7 +201,7 @@ async fn a_system_is_checked_drilled_backed_up_and_restored() -> anyhow::Result<
     let memories = crowd::sit_all(&cluster, &sign_ins, sitting, &exam, &PACE).await?;
     oracle::judge(&cluster, &exam, &memories, sitting).await?;
     let refused = restored(&cluster, &backup, cluster.path("second-centre")).await?;
-    ensure!(refused.contains("never be two centres"), "{refused}");
+    ensure!(refused.contains("never be two main servers"), "{refused}");
     restore(&mut cluster, &backup).await?;
     println!("{}", oracle::judge(&cluster, &exam, &memories, sitting).await?);
     Ok(())

@@ -385,7 +385,7 @@ async fn exams_go_on_whatever_becomes_of_the_machines() -> anyhow::Result<()> {
     one_makes_the_centre_again(&mut cluster).await?;
     comes_back(&cluster, moved.0).await?;
     comes_back(&cluster, survived.0).await?;
-    let after = "the centre was put back from a copy";
+    let after = "the main server was put back from a copy";
     season.is_sat(&cluster, 8, after).await?;
     season.judge(&cluster, &moved, after).await?;
     season.judge(&cluster, &survived, after).await

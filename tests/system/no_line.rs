@@ -124,7 +124,7 @@ impl Scene {
                 self.bundle("pune", "pune.bundle").await?,
                 "this bundle is for pune",
             ),
-            (too_early.to_owned(), "before this node joined"),
+            (too_early.to_owned(), "before this exam server joined"),
             (cut_off, "cut off"),
             (cluster.file("damaged.bundle", &bytes)?, "damaged"),
             (cluster.file("holiday.jpg", vec![7; 5_000_000])?, "not a bundle"),

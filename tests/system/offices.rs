@@ -16,7 +16,7 @@ const LINKED: &str = r#""state":"connected""#;
 
 /// What the doctor says of a node whose copies reach the other one.
 const WELL: [&str; 4] = [
-    "1 of 1 coordinators answer",
+    "1 of 1 machines of the main server answer",
     "ok    address",
     "confirms copies, and reaches",
     "exit 0",
@@ -99,7 +99,7 @@ async fn are_well(nodes: &[Machine; 2]) -> anyhow::Result<()> {
 async fn moves(node: &Machine, flags: &str, link_address: &str) -> anyhow::Result<()> {
     let said = node.says(&format!("as-node move {flags}"), &["exit 0"]).await?;
     ensure!(
-        said.contains(&format!("the other node at {link_address}.")),
+        said.contains(&format!("the other exam server at {link_address}.")),
         "{said}"
     );
     Ok(())
@@ -118,7 +118,7 @@ async fn two_districts_have_the_same_private_address(lab: &Lab, centre: &Centre)
     centre.set_up(&mut node, "https://192.168.1.11:8443").await?;
     node.says(
         "as-node move --public-url https://centre.example",
-        &["belongs to coordinator 1", "exit 1"],
+        &["belongs to machine 1", "exit 1"],
     )
     .await?;
     node.says(DOCTOR, &["Candidates open https://192.168.1.11:8443", "exit 0"])
@@ -157,7 +157,7 @@ async fn a_line_with_ipv6_alone_carries_the_link(lab: &Lab, centre: &Centre) -> 
     node.says(
         DOCTOR,
         &[
-            "The centre answers by IPv6",
+            "The main server answers by IPv6",
             "config set link.address 0.0.0.0:7411",
         ],
     )
@@ -328,7 +328,10 @@ async fn private_addresses_are_shared_once_the_upgrade_is_finished() -> anyhow::
     second.says(&join, &["exit 0"]).await?;
     second.start("as-coordinator").await?;
     second
-        .says("as-coordinator doctor", &["2 of 2 coordinators answer"])
+        .says(
+            "as-coordinator doctor",
+            &["2 of 2 machines of the main server answer"],
+        )
         .await?;
 
     let _routers = [
@@ -347,14 +350,18 @@ async fn private_addresses_are_shared_once_the_upgrade_is_finished() -> anyhow::
     nashik
         .says(
             &centre.join(&nashik, old, url).await?,
-            &["belongs to node pune-1", "exit 1"],
+            &["belongs to exam server pune-1", "exit 1"],
         )
         .await?;
     let join = centre.join(&nashik, new, url).await?;
     nashik
         .says(
             &join,
-            &["belongs to node pune-1", "parikshactl upgrade finish", "exit 1"],
+            &[
+                "belongs to exam server pune-1",
+                "parikshactl upgrade finish",
+                "exit 1",
+            ],
         )
         .await?;
 
@@ -367,5 +374,8 @@ async fn private_addresses_are_shared_once_the_upgrade_is_finished() -> anyhow::
         .machine
         .says(&centre.ctl("upgrade finish"), &["exit 0"])
         .await?;
-    nashik.says(&join, &["Joined as node", "exit 0"]).await.map(drop)
+    nashik
+        .says(&join, &["Joined as exam server", "exit 0"])
+        .await
+        .map(drop)
 }

@@ -80,8 +80,8 @@ numbers! {
     i64: "a whole number",
     CandidateId: "a candidate's number",
     SittingId: "a sitting's number",
-    ItemNo: "an item's number",
-    CoordinatorId: "a coordinator's number"
+    ItemNo: "a question's number",
+    CoordinatorId: "a machine's number"
 }
 
 impl<T: Scalar> Parameter for T {

@@ -61,7 +61,7 @@ const STILL_MEMBER_EVERY: Duration = Duration::from_secs(1);
 const ADMITTED_WITHIN: Duration = Duration::from_secs(2);
 
 /// What a node is told that was removed.
-const REMOVED: &str = "this node was removed from the cluster; join the machine with a new token";
+const REMOVED: &str = "this exam server was removed; join the machine with a new token";
 
 /// What nodes may do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -124,9 +124,9 @@ struct Inner {
 enum ServeError {
     #[error(transparent)]
     Stream(#[from] StreamError),
-    #[error("the node took or sent nothing for too long")]
+    #[error("the exam server took or sent nothing for too long")]
     Timeout(#[from] Silent),
-    #[error("the node ended the stream before it said what it is for")]
+    #[error("the exam server ended the stream before it said what it is for")]
     Nothing,
 }
 
@@ -210,7 +210,7 @@ impl Gateway {
         let Some(opened) = opened else {
             tracing::warn!(%node, "a node that is not registered here is sent away");
             connection.close(
-                "this node is not registered at the centre yet; dial again, or join it with a new token",
+                "this exam server is not registered at the main server yet; dial again, or join it with a new token",
             );
             return;
         };

@@ -27,7 +27,7 @@ Remedy::ResetAccount => "the command is parikshactl account reset".into(),
         Remedy::InitCluster => "give pariksha-coordinator init, then run".into(),
         Remedy::CheckStatus => "see `parikshactl status` if it stays so".into(),
         Remedy::ListDistricts => list("district"),
-        Remedy::FindCandidate => "parikshactl candidate find takes a name or a roll number".into(),
+        Remedy::FindCandidate => "parikshactl candidate find takes a name or an application number".into(),
         Remedy::ListNodes => list("node"),
         Remedy::ReplaceNode(name) => format!(
             "`parikshactl node remove {name}` does that, and `node replace {name}` also invites the new one"
@@ -64,13 +64,13 @@ Remedy::ResetAccount => "the command is parikshactl account reset".into(),
             format!("parikshactl result versions {sitting} lists what there is")
         }
         Remedy::ListMarkedItems(sitting) => {
-            format!("parikshactl marks status {sitting} lists the items marked by hand")
+            format!("parikshactl marks status {sitting} lists the questions marked by hand")
         }
         Remedy::ExportScripts => "`parikshactl marks export` writes it".into(),
         Remedy::ImportMarksAs(name) => {
             format!("to import it under the name in the file, give --marker \"{name}\"")
         }
-        Remedy::OverwriteMarks => "to overwrite a correction, add --overwrite".into(),
+        Remedy::OverwriteMarks => "to overwrite a corrected mark, add --overwrite".into(),
         Remedy::ListLogs => list("log"),
     }
 }

@@ -153,6 +153,8 @@ pub struct Person {
     pub name: String,
     /// Empty if the list had none.
     pub mothers_name: String,
+    /// The application number. It is empty for a candidate who has none.
+    pub application: String,
     /// The roll number, or else the application's number.
     pub roll: String,
     /// In the board's own words.

@@ -122,7 +122,7 @@ impl Service {
         }
         if !self.centre.read_barrier(CURRENT_WITHIN).await && caller.profile().is_some() {
             return Err(ServiceError::unavailable(
-                "this coordinator does not reach a majority of the coordinators; try again",
+                "this machine does not reach a majority of the main server's machines; try again",
             )
             .remedy(Remedy::CheckStatus));
         }
@@ -161,16 +161,16 @@ impl Service {
     /// The accounts that a removed coordinator knows may be long out of date.
     pub(crate) fn require_membership(&self) -> Result<(), ServiceError> {
         if self.centre.was_removed(self.centre.id()) {
-            let message = "this coordinator was removed from the cluster: ask another, and stop this one";
+            let message = "this machine was removed from the main server: ask another, and stop this one";
             return Err(ServiceError::new(ErrorKind::Removed, message));
         }
         Ok(())
     }
 
     fn bearer(&self, state: &State, token: Option<&str>) -> Result<Option<Caller>, ServiceError> {
-        let cluster = state
-            .cluster()
-            .ok_or_else(|| ServiceError::unavailable("this coordinator does not know its cluster yet"))?;
+        let cluster = state.cluster().ok_or_else(|| {
+            ServiceError::unavailable("this machine has not finished joining the main server")
+        })?;
         let Some(token) = token else { return Ok(None) };
         if token.starts_with(SESSION_PREFIX) {
             let ended = || {
@@ -221,7 +221,7 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
     match caller {
         _ if permission == Permission::Host => ServiceError::new(
             ErrorKind::TokenInvalid,
-            "this is for the coordinator's own commands on its machine alone",
+            "this is for the main server's own commands, on the same machine",
         ),
         Caller::Program(profile) if profile.name == OPS => ServiceError::forbidden(format!(
             "in strict mode the operators' token is only an engineer's; sign in with the role {needed}"
@@ -235,7 +235,7 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
         }
         Caller::Anonymous(_) | Caller::Operator | Caller::Officer(_) | Caller::Host => ServiceError::new(
             ErrorKind::TokenInvalid,
-            "this needs a session, a named token or the operators' token of this cluster",
+            "this needs a session, a named token or the operators' token of this main server",
         )
         .remedy(Remedy::GiveToken),
     }

@@ -39,7 +39,7 @@ impl Handler for FindCandidates {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         if !(1..=SEARCH_CHARS_MAX).contains(&self.text.trim().chars().count()) {
             return Err(ServiceError::bad_request(format!(
-                "give a number, a roll number or part of a name, in 1 to {SEARCH_CHARS_MAX} characters"
+                "give a number, an application number or part of a name, in 1 to {SEARCH_CHARS_MAX} characters"
             )));
         }
         let scope = caller.scope(Permission::Candidates);

@@ -108,8 +108,10 @@ impl Handler for RenewNode {
         let (name, renewed) =
             renewed.map_err(|why| ServiceError::conflict(format!("nothing was renewed: {why}")))?;
         let PeerName::Node(id) = name else {
-            return Err(ServiceError::bad_request("this is a coordinator's certificate")
-                .remedy(Remedy::RenewCoordinator));
+            return Err(
+                ServiceError::bad_request("this is a certificate of the main server")
+                    .remedy(Remedy::RenewCoordinator),
+            );
         };
         let node = service
             .centre
@@ -129,7 +131,7 @@ mod tests {
     #[test]
     fn the_centre_judges_and_words_a_certificate_as_a_node_does() {
         let remedy =
-            "Check its clock and its cluster key file. If that does not help, stop it and renew it by hand";
+            "Check its clock and its file cluster.key. If that does not help, stop it and renew it by hand";
         let ends = [-1, 14, 15, 60, 61].map(|days| Instant(days * 24 * 3_600_000));
         let issuer = Hash::blake3(b"CA");
         for (link_ends, https_ends) in ends.into_iter().flat_map(|link| ends.map(|https| (link, https))) {

@@ -64,7 +64,7 @@ fn named_site(
     new: &NewWriteOff,
 ) -> Result<(SittingId, Site), ServiceError> {
     if !service.centre.read(State::tracks_deliveries) {
-        let why = "this is possible once the upgrade of the centre is finished";
+        let why = "this is possible once the upgrade of the main server is finished";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
     }
     let original = service.centre.read(|state| state.original_of(sitting).cloned())?;

@@ -200,7 +200,7 @@ impl ServiceError {
         tracing::error!(%error, "an ops request failed");
         Self::new(
             ErrorKind::Fault,
-            format!("{error}; the coordinator's log says more"),
+            format!("{error}; the main server's log says more"),
         )
     }
 

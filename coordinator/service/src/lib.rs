@@ -239,7 +239,7 @@ impl Service {
             return Ok(());
         }
         Err(
-            ServiceError::conflict("this is possible once the upgrade of the centre is finished")
+            ServiceError::conflict("this is possible once the upgrade of the main server is finished")
                 .remedy(Remedy::FinishUpgrade),
         )
     }
@@ -278,7 +278,7 @@ impl Service {
             self.centre.read(&look)
         };
         found.ok_or_else(|| {
-            ServiceError::unavailable("the change was made, but this coordinator lags behind; ask again")
+            ServiceError::unavailable("the change was made, but this machine of the main server lags behind; ask again")
         })
     }
 }

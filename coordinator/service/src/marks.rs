@@ -46,8 +46,10 @@ async fn by_hand(service: &Service, sitting: SittingId) -> Result<Scripts, Servi
 }
 
 fn not_by_hand(sitting: SittingId, item: ItemNo) -> ServiceError {
-    ServiceError::conflict(format!("item {item} of sitting {sitting} is not marked by hand"))
-        .remedy(Remedy::ListMarkedItems(sitting))
+    ServiceError::conflict(format!(
+        "question {item} of sitting {sitting} is not marked by hand"
+    ))
+    .remedy(Remedy::ListMarkedItems(sitting))
 }
 
 /// The name by which a person has marked an item already, whatever capitals and blanks it is typed with now: under two names one
@@ -149,7 +151,7 @@ impl Handler for ChangeTolerance {
                 Ok(marks.to_string())
             } else {
                 Err(ProposeError::UpgradeNotFinished(
-                    "a tolerance for an item whose worth has changed",
+                    "a tolerance for a question whose worth has changed",
                 ))
             }
         })?;
@@ -184,7 +186,7 @@ pub(crate) fn scalings(before: &AnswerKey, after: &AnswerKey) -> Vec<KeyChange> 
             )
         };
         (old != new).then(|| KeyChange {
-            what: format!("marks by people for item {no}"),
+            what: format!("marks by people for question {no}"),
             question: String::new(),
             before: format!("out of {old}"),
             after: format!("out of {new}; {effect}"),

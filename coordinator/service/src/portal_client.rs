@@ -59,7 +59,7 @@ impl Client {
         }
         let http = builder.build().map_err(|error| {
             PortalError::Failed(format!(
-                "this coordinator cannot check the portal's certificate ({}); invite the portal with its CA's certificate",
+                "this machine of the main server cannot check the portal's certificate ({}); invite the portal with its CA's certificate",
                 causes(&error)
             ))
         })?;
@@ -144,7 +144,7 @@ pub(crate) fn quoted(text: &str) -> String {
 async fn send(request: RequestBuilder) -> Result<Vec<u8>, PortalError> {
     let unreachable = |error: reqwest::Error| {
         PortalError::Failed(format!(
-            "the portal does not answer ({}); have its engineer check it, and the way to it from the centre",
+            "the portal does not answer ({}); have its engineer check it, and the way to it from the main server",
             causes(&error.without_url())
         ))
     };
@@ -162,7 +162,8 @@ async fn send(request: RequestBuilder) -> Result<Vec<u8>, PortalError> {
     match response.status() {
         status if status.is_success() => Ok(body),
         StatusCode::UNAUTHORIZED => Err(PortalError::Failed(
-            "the portal does not know this centre; set it up with the invitation for this address".into(),
+            "the portal does not know this main server; set it up with the invitation for this address"
+                .into(),
         )),
         status => Err(PortalError::Failed(format!(
             "the portal answered {status}: {}",

@@ -44,7 +44,7 @@ const BY: &str = "coordinator";
 #[expect(missing_docs, reason = "the messages explain the variants")]
 pub enum SheetError {
     #[error(
-        "the centre lacks records of log {0} that the answer sheets were made from; let its node deliver them, or import its export"
+        "the main server lacks records of log {0} that the answer sheets were made from; let its exam server deliver them, or import its export"
     )]
     LogMissing(LogId),
     #[error("the answer sheet of candidate {0} {1}")]

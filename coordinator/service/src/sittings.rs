@@ -58,7 +58,7 @@ impl Handler for TakeBackSitting {
         let sitting = self.sitting;
         if !service.centre.read(|state| state.has_number(sitting)) {
             return Err(ServiceError::not_found(format!(
-                "no node has shown a lost sitting {sitting}; a node shows its own once it is connected"
+                "no exam server has shown a lost sitting {sitting}; an exam server shows its own once it is connected"
             ))
             .remedy(Remedy::ListLostSittings));
         }
@@ -86,7 +86,7 @@ impl Handler for PlanSitting {
         }
         if is_older(&versions.max, &versions.min) {
             return Err(ServiceError::bad_request(format!(
-                "no node's version is at least {} and at most {}; swap the two",
+                "no exam server's version is at least {} and at most {}; swap the two",
                 versions.min, versions.max
             )));
         }

@@ -96,7 +96,7 @@ impl Handler for RemoveVenue {
             .read(|state| state.venue(district, &name).is_none())
         {
             return Err(
-                ServiceError::not_found(format!("{} has no venue {name}", self.district))
+                ServiceError::not_found(format!("{} has no exam centre {name}", self.district))
                     .remedy(Remedy::ListVenues),
             );
         }

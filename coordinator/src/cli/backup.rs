@@ -27,7 +27,7 @@ use super::{
 };
 use crate::data_dir::BACKUP_MARK;
 
-const NOT_IN_IT: &str = "It holds neither the cluster key nor ops.json. Without the key it cannot be opened: keep both in a safe, apart from it.";
+const NOT_IN_IT: &str = "It holds neither the main server's key nor ops.json. Without the key it cannot be opened: keep both in a safe, apart from it.";
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Backup {
@@ -71,7 +71,7 @@ pub(super) fn backup(Backup { run, out }: &Backup) -> Result<()> {
     let settings = run.settings()?;
     ensure!(
         run.data.join(IDENTITY_DIRECTORY).exists(),
-        "no backup was made: no coordinator is set up in {}",
+        "no backup was made: no main server is set up in {}",
         run.data.display()
     );
     ensure!(
@@ -146,8 +146,8 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
         }
     })?;
     stdout::line(format_args!(
-        "{}\nThis machine is the whole centre now. The nodes deliver their newer answers again; what officers did since then must be done \
-         again.\nPlan nothing until `parikshactl status` shows every node as connected.",
+        "{}\nThis machine is the whole main server now. The exam servers deliver their newer answers again; what officers did since then must be done \
+         again.\nPlan nothing until `parikshactl status` shows every exam server as connected.",
         describe(&held)?
     ))?;
     match flags.data {
@@ -167,7 +167,7 @@ async fn fetch(run: &Run, to: &Path) -> Result<()> {
     while let Some(bytes) = answer
         .chunk()
         .await
-        .context("the coordinator broke it off; its log says why")?
+        .context("the main server broke it off; its log says why")?
     {
         file.write_all(&bytes)
             .with_context(|| format!("{} cannot be written", to.display()))?;
@@ -215,7 +215,7 @@ fn make_centre(flags: &Restore, place: &Place, key: &ClusterKey) -> Result<Resto
     .first()
     {
         bail!(
-            "nothing was changed: a coordinator of this centre runs at {running}, and there must never be two centres. It has more than \
+            "nothing was changed: a machine of this main server runs at {running}, and there must never be two main servers. It has more than \
              the backup: replace the lost machines, or give `pariksha-coordinator recover` there"
         );
     }
@@ -248,7 +248,7 @@ fn leading_to(place: &Place, file: &Path) -> Result<ContextFile> {
 fn describe(held: &Restored) -> Result<String> {
     let made = shown(held.made, "%-d %B %Y, %H:%M")?;
     Ok(format!(
-        "The centre {} as of {made}: {}.",
+        "The main server {} as of {made}: {}.",
         held.cluster.name, held.holds
     ))
 }

@@ -85,7 +85,7 @@ fn findings(run: &Run) -> Result<Findings> {
         Ok(identity) => identity,
         Err(error) => {
             let said = match error {
-                IdentityError::Missing(_) => "This machine is no coordinator yet.".to_owned(),
+                IdentityError::Missing(_) => "This machine is not part of a main server yet.".to_owned(),
                 other => format!("{other}."),
             };
             findings.add([Finding::fault("joined", said, "sudo pariksha-coordinator setup")]);
@@ -139,7 +139,7 @@ fn cluster_key(settings: &CoordinatorSettings, status: Option<&HostStatus>) -> F
         ),
         Ok(_) if status.is_some_and(|status| !status.key_fits) => Finding::fault(
             "cluster key",
-            format!("{file} is another centre's. With the copy from the safe:"),
+            format!("{file} is another main server's. With the copy from the safe:"),
             remedy,
         ),
         Ok(_) => Finding::good("cluster key", format!("{file} is there.")),
@@ -176,13 +176,13 @@ fn others(status: &HostStatus, identity: &Identity, settings: &CoordinatorSettin
     // One that has lost the others may still take itself for the leader.
     let voters = || centre.coordinators.iter().filter(|row| row.voter);
     if centre.leader.is_none() || 2 * voters().filter(|row| row.up).count() <= voters().count() {
-        let said = "Nothing can be decided: more than half of the coordinators must run. If the others are lost for good, see \
-                    \"Two coordinators are lost\" in recover.md. Else, on each of them:";
+        let said = "Nothing can be decided: more than half of the main server's machines must run. If the others are lost for good, see \
+                    \"Two machines are lost\" in recover.md. Else, on each of them:";
         findings.push(Finding::fault("centre", said, "sudo pariksha-coordinator doctor"));
     }
     if addresses.len() < RECOMMENDED_COORDINATORS {
         let said = format!(
-            "The centre has {} of {RECOMMENDED_COORDINATORS} machines, so none of them may fail. Invite the next:",
+            "The main server has {} of {RECOMMENDED_COORDINATORS} machines, so none of them may fail. Invite the next:",
             addresses.len()
         );
         findings.push(Finding::warning(

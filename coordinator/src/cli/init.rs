@@ -38,7 +38,7 @@ pub(super) struct Init {
 pub(super) fn run(init: &Init) -> Result<()> {
     let (place, key_path) = (&init.place, found(init)?);
     daemon::telemetry::say(format_args!(
-        "The cluster {} is made. {}",
+        "The main server {} is made. {}",
         init.cluster,
         place.how_to_start()
     ));

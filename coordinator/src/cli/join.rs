@@ -41,7 +41,7 @@ pub(super) async fn joined(join: &Join) -> Result<PeerName> {
     place.refuse_existing()?;
     let Invitation { token, .. } = join.token.parse()?;
     if !matches!(token.newcomer, Newcomer::Coordinator(_)) {
-        bail!("this token is for a node; make one with parikshactl coordinator token");
+        bail!("this token is for an exam server; make one with parikshactl coordinator invite");
     }
     let key_path = std::path::absolute(&join.cluster_key)?;
     ClusterKey::read(&key_path)?;
@@ -80,12 +80,12 @@ async fn ask(from: &str, fingerprint: Fingerprint, request: &JoinRequest) -> Res
     let joining = dial(from, fingerprint).await?;
     let authority = joining.authority_pem().to_owned();
     let answer = joining.ask(request).await?;
-    match answer.context("the coordinator closed the link without an answer; try again")? {
+    match answer.context("the main server closed the link without an answer; try again")? {
         JoinAnswer::Joined(joined) if joined.ca_certificate.contains(authority.trim()) => Ok(*joined),
         JoinAnswer::Joined(_) => {
-            bail!("the coordinator sent another CA than the token names; ask for a new token")
+            bail!("the main server sent another CA than the token names; ask for a new token")
         }
-        JoinAnswer::Refused(reason) => bail!("the centre refused: {reason}"),
+        JoinAnswer::Refused(reason) => bail!("the main server refused: {reason}"),
     }
 }
 
@@ -93,7 +93,7 @@ async fn ask(from: &str, fingerprint: Fingerprint, request: &JoinRequest) -> Res
 async fn dial(from: &str, fingerprint: Fingerprint) -> Result<Joining> {
     let found = link::addresses(from)
         .await
-        .with_context(|| format!("`{from}` is not a coordinator's host:port"))?;
+        .with_context(|| format!("`{from}` is not the main server's host:port"))?;
     let mut failure = None;
     for address in found {
         match join_connect(address, fingerprint, &Limits::default()).await {

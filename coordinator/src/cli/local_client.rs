@@ -40,14 +40,14 @@ pub(super) async fn get<O: Operation>(run: &Run) -> Result<reqwest::Response> {
     let asked = client.get(format!("https://localhost:{}{}", address.port(), O::SPEC.path));
     let answer = asked.bearer_auth(host_token(&identity)).send().await;
     let answer = answer.with_context(|| {
-        format!("no coordinator answers at {address}; `pariksha-coordinator doctor` says why")
+        format!("the main server does not answer at {address}; `pariksha-coordinator doctor` says why")
     })?;
     if !answer.status().is_success() {
         let problem: ProblemBody = answer
             .json()
             .await
-            .context("the coordinator refused, and did not say why")?;
-        bail!("the coordinator says: {}", problem.detail);
+            .context("the main server refused, and did not say why")?;
+        bail!("the main server says: {}", problem.detail);
     }
     Ok(answer)
 }
@@ -56,5 +56,5 @@ pub(super) async fn get<O: Operation>(run: &Run) -> Result<reqwest::Response> {
 pub(super) fn status(run: &Run) -> Result<HostStatus> {
     let asked = async { Ok(get::<GetHostStatus>(run).await?.json().await?) };
     upkeep::block_on(async { tokio::time::timeout(STATUS_WITHIN, asked).await })?
-        .context("the coordinator does not answer in time")?
+        .context("the main server does not answer in time")?
 }

@@ -45,7 +45,7 @@ pub(super) fn run(moved: &Moved) -> Result<()> {
         .iter()
         .find(|place| own == PeerName::Coordinator(place.0.0))
     {
-        bail!("coordinator {id} is this one: its own address stands in coordinator.toml; name the others");
+        bail!("machine {id} is this one: its own address stands in coordinator.toml; name the others");
     }
     let places: Vec<(CoordinatorId, String)> = moved
         .coordinators
@@ -59,12 +59,12 @@ pub(super) fn run(moved: &Moved) -> Result<()> {
     for (id, _) in places.iter().filter(|(id, _)| !known.contains(id)) {
         let known: Vec<String> = known.iter().map(ToString::to_string).collect();
         telemetry::say(format_args!(
-            "WARNING: this machine has never heard of coordinator {id}; it knows {}. If the number is wrong, give the command again with the right one.",
+            "WARNING: this machine has never heard of machine {id}; it knows {}. If the number is wrong, give the command again with the right one.",
             known.join(", ")
         ));
     }
     telemetry::say(format_args!(
-        "Noted. Put this machine's own new addresses into coordinator.toml, then start the coordinator."
+        "Noted. Put this machine's own new addresses into coordinator.toml, then start the main server."
     ));
     Ok(())
 }

@@ -37,7 +37,7 @@ impl Place {
     pub(super) fn refuse_existing(&self) -> Result<()> {
         if !self.entries().is_empty() {
             bail!(
-                "{} is not empty; it may be a coordinator's already, and nothing is written over one. Run it, or take another machine or directory",
+                "{} is not empty; it may be the main server's already, and nothing is written over one. Run it, or take another machine or directory",
                 self.data.display()
             );
         }

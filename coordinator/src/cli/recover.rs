@@ -16,10 +16,10 @@ use crate::{
 
 /// What it costs; said before anything is done.
 const COST: &str = "\
-Nothing was changed. This makes one coordinator the whole centre. Do it only if the others are lost, or if this is a copy from a backup:
-- Changes of papers, sittings, rosters, officers and results that only the others had are lost. Look at the newest ones afterwards.
-- Answers are not lost: the nodes deliver again what this coordinator lacks.
-- The other coordinators must never run again with what is on their disks. Delete their data directories.
+Nothing was changed. This makes one machine the whole main server. Do it only if the others are lost, or if this is a copy from a backup:
+- Changes of papers, sittings, registrations, officers and results that only the others had are lost. Look at the newest ones afterwards.
+- Answers are not lost: the exam servers deliver again what this machine lacks.
+- The other machines must never run again with what is on their disks. Delete their data directories.
 If that is what you want, give the command again with --yes";
 
 #[derive(Debug, clap::Args)]
@@ -36,7 +36,7 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
     let settings = recover.run.settings()?;
     let PeerName::Coordinator(id) = Identity::load(&data.join(IDENTITY_DIRECTORY))?.name() else {
         bail!(
-            "{} is a node's; give a coordinator's data directory",
+            "{} is an exam server's; give a data directory of the main server",
             data.display()
         );
     };
@@ -46,7 +46,7 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
     let _own = OwnData::take(data, "pariksha-coordinator run")?;
     let recovered = make_alone(CoordinatorId(id), data, &settings)?;
     telemetry::say(format_args!(
-        "Coordinator {id} is the whole centre now, as it was after change {}. Start it, see what is missing, then join further machines with `parikshactl coordinator invite`.",
+        "Machine {id} is the whole main server now, as it was after change {}. Start it, see what is missing, then join further machines with `parikshactl coordinator invite`.",
         recovered.last
     ));
     Ok(())

@@ -21,7 +21,7 @@ pub(super) fn run(run: &Run) -> Result<()> {
     let held = Identity::load(&directory)?;
     ensure!(
         matches!(held.name(), PeerName::Coordinator(_)),
-        "{} is a node's: see pariksha-node renew --help",
+        "{} is an exam server's: see pariksha-node renew --help",
         run.data.display()
     );
     let layers = config::layers(&run.data, run.config.as_deref(), &run.overrides())?;
@@ -32,12 +32,12 @@ pub(super) fn run(run: &Run) -> Result<()> {
     let ca = authority::opened(&cluster, &cluster_key).map_err(Error::msg)?;
     ensure!(
         !held.authorities().are_later_than(ca.authorities()),
-        "this coordinator was stopped before it had stored the last change of the CA. Start it once, stop it, and give the command again"
+        "this machine was stopped before it had stored the last change of the CA. Start it once, stop it, and give the command again"
     );
     let now = authority::system_time(Instant(SystemClock.wall_ms()));
     ensure!(
         now >= ca.authorities().validity().not_before,
-        "this machine's clock shows a day before the cluster's CA was made. Set the clock, and give the command again"
+        "this machine's clock shows a day before the main server's CA was made. Set the clock, and give the command again"
     );
     own_certificates::renew_files(&directory, &held, &ca, now)?;
     telemetry::say(format_args!(

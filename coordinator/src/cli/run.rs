@@ -48,7 +48,7 @@ pub(super) async fn run(run: &Run, page: PageFiles) -> Result<()> {
     };
     if goes_on && !signals.were_received() {
         telemetry::flush();
-        return Err(reexec(&[])).context("the coordinator cannot start itself again; start it");
+        return Err(reexec(&[])).context("the main server cannot start itself again; start it");
     }
     ended.map(drop)
 }

@@ -83,7 +83,9 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
         } else if flags.cluster_key.is_some() {
             prompt::refuse_another_centre(PACKAGE, &prompt::invitation(None)?.to_string())?;
         }
-        stdout::line("This machine is a coordinator already, and keeps its data. No invitation is used.")?;
+        stdout::line(
+            "This machine is part of a main server already, and keeps its data. No invitation is used.",
+        )?;
         refuse_faults(&Findings(PACKAGE.findings()))?;
         return start();
     }
@@ -91,7 +93,7 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
         (Some(said), _) | (_, Some(said)) => said.clone(),
         (None, None) if flags.cluster_key.is_some() => prompt::invitation(None)?.to_string(),
         (None, None) => prompt::ask_for_invitation(
-            "On a further machine, paste the invitation. On the first, type what the new centre is called:",
+            "On a further machine, paste the invitation. On the first, type what the new main server is called:",
             "--cluster NAME on the first machine, the invitation on a further one",
         )?,
     };
@@ -109,7 +111,7 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
             cluster_key: KEY_FILE.into(),
         })?;
         stdout::line(format_args!(
-            "The centre is made. Copy these two files to a safe now; no backup holds them:\n  {KEY_FILE}\n  {INSTALLED_CONTEXT}"
+            "The main server is made. Copy these two files to a safe now; no backup holds them:\n  {KEY_FILE}\n  {INSTALLED_CONTEXT}"
         ))?;
     }
     start()
@@ -151,7 +153,7 @@ fn further(flags: &Setup, mut invitation: Invitation, place: Place, findings: &m
     let token = invitation.token.clone();
     ensure!(
         matches!(token.newcomer, Newcomer::Coordinator(_)),
-        "this invitation is for a node; make one with: parikshactl coordinator invite"
+        "this invitation is for an exam server; make one with: parikshactl coordinator invite"
     );
     invitation.coordinators.splice(..0, flags.centre.iter().cloned());
     let key_file = match &flags.cluster_key {
@@ -181,7 +183,7 @@ fn further(flags: &Setup, mut invitation: Invitation, place: Place, findings: &m
         .is_some_and(|check| check != key.check_value())
     {
         let said = format!(
-            "{} is not this centre's. Copy {KEY_FILE} from its first machine.",
+            "{} is not this main server's. Copy {KEY_FILE} from its first machine.",
             key_file.display()
         );
         findings.add([Finding::fault(
@@ -197,7 +199,7 @@ fn further(flags: &Setup, mut invitation: Invitation, place: Place, findings: &m
             .answering()
             .into_iter()
             .next()
-            .context("no coordinator answers")?,
+            .context("the main server does not answer")?,
         token: token.to_string(),
         cluster_key: install_key(&key_file)?,
     };

@@ -56,6 +56,6 @@ fn a_nodes_token_is_not_taken_for_a_coordinators() {
     ];
     let arguments = Arguments::try_parse_from(line).unwrap();
     let refused = dispatch(arguments.command, |_| None).unwrap_err().to_string();
-    assert!(refused.contains("coordinator token"), "{refused}");
+    assert!(refused.contains("coordinator invite"), "{refused}");
     assert!(!directory.path().join("data").exists());
 }

@@ -36,7 +36,7 @@ impl Running for Run {
         };
         ensure!(
             knows >= needed,
-            "nothing was changed: since `parikshactl upgrade finish` the centre may store what that version cannot read"
+            "nothing was changed: since `parikshactl upgrade finish` the main server may store what that version cannot read"
         );
         Ok(())
     }

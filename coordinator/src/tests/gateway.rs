@@ -401,7 +401,7 @@ async fn the_metrics_show_raft_the_gateway_and_the_districts_and_a_node_that_goe
     }
     let alarms = cluster.get::<Status>("status").await.alarms;
     assert!(
-        alarms[0].starts_with("too few coordinators: the centre has 1 of 3"),
+        alarms[0].starts_with("too few machines: the main server has 1 of 3"),
         "{alarms:?}"
     );
     let known: Reconciliation = cluster.get("sittings/1/reconciliation").await;
@@ -412,7 +412,7 @@ async fn the_metrics_show_raft_the_gateway_and_the_districts_and_a_node_that_goe
     let report: Reconciliation = cluster.get("sittings/1/reconciliation").await;
     let not_known = &report.districts[0].not_known;
     assert!(
-        not_known[0].starts_with("node pune-1 was not heard for "),
+        not_known[0].starts_with("exam server pune-1 was not heard for "),
         "{not_known:?}"
     );
     cluster.stop().await;

@@ -36,7 +36,7 @@ pub(super) async fn require_operator(
 pub(super) fn refusal(from: IpAddr, own: IpAddr, headers: &HeaderMap) -> Option<&'static str> {
     let from = from.to_canonical();
     if !from.is_loopback() && from != own.to_canonical() {
-        Some("this is taken from the node's own machine alone: give the command there")
+        Some("this is taken from the exam server's own machine alone: give the command there")
     } else if headers.contains_key(ORIGIN) {
         Some("this is for the commands of pariksha-node alone")
     } else {
@@ -51,12 +51,12 @@ fn is_own_user(from: SocketAddr, port: u16) -> Result<(), String> {
         Ok(_) => {
             let own = local_user::own_name();
             Err(format!(
-                "only {own}, as whom this node runs, may do this, or root: put `sudo -u {own}` before the command"
+                "only {own}, as whom this exam server runs, may do this, or root: put `sudo -u {own}` before the command"
             ))
         }
         Err(error) => {
             tracing::error!(%error, "it cannot be told which user gives a command");
-            Err("the node cannot tell which user gives this command: see its log".to_owned())
+            Err("the exam server cannot tell which user gives this command: see its log".to_owned())
         }
     }
 }

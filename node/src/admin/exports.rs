@@ -70,7 +70,6 @@ pub(super) async fn file(
 
 /// A node from before there were endorsements.
 fn no_endorsement() -> Response {
-    let sentence =
-        "the cluster has not given its word for this node (identity/cluster.json is missing): join it anew";
+    let sentence = "the main server has not given its word for this exam server (identity/cluster.json is missing): join it anew";
     plain_text(StatusCode::CONFLICT, sentence)
 }

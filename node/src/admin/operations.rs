@@ -142,7 +142,7 @@ mod tests {
             "this machine's clock was set meanwhile: give the command again, and compare what it shows now\n";
         assert_eq!(sent(Error::ClockWasSet).await, (409, was_set.to_owned()));
         let behind = format!(
-            "this machine's clock is behind: this node knows that it was Thursday, 1 January 1970, 05:30 in India already. {}\nThen give this command again\n",
+            "this machine's clock is behind: this exam server knows that it was Thursday, 1 January 1970, 05:30 in India already. {}\nThen give this command again\n",
             upkeep::centre::set_clock_by_hand()
         );
         assert_eq!(sent(Error::ClockIsBehind(Instant(0))).await, (409, behind));

@@ -39,7 +39,7 @@ async fn the_port_tells_what_is_so() {
     assert_eq!(ask("/healthz").await.0, 200);
     let (status, body) = ask("/readyz").await;
     assert_eq!(status, 503);
-    assert!(body.contains("has not come from the centre yet"), "{body}");
+    assert!(body.contains("has not come from the main server yet"), "{body}");
 
     feed.store(district(&[(1, local(1))])).unwrap();
     assert_eq!(

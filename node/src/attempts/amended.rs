@@ -31,7 +31,7 @@ const OVERRUN_MS: i64 = 48 * 3_600_000;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CodeRefusal {
     /// Its feed is from a centre that made no codes.
-    #[error("this node cannot check telephone codes yet; it needs the line once, or a new bundle")]
+    #[error("this exam server cannot check telephone codes yet; it needs the line once, or a new bundle")]
     NoKey,
     /// A wrong digit, another district, or a sitting that this node lacks.
     #[error(
@@ -39,7 +39,7 @@ pub enum CodeRefusal {
     )]
     Wrong,
     /// The reserve was not named before the line failed.
-    #[error("this node does not have the reserve paper; ask the board for a bundle")]
+    #[error("this exam server does not have the reserve paper; ask the board for a bundle")]
     NoReserve,
 }
 

@@ -114,15 +114,15 @@ fn print_result(outcome: &Outcome) -> anyhow::Result<()> {
     };
     stdout::line(format_args!("{file}: {imported}"))?;
     for (why, items) in reasons(imported) {
-        stdout::line(format_args!("  refused: {why} (items {items})"))?;
+        stdout::line(format_args!("  refused: {why} (questions {items})"))?;
     }
     match &imported.handed_in {
         HandedIn::Refused { why } => stdout::line(format_args!("  not handed in: {why}"))?,
         HandedIn::Otherwise { .. } if imported.refused.is_empty() => stdout::line(
-            "  other answers than this file's were handed in before; what was lacking is kept as late: tell the centre",
+            "  other answers than this file's were handed in before; what was lacking is kept as late: tell the board",
         )?,
         HandedIn::Otherwise { .. } => stdout::line(
-            "  other answers were handed in before, and those refused above are NOT kept here: keep the file and tell the centre",
+            "  other answers were handed in before, and those refused above are NOT kept here: keep the file and tell the board",
         )?,
         HandedIn::NotAsked | HandedIn::Now { .. } | HandedIn::Already { .. } => {}
     }
@@ -154,7 +154,7 @@ fn judge(outcomes: &[Outcome], files: usize) -> Result<(), Failure> {
             .find(|code| outcomes.iter().any(|outcome| outcome.code == *code))
     };
     Err(Failure {
-        error: anyhow!("{done} of {files} files are at the node with everything in them"),
+        error: anyhow!("{done} of {files} files are at the exam server with everything in them"),
         code: worst([UNREACHABLE, FAILURE, NOT_SOUND]).unwrap_or(FAILURE),
     })
 }

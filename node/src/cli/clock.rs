@@ -54,11 +54,11 @@ pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Fai
     let now = attempt::clock(answer.now)?;
     if answer.already {
         stdout::line(format_args!(
-            "The node knew the time already: it is {now}. Nothing has changed."
+            "The exam server knew the time already: it is {now}. Nothing has changed."
         ))?;
     } else {
         stdout::line(format_args!(
-            "The node knows the time now: it is {now}. Exams begin and end as planned.\n{}",
+            "The exam server knows the time now: it is {now}. Exams begin and end as planned.\n{}",
             answer.consequence()
         ))?;
     }

@@ -68,7 +68,7 @@ fn usable(key: &str, settings: &NodeSettings) -> anyhow::Result<()> {
     let all = &settings.link.coordinators;
     ensure!(
         key != "link.coordinators" || (!all.is_empty() && all.iter().all(is_address)),
-        "name each coordinator as HOST:PORT, such as centre-1.example.org:7400"
+        "name each machine of the main server as HOST:PORT, such as centre-1.example.org:7400"
     );
     Ok(())
 }

@@ -95,7 +95,7 @@ pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Resu
         Ok(identity) => identity,
         Err(error) => {
             let message = match error {
-                IdentityError::Missing(_) => "This machine is no node yet.".to_owned(),
+                IdentityError::Missing(_) => "This machine is not an exam server yet.".to_owned(),
                 other => format!("{other}."),
             };
             findings.add([Finding::fault("joined", message, "sudo pariksha-node setup")]);
@@ -177,7 +177,7 @@ fn not_linked(way: &Reachability, bound: SocketAddr) -> Finding {
     {
         let family = if bound.is_ipv4() { "IPv6" } else { "IPv4" };
         let message = format!(
-            "The centre answers by {family}, which this node cannot use while link.address is {bound}."
+            "The main server answers by {family}, which this exam server cannot use while link.address is {bound}."
         );
         let remedy = format!(
             "sudo pariksha-node config set link.address 0.0.0.0:{} && sudo systemctl restart pariksha-node",
@@ -185,15 +185,14 @@ fn not_linked(way: &Reachability, bound: SocketAddr) -> Finding {
         );
         return Finding::warning("centre", message, remedy);
     }
-    let message =
-        "The centre answers, but this node is not linked to it. Look again in a minute; then see why.";
+    let message = "The main server answers, but this exam server is not linked to it. Look again in a minute; then see why.";
     Finding::warning("centre", message, "sudo journalctl -u pariksha-node -n 20")
 }
 
 /// No answer is at risk, but the centre cannot score what it lacks.
 fn slow_line(backlog: Backlog) -> Finding {
     let message = format!(
-        "The line does not keep up: {backlog}. Leave this machine on. If that takes too long, carry the answers on a stick:"
+        "The line does not keep up: {backlog}. Leave this machine on. If that takes too long, carry the answers on a USB drive:"
     );
     Finding::warning(
         "line",

@@ -58,10 +58,9 @@ struct Run<'a> {
 
 pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
     let diagnostics = here.diagnostics()?;
-    let own = diagnostics
-        .own
-        .clone()
-        .context("this node has not heard from the centre yet; `pariksha-node doctor` says why")?;
+    let own = diagnostics.own.clone().context(
+        "this exam server has not heard from the main server yet; `pariksha-node doctor` says why",
+    )?;
     let drill = Drill {
         sitting: SittingId(rand::random_range(SittingId::FIRST_DRILL.0..u32::MAX)),
         // The other node's time may be a moment behind.
@@ -90,7 +89,7 @@ pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
     let outcome = run.outcome();
     if let Err(failure) = here.ask::<()>("/drill/outcome", &outcome, CARE_MAX) {
         say(format_args!(
-            "The centre will not learn of this drill: {:#}",
+            "The main server will not learn of this drill: {:#}",
             failure.error
         ));
     }
@@ -103,7 +102,10 @@ pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
     if passed {
         Ok(())
     } else {
-        Err(anyhow!("the drill has failed; `sudo pariksha-node doctor` on each node says what to do").into())
+        Err(
+            anyhow!("the drill has failed; `sudo pariksha-node doctor` on each exam server says what to do")
+                .into(),
+        )
     }
 }
 
@@ -114,22 +116,22 @@ impl Run<'_> {
         }
         self.step("Each answer is on two disks", |run| {
             ensure!(absent.is_empty(), "{}", absent.join("; "));
-            ensure!(run.nodes.len() > 1, "there is no second node here");
+            ensure!(run.nodes.len() > 1, "there is no second exam server here");
             let (all, copied) = run.class.answer_some()?;
             ensure!(
                 copied == all,
-                "only {copied} of {all} answers were confirmed by both nodes"
+                "only {copied} of {all} answers were confirmed by both exam servers"
             );
             Ok(format!("{all} answers"))
         });
         self.step("The exam goes on without the line", Self::without_the_line);
-        self.step("The centre gets them when it is back", |run| {
+        self.step("The main server gets them when it is back", |run| {
             run.go_to(DrillStage::Sitting)?;
             run.class.await_delivery()
         });
-        let stopped = "The exam goes on without this node";
+        let stopped = "The exam goes on without this exam server";
         let not_tried = match Package::NODE.may_be_changed("drill") {
-            _ if self.nodes.len() < 2 => Some("no other node takes part".to_owned()),
+            _ if self.nodes.len() < 2 => Some("no other exam server takes part".to_owned()),
             Ok(()) if Package::NODE.serves(&self.here.place.data) => None,
             Ok(()) | Err(_) => Some("it needs the package's service, and sudo".to_owned()),
         };
@@ -141,9 +143,9 @@ impl Run<'_> {
             });
         } else {
             self.step(stopped, Self::without_this_node);
-            self.step("This node comes back", Self::back_again);
+            self.step("This exam server comes back", Self::back_again);
         }
-        self.step("All hand in; the centre has every answer", |run| {
+        self.step("All hand in; the main server has every answer", |run| {
             run.class.await_delivery()?;
             run.class.hand_in()
         });
@@ -175,7 +177,7 @@ impl Run<'_> {
         self.go_to(DrillStage::LineCut)?;
         ensure!(
             self.shows(|status| status.wan.state == "cut"),
-            "the node does not notice the cut"
+            "the exam server does not notice the cut"
         );
         let (all, _) = self.class.answer_some()?;
         let waiting = self.class.undelivered()?;
@@ -183,7 +185,7 @@ impl Run<'_> {
             waiting >= all,
             "the line was not cut: only {waiting} of {all} answers waited"
         );
-        Ok(format!("{all} answers waited at the nodes"))
+        Ok(format!("{all} answers waited at the exam servers"))
     }
 
     fn without_this_node(&mut self) -> Result<String> {
@@ -196,10 +198,10 @@ impl Run<'_> {
         Package::NODE.systemctl("start")?;
         ensure!(
             self.shows(|status| status.ready && status.durability == "district"),
-            "it is not ready with the other node"
+            "it is not ready with the other exam server"
         );
         self.go_to(DrillStage::Sitting)?;
-        Ok("it has the other node again".to_owned())
+        Ok("it has the other exam server again".to_owned())
     }
 
     fn go_to(&self, stage: DrillStage) -> Result<Vec<String>> {

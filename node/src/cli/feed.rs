@@ -99,9 +99,9 @@ fn words(answer: &ImportedBundle) -> anyhow::Result<String> {
     let has_changed = imported.documents_changed + imported.papers_added > 0;
     let outcome = match (imported.older, has_changed) {
         (false, true) => "Imported.",
-        (false, false) => "This node had all of it already. Nothing has changed.",
-        (true, true) => "This node has something newer, and keeps it. It took only what it lacked.",
-        (true, false) => "This node has something newer. Nothing has changed.",
+        (false, false) => "This exam server had all of it already. Nothing has changed.",
+        (true, true) => "This exam server has something newer, and keeps it. It took only what it lacked.",
+        (true, false) => "This exam server has something newer. Nothing has changed.",
     };
     let mut lines = vec![
         format!(
@@ -113,7 +113,7 @@ fn words(answer: &ImportedBundle) -> anyhow::Result<String> {
     lines.extend(answer.peers.iter().map(|peer| match &peer.delivery {
         Delivery::Held => format!("{} has it too.", peer.name),
         Delivery::Pending => format!(
-            "{} does not have it yet. It gets it from this node as soon as both are on.",
+            "{} does not have it yet. It gets it from this exam server as soon as both are on.",
             peer.name
         ),
         Delivery::Refused(why) => format!("{} does NOT take it: {why}", peer.name),

@@ -52,7 +52,7 @@ pub(super) struct Join {
 pub(super) fn run(flags: &Join) -> Result<(), Failure> {
     let welcome = joined(flags)?;
     Ok(stdout::line(format_args!(
-        "Joined as node {} ({}) of district {}. Start it with: pariksha-node run --data {}",
+        "Joined as exam server {} ({}) of district {}. Start it with: pariksha-node run --data {}",
         welcome.node,
         welcome.name,
         welcome.district,
@@ -87,7 +87,9 @@ fn public_url(flags: &Join) -> anyhow::Result<String> {
         return checked_url(url);
     }
     if flags.https_address.ip().is_unspecified() {
-        bail!("--public-url is needed: how candidates reach this node, e.g. https://mumbai-1.example:8443");
+        bail!(
+            "--public-url is needed: how candidates reach this exam server, e.g. https://mumbai-1.example:8443"
+        );
     }
     Ok(format!("https://{}", flags.https_address))
 }
@@ -157,7 +159,7 @@ pub(super) async fn reachable(
     let reached = link::dialable(named, coordinators).await;
     reached.with_context(|| {
         let port = named.rsplit_once(':').map_or("7411", |(_, port)| port);
-        format!("--advertise-link-address is needed: how the other node reaches this one, e.g. mumbai-1.example:{port}")
+        format!("--advertise-link-address is needed: how the other exam server reaches this one, e.g. mumbai-1.example:{port}")
     })
 }
 

@@ -44,7 +44,7 @@ pub(super) fn run(flags: &Move) -> Result<(), Failure> {
         return Ok(());
     }
     stdout::line(format_args!(
-        "Candidates reach this node at {} from now on, the other node at {}. Open pages learn it by themselves.",
+        "Candidates reach this exam server at {} from now on, the other exam server at {}. Open pages learn it by themselves.",
         moved.public_url, moved.link_address
     ))?;
     Ok(())

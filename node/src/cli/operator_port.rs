@@ -62,7 +62,7 @@ impl NodeArgs {
     pub(super) fn status(&self) -> Result<Report, Failure> {
         let text = self.status_text()?;
         let report = serde_json::from_str(&text);
-        Ok(report.context("the node's answer cannot be read; is it of this version?")?)
+        Ok(report.context("the exam server's answer cannot be read; is it of this version?")?)
     }
 
     /// The node's status as the JSON that it sends.
@@ -128,25 +128,25 @@ impl OperatorPort {
         let address = self.address;
         let answer = request.send().await.map_err(|error| Failure {
             error: anyhow::Error::new(error).context(format!(
-                "no node answers at {address}; is it running? `sudo pariksha-node doctor` says what to do"
+                "no exam server answers at {address}; is it running? `sudo pariksha-node doctor` says what to do"
             )),
             code: UNREACHABLE,
         })?;
         let status = answer.status();
         if status.is_success() {
             let read = answer.json().await;
-            return Ok(read.context("the node's answer cannot be read; is it of this version?")?);
+            return Ok(read.context("the exam server's answer cannot be read; is it of this version?")?);
         }
         let sentence = answer.text().await.unwrap_or_default();
         let sentence = match (sentence.trim(), status) {
             ("", StatusCode::SERVICE_UNAVAILABLE) => {
-                "the node took too long; give the command again, that is harmless".to_owned()
+                "the exam server took too long; give the command again, that is harmless".to_owned()
             }
             ("", StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED) => {
-                "the running node is older than this command; restart it, then give the command again"
+                "the running exam server is older than this command; restart it, then give the command again"
                     .to_owned()
             }
-            ("", status) => format!("the node refused, and did not say why ({status})"),
+            ("", status) => format!("the exam server refused, and did not say why ({status})"),
             (sentence, _) => sentence.to_owned(),
         };
         Err(Failure {
@@ -173,7 +173,9 @@ async fn ask_status(address: SocketAddr) -> anyhow::Result<String> {
             .await
     };
     let advice = || {
-        format!("no node answers at {address}; is it running? `sudo pariksha-node doctor` says what to do")
+        format!(
+            "no exam server answers at {address}; is it running? `sudo pariksha-node doctor` says what to do"
+        )
     };
     asked.await.with_context(advice)
 }

@@ -51,9 +51,10 @@ pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
     let settings: NodeSettings = flags.place.layers()?.load()?;
     let address = flags.operator_address.unwrap_or(settings.operator.address);
     if !upkeep::machine::is_here(address.ip()) {
-        return Err(
-            anyhow::anyhow!("{address} is another machine: shares are given on the node itself").into(),
-        );
+        return Err(anyhow::anyhow!(
+            "{address} is another machine: shares are given on the exam server itself"
+        )
+        .into());
     }
     let shares = if flags.share.is_empty() {
         from_input(std::io::stdin().lock())?
@@ -69,7 +70,7 @@ pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
     let answer: OpenPaperReply = runtime.block_on(port.post(&path, |request| request.json(&form)))?;
     let already = if answer.already { " already" } else { "" };
     stdout::line(format_args!(
-        "paper {} is open at this node{already}",
+        "paper {} is released at this exam server{already}",
         answer.paper
     ))?;
     Ok(())

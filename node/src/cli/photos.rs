@@ -58,12 +58,12 @@ pub(super) fn run(command: &PhotosCommand) -> Result<(), Failure> {
     if !data.identity().is_dir() {
         let place = data.0.display();
         return Err(anyhow!(
-            "{place} is no node's data directory; is --data right, and has the node joined?"
+            "{place} is no exam server's data directory; is --data right, and has the exam server joined?"
         )
         .into());
     }
     let photos = Photos::at(data.photos());
-    let catalogue = Feed::peek(&data.0).context("the roster cannot be read")?;
+    let catalogue = Feed::peek(&data.0).context("the list of candidates cannot be read")?;
     let mut done = Done::default();
     for path in &flags.paths {
         for file in files_of(path).with_context(|| format!("{} cannot be read", path.display()))? {
@@ -112,7 +112,7 @@ fn import(photos: &Photos, catalogue: &Catalogue, file: &Path) -> anyhow::Result
 }
 
 fn print_result(done: &Done) -> io::Result<()> {
-    stdout::line(format_args!("{} photos are kept at this node", done.kept))?;
+    stdout::line(format_args!("{} photos are kept at this exam server", done.kept))?;
     for LeftOut { file, why } in done.left_out.iter().take(LISTED_MAX) {
         stdout::line(format_args!("  {}: left out: {why}", file.display()))?;
     }

@@ -58,12 +58,12 @@ fn request(here: &NodeArgs, out: &Path) -> Result<String, Failure> {
     Ok(if here.json {
         serde_json::json!({ "file": name }).to_string()
     } else {
-        format!("Carry {name} to the centre, and give it to `parikshactl node renew` there.")
+        format!("Carry {name} to the main server, and give it to `parikshactl node renew` there.")
     })
 }
 
 fn take(here: &NodeArgs, file: &Path) -> Result<String, Failure> {
-    let renewed: Renewed = read(file)?.with_context(|| format!("{} is not the centre's answer, or not all of it; `parikshactl node renew` makes that of a request", file.display()))?;
+    let renewed: Renewed = read(file)?.with_context(|| format!("{} is not the main server's answer, or not all of it; `parikshactl node renew` makes that of a request", file.display()))?;
     let now: Certificates = here.ask("/renewal/take", &renewed, ANSWER_MAX)?;
     if here.json {
         return Ok(serde_json::to_string_pretty(&now)?);
@@ -76,7 +76,7 @@ fn take(here: &NodeArgs, file: &Path) -> Result<String, Failure> {
         Some(_) => "",
     };
     Ok(format!(
-        "This node's certificate is good for {} days.{https}",
+        "This exam server's certificate is good for {} days.{https}",
         now.link_days
     ))
 }

@@ -51,7 +51,7 @@ pub(super) fn begin(why: RestartReason) -> Failure {
     };
     if forks > FORKS_MAX {
         return anyhow::anyhow!(
-            "the log was forked {FORKS_MAX} times since this process was started: another machine writes under this node's identity; stop it"
+            "the log was forked {FORKS_MAX} times since this process was started: another machine writes under this exam server's identity; stop it"
         )
         .into();
     }
@@ -59,7 +59,7 @@ pub(super) fn begin(why: RestartReason) -> Failure {
     daemon::telemetry::flush();
     let error = reexec(&[(BEGAN_ANEW, &forks.to_string())]);
     anyhow::Error::new(error)
-        .context("the node cannot start itself again; start it")
+        .context("the exam server cannot start itself again; start it")
         .into()
 }
 

@@ -63,7 +63,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
         stdout::line(format_args!("Joined as {}. The service starts.", welcome.name))?;
     }
     Package::NODE.enable()?;
-    stdout::line("Waiting for the centre and the other node, a minute at most …")?;
+    stdout::line("Waiting for the main server and the other exam server, a minute at most …")?;
     // What is still missing then, the doctor says.
     within(READY_WITHIN, || {
         here.status().is_ok_and(|status| {
@@ -75,7 +75,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
         })
     });
     if let Some(venue) = here.status().ok().and_then(|status| status.venue) {
-        stdout::line(format_args!("This node serves the exam centre {venue}."))?;
+        stdout::line(format_args!("This exam server serves the exam centre {venue}."))?;
     }
     let mut findings = doctor::findings(&here)?;
     let is_accepted = flags.accepts(&mut findings);
@@ -121,7 +121,7 @@ fn ensure_nothing_in_the_way(here: &NodeArgs, flags: &Setup) -> Result<()> {
     let is_ours = Package::NODE.systemctl("is-active").is_ok();
     ensure!(
         is_ours || here.status().is_err(),
-        "a node runs here outside the service; stop it when nobody sits"
+        "an exam server runs here outside the service; stop it when nobody sits"
     );
     Ok(())
 }
@@ -131,12 +131,12 @@ fn checked(flags: &Setup) -> Result<Join> {
     let mut invitation = prompt::invitation(flags.invitation.as_deref())?;
     ensure!(
         matches!(invitation.token.newcomer, Newcomer::Node(_)),
-        "this invitation is for a coordinator; ask the centre for one of `parikshactl node invite`"
+        "this invitation is for a machine of the main server; ask the board for one of `parikshactl node invite`"
     );
     invitation.coordinators.splice(..0, flags.centre.iter().cloned());
     if invitation.coordinators.is_empty() {
         invitation.coordinators.push(prompt::ask(
-            "Where is the centre (HOST:PORT)?",
+            "Where is the main server (HOST:PORT)?",
             "--centre HOST:PORT",
         )?);
     }
@@ -149,7 +149,7 @@ fn checked(flags: &Setup) -> Result<Join> {
         flags.address,
         &named.iter().map(SocketAddr::ip).collect::<Vec<_>>(),
     )?;
-    stdout::line("Looking at this machine and at the way to the centre …")?;
+    stdout::line("Looking at this machine and at the way to the main server …")?;
     let (usual, https_address) = (
         NodeSettings::default(),
         SocketAddr::from((Ipv4Addr::UNSPECIFIED, flags.port)),

@@ -35,7 +35,7 @@ pub(super) fn run(SittingCommand::Code { here, digits }: &SittingCommand) -> Res
         return Ok(stdout::line(serde_json::to_string_pretty(&entered)?)?);
     }
     let known = if entered.already {
-        " This node knew that already."
+        " This exam server knew that already."
     } else {
         ""
     };

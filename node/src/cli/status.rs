@@ -39,8 +39,8 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
         stdout::line(text)?;
         return Ok(());
     }
-    let report: Report =
-        serde_json::from_str(&text).context("the node's answer cannot be read; is it of this version?")?;
+    let report: Report = serde_json::from_str(&text)
+        .context("the exam server's answer cannot be read; is it of this version?")?;
     stdout::line(table(&report))?;
     for doubt in &report.clock.doubts {
         stdout::line(format_args!("clock: {doubt}"))?;
@@ -58,7 +58,7 @@ pub(super) fn run(flags: &Status) -> Result<(), Failure> {
 fn logs(kept: &RetentionReport) -> String {
     let held_back = match kept.held_back_logs {
         0 => String::new(),
-        logs => format!("; {logs} stay past their time: the centre or every peer lacks some of them"),
+        logs => format!("; {logs} stay past their time: the main server or every peer lacks some of them"),
     };
     let near_max = if kept.copies_near_max {
         "; nearly too many copies: check the WAN and the links to peers"
@@ -127,7 +127,10 @@ fn table(report: &Report) -> Table {
         .map_or("not known yet", |district| district.name.as_str());
     let candidates = &report.candidates;
     let rows = [
-        ("node", format!("{} ({})", report.node.name, report.node.id)),
+        (
+            "exam server",
+            format!("{} ({})", report.node.name, report.node.id),
+        ),
         match &report.venue {
             Some(venue) => ("exam centre", format!("{venue} ({district})")),
             None => ("district", district.to_owned()),

@@ -28,12 +28,12 @@ impl fmt::Display for Doubt {
         match self {
             Self::Coordinator { id, ahead_ms } => write!(
                 f,
-                "the clock of coordinator {id} is {} district time; it does not count here: tell central operations to check that machine's clock",
+                "the clock of the main server's machine {id} is {} district time; it does not count here: tell the main server's engineer to check that machine's clock",
                 Skew(*ahead_ms)
             ),
             Self::Peer { id, ahead_ms } => write!(
                 f,
-                "district time at node {id} is {} this node's; compare both with a good clock and restart the one that is wrong",
+                "district time at exam server {id} is {} this exam server's; compare both with a good clock and restart the one that is wrong",
                 Skew(*ahead_ms)
             ),
         }
@@ -64,7 +64,9 @@ mod tests {
         let id = CoordinatorId(2);
         let doubt = |ahead_ms| Doubt::Coordinator { id, ahead_ms }.to_string();
         assert!(
-            doubt(3_599_900).starts_with("the clock of coordinator 2 is 60 min 0 s ahead of district time;")
+            doubt(3_599_900).starts_with(
+                "the clock of the main server's machine 2 is 60 min 0 s ahead of district time;"
+            )
         );
         assert!(doubt(-2_400).contains("is 2 s behind district time"));
     }

@@ -25,7 +25,7 @@ pub struct Floor {
 
 /// The floor's file cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[error("{path}: {source}; check the disk's space and that the directory belongs to the node's user")]
+#[error("{path}: {source}; check the disk's space and that the directory belongs to the exam server's user")]
 pub struct TimeError {
     path: PathBuf,
     source: io::Error,

@@ -83,7 +83,7 @@ pub enum ImportError {
     File(#[from] BundleError),
     /// It is that of other nodes.
     #[error(
-        "this bundle is for {theirs}, and this node serves {own}; ask the centre for the bundle of {own}"
+        "this bundle is for {theirs}, and this exam server serves {own}; ask the board for the bundle of {own}"
     )]
     OtherSite {
         /// The district or exam centre that it was made for.
@@ -93,7 +93,7 @@ pub enum ImportError {
     },
     /// The same, perhaps, at a node that does not know its site yet.
     #[error(
-        "this bundle is for {theirs}: only {nodes} can read it. This node serves another place, or it was made before this node joined; ask the centre for a new bundle, and name this node"
+        "this bundle is for {theirs}: only {nodes} can read it. This exam server serves another place, or it was made before this exam server joined; ask the board for a new bundle, and name this exam server"
     )]
     OtherNodes {
         /// The district or exam centre that it was made for.
@@ -103,13 +103,11 @@ pub enum ImportError {
     },
     /// No signature can be checked.
     #[error(
-        "this node joined before the centre had keys to sign with, so it cannot check a bundle; ask the centre to replace the node"
+        "this exam server joined before the main server had keys to sign with, so it cannot check a bundle; ask the board to replace the exam server"
     )]
     NoCredentials,
     /// A bundle cannot make it a member again.
-    #[error(
-        "this node was removed from the cluster; join the machine with a new token, then ask for a new bundle"
-    )]
+    #[error("this exam server was removed; join the machine with a new token, then ask for a new bundle")]
     Removed,
     /// It would take the room that answers need.
     #[error(

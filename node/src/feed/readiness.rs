@@ -107,15 +107,15 @@ fn failures(
     };
     needs(
         notice.is_some_and(|notice| notice.blob == gate.blob),
-        "its paper is not the one that the centre planned",
+        "its paper is not the one that the main server planned",
     );
     needs(
         notice.is_some_and(|notice| outline_hash(&notice.outline) == gate.outline),
-        "its paper's outline is not the one that the centre planned",
+        "its paper's outline is not the one that the main server planned",
     );
     needs(
         has_roster,
-        "its candidates or their extra time are not those that the centre planned",
+        "its candidates or their extra time are not those that the main server planned",
     );
     failures
 }

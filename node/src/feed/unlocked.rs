@@ -31,16 +31,16 @@ pub enum Unlocking {
 pub enum UnlockError {
     /// No sitting of this district has it.
     #[error(
-        "this node has no paper {0}; is it the right number, and is it sat here? Without a line, import a bundle first: pariksha-node feed import FILE"
+        "this exam server has no paper {0}; is it the right number, and is it sat here? Without a line, import a bundle first: pariksha-node feed import FILE"
     )]
     Unknown(PaperRef),
     /// Nothing to compare the key with.
     #[error(
-        "the centre has not sent the check value of paper {0}: these shares cannot be tried here; use another node"
+        "the main server has not sent the check value of paper {0}: these shares cannot be tried here; use another exam server"
     )]
     NoCheck(PaperRef),
     /// It must not be sat any more.
-    #[error("paper {0} was withdrawn by the centre; it is not opened")]
+    #[error("paper {0} was withdrawn by the board; it is not released")]
     Withdrawn(PaperRef),
     /// The shares do not yield the paper's key.
     #[error(transparent)]

@@ -49,7 +49,7 @@ pub enum BindError {
     #[error("plain HTTP is served on loopback only, not on {0}; use HTTPS there")]
     NotLoopback(SocketAddr),
     /// The certificate or its key.
-    #[error("{path}: {problem}; join the cluster, or put a PEM certificate and its PKCS #8 key there")]
+    #[error("{path}: {problem}; join the main server, or put a PEM certificate and its PKCS #8 key there")]
     Certificate {
         /// The certificate or key file that could not be used.
         path: PathBuf,

@@ -143,11 +143,10 @@ impl Problem {
 
     /// The feed has not come yet.
     pub fn not_ready() -> Self {
-        let detail =
-            "this node has not heard from the centre yet and knows no candidates; use another node, or wait";
+        let detail = "this exam server has not heard from the main server yet and knows no candidates; use another exam server, or wait";
         Self::new(
             "not-ready",
-            "This node is not ready",
+            "This exam server is not ready",
             StatusCode::SERVICE_UNAVAILABLE,
             detail,
         )
@@ -156,8 +155,9 @@ impl Problem {
 
     /// A start at a new node that lacks the records of this peer.
     pub fn peer_awaited(peer: &str) -> Self {
-        let detail =
-            format!("this node is new, and lacks the answers that {peer} has; use that node, or wait");
+        let detail = format!(
+            "this exam server is new, and lacks the answers that {peer} has; use that exam server, or wait"
+        );
         Self {
             detail,
             ..Self::not_ready()
@@ -166,7 +166,8 @@ impl Problem {
 
     /// An exam that somebody sits, and of which the feed has not told this node yet.
     pub fn no_sitting_yet(id: SittingId) -> Self {
-        let detail = format!("this node has not heard of sitting {id} yet; use another node, or wait");
+        let detail =
+            format!("this exam server has not heard of sitting {id} yet; use another exam server, or wait");
         Self {
             detail,
             ..Self::not_ready()
@@ -180,10 +181,11 @@ impl Problem {
 
     /// More connections than this node takes.
     pub fn too_many_connections() -> Self {
-        let detail = "more devices are connected to this node than it can serve; use another node";
+        let detail =
+            "more devices are connected to this exam server than it can serve; use another exam server";
         Self::new(
             "busy",
-            "This node is busy",
+            "This exam server is busy",
             StatusCode::SERVICE_UNAVAILABLE,
             detail,
         )
@@ -192,7 +194,7 @@ impl Problem {
 
     /// A candidate of another district.
     pub fn not_registered() -> Self {
-        let detail = "this candidate is not registered here; use a node of the exam centre that their admit card names";
+        let detail = "this candidate is not registered here; use an exam server of the exam centre that their admit card names";
         Self::new(
             "not-registered",
             "Not registered here",
@@ -203,8 +205,9 @@ impl Problem {
 
     /// A sitting that does not exist for this candidate.
     pub fn no_such_sitting(id: SittingId) -> Self {
-        let detail =
-            format!("there is no sitting {id} for this candidate at this node; see GET /api/v1/sittings");
+        let detail = format!(
+            "there is no sitting {id} for this candidate at this exam server; see GET /api/v1/sittings"
+        );
         Self::new(
             "no-such-sitting",
             "There is no such sitting",
@@ -215,14 +218,15 @@ impl Problem {
 
     /// A paper that is not here.
     pub fn no_paper(paper: PaperRef) -> Self {
-        let detail =
-            format!("paper {paper} is not at this node yet; try again in a moment or use another node");
+        let detail = format!(
+            "paper {paper} is not at this exam server yet; try again in a moment or use another exam server"
+        );
         Self::new(NO_PAPER.0, NO_PAPER.1, StatusCode::NOT_FOUND, detail).retry_after(RELEASE_RETRY)
     }
 
     /// A start before somebody has confirmed the time.
     pub fn clock_unconfirmed() -> Self {
-        let detail = "this node was off and does not know the time yet; use another node, or wait: the invigilator can \
+        let detail = "this exam server was off and does not know the time yet; use another exam server, or wait: the invigilator can \
                       confirm its clock";
         Self::new(
             "clock-unconfirmed",
@@ -235,7 +239,7 @@ impl Problem {
 
     /// An attempt that this node has not heard of.
     pub fn not_started() -> Self {
-        let detail = "this node knows nothing of that attempt yet; start it here to go on";
+        let detail = "this exam server knows nothing of that attempt yet; start it here to go on";
         Self::new(
             "not-started",
             "The exam was not started here",
@@ -252,7 +256,8 @@ impl Problem {
 
     /// Nobody brought a photo of this candidate.
     pub fn no_photo() -> Self {
-        let detail = "this node has no photo of the candidate; `pariksha-node photos import` brings them";
+        let detail =
+            "this exam server has no photo of the candidate; `pariksha-node photos import` brings them";
         Self::new("no-photo", "No photo", StatusCode::NOT_FOUND, detail)
     }
 
@@ -306,21 +311,21 @@ impl From<AppendError> for Problem {
         match error {
             AppendError::Busy => Self::new(
                 "busy",
-                "This node is busy",
+                "This exam server is busy",
                 StatusCode::SERVICE_UNAVAILABLE,
                 error,
             )
             .retry_after(busy_retry()),
             AppendError::Stopped => Self::new(
                 "stopping",
-                "This node is stopping",
+                "This exam server is stopping",
                 StatusCode::SERVICE_UNAVAILABLE,
                 error,
             )
             .retry_after(RELEASE_RETRY),
             AppendError::DiskFull { .. } => Self::new(
                 "disk-full",
-                "This node's disk is full",
+                "This exam server's disk is full",
                 StatusCode::INSUFFICIENT_STORAGE,
                 error,
             ),

@@ -74,11 +74,13 @@ pub enum JoinError {
     Token(#[from] BadToken),
     /// A coordinator's token.
     #[error(
-        "this token is for a coordinator; make one for a node with `parikshactl node token NAME --district D`"
+        "this token is for a machine of the main server; make one for an exam server with `parikshactl node invite NAME --district D`"
     )]
     NotForANode,
     /// The directory belongs to a node already.
-    #[error("{0} holds a node's identity already; start it with `run`, or join with another data directory")]
+    #[error(
+        "{0} holds an exam server's identity already; start it with `run`, or join with another data directory"
+    )]
     JoinedAlready(PathBuf),
     /// A key or signing request could not be made.
     #[error(transparent)]
@@ -87,13 +89,13 @@ pub enum JoinError {
     #[error("a signing request could not be made: {0}")]
     SigningRequest(String),
     /// No coordinator answered.
-    #[error("no coordinator could be reached; check the addresses, and that UDP gets through:{0}")]
+    #[error("the main server could not be reached; check the addresses, and that UDP gets through:{0}")]
     Unreachable(String),
     /// The coordinator said no; the token is not spent unless it says so.
-    #[error("the centre refused: {0}")]
+    #[error("the main server refused: {0}")]
     Refused(String),
     /// What came back is not this node's identity.
-    #[error("the centre's answer cannot be used: {0}")]
+    #[error("the main server's answer cannot be used: {0}")]
     BadAnswer(String),
     /// The identity does not fit together.
     #[error(transparent)]
@@ -279,7 +281,7 @@ fn check_credentials(credentials: &Credentials, node: NodeId, signing: &SigningK
         Ok(())
     } else {
         Err(JoinError::BadAnswer(
-            "the endorsement is for another node or key".to_owned(),
+            "the endorsement is for another exam server or key".to_owned(),
         ))
     }
 }

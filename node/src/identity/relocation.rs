@@ -17,13 +17,13 @@ const ANSWER_MAX: Duration = Duration::from_secs(20);
 #[derive(Debug, thiserror::Error)]
 pub enum MoveError {
     /// No line, or nobody answers.
-    #[error("the centre does not answer; give the command again when this node is linked to it")]
+    #[error("the main server does not answer; give the command again when this exam server is linked to it")]
     NoCentre,
     /// An older program.
-    #[error("the centre runs an earlier version, which cannot do this; update it first")]
+    #[error("the main server runs an earlier version, which cannot do this; update it first")]
     EarlierCentre,
     /// It said no.
-    #[error("the centre refused: {0}")]
+    #[error("the main server refused: {0}")]
     Refused(String),
     /// Certificate or key.
     #[error("the directory has the new addresses, but the HTTPS certificate stays as it was: {0}")]

@@ -111,8 +111,8 @@ impl Renewal {
 let (files, now) = (&this.deps.files, system_time(this.deps.time.now()));
 let held = files.endpoint.identity().validity();
 let brought = link::validity_of(&renewed.link_certificate).ok().context("the file is damaged; copy it again")?;
-ensure!(brought.contains(now), "these certificates are not good today: the file is old, or this node's time is wrong. Then set the clock, restart the whole machine, and give: pariksha-node clock confirm");
-ensure!(brought.not_after >= held.not_after || !held.contains(now), "this node has newer certificates than these");
+ensure!(brought.contains(now), "these certificates are not good today: the file is old, or this exam server's time is wrong. Then set the clock, restart the whole machine, and give: pariksha-node clock confirm");
+ensure!(brought.not_after >= held.not_after || !held.contains(now), "this exam server has newer certificates than these");
 files.take(&renewed)?;
 this.settle(None)
 }).await
@@ -155,7 +155,7 @@ this.settle(None)
             }
             ensure!(
                 this.due()?.is_none(),
-                "what the centre gave is due again: check this machine's clock"
+                "what the main server gave is due again: check this machine's clock"
             );
             Ok(())
         })
@@ -177,7 +177,7 @@ this.settle(None)
             ..self.request().await?
         };
         let answer = centre::ask_any(&self.deps.files.endpoint, &self.deps.coordinators, &request).await;
-        let renewed = answer.map_err(Error::msg).context("the link to the centre fails because of a certificate. Check this machine's date; then carry a file (pariksha-node renew request). The reason")?;
+        let renewed = answer.map_err(Error::msg).context("the link to the main server fails because of a certificate. Check this machine's date; then carry a file (pariksha-node renew request). The reason")?;
         self.on_disk(move |this| this.deps.files.take(&renewed)).await
     }
 

@@ -116,7 +116,7 @@ impl WebCertificate {
         (ends <= self.deps.time.now()).then(|| {
             let remedy = match &self.deps.certificate_file {
                 Some(file) => format!("put a new one into {}", file.display()),
-                None => "the centre renews it with `parikshactl web renew`".to_owned(),
+                None => "the main server renews it with `parikshactl web renew`".to_owned(),
             };
             format!("its certificate for browsers has ended, so they warn of the exam page: {remedy}")
         })

@@ -13,7 +13,7 @@ pub enum OpenError {
     Store(#[from] store::OpenError),
     /// A file or directory beside the stores could not be used.
     #[error(
-        "{path}: {source}; check that the disk has room and can hold more files (df -h, df -i), and that the directory belongs to the node's user"
+        "{path}: {source}; check that the disk has room and can hold more files (df -h, df -i), and that the directory belongs to the exam server's user"
     )]
     File {
         /// The path that the operating system refused.

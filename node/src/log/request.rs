@@ -63,10 +63,12 @@ pub enum Durability {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AppendError {
     /// The queue is full.
-    #[error("this node has more answers to write than it can take just now; send it again in a moment")]
+    #[error(
+        "this exam server has more answers to write than it can take just now; send it again in a moment"
+    )]
     Busy,
     /// The disk is nearly full.
-    #[error("this node's disk is nearly full ({free_bytes} bytes are left); use another node")]
+    #[error("this exam server's disk is nearly full ({free_bytes} bytes are left); use another exam server")]
     DiskFull {
         /// What is left.
         free_bytes: u64,
@@ -75,7 +77,7 @@ pub enum AppendError {
     #[error("the request has more records than one commit can hold; send fewer at once")]
     TooLarge,
     /// The committer has stopped: the node is going down.
-    #[error("this node is stopping; use another node or wait until it is back")]
+    #[error("this exam server is stopping; use another exam server or wait until it is back")]
     Stopped,
 }
 

@@ -39,7 +39,9 @@ const BATCH_MAX: usize = 200;
 /// A node cannot tell a damaged file from one that is sealed under another site's key.
 fn elsewhere(error: &AnswersFileError) -> &'static str {
     match error {
-        AnswersFileError::DoesNotOpen => ". A file opens only at a node of the place where the candidate sat",
+        AnswersFileError::DoesNotOpen => {
+            ". A file opens only at an exam server of the place where the candidate sat"
+        }
         AnswersFileError::NotOne | AnswersFileError::TooLong(_) | AnswersFileError::NotUnderstood(_) => "",
     }
 }
@@ -58,15 +60,17 @@ pub enum ImportError {
     #[error("{0}{advice}", advice = elsewhere(.0))]
     File(#[from] AnswersFileError),
     /// The feed has not come.
-    #[error("this node has not heard from the centre yet; import the file at another node, or wait")]
+    #[error(
+        "this exam server has not heard from the main server yet; import the file at another exam server, or wait"
+    )]
     NotReady,
     /// Another district's, or one that is long over.
     #[error(
-        "this node has no sitting {0}; import the file at a node that serves the candidate's exam centre"
+        "this exam server has no sitting {0}; import the file at an exam server that serves the candidate's exam centre"
     )]
     NoSitting(SittingId),
     /// Its paper is not known.
-    #[error("this node does not know paper {0} yet; import the file at another node, or wait")]
+    #[error("this exam server does not know paper {0} yet; import the file at another exam server, or wait")]
     NoPaper(PaperRef),
     /// The log did not take it.
     #[error("{0}; import the file again, what was saved before is not saved twice")]
@@ -255,10 +259,10 @@ impl Importer {
     }
 }
 
-const NOT_STARTED: &str = "this node does not know that the exam was started, so it cannot hand it in; the answers are \
-     kept. Import the file again when this node is linked with the district's others, or at one of them";
+const NOT_STARTED: &str = "this exam server does not know that the exam was started, so it cannot hand it in; the answers are \
+     kept. Import the file again when this exam server is linked with the district's others, or at one of them";
 
-const OTHER_ANSWERS: &str = "the candidate handed in other answers than this node holds now: some are missing here, came \
+const OTHER_ANSWERS: &str = "the candidate handed in other answers than this exam server holds now: some are missing here, came \
      late, or were changed at another device. The answers are kept, and the attempt stays open until its deadline";
 
 const GONE_ON: &str = "the candidate went on at another device since this file was made, and hands in there; the answers \

@@ -28,12 +28,12 @@ pub enum Error {
     #[error("{0}")]
     RateLimited(&'static str),
     #[error(
-        "there is no candidate {0} at this node: is the number right, and is this a node of their exam centre or district?"
+        "there is no candidate {0} at this exam server: is the number right, and is this an exam server of their exam centre or district?"
     )]
     NoCandidate(CandidateId),
     #[error("candidate {0} ({1}) has no sitting {2}")]
     NoSitting(CandidateId, String, SittingId),
-    #[error("candidate {0} ({1}) has no open exam at this node: {2}")]
+    #[error("candidate {0} ({1}) has no open exam at this exam server: {2}")]
     NoneOpen(CandidateId, String, String),
     #[error("the exam of candidate {0} ({1}) was not unlocked: {2}")]
     NotUnlocked(CandidateId, String, String),
@@ -43,13 +43,13 @@ pub enum Error {
         "the board has closed the exam of sitting {0}: nobody's exam is opened again or gets more time. Tell the board what happened"
     )]
     Closed(SittingId),
-    #[error("nobody has an open exam in this sitting, as far as this node has heard")]
+    #[error("nobody has an open exam in this sitting, as far as this exam server has heard")]
     NobodyToExtend,
     #[error("this machine's clock was set meanwhile")]
     ClockWasSet,
-    #[error("this machine's clock is behind: this node knows that it was {} in India already", in_india(*.0))]
+    #[error("this machine's clock is behind: this exam server knows that it was {} in India already", in_india(*.0))]
     ClockIsBehind(Instant),
-    #[error("this is not today's code of a hall that this node serves")]
+    #[error("this is not today's code of a hall that this exam server serves")]
     WrongCode,
     #[error("the board has replaced this code; ask them for the new one")]
     CodeReplaced,
@@ -59,9 +59,9 @@ pub enum Error {
     OtherHall,
     #[error("this exam is not held today")]
     OtherDay,
-    #[error("this node does not know the time; confirm its clock first")]
+    #[error("this exam server does not know the time; confirm its clock first")]
     ClockUnconfirmed,
-    #[error("this node has no data from the centre yet; it needs the line once, or a bundle")]
+    #[error("this exam server has no data from the main server yet; it needs the line once, or a bundle")]
     NoHalls,
     /// Somebody must look after the node.
     #[error("{0}")]
@@ -70,7 +70,7 @@ pub enum Error {
     Photo(#[from] PhotoError),
     #[error(transparent)]
     Bundle(#[from] bundles::ImportError),
-    #[error("the node is stopping")]
+    #[error("the exam server is stopping")]
     Stopping,
     #[error("the change cannot be stored: {0}; check the disk's space and permissions")]
     Disk(std::io::Error),

@@ -39,11 +39,10 @@ impl Service {
         reasons.extend(open_files().and_then(files_alarm).map(of(ReasonKind::Other)));
         let catalogue = deps.feed.catalogue();
         if catalogue.has_left {
-            let why =
-                "this node was removed from the cluster and serves nobody: join the machine with a new token";
+            let why = "this exam server was removed and serves nobody: join the machine with a new token";
             reasons.push((ReasonKind::Other, why.into()));
         } else if catalogue.district.is_none() {
-            let why = "the district's data has not come from the centre yet: check the WAN and link.coordinators, or import a bundle: pariksha-node feed import";
+            let why = "the district's data has not come from the main server yet: check the WAN and link.coordinators, or import a bundle: pariksha-node feed import";
             reasons.push((ReasonKind::Other, why.into()));
         }
         let missing = catalogue
@@ -76,7 +75,7 @@ impl Service {
         }
         if let Some(fork) = deps.ship.status().borrow().fork {
             let why = format!(
-                "the centre holds another history of this node's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
+                "the main server holds another history of this exam server's log from sequence {fork} on: its disk was set back or copied; it begins a new log by itself"
             );
             reasons.push((ReasonKind::Other, why));
         }
@@ -100,8 +99,8 @@ impl Service {
         let (peer, site) = (&awaited?.name, catalogue.site_name()?);
         (now_ms.saturating_sub((*since_ms)?) >= PEER_AWAITED_AFTER_MS).then(|| {
             format!(
-                "this node is new and lacks the answers of {peer}, so nobody begins here. If that lasts, ask the centre for a new bundle \
-                 of {site}, and import it at either node. If {peer} was removed, turn it off"
+                "this exam server is new and lacks the answers of {peer}, so nobody begins here. If that lasts, ask the board for a new bundle \
+                 of {site}, and import it at either exam server. If {peer} was removed, turn it off"
             )
         })
     }
@@ -185,9 +184,9 @@ fn clock_reason(time: &DistrictTime) -> Option<String> {
     let mut doubts = time.doubts().into_iter();
     let is_contradicted = doubts.any(|doubt| matches!(doubt, Doubt::Coordinator { .. }));
     let why = if is_contradicted {
-        "the coordinators' time contradicts what this node kept over its restart"
+        "the main server's time contradicts what this exam server kept over its restart"
     } else if time.is_in_question() {
-        "this machine was off, and its clock is not confirmed: the centre or another node does that by itself when it can be reached"
+        "this machine was off, and its clock is not confirmed: the main server or another exam server does that by itself when it can be reached"
     } else {
         return None;
     };
@@ -202,7 +201,7 @@ fn disk_reasons(disk: &Disk) -> Vec<String> {
         .map(|free| format!("the disk has {free} bytes left: new answers are refused; make room on it"));
     let files = disk.few_files().map(|files| {
         format!(
-            "the disk can hold only {files} more files, however small: this node may not start again; delete files that \
+            "the disk can hold only {files} more files, however small: this exam server may not start again; delete files that \
              are not its own (df -i counts them)"
         )
     });

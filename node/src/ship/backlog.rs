@@ -161,7 +161,7 @@ impl Backlog {
 
 impl std::fmt::Display for Backlog {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} KiB wait for the centre; ", self.bytes.div_ceil(1024))?;
+        write!(f, "{} KiB wait for the main server; ", self.bytes.div_ceil(1024))?;
         match self.slow_line() {
             Some(line) => line.fmt(f),
             None => f.write_str("the rate is being measured"),

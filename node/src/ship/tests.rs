@@ -277,7 +277,10 @@ async fn a_coordinator_whose_clock_jumps_moves_no_time_and_is_told_of() {
         .await;
         assert!(time.offset_ms().abs() < 1_000, "{} ms", time.offset_ms());
         let said = time.doubts()[0].to_string();
-        assert!(said.starts_with("the clock of coordinator 1 is "), "{said}");
+        assert!(
+            said.starts_with("the clock of the main server's machine 1 is "),
+            "{said}"
+        );
         coordinator.held(|held| held.clock_off_ms = 0);
         until("it is right again", || time.doubts().is_empty()).await;
     }

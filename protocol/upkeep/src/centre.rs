@@ -192,7 +192,7 @@ impl Reachability {
             Err(why) => Finding::fault(
                 "invitation",
                 format!(
-                    "The centre says: {why}. Is it another machine's, or an old one? If you have no other, the centre makes one:"
+                    "The main server says: {why}. Is it another machine's, or an old one? If you have no other, the board makes one:"
                 ),
                 again,
             ),
@@ -210,10 +210,10 @@ impl Reachability {
         let Some(first) = lost.first() else {
             return found
                 .first()
-                .map(|_| Finding::good("DNS", "The centre's names are found."));
+                .map(|_| Finding::good("DNS", "The main server's names are found."));
         };
         let said = format!(
-            "{} is not found. Mend the name server in /etc/resolv.conf, or ask the centre for its address and put that for ADDRESS.",
+            "{} is not found. Mend the name server in /etc/resolv.conf, or ask the board for the main server's address and put that for ADDRESS.",
             first.name
         );
         Some(Finding::warning("DNS", said, by_address))
@@ -229,14 +229,14 @@ impl Reachability {
             };
             let said = match address {
                 _ if self.looks.iter().any(is_stranger) => {
-                    "Another cluster answers at the centre's address. Ask the centre.".to_owned()
+                    "Another installation answers at the main server's address. Ask the board.".to_owned()
                 }
                 Some(address) => format!(
-                    "The centre does not answer. Look at the cable and the router. The firewall must let UDP {} or TCP {port} out to {}.",
+                    "The main server does not answer. Look at the cable and the router. The firewall must let UDP {} or TCP {port} out to {}.",
                     address.port(),
                     address.ip()
                 ),
-                None => "No address of the centre is known.".to_owned(),
+                None => "No address of the main server is known.".to_owned(),
             };
             let remedy = address.map_or("cat /etc/resolv.conf".to_owned(), |address| {
                 format!("ip route get {}", address.ip())
@@ -247,13 +247,16 @@ impl Reachability {
             Finding::good("UDP", "It gets through.")
         } else {
             let said = format!(
-                "UDP {} is blocked on the way to the centre. The link goes over TCP {port} instead, and is just as safe.",
+                "UDP {} is blocked on the way to the main server. The link goes over TCP {port} instead, and is just as safe.",
                 address.map_or(0, |address| address.port())
             );
             Finding::good("UDP", said)
         };
         vec![
-            Finding::good("centre", format!("{there} of {all} coordinators answer.")),
+            Finding::good(
+                "centre",
+                format!("{there} of {all} machines of the main server answer."),
+            ),
             udp,
         ]
     }
@@ -306,7 +309,7 @@ pub fn set_clock_by_hand() -> String {
 
 fn clock_finding(ahead_ms: i64) -> Finding {
     if ahead_ms.abs() <= CLOCK_OFF_MS_MAX {
-        return Finding::good("clock", "It agrees with the centre's.");
+        return Finding::good("clock", "It agrees with the main server's.");
     }
     let seconds = (ahead_ms.abs() + 500) / 1000;
     let far = match seconds {
@@ -321,7 +324,7 @@ fn clock_finding(ahead_ms: i64) -> Finding {
         ("behind", format!("+{seconds}s"))
     };
     let remedy = set_clock(&step);
-    let said = format!("It is {far} {way} the centre's. Type this once.");
+    let said = format!("It is {far} {way} the main server's. Type this once.");
     if ahead_ms.abs() > 10 * CLOCK_OFF_MS_MAX {
         Finding::fault("clock", said, remedy)
     } else {

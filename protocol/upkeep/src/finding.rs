@@ -97,11 +97,21 @@ impl Findings {
     fn subjects(&self, verdict: Verdict) -> String {
         let mut subjects = Vec::new();
         for finding in self.0.iter().filter(|finding| finding.verdict == verdict) {
-            if !subjects.contains(&finding.subject) {
-                subjects.push(finding.subject);
+            if !subjects.contains(&label(finding.subject)) {
+                subjects.push(label(finding.subject));
             }
         }
         subjects.join(", ")
+    }
+}
+
+/// Returns what people read for a subject. The JSON keeps the released names.
+fn label(subject: &str) -> &str {
+    match subject {
+        "centre" => "main server",
+        "other node" => "other server",
+        "cluster key" => "key file",
+        other => other,
     }
 }
 
@@ -113,7 +123,7 @@ impl fmt::Display for Findings {
                 Verdict::Warning => "LOOK",
                 Verdict::Fault => "FAULT",
             };
-            writeln!(f, "{verdict:6}{:13}{}", finding.subject, finding.said)?;
+            writeln!(f, "{verdict:6}{:13}{}", label(finding.subject), finding.said)?;
             if let Some(remedy) = &finding.remedy {
                 writeln!(f, "{:19}Type: {remedy}", "")?;
             }

@@ -59,7 +59,7 @@ pub fn invitation(given: Option<&str>) -> Result<Invitation> {
         None => match on_a_stick()? {
             Some(file) => read(&file)?,
             None => ask_for_invitation(
-                "Paste the invitation that the centre sent, and press Enter:",
+                "Paste the invitation that the board sent, and press Enter:",
                 "the invitation after `setup`",
             )?,
         },
@@ -75,7 +75,7 @@ pub fn refuse_another_centre(package: Package, given: &str) -> Result<()> {
     let identity = link::Identity::load(&Path::new(data).join("identity"))?;
     ensure!(
         identity.authorities().fingerprint() == invited.ca_fingerprint.0.into(),
-        "nothing was changed: this machine belongs to another centre than the invitation. If it was set up by mistake and holds \
+        "nothing was changed: this machine belongs to another main server than the invitation. If it was set up by mistake and holds \
          no exam, put that aside, and give the command again:\n  sudo systemctl stop {name} && for old in {data} /etc/pariksha; \
          do [ ! -e $old ] || sudo mv $old $old.$(date +%s); done"
     );
@@ -148,7 +148,7 @@ fn on_a_stick() -> Result<Option<PathBuf>> {
     let names = files.iter().map(name_of).collect::<Vec<_>>().join(", ");
     let flag = format!("one invitation after `setup`, such as {}", files[0].display());
     let answer = ask(
-        &format!("The stick has invitations for {names}. Which is this machine?"),
+        &format!("The USB drive has invitations for {names}. Which is this machine?"),
         &flag,
     )?;
     named(&answer)

@@ -63,7 +63,7 @@ async function theDoor(officer, { people, sitting }) {
   await officer.page.goto(`/sittings/${sitting}`);
   await officer.sees("2 began without being marked present");
   await officer.look("cases-sitting");
-  await officer.follow("Attendance and corrections");
+  await officer.follow("Attendance and changes of details");
   for (const text of ["Began, although marked absent", "Began without a mark", "Medium ur instead of mr; seat B7"]) await officer.sees(text);
   await officer.look("cases-attendance");
   assert.match(readFileSync(await officer.download("Everybody's attendance"), "utf8"), /absent,yes,"began, although marked absent"/u);

@@ -92,12 +92,12 @@ async function thePaper([first, second]) {
   assert.equal((await ctl("paper", "list")).length, 6, "the preview comes before the seal");
   await first.look("paper-checked");
   await first.follow("Seal the paper");
-  await first.press("Open it now…");
+  await first.press("Release it now…");
   await first.look("paper");
   await first.follow("Ask to open it now");
   assert.equal((await ctl("paper", "list"))[6].released, false);
   await second.approve(PAPER);
-  await first.sees("The paper is open");
+  await first.sees("The paper is released");
 }
 
 /** Gives the close. It opened a quarter of an hour ago, so a district where nobody begins is a problem at once. */
@@ -108,7 +108,7 @@ async function theSitting(officer) {
   await officer.look("plan");
   await officer.fill({ Title: TITLE, Paper: PAPER, Minutes: 30, Who: "batch:tet" });
   const closes = Math.ceil(Date.now() / 60_000 + 1.5) * 60_000;
-  await officer.fill({ Opens: inIndia(Date.now() - 900_000), Closes: inIndia(closes) });
+  await officer.fill({ Opens: inIndia(Date.now() - 900_000), Ends: inIndia(closes) });
   await officer.press("Plan the sitting");
   await officer.sees("Its opening is in the past");
   await officer.follow("Plan it all the same");
@@ -245,7 +245,7 @@ async function oneCandidate([first, second], codes) {
   await first.press("Correct…");
   await first.fill({ Name: `Usha ${MARKUP}`, "Also in the results": true });
   await first.look("candidate");
-  await first.follow("Save the correction");
+  await first.follow("Save the details");
   await eventually(() => new Candidate(nodeOf("Nashik"), 900_003, code).signIn());
   await first.press("Remove…");
   await first.fill({ Reason: MARKUP });
@@ -253,7 +253,7 @@ async function oneCandidate([first, second], codes) {
   await first.follow("Put back on the roster");
   await first.follow("Plan a resit…");
   await first.sees("6 candidates were hit by trouble");
-  await first.fill({ 900004: true, Paper: "3v1", Opens: inIndia(Date.now() + 4e8), Closes: inIndia(Date.now() + 4.1e8), Reason: MARKUP });
+  await first.fill({ 900004: true, Paper: "3v1", Opens: inIndia(Date.now() + 4e8), Ends: inIndia(Date.now() + 4.1e8), Reason: MARKUP });
   await first.press("Show what would change");
   await first.sees("900003, 900004");
   await first.look("resit");
@@ -297,7 +297,7 @@ async function withoutALeader(device, second) {
   const viewer = await Desk.open(device);
   await viewer.fill({ Name: "viewer", Password: PASSWORD });
   await viewer.follow("Sign in");
-  for (const text of ["nobody can approve", "1 of 3 coordinators answers", "Call the engineer first"]) await viewer.sees(text);
+  for (const text of ["nobody can approve", "1 of 3 machines answers", "Call the engineer first"]) await viewer.sees(text);
   await viewer.look("no-leader");
 }
 

@@ -67,7 +67,7 @@ async function theExams(officer) {
 /** Paper II is planned at night by a slip. Its plan gives the import the names of its electives. */
 async function theSittings(officer) {
   const start = Date.now();
-  const times = (opens) => ({ Opens: inIndia(opens), Closes: inIndia(opens + WINDOW * MINUTE) });
+  const times = (opens) => ({ Opens: inIndia(opens), Ends: inIndia(opens + WINDOW * MINUTE) });
   const night = Date.parse(`${inIndia(start + 3 * 1440 * MINUTE).slice(0, 10)}T02:30+05:30`);
   await officer.go("Exams", exactly(EXAMS[0].title), "Plan a sitting…");
   await officer.fill({ Title: "Shift 1", Paper: "1v1", Minutes: DURATION, ...times(start - 6 * MINUTE) });
@@ -199,7 +199,7 @@ async function aCorrection(officer, { candidate }) {
   await officer.press("Show what would change");
   await officer.sees("The admit card will be wrong");
   await officer.look("registration");
-  await officer.follow("Save the correction");
+  await officer.follow("Save the details");
   for (const text of ["The admit card is now wrong", "seat 40", "social"]) await officer.sees(text, "#in-tet-2");
   await officer.press("Remove from this exam…", "#in-tet-2");
   await officer.fill({ Reason: "Fee not paid" });
@@ -235,7 +235,7 @@ async function theLock([officer, second]) {
 async function thePapersOpen([first, second]) {
   for (const [index, { title }] of EXAMS.entries()) {
     await first.go("Exams", exactly(title), `Paper ${index + 1}v1`);
-    await first.press("Open it now…");
+    await first.press("Release it now…");
     await first.follow("Ask to open it now");
     await second.approve(`${index + 1}v1`);
   }
@@ -294,7 +294,7 @@ async function bothExamsWithoutALine(device, officer, who) {
   assert.doesNotMatch(await officer.page.locator("#exams").innerText(), /handed in/iu);
   await local("wan", "heal", "pune");
   for (const { title } of EXAMS) await officer.sees(new RegExp(`${title}\\W+Shift 1:\\s+handed in`, "u"));
-  assert.equal(await officer.page.getByText("The centre has answers to 2 questions.").count(), 2);
+  assert.equal(await officer.page.getByText("The main server has answers to 2 questions.").count(), 2);
   await officer.look("candidate-of-both");
   const data = JSON.parse(readFileSync(await officer.download("Download all their data"), "utf8"));
   assert.deepEqual(data.sittings.map(({ attempt }) => attempt), [null, null]);
@@ -305,7 +305,7 @@ async function beforeTheClosing([first, second], { candidate }) {
   await first.press("Correct…", "#in-tet-1");
   await first.fill({ Name: "Usha Patil" });
   await first.press("Show what would change");
-  await first.follow("Save the correction");
+  await first.follow("Save the details");
   await second.go("Today");
   await second.sees(`alone changed the registrations of ${candidate}`);
   await second.look("irregularity");
@@ -314,7 +314,7 @@ async function beforeTheClosing([first, second], { candidate }) {
 
   const night = Date.parse(`${inIndia(Date.now() + 3 * 1440 * MINUTE).slice(0, 10)}T02:30+05:30`);
   await first.page.goto("/sittings/new?exam=tet-1");
-  await first.fill({ Title: "Shift 2", Paper: "1v1", Minutes: DURATION, Opens: inIndia(night), Closes: inIndia(night + WINDOW * MINUTE) });
+  await first.fill({ Title: "Shift 2", Paper: "1v1", Minutes: DURATION, Opens: inIndia(night), Ends: inIndia(night + WINDOW * MINUTE) });
   await first.press("Plan the sitting");
   await first.press("Plan it all the same");
   await first.sees("Your approval is the first of two");

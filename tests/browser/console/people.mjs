@@ -157,13 +157,13 @@ async function seesOnlyPune(desk) {
 
 async function invitesAndRemovesANode(desk) {
   await desk.go("Machines");
-  await desk.press("Invite a node…");
-  await desk.fill({ District: "Pune", "Name of the node": "pune-9" });
+  await desk.press("Invite an exam server…");
+  await desk.fill({ District: "Pune", "Name of the exam server": "pune-9" });
   await desk.press("Make the invitation");
   await desk.sees("It works once");
-  await desk.press("Remove a node…");
-  await desk.fill({ "Node to remove": "pune-9" });
+  await desk.press("Remove an exam server…");
+  await desk.fill({ "Exam server to remove": "pune-9" });
   await desk.look("machines");
-  await desk.follow("Remove the node");
+  await desk.follow("Remove the exam server");
   await desk.sees("pune-9 is removed");
 }

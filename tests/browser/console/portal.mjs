@@ -79,7 +79,7 @@ async function theSchedule(officer) {
   await officer.page.goto("/exams/tet/publications");
   await officer.sees("Not on the portal", within);
   await officer.follow("Put it on the portal…", "#unscheduled");
-  await officer.fill({ "At a time": true, "Goes live at": inIndia(Date.now() + DAY), "Closing time": inIndia(Date.now() + 3 * DAY) });
+  await officer.fill({ "At a time": true, "Goes live at": inIndia(Date.now() + DAY), Deadline: inIndia(Date.now() + 3 * DAY) });
   await officer.look("schedule");
   await officer.follow(/^Put it on the portal$/u);
   await officer.sees("Goes live on", within);
@@ -93,12 +93,12 @@ async function theSchedule(officer) {
   await eventually(async () => assert.equal((await examOf(1)).objecting, "open"));
 
   const later = inIndia(Date.now() + 5 * DAY);
-  await officer.follow("Extend the closing time…");
-  await officer.fill({ "Closing time": inIndia(Date.now() + HOUR) });
-  await officer.press("Set the closing time");
+  await officer.follow("Extend the deadline…");
+  await officer.fill({ Deadline: inIndia(Date.now() + HOUR) });
+  await officer.press("Set the deadline");
   await officer.sees("can only move to a later one", "[role=alert]");
-  await officer.fill({ "Closing time": later });
-  await officer.follow("Set the closing time");
+  await officer.fill({ Deadline: later });
+  await officer.follow("Set the deadline");
   await eventually(async () => assert.equal(inIndia((await examOf(1)).publication.objections_until), later));
 }
 
@@ -156,7 +156,7 @@ async function theExpertAnswers(expert) {
   await expert.follow("Save the answer");
   await expert.sees("All are answered");
   await expert.sees("lacks 2 accepted answers");
-  assert.equal(await expert.page.getByText("Make the correction").count(), 0);
+  assert.equal(await expert.page.getByText("Make the key correction").count(), 0);
   for (const address of ["/exams/tet/objections?candidate=1", "/exams/tet/objections/1/results"]) {
     assert.equal((await expert.page.request.get(address)).status(), 403, address);
   }
@@ -166,7 +166,7 @@ async function theExpertAnswers(expert) {
 async function theCorrection([first, second], expert) {
   await first.page.goto("/exams/tet/publications");
   await first.follow("6 objections");
-  await first.press("Make the correction…");
+  await first.press("Make the key correction…");
   await first.sees("Godavari", ".result");
   await expert.follow("Question 7 of");
   await expert.fill({ "Everybody gets its marks": true });
@@ -175,7 +175,7 @@ async function theCorrection([first, second], expert) {
   await first.press("Ask a second officer");
   await first.sees("An answer was changed", "[role=alert]");
   await first.page.reload();
-  await first.press("Make the correction…");
+  await first.press("Make the key correction…");
   await first.sees("only in Urdu", ".result");
   await first.sees("5 gain, 0 lose");
   await first.look("objections-correction");
@@ -184,7 +184,7 @@ async function theCorrection([first, second], expert) {
   await second.sees("The key is corrected");
   await first.page.reload();
   await first.sees("The key has it", "#question-1v1-3");
-  assert.equal(await first.page.getByText("Make the correction").count(), 0);
+  assert.equal(await first.page.getByText("Make the key correction").count(), 0);
 }
 
 async function publish([first, second], stage) {
@@ -202,7 +202,7 @@ async function theResult(officers) {
   const [first] = officers;
   await publish(officers, "Final result");
   await first.follow("Put it on the portal…", "#unscheduled");
-  await first.fill({ Now: true, "Yes, until": true, "Closing time": inIndia(Date.now() + DAY) });
+  await first.fill({ Now: true, "Yes, until": true, Deadline: inIndia(Date.now() + DAY) });
   await first.press(/^Put it on the portal$/u);
   await first.sees("Publication 1 takes no more objections");
   await first.follow("See whether the portal has it");
@@ -257,13 +257,13 @@ async function aCorrectionThatWaits(officers) {
   await first.press("Show what would change");
   await first.follow("Ask a second officer");
   await second.approve("tet");
-  await publish(officers, "Corrected result");
+  await publish(officers, "Revised result");
   await first.sees("still passes the check", "#unscheduled .bad");
   await second.look("publications-on-portal");
   await second.go("Today");
-  await second.sees("corrected result of tet is not on the portal", ".problems");
+  await second.sees("revised result of tet is not on the portal", ".problems");
   await second.go("Portal");
-  await second.sees("publication 3 (Corrected result) is not on the portal", ".note.bad");
+  await second.sees("publication 3 (Revised result) is not on the portal", ".note.bad");
   await second.follow("Put it on the portal…");
   await second.fill({ Now: true, No$: true });
   await second.press(/^Put it on the portal$/u);

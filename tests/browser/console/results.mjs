@@ -144,7 +144,7 @@ async function theCorrections(officers, exam) {
   const urdu = ["item,also,dropped,bonus,mediums", "5,,yes,,ur", "14,,yes,,ur", "19,,,yes,ur", `12,${"ABC"[also - 1]},,,ur`];
   const forms = [
     { "The question counts for nobody": true, "Question number": 3, "For which medium": "mr" },
-    { "I have a file of corrections": true, File: file(`${exam.name}-urdu.csv`, urdu) },
+    { "I have a file of key corrections": true, File: file(`${exam.name}-urdu.csv`, urdu) },
   ];
   await first.page.goto(`/exams/${exam.name}/result`);
   await first.follow("Marks and questions");
@@ -181,13 +181,13 @@ async function order(officers, exam, kind, people) {
 async function theResit(officers, exam) {
   const [first, second] = officers;
   const [people, paper] = [[exam.people[0], exam.people[4], exam.people.at(-1)], exam.spare];
-  const times = { Opens: inIndia(exam.closes), Closes: inIndia(Date.now() + 40 * MINUTE) };
+  const times = { Opens: inIndia(exam.closes), Ends: inIndia(Date.now() + 40 * MINUTE) };
   await first.page.goto(`/sittings/${exam.sitting}/trouble`);
   await first.fill({ "Candidate numbers": people.map(({ number }) => number).join(" "), Paper: paper.id, ...times, Reason: "No power" });
   await first.press("Show what would change");
   await decide(officers, exam, { words: [String(people[0].number)] });
   await first.page.goto(`/papers/${paper.id}`);
-  await first.press("Open it now…");
+  await first.press("Release it now…");
   await first.follow("Ask to open it now");
   await second.approve(paper.id);
   await sleep(Math.max(0, exam.closes - Date.now()));

@@ -106,8 +106,8 @@ async function preparesTheServers(tablet) {
   await tablet.tap("Close", "Enter the words…");
   for (const n of [1, 2]) await tablet.type(`Words of officer ${n}`, readFileSync(path(`shares/paper-7v1-share-${n}.txt`), "utf8").split("\n\n")[1]);
   await tablet.look("shares");
-  await tablet.tap("Open the paper");
-  await tablet.sees("The paper is open");
+  await tablet.tap("Release the paper");
+  await tablet.sees("The paper is released");
   await both("sitting", "change", SITTING, "--more-time", "10m", "--districts", "mumbai", "--reason", "A misprint");
   await tablet.tap("Close", "Enter the code…");
   await tablet.type("The 16 digits", (await ctl("--token-file", path("controller.token"), "sitting", "codes", SITTING))[0].code);

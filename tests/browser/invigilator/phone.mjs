@@ -84,11 +84,11 @@ async function correctsAtTheDoor(phone) {
   await phone.tap(/^Correct medium/u, "science", "social");
   await phone.pick("medium", "English");
   await phone.type("Seat", "a3");
-  await phone.tap("Save the correction");
+  await phone.tap("Save the details");
   await phone.sees(/This seat is taken.*Kavita Mane/u);
   await phone.hasInView("correct-seat-taken", "[role=alert]", ".primary");
   await phone.type("Seat", "a9");
-  await phone.tap("Save the correction");
+  await phone.tap("Save the details");
   await phone.sees("Medium: English", "Subjects: social", "A9");
   await phone.hasInView("corrected", ".actions");
   await phone.tap("Close");
@@ -98,7 +98,7 @@ async function correctsAtTheDoor(phone) {
   await phone.hasInView("door-from-the-list", ".photo", ".actions .primary");
   await phone.tap(/^Correct medium/u);
   await phone.pick("room", "Hall 6");
-  await phone.tap("Save the correction");
+  await phone.tap("Save the details");
   await phone.sees("Send them there.");
   await phone.tap("Close");
   await phone.page.locator(".names button", { hasText: A6.name }).waitFor({ state: "detached" });
@@ -120,13 +120,13 @@ async function correctsAtTheDoor(phone) {
 async function warnsBeforeAndAfterTheClose(phone) {
   await B2.signIn();
   await phone.tap(/^Seats/u);
-  await phone.sees("1 candidate needs attention.", /Has not begun, closes at \d\d:\d\d/u);
+  await phone.sees("1 candidate needs attention.", /Has not begun, sitting ends at \d\d:\d\d/u);
   await phone.hasInView("before-the-close", "h1", ".troubles li");
   await begins(B2);
   await phone.sees("The hall is all right.");
   // His sitting was too short for anybody to begin, so he is marked once it has closed.
   assert.equal((await ask(NODES[1], room.token, "record", { sitting: C1.sitting, candidates: [C1.candidate], act: "present" })).status, 200);
-  await phone.tap(/Santosh Kamble.*Did not begin before the close/u);
+  await phone.tap(/Santosh Kamble.*Did not begin before the end/u);
   await phone.sees("only it can give a resit");
   await phone.hasInView("after-the-close", ".item", ".actions .primary");
   await phone.tap("Write down why…", "Computer");
@@ -169,7 +169,7 @@ async function addsTime(phone) {
   await phone.seat(A3);
   await phone.tap("More time…");
   await adds(5, /^Entitled/u);
-  await phone.sees("+ 6 min for a disability, by the roster", "+ 5 min for a disability, given here", "= 71 min in all");
+  await phone.sees("+ 6 min for a disability, as registered", "+ 5 min for a disability, given here", "= 71 min in all");
   await phone.hasInView("time-for-one", ".primary");
   await phone.tap("Add 5 min", "Close");
   await A2.handIn().then(() => beating.delete(A2));

@@ -406,7 +406,7 @@ async fn a_rehashed_audit_log_fails_against_the_closing(cluster: &Cluster) -> Re
 
 /// The backup has the officers' sessions, and no closing.
 async fn take_back(cluster: &Cluster) -> Result<()> {
-    let lost = "before this centre was restored";
+    let lost = "before this main server was restored";
     until("a node has shown the lost closing", async || {
         let preview = ctl(cluster, "exam close tet --dry-run").await?;
         ensure!(preview["refusal"].to_string().contains(lost), "{preview}");

@@ -20,8 +20,8 @@ impl Alarm {
             Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, and take back what `parikshactl sitting lost` shows. Then take the closing back from the board's copy: `parikshactl exam take-back EXAM DIR`".into(),
             Kind::CorrectionNotScheduled { exam, publication } => format!(". Put it there: `parikshactl portal schedule {exam} {publication}`"),
             Kind::WildcardAddress { .. } if is_node => ": give `pariksha-node move` there".into(),
-            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the centre, or carry a file: `pariksha-node renew request` there begins that".into(),
-            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } => ". Check its clock and its cluster key file. If that does not help, stop it and give `pariksha-coordinator renew`".into(),
+            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the main server, or carry a file: `pariksha-node renew request` there begins that".into(),
+            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } => ". Check its clock and its file cluster.key. If that does not help, stop it and give `pariksha-coordinator renew`".into(),
             Kind::CaBeingReplaced => ": `parikshactl ca show` says what is left to do".into(),
             Kind::CaEnds { .. } => ". Replace it: `parikshactl ca replace`".into(),
             Kind::WebCertificateEnds { .. } => ". Renew it: `parikshactl web renew`".into(),
@@ -30,12 +30,12 @@ impl Alarm {
             Kind::Unreplicated { .. } => ". Have the district give `pariksha-node doctor` on both".into(),
             Kind::SittingNotDelivered { .. } => {
                 let district = if place.contains(' ') { format!("\"{place}\"") } else { place };
-                format!(". Mend the line, or write `parikshactl district bundle {district} --out FILE` and have `pariksha-node feed import FILE` given there. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes")
+                format!(". Mend the line, or write `parikshactl district bundle {district} --out FILE` and have `pariksha-node feed import FILE` given there. The main server cannot see an import: this alarm stays until the district is heard or the sitting ends")
             }
             Kind::Venues { cause: VenueCause::NotDelivered, .. } => ". Mend the line, or write `parikshactl district bundle DISTRICT --venue NAME --out FILE` and have `pariksha-node feed import FILE` given there".into(),
             Kind::AnswersOutstanding { .. } | Kind::Venues { cause: VenueCause::AnswersOutstanding, .. } => {
                 let sitting = self.place.sitting.as_ref().map_or(0, |named| named.id);
-                format!(". Telephone the district: give those nodes a line, or carry the file of `pariksha-node log export` from each, and wipe no disk. `parikshactl sitting show {sitting}` lists them. If a disk is lost: `parikshactl sitting write-off {sitting}`")
+                format!(". Telephone the district: give those exam servers a line, or carry the file of `pariksha-node log export` from each, and wipe no disk. `parikshactl sitting show {sitting}` lists them. If a disk is lost: `parikshactl sitting write-off {sitting}`")
             }
             _ => self.remedy().into(),
         }

@@ -18,8 +18,8 @@ impl fmt::Display for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.node.as_ref().or(self.district.as_ref()), self.coordinator) {
             (Some(named), _) => f.write_str(&named.name),
-            (None, Some(id)) => write!(f, "coordinator {id}"),
-            (None, None) => f.write_str("the centre"),
+            (None, Some(id)) => write!(f, "machine {id} of the main server"),
+            (None, None) => f.write_str("the main server"),
         }
     }
 }
@@ -40,14 +40,14 @@ impl Alarm {
             Kind::Irregularity { text, .. } => format!("incident in sitting {sitting}, {title}: {text}"),
             Kind::UnseenIncidents { omitted: 0 } => "when you have looked at these incidents".to_owned(),
             Kind::UnseenIncidents { omitted } => format!("there are {omitted} more incidents"),
-            Kind::NearLimit { what, count, max } if place.node.is_some() => format!("the centre has {count} {what} of {place}, and takes {max} at most"),
-            Kind::NearLimit { what, count, max } => format!("the centre has {count} {what}, and takes {max} at most"),
+            Kind::NearLimit { what, count, max } if place.node.is_some() => format!("the main server has {count} {what} of {place}, and takes {max} at most"),
+            Kind::NearLimit { what, count, max } => format!("the main server has {count} {what}, and takes {max} at most"),
             Kind::SittingsLost { sittings } => {
                 let numbers: Vec<String> = sittings.iter().map(u32::to_string).collect();
-                format!("the centre was put back from a copy that lacks sittings which nodes have: {}", numbers.join(", "))
+                format!("the main server was put back from a copy that lacks sittings which exam servers have: {}", numbers.join(", "))
             }
-            Kind::ClosingLost { exam: Some(exam), edition } => format!("the centre was put back from a copy that lacks edition {edition} of the answer sheets of exam {exam}"),
-            Kind::ClosingLost { exam: None, edition } => format!("the centre was put back from a copy that lacks a closed exam, and edition {edition} of its answer sheets"),
+            Kind::ClosingLost { exam: Some(exam), edition } => format!("the main server was put back from a copy that lacks edition {edition} of the answer sheets of exam {exam}"),
+            Kind::ClosingLost { exam: None, edition } => format!("the main server was put back from a copy that lacks a closed exam, and edition {edition} of its answer sheets"),
             Kind::PortalTrouble { url, problems } => format!("portal {url}: {}", problems.join(". Also, ")),
             Kind::CorrectionNotScheduled { exam, publication } => format!("publication {publication} corrects the result of exam {exam}, but the portal still shows the old one"),
             Kind::WildcardAddress { address } => format!("{place} is registered at {address}, where no other machine finds it"),
@@ -57,16 +57,16 @@ impl Alarm {
             Kind::CoordinatorRunsTwice { address } => format!("{place} runs twice: a copy of it runs at {address}. Nobody hears the copy"),
             Kind::DiskNearlyFull { free_bytes, needed_bytes } => format!("the disk of {place} is nearly full: {} MiB are free, {} are needed", free_bytes >> 20, needed_bytes >> 20),
             Kind::CoordinatorLags { lag_seconds } => format!("{place} lags {lag_seconds} s behind the others. It catches up by itself; if another fails before that, releases and deliveries wait for it"),
-            Kind::ClockSkew { ahead_ms, is_served: true } => format!("{}; nodes that are linked to it are told that time and set it aside", skew(place, *ahead_ms)),
+            Kind::ClockSkew { ahead_ms, is_served: true } => format!("{}; exam servers that are linked to it are told that time and set it aside", skew(place, *ahead_ms)),
             Kind::ClockSkew { ahead_ms, is_served: false } => format!("{}; no deadline moves", skew(place, *ahead_ms)),
             Kind::CertificateEnds { days_left, cause } => certificate(place, *days_left, *cause),
-            Kind::CaBeingReplaced => "the cluster's CA is being replaced".to_owned(),
-            Kind::CaEnds { days_left } => format!("the cluster's CA {}. Browsers refuse the nodes after its end", ends(*days_left)),
+            Kind::CaBeingReplaced => "the main server's CA is being replaced".to_owned(),
+            Kind::CaEnds { days_left } => format!("the main server's CA {}. Browsers refuse the exam servers after its end", ends(*days_left)),
             Kind::WebCertificateEnds { days_left: ..0 } => format!("{place}: its certificate for browsers HAS ENDED"),
             Kind::WebCertificateEnds { days_left } => format!("{place}: its certificate for browsers ends in {days_left} days"),
             Kind::UpgradeUnfinished => "some of what this version can do waits until the upgrade is finished".to_owned(),
-            Kind::NoLeader { answering, members } => format!("no coordinator leads: {answering} of {members} answer, and more than half must. Rosters, releases and results wait; exams in the districts go on"),
-            Kind::TooFewCoordinators { voters, recommended } => format!("too few coordinators: the centre has {voters} of {recommended}, so it stops when one fails"),
+            Kind::NoLeader { answering, members } => format!("the main server has no leader: {answering} of {members} machines answer, and more than half must. Imports, releases and results wait; exams in the districts go on"),
+            Kind::TooFewCoordinators { voters, recommended } => format!("too few machines: the main server has {voters} of {recommended}, so it stops when one fails"),
             Kind::CoordinatorSilent { address } => format!("{place} at {address} does not answer"),
             Kind::OtherMaximum(other) => format!("`{title}`: {other}"),
             Kind::NobodyBegan { expected, open_minutes } => format!("{place}: nobody has begun `{title}`, which opened {open_minutes} minutes ago; {expected} should sit there"),
@@ -77,11 +77,11 @@ impl Alarm {
                 let district = place.district.clone().unwrap_or_default().name;
                 format!("{district}: {place} was not heard {}, though {other} is: it is off, or its cable is out. Candidates go on at {other}", silence(Some(*silent_seconds)))
             }
-            Kind::Unreplicated { nodes } => format!("{place}: no other node confirms the answers of {}, so each is on one disk until the centre has it. The nodes reach the centre but not each other, or a disk is slow or full", nodes.join(" and ")),
+            Kind::Unreplicated { nodes } => format!("{place}: no other exam server confirms the answers of {}, so each is on one disk until the main server has it. The exam servers reach the main server but not each other, or a disk is slow or full", nodes.join(" and ")),
             Kind::SittingNotDelivered { more: 0 } => format!("{place} is cut off, and has not confirmed that it has sitting {sitting} `{title}` with its paper"),
             Kind::SittingNotDelivered { more } => format!("{place} is cut off, and has not confirmed that it has sitting {sitting} `{title}` with its paper, nor {more} more"),
             Kind::NodeRunsTwice => format!("{place} runs twice: somebody started a copy of its machine. The answers of both count"),
-            Kind::NoNode { expected } => format!("{place} has no node of its own, so {expected} cannot begin `{title}`"),
+            Kind::NoNode { expected } => format!("{place} has no exam server of its own, so {expected} cannot begin `{title}`"),
             Kind::DistrictNotKnown => format!("{place} is cut off or lags, and sits `{title}`"),
             Kind::NodeNotReady { reasons } => format!("{place} is not ready: {}", reasons.join("; ")),
             Kind::PaperNotReleased { paper } => format!("paper {paper} will not be released when `{title}` opens"),
@@ -100,21 +100,21 @@ impl Alarm {
             Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::Irregularity { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::PortalTrouble { .. } | Kind::Unknown(_) => "",
             Kind::UnseenIncidents { omitted: 0 } => ", mark them as seen",
             Kind::UnseenIncidents { .. } => ". Look at all of them, and mark them as seen",
-            Kind::NearLimit { .. } if is_node => ". When nobody sits there, remove the node and join it anew",
-            Kind::NearLimit { .. } => ". If coming exams need more, set up a new cluster for them, and keep this one for its results",
+            Kind::NearLimit { .. } if is_node => ". When nobody sits there, remove the exam server and join it anew",
+            Kind::NearLimit { .. } => ". If coming exams need more, set up a new installation for them, and keep this one for its results",
             Kind::SittingsLost { .. } => ". Take each back, which plans it again as it was",
             Kind::ClosingLost { exam: Some(_), .. } => ". Take back its lost sittings, if any, and then the closing from the board's copy of the sheets",
             Kind::ClosingLost { exam: None, .. } => ". Create the exam under its old name, take back its sittings, and then the closing from the board's copy of the sheets",
             Kind::CorrectionNotScheduled { .. } => ". Put it on the portal",
-            Kind::WildcardAddress { .. } if is_node => ": have the district register the node's real address",
+            Kind::WildcardAddress { .. } if is_node => ": have the district register the exam server's real address",
             Kind::WildcardAddress { .. } => ": set link.advertise in its coordinator.toml, and restart it",
             Kind::OpenFiles { .. } => ": raise the limit (LimitNOFILE of its service, or `ulimit -Hn`) and restart it",
             Kind::CoordinatorIsCopy { .. } | Kind::CoordinatorRunsTwice { .. } => "; stop it",
             Kind::DiskNearlyFull { .. } => "; make room there, and delete nothing of Pariksha's",
             Kind::CoordinatorLags { .. } => ". If this lasts, check its line and its disk",
             Kind::ClockSkew { .. } => "; set that clock right (chrony or another NTP service)",
-            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the centre, or renew it by a file",
-            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } => ". Check its clock and its cluster key file. If that does not help, stop it and renew it by hand",
+            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } if is_node => ". Give it a line to the main server, or renew it by a file",
+            Kind::CertificateEnds { cause: Cause::NotRenewed, .. } => ". Check its clock and its file cluster.key. If that does not help, stop it and renew it by hand",
             Kind::CertificateEnds { cause: Cause::ExternalIssuer, .. } => ": put a new one into identity/https.crt, and restart the program",
             Kind::CertificateEnds { cause: Cause::AwaitsIdle, .. } => ": leave the machine on",
             Kind::CaBeingReplaced => ": take the steps that are left",
@@ -122,13 +122,13 @@ impl Alarm {
             Kind::WebCertificateEnds { .. } => ". Renew it",
             Kind::UpgradeUnfinished => ": finish it when all machines run well with it. Until then each can go back to the version before",
             Kind::TooFewCoordinators { .. } => ". Add the next",
-            Kind::OtherMaximum(_) => ". Correct their electives in the roster before they begin",
+            Kind::OtherMaximum(_) => ". Correct their electives before they begin",
             Kind::NobodyBegan { .. } | Kind::CutBeforeStart { .. } | Kind::CutWhileSitting { .. } | Kind::NoAnswers { .. } | Kind::NodeSilent { .. } => ". Telephone the hall",
             Kind::DistrictNotKnown | Kind::NodeNotReady { .. } => ". Telephone the district",
-            Kind::NoNode { .. } => ". Install nodes for the district or their exam centres, or seat them elsewhere",
+            Kind::NoNode { .. } => ". Install exam servers for the district or their exam centres, or seat them elsewhere",
             Kind::PaperNotReleased { .. } => ". Have two officers release it",
             Kind::Unreplicated { .. } => ". Have the district check both",
-            Kind::SittingNotDelivered { .. } => ". Mend the line, or send the district a bundle. The centre cannot see an import: this alarm stays until the district is heard or the sitting closes",
+            Kind::SittingNotDelivered { .. } => ". Mend the line, or send the district a bundle. The main server cannot see an import: this alarm stays until the district is heard or the sitting ends",
             Kind::AnswersOutstanding { .. } => super::venues::VenueCause::AnswersOutstanding.remedy(),
             Kind::Venues { cause, .. } => cause.remedy(),
             Kind::NodeRunsTwice => ". Stop the copy when nobody sits there, and join that machine under a name of its own",
@@ -140,7 +140,7 @@ fn skew(place: &Place, ahead_ms: i64) -> String {
     let seconds = ahead_ms.unsigned_abs().saturating_add(500) / 1_000;
     let (minutes, seconds) = (seconds / 60, seconds % 60);
     let direction = if ahead_ms < 0 { "behind" } else { "ahead of" };
-    format!("the clock of {place}'s machine is {minutes} min {seconds} s {direction} the coordinators' time")
+    format!("the clock of {place} is {minutes} min {seconds} s {direction} the main server's time")
 }
 
 fn certificate(place: &Place, days_left: i64, cause: Cause) -> String {
@@ -166,6 +166,6 @@ fn silence(seconds: Option<f64>) -> String {
     match seconds {
         Some(seconds) if seconds < 120.0 => format!("for {seconds:.0} seconds"),
         Some(seconds) => format!("for {:.0} minutes", (seconds / 60.0).floor()),
-        None => "since the coordinators started".to_owned(),
+        None => "since the main server started".to_owned(),
     }
 }

@@ -88,8 +88,8 @@ impl VenueCause {
             Self::NotDelivered => "cut off without the sitting and its paper",
             Self::NotHeard => "not heard",
             Self::AnswersOutstanding => "whose answers have not all arrived",
-            Self::JoinedLate => "where a node joined after the release",
-            Self::NotReady => "with a node that is not ready",
+            Self::JoinedLate => "where an exam server joined after the release",
+            Self::NotReady => "with an exam server that is not ready",
             Self::OneDisk => "where new answers are on one disk",
             Self::Upkeep => "in need of an engineer",
         };
@@ -108,7 +108,7 @@ impl VenueCause {
             Self::NotDelivered => ". Mend the line, or send a bundle",
             Self::NotHeard => ". If only the line is down, the exam goes on. Telephone the district",
             Self::AnswersOutstanding => {
-                ". Telephone the district: give those nodes a line, or carry their logs, and wipe no disk. If a disk is lost, two officers can write it off"
+                ". Telephone the district: give those exam servers a line, or carry their logs, and wipe no disk. If a disk is lost, two officers can write it off"
             }
             Self::JoinedLate => ". Ask the district who joined it, and remove it if nobody knows",
             Self::CannotBegin

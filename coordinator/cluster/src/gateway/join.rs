@@ -103,7 +103,7 @@ impl Gateway {
                 coordinators: self.coordinators(),
             }),
             other => Err(format!(
-                "the centre gave an unexpected answer ({other:?}); try again"
+                "the main server gave an unexpected answer ({other:?}); try again"
             )),
         }
     }

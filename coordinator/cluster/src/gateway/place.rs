@@ -22,8 +22,8 @@ pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
             if why.is_for_private_address() =>
         {
             format!(
-                "`{host}` belongs to node {node} of {district}. Districts may share a private address once the centre's upgrade is \
-             finished: ask the centre to give `parikshactl upgrade finish`, then try again"
+                "`{host}` belongs to exam server {node} of {district}. Districts may share a private address once the main server's upgrade is \
+             finished: ask the board to give `parikshactl upgrade finish`, then try again"
             )
         }
         (_, ProposeError::Rejected(Rejection::HostOfCoordinator { coordinator, .. })) => {

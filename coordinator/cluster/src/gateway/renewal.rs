@@ -52,13 +52,13 @@ impl Gateway {
         let ca = authority::opened(&cluster, &inner.cluster_key)?;
         let validity = Validity::leaf(authority::system_time(self.now()));
         let (name, renewed) = issue(&ca, request, validity, trusted).map_err(|error| match error {
-PkiError::Certificate(CertificateError::NotUnderAuthority(_)) => "its certificate is of another cluster, or of a CA that was replaced since. If a carried file is refused too, remove the node and join it with a new token".to_owned(),
+PkiError::Certificate(CertificateError::NotUnderAuthority(_)) => "its certificate is of another main server, or of a CA that was replaced since. If a carried file is refused too, remove the exam server and join it with a new token".to_owned(),
 other => other.to_string(),
 })?;
         if self.is_member(name) {
             Ok((name, renewed))
         } else {
-            Err("this machine is no member of this cluster any more; join it with a new token".into())
+            Err("this machine is no member of this main server any more; join it with a new token".into())
         }
     }
 

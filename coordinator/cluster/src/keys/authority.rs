@@ -22,7 +22,7 @@ pub fn of_cluster(centre: &Centre, cluster_key: &ClusterKey) -> Result<Certifica
 /// The row in which it stands.
 pub fn cluster(centre: &Centre) -> Result<Cluster, String> {
     let cluster = centre.read(|state| state.cluster().cloned());
-    Ok(cluster.ok_or("this coordinator does not know its cluster yet; try again")?)
+    Ok(cluster.ok_or("this machine has not finished joining the main server; try again")?)
 }
 
 /// The CA of that row, ready to issue.

@@ -59,7 +59,7 @@ pub fn opened<R: Read>(
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => None,
         read => Some(read.context("it cannot be read").and_then(|sealed| {
             wrap::unwrap(&key, &number.to_string(), &sealed).map_err(|_| match number {
-                0 => anyhow!("it does not open: the cluster key is another centre's, or the file is damaged"),
+                0 => anyhow!("it does not open: the key is another main server's, or the file is damaged"),
                 _ => anyhow!("it is damaged; take another copy, or an earlier backup"),
             })
         })),

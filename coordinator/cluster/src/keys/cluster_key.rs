@@ -18,12 +18,12 @@ use store::whole_file;
 pub enum ClusterKeyError {
     /// The file is not there.
     #[error(
-        "the cluster key file {0} is missing: copy it from where it is kept; without it this coordinator can open neither papers nor the CA's key"
+        "the main server's key file {0} is missing: copy it from where it is kept; without it this machine can open neither papers nor the CA's key"
     )]
     Missing(PathBuf),
     /// It cannot be read or written.
     #[error(
-        "the cluster key file {path}: {source}; check that it belongs to the user that runs the coordinator"
+        "the main server's key file {path}: {source}; check that it belongs to the user that runs the main server"
     )]
     File {
         /// Where the key file was expected.
@@ -33,7 +33,7 @@ pub enum ClusterKeyError {
     },
     /// It holds something else.
     #[error(
-        "the cluster key file {0} does not hold a key: 64 hexadecimal digits are expected; is it the right file?"
+        "the main server's key file {0} does not hold a key: 64 hexadecimal digits are expected; is it the right file?"
     )]
     Malformed(PathBuf),
 }

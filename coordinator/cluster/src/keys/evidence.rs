@@ -35,10 +35,10 @@ pub enum EvidenceError {
     #[error(transparent)]
     Propose(#[from] ProposeError),
     /// They are not here yet.
-    #[error("this coordinator does not know the cluster's keys yet; ask again in a moment")]
+    #[error("this machine does not know the main server's keys yet; ask again in a moment")]
     NotHere,
     /// They are not what they should be.
-    #[error("the cluster's {0} in the state is not a key; restore this coordinator from the others")]
+    #[error("the main server's {0} in the state is not a key; restore this machine from the others")]
     Malformed(&'static str),
 }
 

@@ -16,7 +16,7 @@ pub enum KeyError {
     #[error("there is no paper {0}")]
     Unknown(PaperRef),
     /// It does not open.
-    #[error("the key of paper {0} does not open here: is the cluster key file this cluster's?")]
+    #[error("the key of paper {0} does not open here: is the file cluster.key this main server's?")]
     Closed(PaperRef),
 }
 

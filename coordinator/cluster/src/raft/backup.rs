@@ -129,7 +129,7 @@ fn restored(state: &state::State, by: CoordinatorId, made: Instant) -> Result<Re
     Ok(Restored {
         by,
         made,
-        cluster: state.cluster().cloned().context("it holds no cluster")?,
+        cluster: state.cluster().cloned().context("it holds no main server")?,
         coordinators: serving.map(|(_, row)| row.entry.link_address.clone()).collect(),
         holds: format!(
             "candidates {}, papers {}, sittings {}, answers {answers}",

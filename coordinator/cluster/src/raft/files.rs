@@ -40,7 +40,7 @@ impl RaftFiles {
             );
             let id = self.id;
             let text = format!(
-                "somebody deleted files of coordinator {id} within the last day; it has written them anew and lost nothing"
+                "somebody deleted files of the main server's machine {id} within the last day; it has written them anew and lost nothing"
             );
             self.others.note(now, text);
             self.others.keep(&BTreeSet::new(), now)?;

@@ -177,7 +177,7 @@ impl Centre {
     /// Another says how it is.
     pub(super) async fn on_heartbeat(&self, source: &HeartbeatSource, said: Heartbeat) -> PeerResponse {
         let Some(own) = self.inner.own.heartbeat() else {
-            return PeerResponse::Failed("this coordinator is just starting".to_owned());
+            return PeerResponse::Failed("this machine of the main server is just starting".to_owned());
         };
         let (peer, others) = (source.peer, &self.inner.others);
         if let Some(elsewhere) = others.runs_elsewhere(peer, said.life)
@@ -311,6 +311,6 @@ pub fn disk_nearly_full(id: CoordinatorId, space: &Space) -> Alarm {
 fn came_back(id: CoordinatorId, applied: Option<EntryId>, had: EntryId) -> String {
     let (applied, had) = (applied.map_or(0, |entry| entry.index), had.index);
     format!(
-        "coordinator {id} came back within the last day with {applied} of {had} entries that it had: its disk was put back from an older copy, emptied or damaged. It gets the rest from the others by itself"
+        "machine {id} of the main server came back within the last day with {applied} of {had} entries that it had: its disk was put back from an older copy, emptied or damaged. It gets the rest from the others by itself"
     )
 }

@@ -41,11 +41,13 @@ pub enum ProposeError {
     #[error(transparent)]
     Rejected(#[from] Rejection),
     /// Too many proposals are under way here; nothing was done.
-    #[error("this coordinator has {0} proposals under way, no more are taken just now; try again")]
+    #[error(
+        "this machine of the main server has {0} proposals under way, no more are taken just now; try again"
+    )]
     Busy(usize),
     /// Nobody leads, or the leader cannot be reached; nothing was done.
     #[error(
-        "the centre has no leader that answers ({0}); nothing was changed, try again when a majority of the coordinators is up"
+        "the main server has no leader that answers ({0}); nothing was changed, try again when a majority of its machines is up"
     )]
     NoLeader(String),
     /// It was proposed and its answer was lost.
@@ -58,11 +60,11 @@ pub enum ProposeError {
     TooLarge(usize),
     /// Another coordinator may be of an earlier version, and would stop at it.
     #[error(
-        "not every coordinator may know this yet ({0}); when all machines run the new version, finish the upgrade"
+        "not every machine of the main server may know this yet ({0}); when all machines run the new version, finish the upgrade"
     )]
     UpgradeNotFinished(&'static str),
     /// This coordinator's Raft has ended.
-    #[error("this coordinator has stopped ({0}); ask another")]
+    #[error("this machine of the main server has stopped ({0}); ask another")]
     Stopped(String),
 }
 
@@ -184,7 +186,7 @@ impl Centre {
                 },
                 Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
                     let leader = forward.leader_id.map(CoordinatorId);
-                    let why = format!("coordinator {} does not lead", self.id());
+                    let why = format!("machine {} does not lead", self.id());
                     // What was answered before may be carried out twice: several commands are idempotent.
                     return ProposeAttempt::NotLeader(leader, why);
                 }
@@ -208,7 +210,7 @@ impl Centre {
         let Some(address) = self.address_of(leader) else {
             return ProposeAttempt::NotLeader(
                 None,
-                format!("the address of coordinator {leader} is not known here"),
+                format!("the address of machine {leader} is not known here"),
             );
         };
         let [command] = commands else {
@@ -224,7 +226,7 @@ impl Centre {
         {
             Ok(PeerResponse::Proposed(answer)) => ProposeAttempt::Done(vec![answer]),
             Ok(_) => {
-                ProposeAttempt::Uncertain(format!("coordinator {leader} gave an answer to another question"))
+                ProposeAttempt::Uncertain(format!("machine {leader} gave an answer to another question"))
             }
             Err(tried) => tried,
         }
@@ -248,7 +250,7 @@ impl Centre {
                 ProposeAttempt::Done(answers)
             }
             Ok(_) => {
-                ProposeAttempt::Uncertain(format!("coordinator {leader} gave an answer to another question"))
+                ProposeAttempt::Uncertain(format!("machine {leader} gave an answer to another question"))
             }
             Err(tried) => tried,
         }
@@ -277,7 +279,7 @@ impl Centre {
         match peers.ask_until(leader, address, ask, within, expired).await {
             Ok(PeerResponse::NotLeader(hint)) => Err(ProposeAttempt::NotLeader(
                 hint,
-                format!("coordinator {leader} does not lead any more"),
+                format!("machine {leader} does not lead any more"),
             )),
             Ok(PeerResponse::Uncertain(why)) => Err(ProposeAttempt::Uncertain(why)),
             Ok(PeerResponse::Failed(why)) => Err(ProposeAttempt::NotLeader(None, why)),

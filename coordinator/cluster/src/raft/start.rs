@@ -40,11 +40,11 @@ const LOG_MARK: &str = "raft-begun";
 
 /// For whoever looks for something to delete.
 const NOTE: &str = "\
-This is what the exam centre knows: papers, rosters, ANSWERS, marks. Delete nothing here, also when the disk is full.
+This is what the main server knows: papers, candidates, ANSWERS, marks. Delete nothing here, also when the disk is full.
 
-परीक्षा केंद्राची सर्व माहिती येथे आहे: प्रश्नपत्रिका, उमेदवार, उत्तरे, गुण. येथील काहीही पुसू नका.
+मुख्य सर्व्हरची सर्व माहिती येथे आहे: प्रश्नपत्रिका, उमेदवार, उत्तरे, गुण. येथील काहीही पुसू नका.
 
-परीक्षा केंद्र की सारी जानकारी यहाँ है: प्रश्नपत्र, उम्मीदवार, उत्तर, अंक। यहाँ कुछ भी न मिटाएँ।
+मुख्य सर्वर की सारी जानकारी यहाँ है: प्रश्नपत्र, उम्मीदवार, उत्तर, अंक। यहाँ कुछ भी न मिटाएँ।
 ";
 
 const ASIDE_DIRECTORY: &str = "set-aside";
@@ -75,7 +75,7 @@ pub enum StartError {
     State(#[from] StateDiskError),
     /// The log or the state was removed.
     #[error(
-        "{0} is gone or was put back from an older copy, and this coordinator knows no other that has what was in it: put back a copy of the whole data directory, or take it away and join the machine with a new token"
+        "{0} is gone or was put back from an older copy, and this machine of the main server knows no other that has what was in it: put back a copy of the whole data directory, or take it away and join the machine with a new token"
     )]
     Wiped(PathBuf),
     /// Somebody deleted the files while the coordinator ran.
@@ -303,7 +303,7 @@ async fn open(
             Err(error) if error.is_of_the_data() && others_have_it => {
                 let aside = set_aside(&data).map_err(io)?;
                 let lost = format!(
-                    "coordinator {id} could not use what was on its disk ({}) and takes everything from the others; what was there lies in {}, to be deleted once all coordinators are in order",
+                    "machine {id} of the main server could not use what was on its disk ({}) and takes everything from the others; what was there lies in {}, to be deleted once all machines are in order",
                     error.in_short(),
                     aside.display()
                 );

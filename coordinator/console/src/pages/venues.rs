@@ -14,7 +14,7 @@ use crate::prelude::*;
 /// Up to so many venues, the districts are shown unfolded.
 const UNFOLDED_MAX: usize = 12;
 
-const EXAMPLE: &str = "district,venue,address,hall,seats,accessible\n\
+const EXAMPLE: &str = "district,exam centre,address,hall,seats,accessible\n\
     Pune,Modern College,\"Shivajinagar, Pune 411005\",Lab 1,40,yes\n\
     Pune,Modern College,\"Shivajinagar, Pune 411005\",Lab 2,60,no\n";
 

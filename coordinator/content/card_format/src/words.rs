@@ -89,7 +89,7 @@ static ENGLISH: Words = Words {
     candidate_signs: "Signature of the candidate",
     invigilator_signs: "Signature of the invigilator",
     instructions: [
-        "Bring this card and a photo identity document to the centre.",
+        "Bring this card and a photo identity document to the exam centre.",
         "On the computer that you are given, open the address above. The QR code holds it too.",
         "Sign in with your candidate number and your access code. Show the access code to nobody.",
         "Each answer is saved as you give it. If a computer fails, sign in on another one and go on; your time goes on as well.",

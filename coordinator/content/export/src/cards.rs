@@ -26,11 +26,11 @@ const CODE_GROUP: usize = 4;
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CardsError {
     /// The district of this name has no address.
-    #[error("no node of {0} has joined yet, so that there is no address to sign in at")]
+    #[error("no exam server of {0} has joined yet, so that there is no address to sign in at")]
     NoAddress(String),
     /// The venue of this name has nodes of its own, but they are only invited.
     #[error(
-        "no node of {0} has joined yet, and the district's nodes do not serve its candidates; let one join, or make the cards of other exam centres first"
+        "no exam server of {0} has joined yet, and the district's exam servers do not serve its candidates; let one join, or make the cards of other exam centres first"
     )]
     NoVenueAddress(String),
     /// Candidates would send their codes in the clear.

@@ -25,7 +25,7 @@ pub enum Error {
     Truncated,
     /// The header line of this table is not the one of [`ops_api::tables`].
     #[error(
-        "the centre's table {0} has other columns than this program knows; use the centre's version of it"
+        "the main server's table {0} has other columns than this program knows; use the main server's version of it"
     )]
     UnknownColumns(&'static str),
     /// A list was asked for one district, and the exam has only these.

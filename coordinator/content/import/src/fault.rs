@@ -298,10 +298,10 @@ pub(crate) enum Problem {
     #[error("option {0} is empty but option {1} is not; options follow each other without a gap from A")]
     OptionGap(char, char),
     #[error(
-        "an item of this kind has at least two options; fill columns a and b, or write another kind into the column `kind`"
+        "a question of this kind has at least two options; fill columns a and b, or write another kind into the column `kind`"
     )]
     TooFewOptions,
-    #[error("an item of kind number has no options; empty this column or change the kind")]
+    #[error("a question of kind number has no options; empty this column or change the kind")]
     OptionOfNumber,
     #[error(
         "is empty, but the paper is given in `{0}`; give this text too or remove the columns of that language"
@@ -341,7 +341,7 @@ pub(crate) enum Problem {
     NoSection,
     #[error("the numbers begin again in each section; the questions are counted through")]
     NumbersAgain,
-    #[error("option {given} does not exist, the item has A to {last}")]
+    #[error("option {given} does not exist, the question has A to {last}")]
     NoSuchOption { given: char, last: char },
     #[error("option {0} is named twice; name each once")]
     OptionTwice(char),
@@ -360,26 +360,26 @@ pub(crate) enum Problem {
     #[error("`{0}` is not an order of all options; write their letters with semicolons between, e.g. C;A;B")]
     KeyNotAnOrder(String),
     #[error(
-        "`{0}` is no pair that the item has; write pairs in their words, e.g. Pune -> Mutha, or by their places in the paper's file, e.g. 1-2;2-1"
+        "`{0}` is no pair that the question has; write pairs in their words, e.g. Pune -> Mutha, or by their places in the paper's file, e.g. 1-2;2-1"
     )]
     KeyNotPairs(String),
-    #[error("an item of several parts has a key of its own; only dropped, bonus, marks can be changed")]
+    #[error("a question of several parts has a key of its own; only dropped, bonus, marks can be changed")]
     KeyOfParts,
-    #[error("there is no choice `{given}` in the file that this item came from; its choices are {known}")]
+    #[error("there is no choice `{given}` in the file that this question came from; its choices are {known}")]
     NoSuchName { given: String, known: String },
     #[error(
         "this paper was imported when the order of the file was not kept, so a letter could mean another choice; write the identifier that the choice has in the file: {0}"
     )]
     NameInstead(String),
     #[error(
-        "the item's own rules say what it brings; give its key in the same row, and the marks count for that"
+        "the question's own rules say what it brings; give its key in the same row, and the marks count for that"
     )]
     MarksOfRules,
     #[error("nothing brings all marks; give what is right 100%")]
     KeyBringsTooLittle,
     #[error("{0}")]
     Share(String),
-    #[error("at most {0} answers are accepted for one item; leave some out")]
+    #[error("at most {0} answers are accepted for one question; leave some out")]
     TooManyAccepted(usize),
     #[error("must be empty: {0}")]
     KeyNotEmpty(&'static str),
@@ -397,11 +397,11 @@ pub(crate) enum Problem {
     TooFewPairs,
     #[error("section `{0}` has another minimum in line {1}; give it once, or the same each time")]
     OtherMinimum(String, u64),
-    #[error("the item stands in no section; a minimum belongs to one")]
+    #[error("the question stands in no section; a minimum belongs to one")]
     MinimumWithoutSection,
     #[error("{0}")]
     Message(String),
-    #[error("options {0} and {1} say the same; check that the item is meant so")]
+    #[error("options {0} and {1} say the same; check that the question is meant so")]
     SameOptions(char, char),
     // Rosters.
     #[error("the district `{given}` is not known; known are: {known}. Add it first or correct its name")]

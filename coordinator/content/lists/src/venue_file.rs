@@ -66,7 +66,7 @@ impl VenueFile {
                 Some([]) => file.errors.push(error(
                     &row,
                     "district",
-                    "names no district, and a venue needs one".to_owned(),
+                    "names no district, and an exam centre needs one".to_owned(),
                 )),
                 None => {
                     let new = || Question::new(Topic::District, &row.district, row.line, known, &[]);
@@ -173,12 +173,12 @@ impl VenueFile {
         }
         if !row.address.is_empty() && fold(&row.address) != fold(&venue.address) {
             let problem = format!(
-                "the venue of line {first} has this name and another address; correct it, or give them different names"
+                "the exam centre of line {first} has this name and another address; correct it, or give them different names"
             );
             self.errors.push(error(&row, "address", problem));
         } else if venue.hall(&hall.name).is_some() || hall.name.is_empty() || venue.hall("").is_some() {
             let problem = format!(
-                "the venue of line {first} has several rows; give each of its halls a name of its own"
+                "the exam centre of line {first} has several rows; give each of its halls a name of its own"
             );
             self.errors.push(error(&row, "hall", problem));
         } else {

@@ -36,10 +36,10 @@ impl Stage {
     pub fn refusal(self, mut earlier: impl Iterator<Item = Self>) -> Option<&'static str> {
         match (self, earlier.any(|one| one == Self::Final)) {
             (Self::Interim | Self::Final, true) => {
-                Some("the final result is published; publish a correction")
+                Some("the final result is published; publish a revised result")
             }
             (Self::Correction, false) => {
-                Some("only a final result is corrected; publish an interim or the final result")
+                Some("only a final result is revised; publish an interim or the final result")
             }
             (Self::Provisional, _) | (Self::Interim | Self::Final, false) | (Self::Correction, true) => None,
         }
@@ -52,7 +52,7 @@ impl fmt::Display for Stage {
             Self::Provisional => "provisional key",
             Self::Interim => "interim result",
             Self::Final => "final result",
-            Self::Correction => "corrected result",
+            Self::Correction => "revised result",
         })
     }
 }

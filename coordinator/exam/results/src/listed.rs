@@ -297,7 +297,7 @@ fn of_venues(
         .filter(|(who, _)| before.is_none_or(|before| !before.began_at.contains_key(who)));
     let moved = moved.map(|(who, (district, venue))| {
         let venue = if venue.is_empty() {
-            "the district's nodes"
+            "the district's exam servers"
         } else {
             venue
         };

@@ -4,10 +4,10 @@
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// It is cut short, altered, or of another kind.
-    #[error("it is damaged ({0}); get it from the centre again")]
+    #[error("it is damaged ({0}); get it from the main server again")]
     Damaged(String),
     /// The board's key has not signed it.
-    #[error("it is not signed by this portal's board: it was altered, or comes from another centre")]
+    #[error("it is not signed by this portal's board: it was altered, or comes from another main server")]
     Signature,
     /// A later version wrote it.
     #[error("it has format {0}, which this version cannot read; upgrade the portal")]

@@ -34,7 +34,7 @@
  */
 
 /**
- * @typedef {{number: number, name: string, mothers_name: string, roll: string, category: string, has_disability: boolean, medium: string}} Person
+ * @typedef {{number: number, name: string, mothers_name: string, application: string, roll: string, category: string, has_disability: boolean, medium: string}} Person
  * @typedef {{raw: OutOf, equated: OutOf | null, needed: string | null, sections: MySection[], rank: number, percentile: string}} MyMarks
  * @typedef {"stands" | "suspended" | "cancelled"} CertificateStatus
  * @typedef {{

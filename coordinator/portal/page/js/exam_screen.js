@@ -3,7 +3,7 @@ import { h } from "../../../../node/web/js/dom.js";
 import { languageName } from "../../../../node/web/js/question/languages.js";
 import { news } from "./notices.js";
 import { RESULT, canObject, closingOf, objectionTo } from "./objecting.js";
-import { back, badge, download, facts, folded, link, outcome, quoted, stageLine, way } from "./pieces.js";
+import { back, badge, download, facts, folded, link, numbersOf, outcome, quoted, stageLine, way } from "./pieces.js";
 import { TONES, resultOf } from "./result.js";
 
 /**
@@ -95,8 +95,8 @@ function secondRoundOf(view, exam) {
  */
 function personOf({ say }, { person }) {
   return facts([
-    [say("person.name"), person.name], [say("person.mother"), person.mothers_name], [say("candidateNumber"), String(person.number)],
-    [say("roll"), person.roll], [say("person.category"), person.category],
+    [say("person.name"), person.name], [say("person.mother"), person.mothers_name], ...numbersOf(say, person),
+    [say("person.category"), person.category],
     [say("person.disability"), person.has_disability && say("person.yes")], [say("medium"), person.medium && languageName(person.medium)],
   ]);
 }

@@ -169,3 +169,13 @@ export function download(view, text, name, ask) {
   };
   return [button("download", text, guarded(view, (words) => setText(told, words), save)), told];
 }
+
+/**
+ * A person's numbers, labelled as on their admit card. A roll number is shown only if it differs from the application number.
+ * @param {import("./view.js").View["say"]} say
+ * @param {import("./api.js").Person} person
+ * @returns {[string, string][]}
+ */
+export const numbersOf = (say, { number, application, roll }) => [
+  [say("candidateNumber"), String(number)], [say("person.application"), application], [say("person.roll"), roll === application ? "" : roll],
+];

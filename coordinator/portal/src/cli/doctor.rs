@@ -138,14 +138,15 @@ fn files(place: &Place, invitation: &Invitation) -> Result<Vec<Finding>> {
     let checked = Library::open(&place.0, &invitation.board_key)?.check_all();
     let fault = |(name, checked): &(_, Result<(), String>)| {
         let why = checked.as_ref().err()?;
-        let said = format!("{name}: {why}. Over a line that happens by itself. Without one, use a stick.");
+        let said =
+            format!("{name}: {why}. Over a line that happens by itself. Without one, use a USB drive.");
         Some(Finding::fault("files", said, place.command("import DIR")))
     };
     let faults: Vec<_> = checked.iter().filter_map(fault).collect();
     Ok(match checked.len() {
         0 => vec![Finding::warning(
             "files",
-            "The centre has sent nothing yet. Ask there.",
+            "The main server has sent nothing yet. Ask there.",
             "parikshactl portal status",
         )],
         count if faults.is_empty() => vec![Finding::good(
@@ -172,7 +173,7 @@ fn objections(place: &Place) -> io::Result<Vec<Finding>> {
         ));
         if damaged > 0 {
             let said = format!(
-                "Damaged lists that were set aside: {damaged}. The centre keeps what it had collected. Check the disk."
+                "Damaged lists that were set aside: {damaged}. The main server keeps what it had collected. Check the disk."
             );
             findings.push(Finding::warning(
                 "objections",

@@ -60,7 +60,7 @@ impl Place {
             .with_context(|| format!("{} cannot be read", path.display()))?;
         let damaged = |_| {
             anyhow!(
-                "{} is damaged; remove it, and run `setup` with the centre's invitation again",
+                "{} is damaged; remove it, and run `setup` with the main server's invitation again",
                 path.display()
             )
         };

@@ -117,14 +117,14 @@ fn invitation(place: &Place, given: Option<&str>) -> Result<Invitation> {
         (Some(text), _) => text.to_owned(),
         (None, Some(stored)) => return Ok(stored.clone()),
         (None, None) => prompt::ask(
-            "Paste the invitation that the centre gave, and press Enter:",
+            "Paste the invitation that the board gave, and press Enter:",
             "--invitation",
         )?,
     };
     let new: Invitation = text.parse().map_err(|why| anyhow!("{why}"))?;
     ensure!(
         stored.is_none_or(|old| old.board_key == new.board_key && old.keys == new.keys),
-        "this portal belongs to another centre than the invitation. If it was set up by mistake, stop it, move {} aside, and \
+        "this portal belongs to another main server than the invitation. If it was set up by mistake, stop it, move {} aside, and \
          give the command again",
         place.path().display()
     );

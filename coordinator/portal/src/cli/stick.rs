@@ -72,7 +72,7 @@ pub(super) fn export(place: &Place, folder: &Path) -> Result<()> {
     fs::create_dir_all(lists_folder(folder)).with_context(unwritable)?;
     ensure!(
         folder.canonicalize()? != place.path().canonicalize()?,
-        "that is the portal's own folder; name one on a stick"
+        "that is the portal's own folder; name one on a USB drive"
     );
     // Lists first: evidence is on the disk before the list that names it.
     let lists = copy_exams(&lists_folder(place.path()), &lists_folder(folder)).with_context(unwritable)?;
@@ -85,7 +85,7 @@ pub(super) fn export(place: &Place, folder: &Path) -> Result<()> {
         "Candidates with objections: {lists}. Files of evidence: {files}."
     ))?;
     Ok(stdout::line(format_args!(
-        "At the centre, type: parikshactl portal collect {folder}"
+        "At the main server, type: parikshactl portal collect {folder}"
     ))?)
 }
 

@@ -38,7 +38,7 @@ fn a_damaged_older_or_foreign_file_changes_nothing_and_the_centre_learns_why() {
         (("tet.3.portal".into(), sound.clone()), "signed as tet.2.portal"),
         (
             Centre::new(50).publish(Stage::Provisional, START),
-            "another centre",
+            "another main server",
         ),
         (older, "older"),
         (other_first, "does not fit publication 1"),

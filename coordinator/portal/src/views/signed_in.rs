@@ -130,6 +130,7 @@ impl<'a> Declaration<'a> {
             number: identity.candidate,
             name: identity.name,
             mothers_name: identity.mothers_name,
+            application: identity.application.clone(),
             roll: if identity.roll.is_empty() {
                 identity.application
             } else {

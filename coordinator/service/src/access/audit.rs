@@ -77,7 +77,7 @@ async fn length(service: &Service) -> Result<u64, ServiceError> {
     service.require_upgrade()?;
     if !service.centre.is_up_to_date(APPLIED_WITHIN).await {
         return Err(ServiceError::unavailable(
-            "this coordinator cannot tell whether it has the whole audit log; try again",
+            "this machine of the main server cannot tell whether it has the whole audit log; try again",
         ));
     }
     Ok(service

@@ -26,7 +26,7 @@ pub(super) fn of_access(state: &State, change: &AccessChange) -> Option<String> 
 pub(super) fn of_removal(state: &State, node: NodeId) -> Option<String> {
     let district = &state.district(state.node(node)?.district)?.name;
     Some(format!(
-        "nobody in {district} can sit the exam until another node has joined. Answers that this node has not delivered must be imported from its disk"
+        "nobody in {district} can sit the exam until another exam server has joined. Answers that this exam server has not delivered must be imported from its disk"
     ))
 }
 

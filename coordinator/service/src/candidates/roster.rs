@@ -251,14 +251,14 @@ fn parse(service: &Service, chunk: RosterChunk) -> Result<Parsed, ServiceError> 
     let is_new = |entry| seats::names_seat(entry) || choices::names_choices(entry);
     // Our own clients ask first, and leave these out.
     if !service.centre.read(state::State::keeps_seats) && chunk.candidates.iter().any(is_new) {
-        let why = "not every coordinator may know halls and seats yet, nor mediums and electives; leave them out, or finish the upgrade first";
+        let why = "not every machine of the main server may know halls and seats yet, nor mediums and electives; leave them out, or finish the upgrade first";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
     }
     let cluster = service
         .centre
         .read(|state| state.cluster().map(|cluster| cluster.code_key));
-    let code_key =
-        cluster.ok_or_else(|| ServiceError::unavailable("this coordinator does not know its cluster yet"))?;
+    let code_key = cluster
+        .ok_or_else(|| ServiceError::unavailable("this machine has not finished joining the main server"))?;
     let mut candidates = Vec::with_capacity(count);
     let mut errors = Vec::new();
     for (line, entry) in (1..).zip(chunk.candidates) {

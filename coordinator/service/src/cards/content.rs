@@ -236,7 +236,7 @@ impl<'a> Reader<'a> {
             let address = state.address_at(terms.site, one.id).ok_or_else(|| {
                 let venue = state.site_name(terms.site);
                 ServiceError::conflict(format!(
-                    "no node of {venue} has joined yet, so candidate {} has no address to sign in at",
+                    "no exam server of {venue} has joined yet, so candidate {} has no address to sign in at",
                     one.id
                 ))
             })?;

@@ -31,7 +31,7 @@ impl Handler for SetWebCertificate {
                 .into_iter()
                 .next();
             found.ok_or_else(|| {
-                ServiceError::not_found(format!("there is no node {name}"))
+                ServiceError::not_found(format!("there is no exam server {name}"))
                     .remedy(Remedy::ListWebCertificates)
             })
         };
@@ -39,8 +39,9 @@ impl Handler for SetWebCertificate {
         let refused =
             |why: String| ServiceError::conflict(format!("the certificate for {name} was not taken: {why}"));
         let request = row.request.and_then(|request| Request::read(&request).ok());
-        let request = request
-            .ok_or_else(|| refused("the node has asked for none".into()).remedy(Remedy::CheckWebRequests))?;
+        let request = request.ok_or_else(|| {
+            refused("the exam server has asked for none".into()).remedy(Remedy::CheckWebRequests)
+        })?;
         let chain = web::certificates_in(&self.body.chain).map_err(|error| refused(error.to_string()))?;
         if Instant::from(request.answered_by(&chain).map_err(refused)?.not_after) <= service.now() {
             return Err(refused("it has ended".into()));

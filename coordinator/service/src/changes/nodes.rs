@@ -48,7 +48,7 @@ pub(super) async fn warnings(service: &Service, sites: &BTreeSet<Site>, ways: &s
     let old = (!old.is_empty()).then(|| PreviewWarning {
         kind: Kind::NodesTooOld,
         text: format!(
-            "these nodes cannot follow until they run version {FOLLOWS_SINCE}: {}",
+            "these exam servers cannot follow until they run version {FOLLOWS_SINCE}: {}",
             some_of(old)
         ),
     });

@@ -323,7 +323,7 @@ fn warn_of_times(
         warn(
             preview,
             Kind::PaperKnown,
-            format!("paper {paper} is released already, so the nodes have its key until then"),
+            format!("paper {paper} is released already, so the exam servers have its key until then"),
         );
     }
 }

@@ -77,7 +77,7 @@ fn order_for(
         .and_then(protocol::sitting::Sitting::exam);
     let who = state.entrant(exam, number).ok_or_else(|| {
         ServiceError::not_found(format!(
-            "the roster has no candidate {number}; give the number on the admit card"
+            "there is no candidate {number}; give the number on the admit card"
         ))
     })?;
     let refused = |why: &str| {
@@ -89,10 +89,10 @@ fn order_for(
     let begun = state
         .progress(attempt)
         .and_then(|held| Some((held, held.deadline()?)));
-    let (held, ends) =
-        begun.ok_or_else(|| refused("they did not begin this sitting, as far as the centre has heard"))?;
+    let (held, ends) = begun
+        .ok_or_else(|| refused("they did not begin this sitting, as far as the main server has heard"))?;
     let submitted = held.submission().ok_or_else(|| {
-        refused("it is open, as far as the centre has heard. If the line is down, telephone the hall")
+        refused("it is open, as far as the main server has heard. If the line is down, telephone the hall")
     })?;
     if let Some((other, _)) = state.open_exams(number, now).next() {
         return Err(refused(&format!(

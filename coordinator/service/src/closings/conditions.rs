@@ -31,7 +31,7 @@ pub(crate) async fn require_nodes_after_restore(service: &Service) -> Result<(),
         return Ok(());
     }
     Err(ServiceError::conflict(format!(
-        "this centre was restored, and only its nodes know whether it had closed this exam; {heard} of {nodes} {} connected. Wait for half of them or for a day, or take the closing back from the board's copy",
+        "this main server was restored, and only its exam servers know whether it had closed this exam; {heard} of {nodes} {} connected. Wait for half of them or for a day, or take the closing back from the board's copy",
         plural::form(heard, "is", "are")
     )))
 }

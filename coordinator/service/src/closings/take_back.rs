@@ -19,7 +19,7 @@ impl Handler for TakeBackEdition {
             Proof::verify(&file).map_err(|error| ServiceError::bad_request(error.to_string()))?;
         if manifest.key != service.cluster_key.board_key().public() {
             return Err(ServiceError::conflict(
-                "another cluster signed this closing; take this board's own files",
+                "another main server signed this closing; take this board's own files",
             ));
         }
         if manifest.exam != exam.name {
@@ -39,7 +39,7 @@ impl Handler for TakeBackEdition {
             || is_other(root_of(number.saturating_sub(1)), manifest.previous)
         {
             return Err(ServiceError::conflict(format!(
-                "edition {number} does not fit what this centre has signed: the exam was closed or changed twice. Tell the board's auditor"
+                "edition {number} does not fit what this main server has signed: the exam was closed or changed twice. Tell the board's auditor"
             )));
         }
         if root_of(number).is_none() {

@@ -75,7 +75,7 @@ async fn confirm(
         .read(|state| delivered_until(state, node, sections));
     if let (Err(why), false) = (until, waiting.is_empty()) {
         finished.warnings.push(format!(
-            "the file does not show that node {name} has nothing more: {why}"
+            "the file does not show that exam server {name} has nothing more: {why}"
         ));
     }
     for id in &waiting {
@@ -92,9 +92,9 @@ async fn confirm(
         if let Some((_, until)) = due {
             let command = SubjectCommand::Deliveries(DeliveryCommand::ConfirmCarried(*id, node, until));
             service.propose(caller, Command::Subject(command)).await?;
-            finished
-                .confirmed
-                .push(format!("node {name} has now delivered all of sitting {id}"));
+            finished.confirmed.push(format!(
+                "exam server {name} has now delivered all of sitting {id}"
+            ));
         }
     }
     service.centre.is_up_to_date(APPLIED_WITHIN).await;
@@ -105,7 +105,7 @@ async fn confirm(
             own.retain(|one| Some(one.terms.site) == state.site_of_node(node));
             if until.is_ok() && own.iter().any(|one| one.nodes.contains(&node)) {
                 finished.warnings.push(format!(
-                    "the file was made before sitting {} was over at node {name}, by that machine's clock, or lacks a log of it; export again",
+                    "the file was made before sitting {} was over at exam server {name}, by that machine's clock, or lacks a log of it; export again",
                     original.id
                 ));
             }
@@ -137,7 +137,7 @@ fn delivered_until(state: &State, node: NodeId, sections: &Sections) -> Result<I
     let distinct: BTreeSet<_> = sections.iter().map(|(header, _)| header.ephemeral).collect();
     let made = sections.iter().map(|(header, _)| header.at).min();
     let made = made.filter(|_| distinct.len() > 1).ok_or(
-        "it has only one log. Export again without `--log`; a node of version 0.5.0 or older that has only one log must be upgraded first",
+        "it has only one log. Export again without `--log`; an exam server of version 0.5.0 or older that has only one log must be upgraded first",
     )?;
     let mut own = sections.iter().filter(|(header, _)| header.log.node == node);
     if own.any(|(header, last)| state.watermark(&header.log).sequence < *last) {

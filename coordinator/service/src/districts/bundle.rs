@@ -29,7 +29,7 @@ impl Handler for GetBundle {
         // The bundle's time says that it has all that was decided until then.
         if !service.centre.is_up_to_date(CURRENT_WITHIN).await {
             return Err(ServiceError::unavailable(
-                "this coordinator cannot tell whether it has the latest changes; a bundle needs a majority of the coordinators",
+                "this machine cannot tell whether it has the latest changes; a bundle needs a majority of the main server's machines",
             ));
         }
         let district = districts::find(&service, &self.district)?;
@@ -47,7 +47,7 @@ impl Handler for GetBundle {
         let pieces = blocking::run(move || bundle::write(snapshot, &keys.public, secrets)).await?;
         let pieces = pieces.map_err(|error| match error {
             BundleError::NoRecipients if site.venue.is_some() => ServiceError::conflict(format!(
-                "{name}: no node of this exam centre has joined yet, so nobody could read a bundle; set its nodes up first"
+                "{name}: no exam server of this exam centre has joined yet, so nobody could read a bundle; set its exam servers up first"
             )),
             _ => ServiceError::conflict(format!("{name}: {error}")),
         })?;
@@ -72,7 +72,7 @@ fn site_meant(state: &State, district: DistrictId, venue: Option<&str>) -> Resul
         Ok(site)
     } else if state.venue(district, venue).is_some() {
         Err(ServiceError::conflict(format!(
-            "{venue} has no nodes of its own; the bundle of {name} has its candidates"
+            "{venue} has no exam servers of its own; the bundle of {name} has its candidates"
         )))
     } else {
         Err(ServiceError::not_found(format!(
@@ -94,7 +94,7 @@ async fn settled(service: &Service, audience: Audience) -> Result<Snapshot, Serv
         tokio::time::sleep(SETTLE_PAUSE).await;
     }
     Err(ServiceError::unavailable(
-        "the centre has not finished preparing this district's sittings; ask again",
+        "the main server has not finished preparing this district's sittings; ask again",
     )
     .remedy(Remedy::CheckStatus))
 }

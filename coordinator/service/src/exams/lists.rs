@@ -128,7 +128,7 @@ impl Handler for ExportExam {
             }
             "changes" => {
                 return Err(ServiceError::bad_request(
-                    "the list of changes covers the whole exam; leave the district and the venue out",
+                    "the list of changes covers the whole exam; leave the district and the exam centre out",
                 ));
             }
             other => {

@@ -52,7 +52,7 @@ impl Handler for ImportLog {
         });
         if !may_bring {
             return Err(ServiceError::conflict(format!(
-                "node {} is of another district than log {log}; only its district's nodes bring it",
+                "exam server {} is of another district than log {log}; only its district's exam servers bring it",
                 maker.node
             )));
         }
@@ -114,7 +114,7 @@ async fn deliver(
     for command in entries(bytes) {
         let Outcome::Delivered { logs, .. } = service.propose(caller, command).await? else {
             return Err(ServiceError::fault(
-                "the centre gave an unexpected answer to frames",
+                "the main server gave an unexpected answer to frames",
             ));
         };
         for delivery in logs {
@@ -135,11 +135,11 @@ fn refused(log: LogId, refusal: &Refusal) -> ServiceError {
     match refusal {
         Refusal::Busy(_) => ServiceError::unavailable(refusal.to_string()),
         Refusal::Gap(from) => ServiceError::conflict(format!(
-            "the centre holds log {log} only up to sequence {}; export it again from sequence {from}",
+            "the main server holds log {log} only up to sequence {}; export it again from sequence {from}",
             from.0.saturating_sub(1)
         )),
         Refusal::Fork(sequence) => ServiceError::conflict(format!(
-            "the centre holds another history of log {log} from sequence {sequence} on: both are kept for the auditor, nothing was merged"
+            "the main server holds another history of log {log} from sequence {sequence} on: both are kept for the auditor, nothing was merged"
         )),
         Refusal::Damaged(_) | Refusal::NotYours(_) => ServiceError::conflict(format!("log {log}: {refusal}")),
     }

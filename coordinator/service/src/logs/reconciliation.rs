@@ -118,7 +118,7 @@ pub(crate) async fn unheard(service: &Service, sitting: SittingId) -> Option<Sco
     });
     (!names.is_empty()).then(|| {
         let text = format!(
-            "nodes in {} are not heard, and may hold more answers",
+            "exam servers in {} are not heard, and may hold more answers",
             names.join(", ")
         );
         ScoreWarning::new(WarningKind::Unheard, text)
@@ -202,11 +202,11 @@ fn not_known(
     let own = silent(district.into()).map(|(id, row)| {
         let session = sessions.get(&id);
         let since = session.map_or_else(
-            || "since the coordinators were started".to_owned(),
+            || "since the main server was started".to_owned(),
             |session| format!("for {} s", now.since_ms(session.last_heard).max(0) / 1_000),
         );
         format!(
-            "node {} was not heard {since}: answers that it acknowledged {RISK}",
+            "exam server {} was not heard {since}: answers that it acknowledged {RISK}",
             row.name
         )
     });
@@ -217,7 +217,7 @@ fn not_known(
     venues.sort_unstable();
     let of_venues = (!venues.is_empty()).then(|| {
         let names = first_names(venues.into_iter());
-        format!("nodes at {names} are not heard: answers that they acknowledged {RISK}")
+        format!("exam servers at {names} are not heard: answers that they acknowledged {RISK}")
     });
     own.chain(of_venues).collect()
 }

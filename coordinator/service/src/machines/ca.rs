@@ -142,9 +142,9 @@ fn state_of(service: &Service, authorities: &Authorities) -> CaState {
 
 fn waits_for(machine: &Machine, issuing: Hash) -> Option<&'static str> {
     match machine.used {
-        None => Some("this version of the program, a finished upgrade, and a line to the centre"),
+        None => Some("this version of the program, a finished upgrade, and a line to the main server"),
         Some(used) if used.link_issuer != issuing => {
-            Some("its new certificate: it must be on and have a line to the centre")
+            Some("its new certificate: it must be on and have a line to the main server")
         }
         Some(used) if used.https_issuer.is_some_and(|issuer| issuer != issuing) => {
             Some("a time when nobody sits and no sitting is open or within 3 days")

@@ -48,7 +48,9 @@ impl Handler for GetHostStatus {
             found.min_by_key(|one| !matches!(one, RestartBlocker::Near(_)))
         }));
         let silent = centre.coordinators.iter().filter(|row| !row.up);
-        restart_blockers.extend(silent.map(|row| RestartBlocker::Alone(format!("coordinator {}", row.id))));
+        restart_blockers.extend(
+            silent.map(|row| RestartBlocker::Alone(format!("machine {} of the main server", row.id))),
+        );
         let position = centre.coordinators.iter().filter(|row| row.id < id).count();
         restart_blockers.extend(RestartBlocker::of_turn(position, centre.coordinators.len(), now));
         Ok(HostStatus {

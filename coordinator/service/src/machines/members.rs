@@ -60,12 +60,12 @@ impl Handler for RemoveNode {
             found.map(|(id, _)| id)
         });
         let node = found.ok_or_else(|| {
-            ServiceError::not_found(format!("there is no node {name}")).remedy(Remedy::ListNodes)
+            ServiceError::not_found(format!("there is no exam server {name}")).remedy(Remedy::ListNodes)
         })?;
         let lacking = reconciliation::undelivered(&service, node).await;
         if lacking > 0 && !self.undelivered {
             return Err(ServiceError::conflict(format!(
-                "nothing was removed: node {name} has {} that the centre lacks. Let it deliver {} first. If it never will, remove it all the same: should its disk be found, its answers can still be imported",
+                "nothing was removed: exam server {name} has {} that the main server lacks. Let it deliver {} first. If it never will, remove it all the same: should its disk be found, its answers can still be imported",
                 plural::counted(lacking, "record", "records"),
                 plural::form(lacking, "it", "them")
             )).remedy(Remedy::RemoveUndelivered));
@@ -75,7 +75,7 @@ impl Handler for RemoveNode {
             && let Some(why) = deliveries::why_needed(&service, node).await
         {
             return Err(ServiceError::conflict(format!(
-                "nothing was removed: the nodes where {name} stands may hold answers that the centre lacks. In {why}. Give them a line, or carry their logs. If {name} must go first, remove it all the same and keep its disk: the centre goes on waiting for it"
+                "nothing was removed: the exam servers where {name} stands may hold answers that the main server lacks. In {why}. Give them a line, or carry their logs. If {name} must go first, remove it all the same and keep its disk: the main server goes on waiting for it"
             )).remedy(Remedy::RemoveUndelivered));
         }
         let (token_key, now) = (Hash(rand::random()), service.now());
@@ -85,7 +85,7 @@ impl Handler for RemoveNode {
             .read(|state| state.approval_needed(&command, &caller.audit_name(), now))?;
         if needs == Needs::OfficerForLastNode {
             let request = ask_to_remove(&service, &caller, Departure { node, token_key }).await?;
-            let why = "the node is not removed yet: it is the last one of a district or exam centre that sits an exam now or within a day";
+            let why = "the exam server is not removed yet: it is the last one of a district or exam centre that sits an exam now or within a day";
             return Err(ServiceError::awaits_approval(
                 ActKind::NodeRemoval,
                 why.into(),
@@ -132,14 +132,16 @@ impl Handler for RemoveCoordinator {
                 .any(|(known, row)| known == id && !row.removed)
         };
         if !service.centre.read(is_registered) {
-            return Err(ServiceError::not_found(format!("there is no coordinator {id}"))
-                .remedy(Remedy::ListCoordinators));
+            return Err(
+                ServiceError::not_found(format!("the main server has no machine {id}"))
+                    .remedy(Remedy::ListCoordinators),
+            );
         }
         let members = service.centre.members();
         let mut voters = members.iter().filter(|member| member.role == MemberRole::Voter);
         if voters.all(|member| member.id == id) {
             return Err(ServiceError::conflict(format!(
-                "coordinator {id} is the only one that votes; add another first"
+                "machine {id} is the only one that votes; add another first"
             ))
             .remedy(Remedy::InviteCoordinator));
         }
@@ -154,7 +156,7 @@ impl Handler for RemoveCoordinator {
             return Ok(());
         }
         Err(ServiceError::unavailable(format!(
-            "coordinator {id} is removed and nobody listens to it, but it still counts among the voters, because too few of the others answer; start them"
+            "machine {id} is removed and nobody listens to it, but it still counts among the voters, because too few of the others answer; start them"
         )))
     }
 }
@@ -178,7 +180,7 @@ async fn can_do_without(service: &Service, id: CoordinatorId) -> Result<(), Serv
         && up.len() <= down.len()
     {
         return Err(ServiceError::conflict(format!(
-            "nothing was removed: coordinator {silent} does not answer, and without {id} the centre could not change anything any more. Start {silent} first, or remove it instead"
+            "nothing was removed: machine {silent} does not answer, and without {id} the main server could not change anything any more. Start {silent} first, or remove it instead"
         )));
     }
     Ok(())

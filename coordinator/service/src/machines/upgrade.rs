@@ -44,7 +44,7 @@ impl Handler for FinishUpgrade {
             .collect();
         if !late.is_empty() {
             return Err(ServiceError::conflict(format!(
-                "the upgrade is not finished: coordinator {} does not answer or runs an earlier version. Start it with this version, or remove it",
+                "the upgrade is not finished: machine {} does not answer or runs an earlier version. Start it with this version, or remove it",
                 late.join(", ")
             )));
         }

@@ -43,7 +43,8 @@ impl Handler for InviteVenueNodes {
         let district = districts::find(&service, &asked.district)?;
         if !service.centre.read(State::has_exams) {
             return Err(state::Rejection::NotPossible(
-                "exam centres can have their own nodes once the centre's upgrade is finished".into(),
+                "exam centres can have their own exam servers once the main server's upgrade is finished"
+                    .into(),
             )
             .into());
         }
@@ -124,10 +125,12 @@ fn check_names(asked: &VenuesToInvite) -> Result<(), ServiceError> {
         }
     }
     let why = match (&asked.venue, &asked.name, &asked.host, &asked.domain) {
-        (None, Some(_), ..) => "a node's name is for one exam centre; name that too",
-        (_, None, Some(_), _) => "a host name is for one node; name that node, or give a domain for all",
+        (None, Some(_), ..) => "an exam server's name is for one exam centre; name that too",
+        (_, None, Some(_), _) => {
+            "a host name is for one exam server; name that exam server, or give a domain for all"
+        }
         (_, Some(name), None, Some(_)) if label(name, usize::MAX) != name.to_lowercase() => {
-            "with a domain, a node's name has only letters a to z, digits and dashes"
+            "with a domain, an exam server's name has only letters a to z, digits and dashes"
         }
         _ => return Ok(()),
     };

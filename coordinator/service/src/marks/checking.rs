@@ -100,7 +100,7 @@ impl Import {
         let mark = line.mark(&self.rules);
         let (column, problem) = if !self.known.contains(&script) {
             let problem = format!(
-                "sitting {sitting} has no script {script} for item {item}; was its response changed since the export? Export again"
+                "sitting {sitting} has no script {script} for question {item}; was its response changed since the export? Export again"
             );
             ("script", problem)
         } else if !seen.insert(script) {
@@ -110,10 +110,13 @@ impl Import {
             )
         } else if mark.marks > mark.out_of {
             let problem = if mark.out_of == self.rules.max {
-                format!("{} is more than item {item} brings, {}", mark.marks, mark.out_of)
+                format!(
+                    "{} is more than question {item} brings, {}",
+                    mark.marks, mark.out_of
+                )
             } else {
                 format!(
-                    "{} is more than {}, which item {item} was worth when this file was exported; to mark out of {}, export again",
+                    "{} is more than {}, which question {item} was worth when this file was exported; to mark out of {}, export again",
                     mark.marks, mark.out_of, self.rules.max
                 )
             };
@@ -121,7 +124,7 @@ impl Import {
         } else if mark.scaled(self.rules.max).is_none() {
             (
                 "max",
-                format!("item {item} was worth 0 when this file was exported; export again"),
+                format!("question {item} was worth 0 when this file was exported; export again"),
             )
         } else {
             return Ok(mark);
@@ -172,7 +175,7 @@ impl Import {
         if goes_back && line.revision != Some(now) && !self.may_overwrite {
             let problem = format!(
                 "script {script} had the mark {to}, which {} corrected to {from}; this older file would undo that. Import the \
-                 newest file, or overwrite the correction if {to} is right",
+                 newest file, or overwrite the corrected mark if {to} is right",
                 replaced.marker
             );
             *remedy = Some(Remedy::OverwriteMarks);
@@ -213,7 +216,7 @@ impl Import {
             ", and the file does not name its marker"
         };
         Some(format!(
-            "item {item}: every mark of this file ({count}) is the same as that of {other}{unnamed}. If {marker} did not give them, \
+            "question {item}: every mark of this file ({count}) is the same as that of {other}{unnamed}. If {marker} did not give them, \
              withdraw them"
         ))
     }
@@ -233,15 +236,15 @@ impl Import {
         }
         let scaled = scaled.into_iter().map(|(named, count)| {
             format!(
-                "item {item} is worth {max} now; {} out of {named} and {} in proportion",
+                "question {item} is worth {max} now; {} out of {named} and {} in proportion",
                 plural::counted(count, "mark of this file is", "marks of this file are"),
                 plural::form(count, "counts", "count")
             )
         });
         let assumed = (assumed > 0).then(|| {
             format!(
-                "item {item} is worth {max} now; {} taken as out of {max}, because the column max does not name \
-                 a worth that the item has had. If they are out of an earlier worth, write it there and import the file again",
+                "question {item} is worth {max} now; {} taken as out of {max}, because the column max does not name \
+                 a worth that the question has had. If they are out of an earlier worth, write it there and import the file again",
                 plural::counted(assumed, "mark was", "marks were")
             )
         });

@@ -53,7 +53,7 @@ impl Handler for WithdrawMarks {
                 names.join(", ")
             };
             return Err(ServiceError::conflict(format!(
-                "{which} stands under the name {}, so nothing was withdrawn; item {item} of sitting {sitting} has marks of {names}",
+                "{which} stands under the name {}, so nothing was withdrawn; question {item} of sitting {sitting} has marks of {names}",
                 done.marker
             )));
         }

@@ -102,7 +102,7 @@ impl Handler for ExportCorrection {
             let awaited = Keys::of(round, &self.paper)?.awaited(round);
             if awaited.is_empty() {
                 return Err(ServiceError::conflict(format!(
-                    "no accepted objection waits for a correction of paper {}",
+                    "no accepted objection waits for a key correction of paper {}",
                     self.paper
                 )));
             }

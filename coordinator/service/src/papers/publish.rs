@@ -149,8 +149,7 @@ async fn publish(
     if service.centre.read(|state| {
         imported.paper.items.len() > state.items_max() || !(electives.is_empty() || state.keeps_seats())
     }) {
-        let why =
-            "electives, and more than 500 questions, are possible once the upgrade of the centre is finished";
+        let why = "electives, and more than 500 questions, are possible once the upgrade of the main server is finished";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
     }
     let mut number = service.centre.read(|state| state.next_paper(of))?;

@@ -53,10 +53,10 @@ impl Handler for FetchShare {
             ServiceError::not_found("a token holds no share; its holder must sign in").remedy(Remedy::SignIn)
         })?;
         if !service.centre.is_up_to_date(APPLIED_WITHIN).await {
-            return Err(
-                ServiceError::unavailable("a share needs a majority of the coordinators; try again")
-                    .remedy(Remedy::CheckStatus),
-            );
+            return Err(ServiceError::unavailable(
+                "a share needs a majority of the main server's machines; try again",
+            )
+            .remedy(Remedy::CheckStatus));
         }
         let (dealing, place) = service.centre.read(|state| {
             let held = state.share_of(paper, account);

@@ -119,7 +119,7 @@ impl Handler for ComparePaper {
                 let mediums =
                     medium_names(answer_key::set_of_version(&service, paper, version)?.corrected_mediums());
                 if !mediums.is_empty() {
-                    remark = format!("{remark}; its corrections for {mediums} alone were not compared");
+                    remark = format!("{remark}; its key corrections for {mediums} alone were not compared");
                 }
             }
             Ok::<_, ServiceError>(PaperCompared {

@@ -24,7 +24,7 @@ impl Handler for ExportEvidence {
         // Another one may have taken objections earlier. The error that is reported is the last one's.
         portals.sort_by_key(|one| one.takes_objections);
         let mut failure = ServiceError::conflict(
-            "the centre reaches no portal; take the file from the stick with its objections",
+            "the main server reaches no portal; take the file from the USB drive with its objections",
         );
         for portal in portals.iter().filter(|one| !one.is_offline) {
             let fetch = async {

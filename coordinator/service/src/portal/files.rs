@@ -102,7 +102,7 @@ pub(super) fn shown(name: &FileName, revision: Revision) -> PortalFile {
 
 pub(super) fn portal_keys(service: &Service) -> Result<PortalKeys, ServiceError> {
     let code_key = service.centre.read(|state| Some(state.cluster()?.code_key));
-    let code_key = code_key.ok_or_else(|| ServiceError::unavailable("the centre is not founded yet"))?;
+    let code_key = code_key.ok_or_else(|| ServiceError::unavailable("the main server is not founded yet"))?;
     Ok(service.cluster_key.portal_key().portal_keys(code_key))
 }
 

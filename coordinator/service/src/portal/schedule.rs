@@ -92,7 +92,7 @@ fn warnings(state: &State, (exam, number): (ExamId, u32), new: Timing) -> Vec<St
         portals
             .iter()
             .filter(|one| one.is_offline)
-            .map(|one| format!("{} gets it only on a stick", one.url)),
+            .map(|one| format!("{} gets it only on a USB drive", one.url)),
     );
     let is_provisional = state
         .publications(exam)

@@ -97,7 +97,7 @@ fn row(state: &State, portal: &Portal, status: &Status, now: Instant) -> PortalR
     let error_ms = status.now.abs_diff(now.0);
     if error_ms > CLOCK_ERROR_MS_MAX {
         problems.push(format!(
-            "its clock differs from the centre's by {} seconds; set it",
+            "its clock differs from the main server's by {} seconds; set it",
             error_ms / 1000
         ));
     }
@@ -120,20 +120,20 @@ fn row(state: &State, portal: &Portal, status: &Status, now: Instant) -> PortalR
 
 fn problem(status: &Status, name: &FileName, state: PortalFileState) -> Option<String> {
     let ahead = match name {
-        FileName::Board => "newer notices than this centre; post them again".to_owned(),
+        FileName::Board => "newer notices than this main server; post them again".to_owned(),
         FileName::Exam(exam, ExamFile::Codes) => {
             format!(
-                "newer access codes for exam {exam} than this centre; give those candidates a new code again"
+                "newer access codes for exam {exam} than this main server; give those candidates a new code again"
             )
         }
         FileName::Exam(exam, ExamFile::Schedule) => {
             format!(
-                "a newer schedule of exam {exam} than this centre; answer its objections and schedule its publications again"
+                "a newer schedule of exam {exam} than this main server; answer its objections and schedule its publications again"
             )
         }
         FileName::Exam(exam, ExamFile::Publication(number)) => {
             format!(
-                "a publication {number} of exam {exam} that this centre has not scheduled; take that one back, and schedule it"
+                "a publication {number} of exam {exam} that this main server has not scheduled; take that one back, and schedule it"
             )
         }
     };

@@ -70,7 +70,7 @@ impl Held {
         // The next version would lose them.
         if set.corrected_mediums().next().is_some() {
             return Err(ServiceError::conflict(
-                "the answer key has corrections by medium, so it can be corrected only while its exam is closed",
+                "there are key corrections by medium, so the key can be corrected only while its exam is closed",
             ));
         }
         let made = if self.is_open {
@@ -160,7 +160,7 @@ async fn correct_alone(
         .read(|state| state.paper(paper).map(|row| row.key_version));
     if now != Some(before) {
         return Err(ServiceError::conflict(
-            "somebody else corrected the key at the same time; send this correction again",
+            "somebody else corrected the key at the same time; send this key correction again",
         ));
     }
     let command = Command::CorrectKey {
@@ -174,7 +174,7 @@ async fn correct_alone(
         tracing::error!(%paper, %before, %version, "two corrections of a key crossed; check the last one");
         return Err(ServiceError::conflict(
             "somebody else corrected the key at the same time: both versions are kept and the newest lacks the other's \
-                 changes; send the other correction again",
+                 changes; send the other key correction again",
         ));
     }
     tracing::info!(%paper, %version, "an answer key was corrected");

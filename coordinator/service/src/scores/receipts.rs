@@ -76,7 +76,7 @@ fn answer(
         let counting = handed_in.as_ref().map(|attempt| attempt.digest(policy));
         counting.unwrap_or(receipt.digest)
     };
-    let now = "the responses that the centre holds now";
+    let now = "the responses that the main server holds now";
     let in_time = expected(LatePolicy::InTimeOnly);
     if !is_sealed {
         differs(now, held_digest, in_time, &mut differences);
@@ -130,11 +130,11 @@ fn is_genuine(state: &state::State, signed: &SignedReceipt, differences: &mut Ve
     match contact {
         Some(contact) if signed.is_signed_by(&contact.signing_key) => true,
         Some(_) => {
-            differences.push(format!("the receipt is not what node {node} signed"));
+            differences.push(format!("the receipt is not what exam server {node} signed"));
             false
         }
         None => {
-            differences.push(format!("node {node} is not of this cluster"));
+            differences.push(format!("exam server {node} is not of this main server"));
             false
         }
     }
@@ -151,14 +151,14 @@ fn is_held(
     let watermark = state.watermark(&receipt.log);
     if watermark.sequence < receipt.checkpoint.sequence {
         differences.push(format!(
-            "the centre holds log {} only up to sequence {}, the receipt is at {}: it is not delivered yet",
+            "the main server holds log {} only up to sequence {}, the receipt is at {}: it is not delivered yet",
             receipt.log, watermark.sequence, receipt.sequence
         ));
         return false;
     }
     if contradicted {
         differences.push(format!(
-            "the frame that the receipt is bound to is not in log {} as the centre holds it",
+            "the frame that the receipt is bound to is not in log {} as the main server holds it",
             receipt.log
         ));
         return false;

@@ -175,7 +175,7 @@ impl Reviewer {
         cases.retain(|case| case.item == item);
         if cases.is_empty() {
             return Err(ServiceError::not_found(format!(
-                "candidate {candidate} has no answer to item {item} that waits for a decision; look at the list of answers under review"
+                "candidate {candidate} has no answer to question {item} that waits for a decision; look at the list of answers under review"
             )));
         }
         let (case, index) = chosen(cases, request.answer.as_deref())?;
@@ -282,7 +282,7 @@ fn chosen(mut cases: Vec<Case>, id: Option<&str>) -> Result<(Case, u8), ServiceE
     let Some((_, place, index)) = found else {
         let ids: Vec<&str> = answers.iter().map(|(id, ..)| id.as_str()).collect();
         return Err(ServiceError::conflict(format!(
-            "name the answer by its id in the list of answers under review; this item has {}",
+            "name the answer by its id in the list of answers under review; this question has {}",
             ids.join(", ")
         )));
     };

@@ -45,7 +45,7 @@ pub enum ScoreError {
     Sealed(String),
     /// A set of scores has one key for everybody.
     #[error(
-        "sitting {sitting} cannot be scored by itself, because its answer key has corrections for {mediums} alone; the results of \
+        "sitting {sitting} cannot be scored by itself, because it has key corrections for {mediums} alone; the results of \
          exam {exam} have them, and need no scoring"
     )]
     ByMedium {

@@ -44,7 +44,7 @@ impl Handler for MakeHallSheets {
             .transpose()?;
         if !service.centre.read(State::has_accounts) {
             return Err(ServiceError::conflict(
-                "nodes cannot check a hall's code until the upgrade is finished",
+                "exam servers cannot check a hall's code until the upgrade is finished",
             )
             .remedy(Remedy::FinishUpgrade));
         }
@@ -202,7 +202,7 @@ fn without_address(state: &State, sheets: &[(Site, HallSheet)]) -> impl Iterator
             .collect();
         (!names.is_empty()).then(|| {
             format!(
-                "these {what} have no node yet, so their sheets have no address: {}",
+                "these {what} have no exam server yet, so their sheets have no address: {}",
                 distinct(names.iter())
             )
         })
@@ -268,7 +268,7 @@ async fn too_old(service: &Service, nodes: &[NodeEntry]) -> Option<String> {
     };
     let old = distinct(nodes.iter().filter(is_old).map(|node| &node.name));
     (!old.is_empty())
-        .then(|| format!("these nodes have no hall page until they run version {SERVED_SINCE}: {old}"))
+        .then(|| format!("these exam servers have no hall page until they run version {SERVED_SINCE}: {old}"))
 }
 
 fn distinct<'a>(names: impl Iterator<Item = &'a String>) -> String {

@@ -157,7 +157,7 @@ fn missing(state: &State, site: &SiteStatus, said: &Preparations, now: Instant) 
         .map(|name| (Gap::NotJoined, format!("{name} has not joined")))
         .collect();
     match (&site.nodes[..], site.invited.len()) {
-        ([], 0) => found.push((Gap::NoNode, "the district has no node of its own".into())),
+        ([], 0) => found.push((Gap::NoNode, "the district has no exam server of its own".into())),
         ([only], 0) => found.push((Gap::OneNode, format!("there is only {}", only.name))),
         _ => {}
     }
@@ -172,7 +172,7 @@ fn missing(state: &State, site: &SiteStatus, said: &Preparations, now: Instant) 
     if state.are_hall_sheets_void(site.site) {
         found.push((
             Gap::HallSheets,
-            "a node was removed, and the codes changed after the sheets were made".into(),
+            "an exam server was removed, and the codes changed after the sheets were made".into(),
         ));
     }
     let mut missing = BTreeMap::<_, String>::new();
@@ -265,7 +265,9 @@ fn faults(site: &SiteStatus, node: &NodeStatus, said: &Preparations) -> Vec<Stri
         .collect();
     // Where only one node is heard, the other's silence is the gap.
     if node.replicated == Some(false) && site.connected().count() > 1 {
-        faults.push("has no other node that confirms its copies, so each answer would be on one disk".into());
+        faults.push(
+            "has no other exam server that confirms its copies, so each answer would be on one disk".into(),
+        );
     }
     faults
 }
@@ -315,7 +317,7 @@ fn lapse(site: &SiteStatus, last: &DrillOutcome, now: Instant) -> Option<String>
         return Some(format!("the last drill was held without {}", absent.name));
     }
     if last.nodes.len() > site.nodes.len() {
-        return Some("a node was removed since the last drill".into());
+        return Some("an exam server was removed since the last drill".into());
     }
     let age_ms = now.since_ms(last.at);
     // A drill that a wrong clock dated ahead would otherwise count for longer.
@@ -370,7 +372,7 @@ mod tests {
         assert!(why(&[1, 2], THEN, -2).contains("wrong clock"));
         assert!(why(&[1, 2], Hash::ZERO, 0).starts_with("an address has changed"));
         assert!(why(&[1, 3], THEN, 0).ends_with("without pune-2"));
-        assert!(why(&[1, 2, 3], THEN, 0).starts_with("a node was removed"));
+        assert!(why(&[1, 2, 3], THEN, 0).starts_with("an exam server was removed"));
     }
 
     #[test]

@@ -82,12 +82,12 @@ fn obstacle(
         (!node.not_ready.is_empty()).then(|| format!("{}: {}", node.name, node.not_ready.join("; ")))
     });
     Some(if site.nodes.is_empty() {
-        (Cause::CannotBegin, None, "no node has joined".into())
+        (Cause::CannotBegin, None, "no exam server has joined".into())
     } else if !has_begun && site.is_heard() && site.connected().all(lacks_paper) {
         (
             Cause::CannotBegin,
             None,
-            reasons.unwrap_or_else(|| "no node has the paper".into()),
+            reasons.unwrap_or_else(|| "no exam server has the paper".into()),
         )
     } else if !has_begun && site.nodes.iter().all(lacks_paper) {
         (Cause::NotDelivered, last_heard, NOT_DELIVERED.into())
@@ -112,7 +112,7 @@ fn obstacle(
     })
 }
 
-const NOT_DELIVERED: &str = "no node has confirmed that it has the paper";
+const NOT_DELIVERED: &str = "no exam server has confirmed that it has the paper";
 const NONE_KNOWN: &str = "none is known to have begun";
 
 /// Replaces the alarms about venues by their groups, which come last and the most urgent first.
@@ -180,7 +180,9 @@ fn single(alarm: &Alarm) -> Option<(Cause, TroubledVenue)> {
     let (cause, candidates, detail) = match &alarm.kind {
         Kind::LogIncident { .. } | Kind::NodeIncident { .. } => return None,
         Kind::Venues { cause, venues } => return Some((*cause, venues.first()?.clone())),
-        Kind::NobodyBegan { expected, .. } => (Cause::NobodyBegan, *expected, "its nodes are heard".into()),
+        Kind::NobodyBegan { expected, .. } => {
+            (Cause::NobodyBegan, *expected, "its exam servers are heard".into())
+        }
         Kind::NoAnswers { open, quiet_minutes } => (
             Cause::NoAnswers,
             *open,
@@ -203,7 +205,7 @@ fn single(alarm: &Alarm) -> Option<(Cause, TroubledVenue)> {
         Kind::Unreplicated { .. } => (
             Cause::OneDisk,
             0,
-            "its nodes do not reach each other, or a disk is slow or full".into(),
+            "its exam servers do not reach each other, or a disk is slow or full".into(),
         ),
         _ => (Cause::Upkeep, 0, alarm.to_string()),
     };

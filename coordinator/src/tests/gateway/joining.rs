@@ -14,32 +14,32 @@ const GUISES: [Guise; 8] = [
     (
         "a certificate for the centre's name",
         |request| request.https_names.push("Centre.Example.".into()),
-        "belongs to coordinator 1",
+        "belongs to machine 1",
     ),
     (
         "a certificate for the centre's address",
         |request| request.https_names.push("::ffff:10.20.30.40".into()),
-        "belongs to coordinator 1",
+        "belongs to machine 1",
     ),
     (
         "the address at which Mumbai's candidates sign in",
         |request| request.public_url = MUMBAI.into(),
-        "belongs to node mumbai-1 of Mumbai",
+        "belongs to exam server mumbai-1 of Mumbai",
     ),
     (
         "another port of the same machine",
         |request| request.public_url = "https://MUMBAI-1.example".into(),
-        "belongs to node mumbai-1 of Mumbai",
+        "belongs to exam server mumbai-1 of Mumbai",
     ),
     (
         "the address of its link",
         |request| request.link_address = "192.0.2.1:7411".into(),
-        "belongs to node mumbai-1 of Mumbai",
+        "belongs to exam server mumbai-1 of Mumbai",
     ),
     (
         "a further name of its certificate",
         |request| request.https_names.push("exam.mumbai.example".into()),
-        "belongs to node mumbai-1 of Mumbai",
+        "belongs to exam server mumbai-1 of Mumbai",
     ),
     (
         "an address that hides its host",

@@ -50,7 +50,7 @@ impl State {
             Needs::TwoOfficers => Err(Rejection::OfficerNeeded),
             Needs::Countersignature(why) => Err(Rejection::NotPossible(why)),
             Needs::OfficerForLastNode => Err(Rejection::NotPossible(
-                "this is the last node of a district or exam centre that sits an exam; ask again, and an officer can approve it"
+                "this is the last exam server of a district or exam centre that sits an exam; ask again, and an officer can approve it"
                     .into(),
             )),
         }

@@ -14,10 +14,10 @@ use crate::model::script::ScriptId;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Rejection {
     /// Before the first command of all.
-    #[error("the cluster is not initialised; start the first coordinator")]
+    #[error("the main server is not set up; start its first machine")]
     NotInitialised = 0,
     /// A second, different initialisation.
-    #[error("the cluster is initialised already, as {name}; use the data directory of that cluster")]
+    #[error("the main server is set up already, as {name}; use the data directory of that main server")]
     AlreadyInitialised {
         /// The name that the cluster already has.
         name: String,
@@ -62,11 +62,11 @@ pub enum Rejection {
     DistrictNameTaken(String) = 7,
     /// The name is in use.
     #[error(
-        "a node named {0} has joined already; give the new node another name, or first remove the old one"
+        "an exam server named {0} has joined already; give the new exam server another name, or first remove the old one"
     )]
     NodeNameTaken(String) = 8,
     /// A node of that name is expected elsewhere.
-    #[error("a node named {name} is planned in district {district}; give this one another name")]
+    #[error("an exam server named {name} is planned in district {district}; give this one another name")]
     NodeElsewhere {
         /// The name that was asked for.
         name: String,
@@ -75,7 +75,7 @@ pub enum Rejection {
     } = 9,
     /// No token was made for it, or the secret is another.
     #[error(
-        "the join token is not one that this cluster gave, or a newer one has replaced it; copy it whole, or have a new one made"
+        "the join token is not one that this main server gave, or a newer one has replaced it; copy it whole, or have a new one made"
     )]
     JoinUnknown = 10,
     /// The join token was used after its expiry.
@@ -85,10 +85,10 @@ pub enum Rejection {
     #[error("the join token was used already; have a new one made")]
     JoinUsed = 12,
     /// Wiped coordinators come back under a new id.
-    #[error("coordinator {0} was removed and never returns; join the machine with a new token")]
+    #[error("machine {0} was removed and never returns; join the machine with a new token")]
     CoordinatorRemoved(CoordinatorId) = 13,
     /// No such coordinator.
-    #[error("there is no coordinator {0}")]
+    #[error("the main server has no machine {0}")]
     UnknownCoordinator(CoordinatorId) = 14,
     /// Twice in one command.
     #[error("candidate {0} stands twice in this import; keep one")]
@@ -147,7 +147,7 @@ pub enum Rejection {
     #[error("the paper's outline is not valid: {0}")]
     Outline(String) = 24,
     /// Two keys for one paper.
-    #[error("paper {0} was released with another key; nodes hold that one, nothing was changed")]
+    #[error("paper {0} was released with another key; exam servers hold that one, nothing was changed")]
     ReleasedOtherwise(PaperRef) = 25,
     /// The sitting would close before it opens.
     #[error("the sitting closes before it opens")]
@@ -173,7 +173,7 @@ pub enum Rejection {
     #[error("the command was not routed to what applies it: a fault of this program, report it")]
     Misrouted = 31,
     /// The paper has no such item.
-    #[error("sitting {sitting} has no item {item}")]
+    #[error("sitting {sitting} has no question {item}")]
     UnknownItem {
         /// Of which sitting.
         sitting: SittingId,
@@ -237,7 +237,7 @@ pub enum Rejection {
     Version(String) = 47,
     /// One person, two exams.
     #[error(
-        "candidate {candidate} would sit two exams at once: {first}, and {second}; give them other times, batches or districts"
+        "candidate {candidate} would sit two exams at once: {first}, and {second}; give them other times or districts"
     )]
     TwoAtOnce {
         /// The candidate whom both sittings include.
@@ -257,8 +257,7 @@ pub enum Rejection {
     } = 49,
     /// A newcomer calls a coordinator's host its own.
     #[error(
-        "`{host}` belongs to coordinator {coordinator}; give host names and addresses of this machine's own. If that \
-         coordinator is lost, remove it first"
+        "`{host}` belongs to machine {coordinator} of the main server; give host names and addresses of this machine's own. If that machine is lost, remove it first"
     )]
     HostOfCoordinator {
         /// What was given.
@@ -268,8 +267,8 @@ pub enum Rejection {
     } = 50,
     /// A newcomer calls the host of another district's node its own.
     #[error(
-        "`{host}` belongs to node {node} of {district}; give host names and addresses of this machine's own. Only \
-         another node of {district} may take it over"
+        "`{host}` belongs to exam server {node} of {district}; give host names and addresses of this machine's own. Only \
+         another exam server of {district} may take it over"
     )]
     HostOfNode {
         /// What was given.
@@ -291,10 +290,10 @@ pub enum Rejection {
     )]
     TwoOfficersStay(String) = 54,
     /// No such node, or one that left.
-    #[error("there is no node {0}")]
+    #[error("there is no exam server {0}")]
     UnknownNode(NodeId) = 55,
     /// It was removed, perhaps because it was stolen.
-    #[error("node {0} was removed and never returns; join the machine with a new token")]
+    #[error("exam server {0} was removed and never returns; join the machine with a new token")]
     NodeLeft(NodeId) = 56,
     /// Two operators at once.
     #[error("somebody else has changed the CA just now")]

@@ -262,7 +262,7 @@ impl ReconciliationDraft {
                     continue;
                 }
                 let district = home.or(at).unwrap_or(DistrictId(0));
-                let what = "took part in a sitting that they are not on the roster of";
+                let what = "took part in a sitting that they are not registered for";
                 self.district(district).differs(id, what);
             }
         }
@@ -335,7 +335,7 @@ impl ReconciliationDraft {
         };
         if let Some(items) = named(counted.under_review().filter(is_undecided)) {
             let what =
-                format!("gave different answers under one number for item {items}; a person must decide");
+                format!("gave different answers under one number for question {items}; a person must decide");
             counts.differs(id, what);
         }
         for what in uncounted(&attempt) {
@@ -385,16 +385,16 @@ fn score_again(policy: LatePolicy) -> &'static str {
 fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
     let aside = attempt.set_aside();
     let after = named(aside.after)
-        .map(|items| format!("answered item {items} after handing in; what was handed in counts"));
+        .map(|items| format!("answered question {items} after handing in; what was handed in counts"));
     let before = named(aside.before).map(|items| {
         format!(
-            "answered item {items} otherwise on a device that was out of reach when they handed in; \
+            "answered question {items} otherwise on a device that was out of reach when they handed in; \
              what was handed in counts, a person must look"
         )
     });
     let overtaken = named(attempt.overtaken()).map(|items| {
         format!(
-            "answered item {items} otherwise on an earlier device, which came back after the exam had ended; \
+            "answered question {items} otherwise on an earlier device, which came back after the exam had ended; \
              that answer does not count, a person must look"
         )
     });

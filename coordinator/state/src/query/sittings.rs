@@ -192,14 +192,14 @@ impl State {
         }
         let Some(exam) = sitting.exam() else {
             return Err(Rejection::NotPossible(format!(
-                "sitting {id} is by batch, so the districts' nodes serve it; name districts"
+                "sitting {id} is by batch, so the districts' exam servers serve it; name districts"
             )));
         };
         for site in venues {
             let name = self.site_name(*site);
             if !self.has_own_nodes(*site) {
                 return Err(Rejection::NotPossible(format!(
-                    "{name} has no nodes of its own, so it sits as its district does; change the district, give time in the hall, or plan a resit for this exam centre"
+                    "{name} has no exam servers of its own, so it sits as its district does; change the district, give time in the hall, or plan a resit for this exam centre"
                 )));
             }
             if self.has_exam_since(*site, exam).is_none() {

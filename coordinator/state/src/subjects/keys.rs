@@ -138,7 +138,7 @@ impl State {
         let exam = self.exam_of_paper(paper)?;
         if self.sittings_sealing(paper).next().is_some() {
             return Some(format!(
-                "the answer key of paper {paper} stays sealed until two officers have closed exam {exam}; scoring, marking and corrections begin then"
+                "the answer key of paper {paper} stays sealed until two officers have closed exam {exam}; scoring, marking and key corrections begin then"
             ));
         }
         let unused = || format!("nobody sat paper {paper} in exam {exam}, so its answer key stays sealed");

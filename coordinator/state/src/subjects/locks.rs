@@ -75,7 +75,7 @@ impl Rules for LockCommand {
             return Ok(());
         }
         Err(Rejection::NotPossible(
-            "the centre is still giving the nodes their own keys; try again in a minute".into(),
+            "the main server is still giving the exam servers their own keys; try again in a minute".into(),
         ))
     }
 

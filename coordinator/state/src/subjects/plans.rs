@@ -73,7 +73,7 @@ impl State {
             if self.is_released(paper) || self.authorised(paper).is_some() || self.withdrawal(paper).is_some()
             {
                 return refused(format!(
-                    "the key of paper {paper} has left the centre; two officers can move or cancel it"
+                    "the key of paper {paper} has left the main server; two officers can move or cancel it"
                 ));
             }
             if self.schedule(paper).is_some() {

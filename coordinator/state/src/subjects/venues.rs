@@ -66,9 +66,9 @@ impl State {
     /// Why a venue cannot be added or replaced now.
     pub fn check_venue(&self, venue: &Venue, now: Instant) -> Result<(), Rejection> {
         self.registry.known_district(venue.district)?;
-        text("a venue's name", &venue.name, CENTRE_BYTES_MAX)?;
-        optional_text("a venue's address", &venue.address, CENTRE_BYTES_MAX)?;
-        count_within("halls of a venue", venue.halls.len(), HALLS_MAX)?;
+        text("an exam centre's name", &venue.name, CENTRE_BYTES_MAX)?;
+        optional_text("an exam centre's address", &venue.address, CENTRE_BYTES_MAX)?;
+        count_within("halls of an exam centre", venue.halls.len(), HALLS_MAX)?;
         let invalid = |why: String| Err(Rejection::Invalid(format!("{}: {why}", venue.name)));
         if venue.halls.is_empty() {
             return invalid("give it at least one hall".into());
@@ -116,7 +116,7 @@ impl State {
             let mut seated = self.seated_in(district, &named, now).into_iter();
             if let Some((exam, id, seat)) = seated.find(|(_, _, seat)| is_lost(&seat.label)) {
                 return Err(Rejection::NotPossible(format!(
-                    "candidate {id} of exam {exam} has seat {} in {named}; keep that hall and its spelling, or take the venue's seats back first",
+                    "candidate {id} of exam {exam} has seat {} in {named}; keep that hall and its spelling, or take the exam centre's seats back first",
                     seat.label
                 )));
             }
@@ -151,7 +151,7 @@ impl Rules for VenueCommand {
                 venues.iter().try_for_each(|venue| state.check_venue(venue, at))
             }
             Self::Remove(district, name) if state.has_own_nodes(Venue::site_named(*district, name)) => Err(
-                Rejection::NotPossible(format!("{name} has its own nodes; remove those first")),
+                Rejection::NotPossible(format!("{name} has its own exam servers; remove those first")),
             ),
             Self::Remove(district, name) => state.check_seated(*district, name, None, at),
         }

@@ -151,8 +151,8 @@ fn each_difference_names_its_candidate() {
         (1, "was scored before"),
         (2, "has not handed in"),
         (2, "is not scored"),
-        (2, "for item 1; a person must decide"),
-        (500, "not on the roster"),
+        (2, "for question 1; a person must decide"),
+        (500, "not registered for"),
     ] {
         let is_listed = found
             .iter()

@@ -168,7 +168,7 @@ fn a_venue_takes_its_candidates_from_the_district_while_it_has_nodes() {
     );
     let removal = VenueCommand::Remove(MUMBAI, "A".into());
     let refused = world.refused(Command::Subject(SubjectCommand::Venues(removal)));
-    assert!(refused.to_string().contains("has its own nodes"));
+    assert!(refused.to_string().contains("has its own exam servers"));
 
     world.apply(seat(12, "A"));
     assert_eq!(

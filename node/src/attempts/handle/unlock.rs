@@ -38,7 +38,7 @@ impl fmt::Display for DeviceNumber {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum NotUnlocked {
     /// Nobody began it, or this node has not heard of that.
-    #[error("it was not begun, as far as this node has heard: it can be begun on any device")]
+    #[error("it was not begun, as far as this exam server has heard: it can be begun on any device")]
     NotBegun,
     /// It was handed in.
     #[error("it was handed in: its receipt can be seen on any device")]

@@ -26,7 +26,7 @@ pub enum MoreTime {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ExtendRefusal {
     /// Nobody began it, or this node has not heard of that.
-    #[error("it was not begun, as far as this node has heard: its time runs from its start")]
+    #[error("it was not begun, as far as this exam server has heard: its time runs from its start")]
     NotBegun,
     /// The candidate or an invigilator handed it in.
     #[error("the candidate has submitted it")]

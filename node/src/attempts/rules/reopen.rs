@@ -8,11 +8,11 @@ use crate::attempts::state::AttemptState;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ReopenRefusal {
     /// Nobody began it, or this node has not heard of that.
-    #[error("it was not begun, as far as this node has heard")]
+    #[error("it was not begun, as far as this exam server has heard")]
     NotBegun,
     /// There is nothing to undo.
     #[error(
-        "it is open: nobody has submitted it, as far as this node has heard. More time is given by `pariksha-node attempt extend`"
+        "it is open: nobody has submitted it, as far as this exam server has heard. More time is given by `pariksha-node attempt extend`"
     )]
     IsOpen,
     /// It would be handed in again at once.

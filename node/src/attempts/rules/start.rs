@@ -71,12 +71,12 @@ pub enum StartRefusal {
     },
     /// The key is not here.
     #[error(
-        "the paper has not been released to this node yet; stay on this page, it will start as soon as it is"
+        "the paper has not been released to this exam server yet; stay on this page, it will start as soon as it is"
     )]
     NotReleased,
     /// Nothing could be shown, and the time would run.
     #[error(
-        "the paper has not come to this node yet; stay on this page, the exam will start as soon as it has, or use another node"
+        "the paper has not come to this exam server yet; stay on this page, the exam will start as soon as it has, or use another exam server"
     )]
     NoPaper,
     /// The window in which an attempt can be started has closed.
@@ -87,7 +87,7 @@ pub enum StartRefusal {
     OpenElsewhere,
     /// Another device holds it, and no invigilator has said that this one may.
     #[error(
-        "this exam is open on another device; the invigilator unlocks it at the node: pariksha-node attempt unlock {candidate}"
+        "this exam is open on another device; the invigilator unlocks it at the exam server: pariksha-node attempt unlock {candidate}"
     )]
     UnlockNeeded {
         /// Whose it is.

@@ -38,7 +38,9 @@ pub enum SubmitOutcome {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SubmitRefusal {
     /// Nothing is known of it here.
-    #[error("this exam was not started, or not at a node that this one knows of; start it here first")]
+    #[error(
+        "this exam was not started, or not at an exam server that this one knows of; start it here first"
+    )]
     NotStarted,
     /// The attempt has moved on: who left it behind does not end it for who goes on.
     #[error("this exam is open on another device now; it is submitted there")]

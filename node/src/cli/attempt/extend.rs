@@ -62,7 +62,7 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
     }
     if answer.not_begun > 0 {
         daemon::telemetry::say(format_args!(
-            "pariksha-node: {} others have not begun, as far as this node has heard; while nodes are cut off from each other, give \
+            "pariksha-node: {} others have not begun, as far as this exam server has heard; while exam servers are cut off from each other, give \
              the command at each, with --minutes",
             answer.not_begun
         ));

@@ -40,7 +40,7 @@ pub(super) async fn finding(diagnostics: &Diagnostics, own: &NodeEntry, settings
     Finding::warning(
         SUBJECT,
         format!(
-            "The name server does not lead {name} to {here}. Enter it there, or let the nodes answer it:"
+            "The name server does not lead {name} to {here}. Enter it there, or let the exam servers answer it:"
         ),
         "sudo pariksha-node config set names.answer true && sudo systemctl restart pariksha-node",
     )
@@ -50,20 +50,20 @@ async fn elsewhere(lost: IpAddr, diagnostics: &Diagnostics, own: &NodeEntry) -> 
     let advice = match &diagnostics.occupant {
         Some(Occupant::Copy) => {
             let message = format!(
-                "This node is registered at {lost}, and another machine runs there as {}: this disk may be a copy of that one. A copy \
+                "This exam server is registered at {lost}, and another machine runs there as {}: this disk may be a copy of that one. A copy \
                  must not run. Turn it off, and see \"A disk was copied\" in recover.md.",
                 own.name
             );
             return Finding::fault(SUBJECT, message, "sudo systemctl disable --now pariksha-node");
         }
         Some(Occupant::Peer(peer)) => format!(
-            "{peer} has it now. Have the router give each node a fixed address. Give both their old ones again, or ask the doctor at {peer} too, and here:"
+            "{peer} has it now. Have the router give each exam server a fixed address. Give both their old ones again, or ask the doctor at {peer} too, and here:"
         ),
         Some(Occupant::Nobody | Occupant::Itself) => "Give it that address again, or:".to_owned(),
         // The running node is of an earlier version, and has not looked.
-        None => "If its disk was copied from a node that still runs, see recover.md. Otherwise give it that address again, or:".to_owned(),
+        None => "If its disk was copied from an exam server that still runs, see recover.md. Otherwise give it that address again, or:".to_owned(),
     };
-    let message = format!("Others look for this node at {lost}, which is not its address. {advice}");
+    let message = format!("Others look for this exam server at {lost}, which is not its address. {advice}");
     Finding::fault(
         SUBJECT,
         message,

@@ -32,7 +32,7 @@ pub(super) async fn finding(own: &NodeEntry, listens: SocketAddr) -> Option<Find
         Err(_) => "timed out".to_owned(),
     };
     let message = format!(
-        "The hall cannot open this node's exam page at {page} ({why}). Open the port in the firewall. If that is ufw:"
+        "The hall cannot open this exam server's exam page at {page} ({why}). Open the port in the firewall. If that is ufw:"
     );
     Some(Finding::fault(
         "firewall",

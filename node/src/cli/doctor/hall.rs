@@ -50,8 +50,7 @@ pub(super) fn findings(
     }
     findings.extend(of_others);
     if diagnostics.others.is_empty() {
-        let message =
-            "There is no second node here, so each answer is on one disk at first. On the second machine:";
+        let message = "There is no second exam server here, so each answer is on one disk at first. On the second machine:";
         findings.push(Finding::warning(
             "other node",
             message,
@@ -90,11 +89,11 @@ fn https(diagnostics: &Diagnostics, own: &NodeEntry, settings: &NodeSettings) ->
         None => RENEW.to_owned(),
     };
     let who = if remedy == RENEW {
-        "Tell the centre, which begins with this:"
+        "Tell the board, which begins with this:"
     } else {
         "Put a good one there."
     };
-    let lacks = "Browsers warn, and the page cannot be loaded again while this node is down.";
+    let lacks = "Browsers warn, and the page cannot be loaded again while this exam server is down.";
     match (
         &diagnostics.web.trouble,
         diagnostics.web.ends.map(|ends| days_until(ends, diagnostics.now)),
@@ -125,7 +124,7 @@ fn https(diagnostics: &Diagnostics, own: &NodeEntry, settings: &NodeSettings) ->
         ),
         (None, None) => {
             let message =
-                format!("{lacks} A certificate that they trust needs a name; ask the centre for one.");
+                format!("{lacks} A certificate that they trust needs a name; ask the board for one.");
             Finding::warning(
                 "https",
                 message,
@@ -164,7 +163,7 @@ fn other(
         Some(why) => {
             let page = page_address(own).unwrap_or_default();
             let message = format!(
-                "{name} cannot open this node's exam page at {page} ({why}), so the hall cannot either. Open the port in the firewall. If that is ufw:"
+                "{name} cannot open this exam server's exam page at {page} ({why}), so the hall cannot either. Open the port in the firewall. If that is ufw:"
             );
             Finding::fault(
                 "other node",
@@ -177,12 +176,12 @@ fn other(
         }
         None => Finding::good(
             "other node",
-            format!("{name} confirms copies, and reaches this node's exam page."),
+            format!("{name} confirms copies, and reaches this exam server's exam page."),
         ),
     }];
     if seen.version != status.version {
         let message = format!(
-            "{name} runs {}, this node {}. At the older one:",
+            "{name} runs {}, this exam server {}. At the older one:",
             seen.version, status.version
         );
         findings.push(Finding::warning("version", message, "sudo pariksha-node upgrade"));
@@ -200,7 +199,7 @@ fn silent(peer: &NodeEntry, status: &Report) -> Finding {
         .any(|one| one.id == peer.id && one.never_linked);
     let message = if is_stranger {
         format!(
-            "{name} does not answer at {link_address} (UDP), and this node has never had its answers. If {name} runs, let nobody begin here \
+            "{name} does not answer at {link_address} (UDP), and this exam server has never had its answers. If {name} runs, let nobody begin here \
              until they are linked. Without a line, it may need a new bundle. There:"
         )
     } else {

@@ -21,7 +21,7 @@ const TRY_EVERY: Duration = Duration::from_secs(1);
 pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&NodeEntry]) -> Finding {
     let Some(view) = View::of(settings, own, peers) else {
         let message = format!(
-            "names.answer is set, but this node is registered as {}, and not by its address.",
+            "names.answer is set, but this exam server is registered as {}, and not by its address.",
             own.link_address
         );
         let remedy = format!(
@@ -31,7 +31,7 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
         return Finding::warning(SUBJECT, message, remedy);
     };
     if view.names.is_empty() {
-        let message = "names.answer is set, but no node here has a host name. Ask the centre for one.";
+        let message = "names.answer is set, but no exam server here has a host name. Ask the board for one.";
         return Finding::warning(
             SUBJECT,
             message,
@@ -45,7 +45,7 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
             let is_free = UdpSocket::bind(view.address).await.is_ok();
             let (holder, remedy) = if is_free || holder.contains(Package::NODE.name) {
                 (
-                    "Restart the node when nobody sits:".to_owned(),
+                    "Restart the exam server when nobody sits:".to_owned(),
                     "sudo systemctl restart pariksha-node".to_owned(),
                 )
             } else {
@@ -61,8 +61,10 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
     let names: Vec<&str> = view.names.iter().map(|(name, _)| name.as_str()).collect();
     let answers = format!("{} answers {}", view.address.ip(), names.join(" and "));
     let rest = match (view.hall.as_slice(), view.upstreams.first()) {
-        ([], _) => "Other names are refused, so the hall's computers must have no name server but the nodes."
-            .to_owned(),
+        ([], _) => {
+            "Other names are refused, so the hall's computers must have no name server but the exam servers."
+                .to_owned()
+        }
         (hall, Some(upstream)) => {
             let hall: Vec<String> = hall.iter().map(ToString::to_string).collect();
             format!(

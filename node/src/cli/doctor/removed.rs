@@ -32,7 +32,7 @@ pub(super) fn findings(data: &DataDirectory, own: NodeId, status: Option<&Report
     } else {
         "To set it up again:"
     };
-    let message = format!("This node was removed from the cluster and serves nobody. {when}");
+    let message = format!("This exam server was removed and serves nobody. {when}");
     [answers, Finding::fault("exams", message, SET_UP_AGAIN)]
 }
 
@@ -81,7 +81,7 @@ fn answers(own: NodeId, held: Option<&[Held]>) -> Finding {
         }
         0 => {
             let message = format!(
-                "It has delivered all its own answers. It cannot tell whether the main server has its copies of the other node's. {CARRY}"
+                "It has delivered all its own answers. It cannot tell whether the main server has its copies of the other exam server's. {CARRY}"
             );
             Finding::warning(SUBJECT, message, EXPORT)
         }

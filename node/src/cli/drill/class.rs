@@ -126,7 +126,7 @@ impl Class {
         });
         ensure!(
             is_all_there,
-            "the centre lacks {} answers: is the outside line up?",
+            "the main server lacks {} answers: is the outside line up?",
             self.undelivered()?
         );
         Ok(format!("it has all {}", self.confirmed()))

@@ -91,7 +91,7 @@ pub(super) fn run(flags: &Export) -> Result<(), Failure> {
         ))?;
     }
     stdout::line(format_args!(
-        "{bytes} bytes are in {}; bring them to the centre: parikshactl log import FILE",
+        "{bytes} bytes are in {}; bring them to the main server: parikshactl log import FILE",
         flags.out.display()
     ))?;
     Ok(())
@@ -123,7 +123,7 @@ async fn from_running(
     let wanted = |name: &String| flags.log.is_none_or(|log| log.to_string() == *name);
     let logs: Vec<String> = listed.into_iter().map(|log| log.log).filter(wanted).collect();
     if logs.is_empty() {
-        bail!("this node does not hold that log");
+        bail!("this exam server does not hold that log");
     }
     let mut sections: Vec<_> = logs.iter().map(|log| (log, flags.from)).collect();
     if let (None, [only]) = (flags.log, &logs[..]) {
@@ -134,7 +134,11 @@ async fn from_running(
         let mut answer = refused(http.get(url).send().await?).await?;
         let mut bar = Progress::over(0, format!("exporting {log}"));
         let mut bytes = 0;
-        while let Some(piece) = answer.chunk().await.context("the node's answer broke off")? {
+        while let Some(piece) = answer
+            .chunk()
+            .await
+            .context("the exam server's answer broke off")?
+        {
             file.write_all(&piece)?;
             bytes += piece.len() as u64;
             bar.at(bytes, bytes);
@@ -148,13 +152,13 @@ async fn refused(answer: reqwest::Response) -> anyhow::Result<reqwest::Response>
     if answer.status().is_success() {
         return Ok(answer);
     }
-    bail!("the node refused: {}", answer.text().await?.trim())
+    bail!("the exam server refused: {}", answer.text().await?.trim())
 }
 
 fn from_stopped(flags: &Export, file: &mut File) -> Result<(), Failure> {
     let data = flags.place.data();
     let maker = ExportSigner::load(&data.identity())?;
-    let maker = maker.context("the cluster has not given its word for this node: join it anew")?;
+    let maker = maker.context("the main server has not given its word for this exam server: join it anew")?;
     let mut ends = Vec::new();
     for dir in logs_in(&data.0)? {
         ends.extend(stopped_log(flags, &maker, &dir, file)?);

@@ -46,7 +46,7 @@ pub(super) fn read(path: &Path, scratch_in: Option<&Path>, ends: &Ends<'_>) -> a
         let found = logs_in(path).with_context(|| path.display().to_string())?;
         anyhow::ensure!(
             !found.is_empty(),
-            "{} holds no log: name a log's directory, a node's data directory or an exported file",
+            "{} holds no log: name a log's directory, an exam server's data directory or an exported file",
             path.display()
         );
         return found.iter().map(|dir| directory(dir, scratch_in, ends)).collect();

@@ -18,7 +18,7 @@ pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
         .build()?;
     let answer = client.get(format!("http://{address}/needs")).send().await?;
     match answer.status() {
-        StatusCode::NOT_FOUND => bail!("the running node is older than this command; restart it"),
+        StatusCode::NOT_FOUND => bail!("the running exam server is older than this command; restart it"),
         StatusCode::FORBIDDEN => bail!("{}", answer.text().await?.trim()),
         _ => Ok(answer.error_for_status()?.json().await?),
     }

@@ -219,7 +219,7 @@ async fn the_bundle_of_a_venue_in_the_same_district_is_refused_by_name() {
     assert!(
         refusal()
             .await
-            .contains("for Modern College (Pune), and this node serves Pune")
+            .contains("for Modern College (Pune), and this exam server serves Pune")
     );
 }
 

@@ -34,10 +34,12 @@ pub async fn check(
     let held = slot.is_some_and(|slot| slot.read(|held| holds(held, &signed.receipt)));
     let delivered = held && backend.is_delivered(&signed.receipt.log, signed.receipt.sequence);
     let detail = match (is_valid, node.is_some(), held) {
-        (true, _, true) => "the receipt is genuine and this node holds the submission",
-        (true, _, false) => "the receipt is genuine; this node does not hold the submission, another may",
-        (false, true, _) => "the receipt was altered, or was not made by the node that it names",
-        (false, false, _) => "this node does not know the node that the receipt names",
+        (true, _, true) => "the receipt is genuine and this exam server holds the submission",
+        (true, _, false) => {
+            "the receipt is genuine; this exam server does not hold the submission, another may"
+        }
+        (false, true, _) => "the receipt was altered, or was not made by the exam server that it names",
+        (false, false, _) => "this exam server does not know the exam server that the receipt names",
     };
     Ok(Json(CheckReply {
         signature: if is_valid {

@@ -9,7 +9,7 @@ impl Problem {
     /// A paper that must not be sat any more.
     pub fn withdrawn(paper: PaperRef, reason: &str) -> Self {
         let detail = format!(
-            "paper {paper} was withdrawn by the examination centre: {reason}; answers that were given are kept, ask the invigilator"
+            "paper {paper} was withdrawn by the board: {reason}; answers that were given are kept, ask the invigilator"
         );
         Self::new("withdrawn", "The paper was withdrawn", StatusCode::GONE, detail)
     }

@@ -47,7 +47,7 @@ pub(super) async fn ask_any(
         }
     }
     if failures.is_empty() {
-        return Err("no coordinator can be found: see link.coordinators".to_owned());
+        return Err("the main server cannot be found: see link.coordinators".to_owned());
     }
     Err(failures.join("; "))
 }

@@ -17,8 +17,8 @@ pub struct RenewalStatus {
 impl RenewalStatus {
     /// What somebody must do, where one ends soon.
     pub fn alarm(&self, now: Instant) -> Option<String> {
-        let remedy = "Give it a line to the centre, or carry a file there: pariksha-node renew request";
-        Some(format!("this node: {}", self.used.alarm(now, remedy)?))
+        let remedy = "Give it a line to the main server, or carry a file there: pariksha-node renew request";
+        Some(format!("this exam server: {}", self.used.alarm(now, remedy)?))
     }
 
     /// The same, where the end is so near that the node is not ready.

@@ -55,7 +55,7 @@ impl Tombstone {
 
 /// A log could not be removed, or tombstones not be read.
 #[derive(Debug, thiserror::Error)]
-#[error("{path}: {source}; check the disk's space and that the directory belongs to the node's user")]
+#[error("{path}: {source}; check the disk's space and that the directory belongs to the exam server's user")]
 pub struct RemovedError {
     path: PathBuf,
     source: io::Error,

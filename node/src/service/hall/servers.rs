@@ -122,7 +122,9 @@ impl Service {
     ) -> Result<impl Stream<Item = io::Result<Bytes>> + use<>, Error> {
         self.admit(&who.caller(), Operation::Export)?;
         let exporter = self.deps.exporter.as_ref().ok_or_else(|| {
-            Error::Unable("this node must join the cluster anew before it can make such a file".into())
+            Error::Unable(
+                "this exam server must join the main server anew before it can make such a file".into(),
+            )
         })?;
         self.note_for_node(&who.caller(), "file for the centre taken")
             .await;

@@ -47,7 +47,7 @@ async fn a_school_is_ready_only_while_its_doctor_says_so() -> Result<()> {
     north_lacks(cluster, &[], &[]).await?;
 
     first.sh(FIREWALL).await?;
-    north_lacks(cluster, &["other"], &["cannot open this node's exam page"]).await?;
+    north_lacks(cluster, &["other"], &["cannot open this exam server's exam page"]).await?;
 
     // Now no other node can try the port, and the node reads its own rules.
     first

@@ -145,7 +145,7 @@ async fn bring_a_replacement(scene: &Scene, lab: &Lab, school: &mut School, venu
 async fn a_person_brings_the_bundle(scene: &Scene, school: &School, venue: usize) -> Result<()> {
     let (new, name) = (&school.nodes[NEW], VENUES[venue].0);
     let advice = ["NOT READY", &format!("a new bundle of {name}"), "feed import"];
-    new.says("as-node status", &["this node is new"]).await?;
+    new.says("as-node status", &["this exam server is new"]).await?;
     new.says("as-node doctor", &advice).await?;
     assert_eq!(start_at_another_device(scene, school, venue).await?, "not-ready");
     let file = scene.cluster.path("south.bundle").display().to_string();

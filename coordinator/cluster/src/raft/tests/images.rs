@@ -123,7 +123,7 @@ impl Campaign {
             let alarms = self.cluster.centre(*id).disk_alarms();
             let names = |one: &String| {
                 !self.said.contains(one)
-                    && one.contains(&format!("coordinator {victim} "))
+                    && one.contains(&format!("machine {victim} "))
                     && one.contains(what)
             };
             alarms.iter().any(|alarm| names(&alarm.to_string()))

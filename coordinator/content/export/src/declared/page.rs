@@ -19,7 +19,7 @@ pub const BEGINNING: &str = "<!doctype html><html lang=\"en\"><meta charset=\"ut
 /// The columns that are printed, each with its head. `page.css` aligns them by their places from the end.
 const PRINTED: [(&str, &str); 9] = [
     ("number", "Number"),
-    ("roll", "Roll"),
+    ("roll", "Admit card"),
     ("name", "Name"),
     ("medium", "Medium"),
     ("status", "Status"),

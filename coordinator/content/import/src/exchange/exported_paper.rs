@@ -210,7 +210,9 @@ mod tests {
         assert_eq!(last_year, key);
 
         let worth = warnings(&corrected("item,marks\n4,2\n"));
-        assert!(worth[0].starts_with("question 4 shows candidates 1 mark, but a correction made it worth 2"));
+        assert!(
+            worth[0].starts_with("question 4 shows candidates 1 mark, but a key correction made it worth 2")
+        );
     }
 
     #[test]

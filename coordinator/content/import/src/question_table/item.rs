@@ -148,7 +148,7 @@ pub(crate) fn read(
     let stem = reading.stem(only);
     let minimum = reading.minimum(&section);
     if kind == Some(Kind::Long) && penalty != Marks::ZERO {
-        reading.fault("penalty", &Problem::KeyNotEmpty("a person marks the item"));
+        reading.fault("penalty", &Problem::KeyNotEmpty("a person marks the question"));
     }
     let options = kind.map_or_else(Vec::new, |kind| reading.options(kind, only));
     let fixed = reading.fixed(options.len());
@@ -262,7 +262,8 @@ impl Reading<'_> {
         match bare.parse::<u16>() {
             Ok(number) if number > 0 => Some(ItemNo(number)),
             Ok(_) | Err(_) => {
-                let problem = Problem::not_a(&text, "an item number; write a whole number from 1 to 65535");
+                let problem =
+                    Problem::not_a(&text, "a question number; write a whole number from 1 to 65535");
                 self.fault("item", &problem);
                 None
             }
@@ -273,7 +274,7 @@ impl Reading<'_> {
         let text = self.cell(self.columns.place(Plain::Kind)).to_owned();
         let known = Kind::named(&text);
         if known.is_none() {
-            let expected = "a kind of item; write choice, choices, number, text, order, match or long";
+            let expected = "a kind of question; write choice, choices, number, text, order, match or long";
             self.fault("kind", &Problem::not_a(&text, expected));
         }
         known

@@ -162,7 +162,7 @@ impl Scope {
     fn admit(self, row: &Cells<'_>) -> Result<BTreeSet<String>, Fault> {
         let refused = |column, why: &str| Err((column, Problem::Message(why.to_owned())));
         if self != Self::ByMedium && !row.text("mediums").is_empty() {
-            let why = "corrections by medium are for closed exams; adopt the sitting into an exam and close that, or leave \
+            let why = "key corrections by medium are for closed exams; adopt the sitting into an exam and close that, or leave \
                        the cell empty to correct the key for everybody";
             return refused("mediums", why);
         }
@@ -353,10 +353,10 @@ impl Correction<'_> {
     fn apply_to_section(&mut self, row: &Cells<'_>, section: Option<usize>) -> Result<bool, Fault> {
         let is_about_item = ITEM_COLUMNS.iter().any(|column| !row.text(column).is_empty());
         if is_about_item {
-            return Err(("item", Problem::EmptyCell("write the item's number")));
+            return Err(("item", Problem::EmptyCell("write the question's number")));
         }
         if section.is_none() {
-            let remedy = "write the item's number, or a section's name";
+            let remedy = "write the question's number, or a section's name";
             return Err(("item", Problem::EmptyCell(remedy)));
         }
         if row.text("minimum").is_empty() {

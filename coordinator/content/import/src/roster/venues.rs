@@ -260,8 +260,8 @@ fn hall(row: &Row, places: &Places, above: &HallRow, faults: &mut Faults) -> Hal
         hall.district.clone_from(&above.district);
     }
     for (name, text, advice) in [
-        ("district", &hall.district, "write the venue's district"),
-        ("venue", &hall.venue, "write the venue's name"),
+        ("district", &hall.district, "write the exam centre's district"),
+        ("venue", &hall.venue, "write the exam centre's name"),
     ] {
         faults.extend(text.is_empty().then_some((name, Problem::EmptyCell(advice))));
     }

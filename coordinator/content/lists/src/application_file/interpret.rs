@@ -100,7 +100,7 @@ impl Interpreter<'_> {
         let column = sheet.place_of(Field::Exam).or(batch.filter(|_| has_several));
         if let Some(batch) = batch.filter(|batch| Some(*batch) != column) {
             self.note(format!(
-                "`{}` is not read, because an exam has no batches",
+                "`{}` is not read, because an exam divides its candidates by sittings",
                 sheet.columns[batch].header
             ));
         }

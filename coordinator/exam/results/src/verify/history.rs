@@ -35,7 +35,7 @@ pub(super) fn check_keys(report: &mut Report, publication: &Publication, edition
         let mut whole = [&one.set.common].into_iter().chain(one.set.mediums.values());
         let why = match before {
             None if at_closing.is_none_or(|sitting| sitting.key_hash != found.hash) => {
-                "is not the key that the closing signed, and no correction is listed".to_owned()
+                "is not the key that the closing signed, and no key correction is listed".to_owned()
             }
             Some(before) if !whole.all(|key| keys::has_same_shape(&before.set.common, key)) => {
                 "has other questions, sections or electives".to_owned()
@@ -54,7 +54,7 @@ pub(super) fn check_keys(report: &mut Report, publication: &Publication, edition
     }
     report
         .checked
-        .push("each answer key is the closing's, with only the listed corrections".into());
+        .push("each answer key is the closing's, with only the listed key corrections".into());
 }
 
 /// Names those who have a result only because an order undoes their removal. A long reinstatement would hide them.
@@ -213,7 +213,7 @@ pub(super) fn check_previous(report: &mut Report, own: &Publication, (previous, 
     let is_final = |manifest: &Manifest| matches!(manifest.heading.stage, Stage::Final | Stage::Correction);
     if is_final(&previous.manifest) && matches!(own.manifest.heading.stage, Stage::Interim | Stage::Final) {
         let text = format!(
-            "publication {number} was final, and this one replaces it without calling itself a correction"
+            "publication {number} was final, and this one replaces it without calling itself a revised result"
         );
         report.fault(FaultKind::UnlistedChange, text);
     }

@@ -1,7 +1,7 @@
 // The certificate, which prints as one A4 page.
 import { button, byId, h } from "../../../../../node/web/js/dom.js";
 import { dayOf } from "../format.js";
-import { back, code, facts, outOf } from "../pieces.js";
+import { back, code, facts, numbersOf, outOf } from "../pieces.js";
 import { isRefused } from "../requests.js";
 import { QUIET_ZONE, qrPath } from "./qr.js";
 
@@ -49,7 +49,7 @@ export async function showCertificate(view, name) {
         h("p", {}, say("certificate.before")), h("p", { class: "holder" }, h("bdi", {}, check.name)),
         h("p", {}, say("certificate.between")), h("p", { class: "subject" }, h("bdi", {}, check.title))),
       facts([
-        [say("person.mother"), check.mothers_name], [say("candidateNumber"), String(person.number)], [say("roll"), person.roll],
+        [say("person.mother"), check.mothers_name], ...numbersOf(say, person),
         [say("person.category"), person.category], [say("person.disability"), person.has_disability && say("person.yes")],
         [say("check.marks"), check.marks && outOf(check.marks)], [say("certificate.declared"), dayOf(check.publication.live_at, language)],
       ]),

@@ -71,7 +71,7 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
             match minutes {
                 Some(minutes) if minutes > 0 => {
                     let length = plural::counted(minutes, "minute", "minutes");
-                    let what = format!("gets {length} more, as soon as the node hears of it");
+                    let what = format!("gets {length} more, as soon as the exam server hears of it");
                     all.push(concerned(sitting, OnExam::MoreTime, what));
                 }
                 Some(_) => {

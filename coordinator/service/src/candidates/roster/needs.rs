@@ -25,7 +25,7 @@ pub(super) fn wanted(
     }
     match wanted.iter().find(|(_, needs)| !needs.is_empty()) {
         Some((id, _)) => Err(ServiceError::conflict(format!(
-            "candidate {id} has needs, which not every coordinator may know yet; import the roster without them, or finish the \
+            "candidate {id} has needs, which not every machine of the main server may know yet; import the roster without them, or finish the \
              upgrade first"
         )).remedy(Remedy::FinishUpgrade)),
         None => Ok(Vec::new()),

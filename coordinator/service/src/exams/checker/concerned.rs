@@ -7,7 +7,7 @@ use protocol::ids::CandidateId;
 use super::{Checker, Fault};
 
 const LEAVES_SITTING: &str = "had not begun this sitting, which is open, and cannot begin it there any more";
-const LEAVES_SITE: &str = "had not begun this sitting as far as the centre has heard; if the exam centre that they leave has no line, they can still begin there too";
+const LEAVES_SITE: &str = "had not begun this sitting as far as the main server has heard; if the exam centre that they leave has no line, they can still begin there too";
 
 impl Checker<'_> {
     /// Whether other nodes would serve them. Those know nothing of an attempt, so that is refused while it could go on or be begun anew.
@@ -115,7 +115,7 @@ impl Checker<'_> {
                 (
                     held.extra_permille < new.extra_permille,
                     OnExam::MoreTime,
-                    "gets the extra time as soon as the node hears of it",
+                    "gets the extra time as soon as the exam server hears of it",
                 ),
                 (
                     held.extra_permille > new.extra_permille,

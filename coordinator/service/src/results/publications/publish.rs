@@ -260,7 +260,7 @@ fn blockers(
         ));
     }
     if stage == Stage::Correction && note.is_empty() {
-        found.push("a correction needs a note that tells the public why".into());
+        found.push("a revised result needs a note that tells the public why".into());
     }
     if let Some(last) = stored::last(service, exam)? {
         let (heading, mut as_continued) = (&last.manifest.heading, Publication::clone(&last));
@@ -353,7 +353,7 @@ fn warnings(state: &State, view: &View) -> Vec<String> {
     let closed = view.sheets.editions[0].manifest.edition.at;
     if let Some(at) = state.restored_at().filter(|at| *at > closed) {
         found.push(format!(
-            "this centre was restored on {}. If a publication {} has left the board before, take that back first: two with one number discredit both",
+            "this main server was restored on {}. If a publication {} has left the board before, take that back first: two with one number discredit both",
             listed::day(at),
             state.next_publication(exam)
         ));

@@ -58,7 +58,7 @@ fn opened(service: &Service, exam: ExamId, body: &[u8]) -> Result<(Publication, 
     let (publication, root) = files.open().map_err(|why| ServiceError::bad_request(why.0))?;
     if publication.manifest.key != service.cluster_key.board_key().public() {
         return Err(ServiceError::conflict(
-            "another cluster signed this publication; take this board's own files",
+            "another main server signed this publication; take this board's own files",
         ));
     }
     if ExamId::of(&publication.manifest.exam) != exam {
@@ -93,7 +93,7 @@ fn is_held(
         .any(|(one, other)| one != other)
     {
         format!(
-            "publication {number} does not fit what this centre has signed: one number was used twice. Tell the board's auditor"
+            "publication {number} does not fit what this main server has signed: one number was used twice. Tell the board's auditor"
         )
     } else if number as usize <= held.len() {
         return Ok(true);

@@ -104,8 +104,8 @@ fn change(paper: &Paper, place: &Place, before: &AnswerKey, after: &AnswerKey) -
     };
     Some(KeyChange {
         what: match after.number_in_section(item.no) {
-            Some(number) => format!("item {no}, number {number} in {}", item.section),
-            None => format!("item {no}"),
+            Some(number) => format!("question {no}, number {number} in {}", item.section),
+            None => format!("question {no}"),
         },
         question: papers::answer_key::question_words(item, &paper.languages),
         before: described(old),
@@ -148,7 +148,7 @@ fn replaced_in(before: &AnswerKey, after: &AnswerKey) -> Vec<InputError> {
             line: 0,
             column: String::new(),
             problem: format!(
-                "item {no}: the new key replaces {lost}; write those that stay into the column `key` too"
+                "question {no}: the new key replaces {lost}; write those that stay into the column `key` too"
             ),
         })
     });

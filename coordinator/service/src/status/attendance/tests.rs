@@ -51,7 +51,7 @@ fn a_hall_that_is_too_quiet_is_named() {
     assert!(text((3, 2), &[cut, other]).contains("nothing is heard for 90 seconds, and 2 were sitting"));
     assert_eq!(text((3, 0), &[cut, other]), "", "all have handed in");
     assert!(text((0, 0), &[cut]).contains("nothing is heard for 3 minutes, and 40 should sit"));
-    assert!(text((0, 0), &[(Wan::Never, None)]).contains("since the coordinators started"));
+    assert!(text((0, 0), &[(Wan::Never, None)]).contains("since the main server started"));
     // One node of two is enough.
     let connected = (Wan::Connected, Some(0.5));
     assert!(

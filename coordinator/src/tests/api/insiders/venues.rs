@@ -107,7 +107,10 @@ async fn a_change_names_venues_and_each_gets_codes_under_its_own_key() {
         preview(at(&more, &["Alpha", "Atlantis"])).await,
         "no exam centre `Atlantis`",
     );
-    refused(preview(at(&more, &["Gamma"])).await, "has no nodes of its own");
+    refused(
+        preview(at(&more, &["Gamma"])).await,
+        "has no exam servers of its own",
+    );
     refused(
         preview(json!({ "change": more, "venues": ["Alpha"], "districts": ["mumbai"] })).await,
         "not both",
@@ -234,7 +237,7 @@ async fn cards_carry_the_address_of_a_venues_own_nodes() {
     );
     assert_eq!(url(read(6).await.unwrap()), "");
     board.cluster.venue_token("gamma-1", "mumbai", "Gamma").await;
-    refused(read(6).await, "no node of Gamma (mumbai) has joined yet");
+    refused(read(6).await, "no exam server of Gamma (mumbai) has joined yet");
     let plan = board
         .post("asha", "cards/plan", json!({ "exams": ["tet"] }))
         .await

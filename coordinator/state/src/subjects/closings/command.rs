@@ -162,7 +162,7 @@ impl Rules for ClosingCommand {
                     && state.lost_edition(*exam).is_some() =>
             {
                 Err(Rejection::NotPossible(format!(
-                    "edition {number} was signed before this centre was restored; take it back"
+                    "edition {number} was signed before this main server was restored; take it back"
                 )))
             }
             Self::Sign { .. } | Self::NoteLost(..) | Self::FinishAdoption(_) | Self::NoteRestored => Ok(()),
@@ -389,7 +389,7 @@ impl State {
             Some(Stage::TakingBack(_)) => "is taking its closing back; finish that first".to_owned(),
             Some(Stage::Signed(..)) | None => match self.lost_edition(exam) {
                 Some(lost) => format!(
-                    "had edition {lost} of its answer sheets before this centre was restored; take the closing back from the board's copy"
+                    "had edition {lost} of its answer sheets before this main server was restored; take the closing back from the board's copy"
                 ),
                 None => return Ok(name),
             },

@@ -64,7 +64,7 @@ impl State {
                     .is_empty() =>
             {
                 format!(
-                    "no answers of sitting {original} are awaited from the district's own nodes in {name}. Its exam centres are written off one by one, by their names"
+                    "no answers of sitting {original} are awaited from the district's own exam servers in {name}. Its exam centres are written off one by one, by their names"
                 )
             }
             None => format!("no answers of sitting {original} are awaited from {name}"),
@@ -112,7 +112,7 @@ impl Rules for DeliveryCommand {
             )));
         }
         match self {
-            Self::Confirm(_, nodes) => count_within("nodes at once", nodes.len(), NODES_MAX),
+            Self::Confirm(_, nodes) => count_within("exam servers at once", nodes.len(), NODES_MAX),
             Self::WriteOff(_, site, reason) => {
                 text("the reason", reason, REASON_BYTES_MAX)?;
                 state.check_write_off(id, *site, at).map(drop)

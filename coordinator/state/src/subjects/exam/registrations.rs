@@ -222,7 +222,8 @@ impl State {
         let (timetable, mut all) = (self.timetable(), Patched::new());
         let outdated = || {
             Rejection::NotPossible(
-                "a venue or a sitting changed during the draw; draw again for those who have no seat".into(),
+                "an exam centre or a sitting changed during the draw; draw again for those who have no seat"
+                    .into(),
             )
         };
         for drawn in seats {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use exams::Stage;
 use numbered::numbered;
 use protocol::{exam::ExamId, ids::PaperRef, time::Instant};
 use serde::{Deserialize, Serialize};
@@ -218,7 +219,7 @@ impl Rules for ResultCommand {
             Self::Draft { exam, .. } => format!("exam {}", state.exam_name(*exam)),
             Self::Publish(exam, new) | Self::TakeBack(exam, new) => format!(
                 "the {} of exam {}, as publication {} with the root {}",
-                new.stage,
+                audit_name(new.stage),
                 state.exam_name(*exam),
                 new.number,
                 new.root
@@ -270,5 +271,15 @@ fn check_publication(state: &State, exam: ExamId, new: &Publication) -> Result<(
     {
         Some(why) => Err(Rejection::NotPossible(why.into())),
         None => check_draft(state, exam, new.draft),
+    }
+}
+
+/// Returns a stage's name in the audit chain. Every coordinator must write the same words, so they do not follow the screens.
+fn audit_name(stage: Stage) -> &'static str {
+    match stage {
+        Stage::Provisional => "provisional key",
+        Stage::Interim => "interim result",
+        Stage::Final => "final result",
+        Stage::Correction => "corrected result",
     }
 }

@@ -104,20 +104,20 @@ impl State {
             )?;
             if !names.insert(name) || name.trim() != name {
                 return Err(Rejection::Invalid(format!(
-                    "give each node a name of its own, unlike `{name}`"
+                    "give each exam server a name of its own, unlike `{name}`"
                 )));
             }
             new += usize::from(self.registry.planned_node(name, site)?.is_none());
         }
         count_within(
-            "nodes of one exam centre",
+            "exam servers of one exam centre",
             self.nodes_at(site).count() + new,
             VENUE_NODES_MAX,
         )?;
         self.registry.room_for_nodes(new)?;
         match self.sitting_that_stays(site, at) {
             Some(sitting) => Err(Rejection::NotPossible(format!(
-                "candidates at {} have sitting {sitting} at the district's nodes, and its paper is released; invite its own nodes when that is over",
+                "candidates at {} have sitting {sitting} at the district's exam servers, and its paper is released; invite its own exam servers when that is over",
                 venue.name
             ))),
             None => Ok(venue),
@@ -150,7 +150,7 @@ impl State {
             return Ok(());
         }
         Err(Rejection::NotPossible(
-            "the centre has not made the keys of exam centres yet; try again in a moment".into(),
+            "the main server has not made the keys of exam centres yet; try again in a moment".into(),
         ))
     }
 
@@ -237,7 +237,7 @@ impl Rules for SiteCommand {
             Self::SetSecret(_) | Self::Invite(_) | Self::NoteLostChange(..) => Ok(()),
             Self::TakeBack(_, venue) => {
                 state.check_site_keys()?;
-                text("a venue's name", venue, CENTRE_BYTES_MAX)
+                text("an exam centre's name", venue, CENTRE_BYTES_MAX)
             }
             Self::NoteHandedOut(_, districts) => districts
                 .iter()

@@ -19,7 +19,7 @@ impl Registry {
         cluster: Cluster,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        text("the cluster's name", &cluster.name, NAME_BYTES_MAX)?;
+        text("the main server's name", &cluster.name, NAME_BYTES_MAX)?;
         size(
             "the CA's certificate",
             cluster.ca_certificate.len(),
@@ -47,11 +47,7 @@ impl Registry {
         entry: &CoordinatorEntry,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        text(
-            "the coordinator's address",
-            &entry.link_address,
-            ADDRESS_BYTES_MAX,
-        )?;
+        text("the machine's address", &entry.link_address, ADDRESS_BYTES_MAX)?;
         match self.coordinators.get(&entry.id) {
             Some(held) if held.removed => return Err(Rejection::CoordinatorRemoved(entry.id)),
             Some(held) if held.entry == *entry => return Ok(Outcome::Done),

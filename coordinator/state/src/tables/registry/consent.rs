@@ -290,7 +290,7 @@ impl Registry {
             Act::Subject(_) => return Err(Rejection::Misrouted),
             Act::CorrectKey(key) if self.known_paper(key.paper)?.key_version != key.follows => {
                 return Err(Rejection::NotPossible(
-                    "somebody else has corrected the key since; send this correction again".into(),
+                    "somebody else has corrected the key since; send this key correction again".into(),
                 ));
             }
             Act::CorrectKey(_)

@@ -327,12 +327,12 @@ impl Registry {
         let mut row = self.hosts.get(&machine).cloned().unwrap_or_default();
         let known = row.names.len();
         for name in names {
-            text("a coordinator's name", name, ADDRESS_BYTES_MAX)?;
+            text("a machine's name", name, ADDRESS_BYTES_MAX)?;
             if !row.names.contains(name) {
                 row.names.push(name.clone());
             }
         }
-        count_within("names of one coordinator", row.names.len(), HOST_NAMES_MAX)?;
+        count_within("names of one machine", row.names.len(), HOST_NAMES_MAX)?;
         if row.names.len() > known || !self.hosts.contains(&machine) {
             self.hosts.put(changes, machine, row);
         }

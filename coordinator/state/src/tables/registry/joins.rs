@@ -132,7 +132,7 @@ impl Registry {
 
     /// The node of this name that was planned for the site and never joined, or why the name cannot be given there.
     pub(crate) fn planned_node(&self, name: &str, site: Site) -> Result<Option<NodeId>, Rejection> {
-        text("the node's name", name, NAME_BYTES_MAX)?;
+        text("the exam server's name", name, NAME_BYTES_MAX)?;
         self.known_district(site.district)?;
         let mut named = self.nodes.iter().filter(|(_, row)| row.name == name);
         match named.find(|(id, _)| !self.left.contains(id)) {
@@ -143,7 +143,7 @@ impl Registry {
                 district: held.district,
             }),
             Some((id, _)) if self.site_of_node(*id) != Some(site) => Err(Rejection::NotPossible(format!(
-                "node {name} was invited for another place in this district; choose another name, or remove that node first"
+                "exam server {name} was invited for another place in this district; choose another name, or remove that exam server first"
             ))),
             Some((id, _)) => Ok(Some(*id)),
         }
@@ -253,7 +253,7 @@ impl Registry {
                 Err(Rejection::JoinUsed)
             };
         }
-        text("the node's name", &entry.name, NAME_BYTES_MAX)?;
+        text("the exam server's name", &entry.name, NAME_BYTES_MAX)?;
         text("the link address", &entry.link_address, ADDRESS_BYTES_MAX)?;
         text("the public address", &entry.candidate_url, ADDRESS_BYTES_MAX)?;
         self.room_for_nodes(1)?;

@@ -170,11 +170,11 @@ fn check_outline(outline: &Outline, expected: PaperRef, items_max: usize) -> Res
     }
     count_within("items", outline.items.len(), items_max)?;
     if outline.items.is_empty() {
-        return Err(Rejection::Outline("it has no items".into()));
+        return Err(Rejection::Outline("it has no questions".into()));
     }
     for (no, item) in &outline.items {
         if *no != item.no || *no == ItemNo(0) {
-            return Err(Rejection::Outline(format!("item {no} is misnumbered")));
+            return Err(Rejection::Outline(format!("question {no} is misnumbered")));
         }
         check_kind(*no, &item.kind)?;
     }
@@ -187,7 +187,7 @@ fn check_kind(no: ItemNo, kind: &ResponseKind) -> Result<(), Rejection> {
             return Ok(());
         }
         Err(Rejection::Outline(format!(
-            "item {no} has {count} {what}, at most {max}"
+            "question {no} has {count} {what}, at most {max}"
         )))
     };
     let named = |names: u8| within("things to name", names.into(), NAMED_MAX);

@@ -96,7 +96,7 @@ fn only_a_venue_with_nodes_and_candidates_can_be_named() {
     let mut world = three_venues();
     let why = world.refused(act(Change::Cancel, &["A", "C"])).to_string();
     assert!(
-        why.contains("C (Mumbai) has no nodes of its own") && why.contains("plan a resit"),
+        why.contains("C (Mumbai) has no exam servers of its own") && why.contains("plan a resit"),
         "{why}"
     );
     world.apply(seat(13, "B"));

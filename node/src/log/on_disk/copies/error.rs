@@ -11,7 +11,9 @@ use super::COPIES_MAX;
 #[derive(Debug, thiserror::Error)]
 pub enum CopyError {
     /// The directory of the copies could not be used.
-    #[error("{path}: {source}; check the disk's space and that the directory belongs to the node's user")]
+    #[error(
+        "{path}: {source}; check the disk's space and that the directory belongs to the exam server's user"
+    )]
     File {
         /// The path that the operating system refused.
         path: PathBuf,
@@ -52,7 +54,7 @@ pub enum CopyError {
     TooMany(LogId),
     /// It goes on after retention has removed it.
     #[error(
-        "log {log} was complete at sequence {head} when it was removed here, and goes on: its node must begin a new one"
+        "log {log} was complete at sequence {head} when it was removed here, and goes on: its exam server must begin a new one"
     )]
     Removed {
         /// The log that retention removed.

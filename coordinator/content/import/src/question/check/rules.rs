@@ -72,7 +72,7 @@ pub(crate) fn essays_with_keys(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     let found = with_keys(paper, key).filter(|(item, key)| item.is_marked_by_hand && has_key(key));
     let finding = |(item, _): (&Item, _)| {
         warning(format!(
-            "question {} is an essay, but an earlier correction gave it a key, which decides instead of the markers; \
+            "question {} is an essay, but an earlier key correction gave it a key, which decides instead of the markers; \
              correct the answer key with `none` in the column `key`",
             item.no
         ))
@@ -102,7 +102,7 @@ pub(crate) fn carried_over(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     for (item, key) in with_keys(paper, key) {
         if item.marks.parse::<Marks>().is_ok_and(|shown| shown != key.marks) {
             found.push(warning(format!(
-                "question {} shows candidates {}, but a correction made it worth {}; import the paper and correct \
+                "question {} shows candidates {}, but a key correction made it worth {}; import the paper and correct \
                  its key with {} in the column `marks`",
                 item.no,
                 plural::counted(&item.marks, "mark", "marks"),

@@ -75,11 +75,11 @@ fn a_wrong_key_is_named_by_line_and_column_with_what_to_do() {
     assert_reported(&[
         (
             "1,,choice,1,0,E,S,a,b,c,d",
-            "line 2, column key: option E does not exist, the item has A to D",
+            "line 2, column key: option E does not exist, the question has A to D",
         ),
         (
             "1,,choice,1,0,E,S,a,b,,",
-            "line 2, column key: option E does not exist, the item has A to B",
+            "line 2, column key: option E does not exist, the question has A to B",
         ),
         (
             "1,,choice,1,0,A;B,S,a,b,c,d",
@@ -114,7 +114,7 @@ fn a_wrong_row_is_named_by_line_and_column_with_what_to_do() {
     assert_reported(&[
         (
             "1,,number,1,0,3,S,x,,,",
-            "column a: an item of kind number has no options",
+            "column a: a question of kind number has no options",
         ),
         (
             "1,,choice,1,0,A,,a,b,c,d",
@@ -126,15 +126,15 @@ fn a_wrong_row_is_named_by_line_and_column_with_what_to_do() {
         ),
         (
             "1,,choice,1,0,A,S,a,,,",
-            "column a: an item of this kind has at least two options",
+            "column a: a question of this kind has at least two options",
         ),
         (
             "1,,poem,1,0,A,S,a,b,,",
-            "column kind: `poem` is not a kind of item",
+            "column kind: `poem` is not a kind of question",
         ),
         (
             "0,,choice,1,0,A,S,a,b,,",
-            "column item: `0` is not an item number",
+            "column item: `0` is not a question number",
         ),
         ("1,,choice,one,0,A,S,a,b,,", "column marks: `one` is not marks"),
         (
@@ -219,7 +219,7 @@ fn two_options_that_say_the_same_are_warned_of_and_imported() {
     let warnings: Vec<String> = imported.warnings.iter().map(ToString::to_string).collect();
     assert_eq!(
         warnings,
-        ["line 2: options A and D say the same; check that the item is meant so"]
+        ["line 2: options A and D say the same; check that the question is meant so"]
     );
 }
 

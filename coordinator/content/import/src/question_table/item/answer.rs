@@ -45,7 +45,7 @@ pub(super) fn read(
             return Err(in_key(Problem::KeyNotEmpty(why)));
         }
         (Kind::Long, "") => Interaction::ExtendedText,
-        (Kind::Long, _) => return Err(in_key(Problem::KeyNotEmpty("a person marks the item"))),
+        (Kind::Long, _) => return Err(in_key(Problem::KeyNotEmpty("a person marks the question"))),
         (_, "") => return Err(in_key(Problem::EmptyCell("write what is right"))),
         (Kind::Choice, _) => {
             let mut named = key_text::choice(key, count).map_err(in_key)?;

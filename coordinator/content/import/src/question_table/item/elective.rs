@@ -36,7 +36,7 @@ pub(super) fn of_cell(cell: &str) -> Result<Option<String>, Problem> {
     if UNNAMED.contains(&words.as_str()) {
         return Err(Problem::not_a(
             cell,
-            "an elective's name; write it as the roster does, such as `science`",
+            "an elective's name; write it as the list of applicants does, such as `science`",
         ));
     }
     cell.parse::<Elective>()

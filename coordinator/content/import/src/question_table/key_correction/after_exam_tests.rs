@@ -145,7 +145,7 @@ fn an_essay_that_an_earlier_version_gave_a_key_goes_back_to_its_markers() {
     });
     let untouched = damaged.corrected("item,key\n1,B\n2,\n");
     assert_eq!(untouched.right(), ["42", "-"]);
-    untouched.assert_warns(&["question 2 is an essay, but an earlier correction gave it a key"]);
+    untouched.assert_warns(&["question 2 is an essay, but an earlier key correction gave it a key"]);
     for nothing in ["none", "-"] {
         let mended = damaged.corrected(&format!("item,key\n2,{nothing}\n"));
         assert_eq!(mended.0.key, sound.0.key);

@@ -89,12 +89,15 @@ impl Question<'_> {
         if let Some(is_case_sensitive) = case {
             set_case(row, is_case_sensitive, &mut item);
             if matches!(self.outline.kind, KindOf::Parts(_)) {
-                let problem = "changes nothing: the item's own rules (QTI) say whether capitals matter";
+                let problem = "changes nothing: the question's own rules (QTI) say whether capitals matter";
                 warnings.add(row.line(), "case", &Problem::Message(problem.to_owned()));
             }
         }
         if !item.fits(self.outline) {
-            return Err(("key", Problem::not_a(row.text("key"), "a key that fits the item")));
+            return Err((
+                "key",
+                Problem::not_a(row.text("key"), "a key that fits the question"),
+            ));
         }
         if let Some(doubt) = self.doubt(row, &item.key) {
             warnings.add(row.line(), "key", &Problem::Message(doubt));
@@ -306,7 +309,7 @@ fn essay(row: &Cells<'_>, mut item: ItemKey) -> Result<ItemKey, Fault> {
 fn status(row: &Cells<'_>, held: ItemStatus) -> Result<ItemStatus, Fault> {
     match (row.yes_or_no("dropped")?, row.yes_or_no("bonus")?) {
         (Some(true), Some(true)) => {
-            let why = "an item is either dropped or a bonus";
+            let why = "a question is either dropped or a bonus";
             Err(("bonus", Problem::KeyNotEmpty(why)))
         }
         (Some(true), _) => Ok(ItemStatus::Dropped),

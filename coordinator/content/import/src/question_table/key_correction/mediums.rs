@@ -122,7 +122,7 @@ impl<'a> Corrections<'a> {
         }
         let held = self.mediums.get(code);
         if held.is_none() && self.mediums.len() >= MEDIUMS_MAX {
-            let why = format!("at most {MEDIUMS_MAX} mediums can have corrections of their own");
+            let why = format!("at most {MEDIUMS_MAX} mediums can have key corrections of their own");
             return Err(("mediums", Problem::Message(why)));
         }
         let own = self.common.of_key(held.unwrap_or(&self.common).key.clone());
@@ -131,7 +131,7 @@ impl<'a> Corrections<'a> {
         let languages = self.common.paper.map(|paper| &paper.languages);
         if let Some(languages) = languages.filter(|all| !all.iter().any(|one| one == code)) {
             let doubt = format!(
-                "{} is not one of the paper's languages ({}); the correction holds for candidates who have that medium all the same",
+                "{} is not one of the paper's languages ({}); the key correction holds for candidates who have that medium all the same",
                 medium_names([code]),
                 medium_names(languages)
             );

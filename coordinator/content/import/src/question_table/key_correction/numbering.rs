@@ -30,7 +30,7 @@ struct Readings<'a> {
 }
 
 pub(super) fn no_such_item(row: &Cells<'_>) -> Fault {
-    let expected = "an item of this paper; write its number";
+    let expected = "a question of this paper; write its number";
     ("item", Problem::not_a(&row.number("item"), expected))
 }
 

@@ -69,7 +69,7 @@ fn a_faulty_correction_is_told_by_line_and_changes_nothing() {
     for (csv, expected) in [
         (
             "item,key\n9,A\n",
-            "line 2, column item: `9` is not an item of this paper",
+            "line 2, column item: `9` is not a question of this paper",
         ),
         ("item,key\n1,D\n", "line 2, column key: option D does not exist"),
         (
@@ -88,7 +88,7 @@ fn a_faulty_correction_is_told_by_line_and_changes_nothing() {
         ),
         ("item,key,level\n1,B,3\n", "`level` is not a column of this file"),
         ("item,key\n", "the file is empty"),
-        ("item,key\n,A\n", "write the item's number"),
+        ("item,key\n,A\n", "write the question's number"),
     ] {
         let message = corrected(csv).unwrap_err().to_string();
         assert!(message.contains(expected), "{csv}\n  gave {message}");

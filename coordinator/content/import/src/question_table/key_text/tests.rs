@@ -98,7 +98,7 @@ fn what_is_no_key_of_the_kind_is_told_what_to_write() {
             "C;A",
             "not an order of all options",
         ),
-        (pairs, "1-3", "is no pair that the item has"),
+        (pairs, "1-3", "is no pair that the question has"),
         (KindOf::Parts(Vec::new()), "A", "several parts"),
     ] {
         let message = read(kind, text)

@@ -71,7 +71,7 @@ fn what_was_published_cannot_be_taken_back_silently() {
         (
             |one| one.heading.stage = Stage::Final,
             UnlistedChange,
-            "without calling itself a correction",
+            "without calling itself a revised result",
         ),
     ];
     for (change, kind, words) in cases {

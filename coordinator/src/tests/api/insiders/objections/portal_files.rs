@@ -178,7 +178,7 @@ async fn only_what_is_scheduled_leaves_the_centre_with_its_times_answers_and_not
     refused(schedule(1).await, "cannot be taken down");
     let warnings = schedule(2).await.unwrap()["warnings"].to_string();
     assert!(
-        warnings.contains("only on a stick") && warnings.contains("publication 1 takes no more"),
+        warnings.contains("only on a USB drive") && warnings.contains("publication 1 takes no more"),
         "{warnings}"
     );
     board.import(vec![board.sealed(1, &[objection(1, "mr")])]).await;

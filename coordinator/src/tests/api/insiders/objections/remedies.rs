@@ -81,7 +81,7 @@ async fn accepted_objections_become_one_correction_and_the_preview_warns_until_t
     let changes = board.correct_key().await;
     assert_eq!(
         column(&changes, "what"),
-        json!(["item 1", "item 3", "item 2, only in Kannada, Urdu"])
+        json!(["question 1", "question 3", "question 2, only in Kannada, Urdu"])
     );
     assert_eq!(changes[1]["after"], "Kalsubai or Torna (1 mark)");
     assert_eq!(board.warnings().await, [is_open]);

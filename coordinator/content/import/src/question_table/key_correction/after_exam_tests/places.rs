@@ -28,8 +28,8 @@ fn pairs_are_named_by_the_files_order_or_by_their_words() {
         assert_eq!(corrected.corrected("item,key\n1,1-1;2-2;3-3\n").0.key, exam.0.key);
         exam.corrected("item,key\n1,1-2;2-1\n")
             .assert_warns(&["it replaces all pairs"]);
-        exam.assert_refuses("item,key\n1,1-4\n", "`1-4` is no pair that the item has");
-        exam.assert_refuses("item,key\n1,1-C\n", "`1-C` is no pair that the item has");
+        exam.assert_refuses("item,key\n1,1-4\n", "`1-4` is no pair that the question has");
+        exam.assert_refuses("item,key\n1,1-C\n", "`1-C` is no pair that the question has");
         exam.assert_refuses("item,key\n1,Pune -> Tapi\n", "`Tapi` does not stand on the right");
         exam.assert_refuses("item,key\n1,1-2;Pune -> Mutha\n", "is named twice");
     }

@@ -49,7 +49,7 @@ fn where_numbers_begin_again_the_section_counts() {
         "section,item,dropped\nMusic,2,yes\n",
         "`Music` is not a section of this paper; write one of `Marathi`, `Maths`",
     );
-    exam.assert_refuses("item,key\nMaths 1,B\n", "is not an item of this paper");
+    exam.assert_refuses("item,key\nMaths 1,B\n", "is not a question of this paper");
     assert_eq!(
         named(&sections(["1", "2", "4", "2", "7", "1"]), "Maths,1,B\nMaths,7,B"),
         [5, 6]
@@ -94,7 +94,7 @@ fn a_minimum_in_a_questions_row_is_taken() {
     );
     exam.assert_refuses(
         "item,key,section,minimum\n,B,Maths,2\n",
-        "write the item's number",
+        "write the question's number",
     );
     Exam::of_table(ESSAY).assert_refuses("item,minimum\n1,1\n", "stands in no section");
 }

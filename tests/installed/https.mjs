@@ -1,4 +1,4 @@
-// docs/operating/https.md: certificates by ACME, by the board's CA, by hand and from files; names in the hall; a real browser.
+// docs/operating/certificates.md: certificates by ACME, by the board's CA, by hand and from files; names in the hall; a real browser.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";

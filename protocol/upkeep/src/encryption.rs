@@ -26,7 +26,7 @@ pub fn check(data: &Path, contents: &str) -> Finding {
         return Finding::good(SUBJECT, format!("{place} lies on an encrypted disk."));
     }
     let said = format!(
-        "None was found for {place}, so whoever has the disk can read {contents}. See \"Encrypt it\" in personal-data.md. \
+        "None was found for {place}, so whoever has the disk can read {contents}. See \"Encrypt it\" in security.md. \
          An encrypted disk has the type crypt here:"
     );
     Finding::warning(SUBJECT, said, "lsblk -o NAME,TYPE,MOUNTPOINT")

@@ -1,5 +1,5 @@
 //! Every parameter of the plan, each with its unit and where it comes from. This is the one place to replace a
-//! parameter when it was measured (anew); the plan, the command and `docs/operating/capacity.md` follow from here.
+//! parameter when it was measured (anew); the plan, the command and `docs/operating/plan.md` follow from here.
 
 use serde::Serialize;
 

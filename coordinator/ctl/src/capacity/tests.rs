@@ -167,7 +167,7 @@ fn every_parameter_is_named_once_and_says_why() {
 
 #[test]
 fn the_page_has_the_figures_of_the_plan() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/operating/capacity.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/operating/plan.md");
     let page = std::fs::read_to_string(&path).unwrap();
     let of = |candidates| {
         plan(Need {
@@ -183,11 +183,11 @@ fn the_page_has_the_figures_of_the_plan() {
     };
     let centre = plan(TEACHER_TEST).centre;
     let mut expected = vec![
-        row("nodes", |district| district.nodes as f64),
-        row("memory that a node needs, MB", |district| {
+        row("exam servers", |district| district.nodes as f64),
+        row("memory that each one needs, MB", |district| {
             district.memory_mb_per_node
         }),
-        row("disk that a node needs, GB", |district| district.disk_gb_per_node),
+        row("disk that each needs, GB", |district| district.disk_gb_per_node),
         row("network when all start, Mbit/s", |district| {
             district.lan_rush_mbit
         }),
@@ -195,18 +195,15 @@ fn the_page_has_the_figures_of_the_plan() {
         format!("{} GB of disk", whole(centre.disk_gb_per_coordinator)),
         format!("arrive at {} Mbit/s", whole(centre.wan_in_mbit)),
         format!(
-            "{} Mbit/s with 852 venues",
+            "{} Mbit/s with 852 exam centres",
             whole(plan(IN_VENUES).centre.wan_in_mbit)
         ),
         format!(
             "{} MB of memory",
             whole(plan(IN_VENUES).largest_district.memory_mb_per_node)
         ),
-        format!("{} clusters", plan(STATE).centre.clusters),
+        format!("{} installations", plan(STATE).centre.clusters),
     ];
     expected.retain(|text| !page.contains(text));
-    assert!(
-        expected.is_empty(),
-        "docs/operating/capacity.md lacks {expected:#?}"
-    );
+    assert!(expected.is_empty(), "docs/operating/plan.md lacks {expected:#?}");
 }

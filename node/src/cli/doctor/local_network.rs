@@ -21,7 +21,7 @@ pub(super) async fn finding(names: &Settings, nodes: &[&NodeEntry]) -> Option<Fi
         let (to, local) = local.iter().find(|(to, _)| to.id != from.id)?;
         let message = format!(
             "{} has the public address {public}, and {} the private address {local}. If the first fails, Chrome and Edge do not let its \
-             page go on at the second. Put {} into the browsers' policy LocalNetworkAccessAllowedForUrls (see https.md), or give {0} an \
+             page go on at the second. Put {} into the browsers' policy LocalNetworkAccessAllowedForUrls (see certificates.md), or give {0} an \
              address in the hall's network, and there:",
             from.name, to.name, from.candidate_url
         );

@@ -1,5 +1,5 @@
 //! The tables that are exported, column by column: one place for the API's header lines, the Parquet schemas and
-//! `docs/guides/results.md`. Columns are only ever added, at the end.
+//! `docs/reference/lists.md`. Columns are only ever added, at the end.
 
 /// What a column holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Item analysis: how hard each item was, whether it told good candidates from weak ones, what was chosen instead, where
 //! it was left out. The ops API feeds it one candidate after the other; it keeps sums alone, never candidates.
 //!
-//! Formulas (`docs/guides/results.md` has them with an example). Over the candidates whose item is decided (not under review, not
+//! Formulas (`docs/reference/scoring.md` says how to read them). Over the candidates whose item is decided (not under review, not
 //! unmarked, not dropped):
 //! - facility: mean marks ÷ the item's maximum; below nothing where penalties prevail;
 //! - item-rest: Pearson's correlation of the item's marks with the total without the item;

@@ -2,7 +2,7 @@
 //!
 //! Candidates are put into an order by a keyed hash of their number, and each takes the first seat that the rules allow. Halls fill one
 //! after the other, so that as few as possible open, and the seats of a hall are given in an order of their own. Nobody gives a seat back,
-//! so whoever stays without one had no allowed seat. `docs/guides/exams.md` lists the rules.
+//! so whoever stays without one had no allowed seat. `docs/reference/lists.md` lists the rules.
 
 mod halls;
 #[cfg(test)]

@@ -42,8 +42,7 @@ fn table(report: &Report) -> String {
         row(&mut text, &series.name, series.spread, series.unit);
     }
     for ratio in &report.ratios {
-        let aim = ratio.aim.map(|aim| format!("× (aim {aim})")).unwrap_or_default();
-        row(&mut text, &format!("**{}**", ratio.name), ratio.spread, &aim);
+        row(&mut text, &format!("**{}**", ratio.name), ratio.spread, "");
     }
     text.push('\n');
     for note in &report.notes {

@@ -85,19 +85,31 @@ pub enum Release {
 }
 
 impl Release {
+    fn name(self) -> anyhow::Result<&'static str> {
+        let names: BTreeMap<&str, &str> = serde_json::from_str(include_str!("../fixtures/releases.json"))?;
+        Ok(names[match self {
+            Self::Format1 => "format_1",
+            Self::Format2 => "format_2",
+            Self::Format3 => "format_3",
+            Self::Newest => "newest",
+        }])
+    }
+
+    /// The archive of a local system that it wrote. `None` where [`fixtures::shared`] skips.
+    pub fn data(self) -> anyhow::Result<Option<PathBuf>> {
+        Ok(fixtures::shared(&format!(
+            "released/{}/data.tar.zst",
+            self.name()?
+        )))
+    }
+
     /// Unpacks its `pariksha` into `folder`. `None`, with a notice, where [`fixtures::shared`] skips or the processor is no x86-64.
     pub fn unpack(self, folder: &Path) -> anyhow::Result<Option<PathBuf>> {
         if !cfg!(target_arch = "x86_64") {
             eprintln!("NOTICE: skipped, because the released programs are for x86-64");
             return Ok(None);
         }
-        let names: BTreeMap<&str, &str> = serde_json::from_str(include_str!("../fixtures/releases.json"))?;
-        let name = names[match self {
-            Self::Format1 => "format_1",
-            Self::Format2 => "format_2",
-            Self::Format3 => "format_3",
-            Self::Newest => "newest",
-        }];
+        let name = self.name()?;
         let Some(packed) = fixtures::shared(&format!("released/{name}/pariksha.zst")) else {
             return Ok(None);
         };

@@ -52,6 +52,15 @@ impl Context {
         self.service.now().0
     }
 
+    /// A page may speak of rosters and batches only if this holds.
+    pub(crate) fn has_batches(&self) -> bool {
+        self.service.has_batches()
+    }
+
+    pub(crate) fn installation(&self) -> ops_api::operations::one_pc::Installation {
+        self.service.installation()
+    }
+
     pub(crate) fn has_leader(&self) -> bool {
         self.service.has_leader()
     }

@@ -68,7 +68,13 @@ pub(crate) fn router(site: &Site, routes: Vec<Route>, page: PageFiles) -> Router
         } else {
             MethodFilter::POST
         };
-        router = router.route(spec.path, on(method, move |request| site.serve(route, request)));
+        let serve = move |request| {
+            crate::texts::IS_ALONE.scope(
+                site.service.installation().approves_alone,
+                site.serve(route, request),
+            )
+        };
+        router = router.route(spec.path, on(method, serve));
     }
     router
         .layer(middleware::map_response(secure))
@@ -178,7 +184,7 @@ impl Site {
             Reply::Page(page) => {
                 let html = layout::wrap(
                     &Context::new(&self.service, caller, Form::default()),
-                    head.uri.path(),
+                    &head.uri,
                     &page,
                 )
                 .await?;
@@ -195,6 +201,7 @@ impl Site {
             }
             Reply::Fragment(html) => Html(html).into_response(),
             Reply::Redirect(to) => go_to(head, to),
+            Reply::Moved(to) => go_to(head, &to),
             Reply::Done { to, message } => ([(LOCATION, to)], message).into_response(),
             Reply::Session(token) => {
                 (self.cookie(&self.service.browser_token(&token)), go_to(head, "/")).into_response()
@@ -270,7 +277,7 @@ fn is_poll(head: &Parts) -> bool {
     purpose.is_some_and(|purpose| purpose == "live" || purpose == "resume")
 }
 
-fn go_to(head: &Parts, to: &'static str) -> Response {
+fn go_to(head: &Parts, to: &str) -> Response {
     if head.headers.contains_key(SCRIPT) {
         [(LOCATION, to)].into_response()
     } else {

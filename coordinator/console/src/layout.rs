@@ -1,23 +1,21 @@
-//! What stands around every page: the menu, the clock, and the requests that wait. Also how an error looks.
+//! What stands around every page: the menu, the trail, the clock, and the requests that wait. Also how an error looks.
 
+use axum::http::Uri;
 use ops_api::operations::approvals::{ListRequests, PendingRequest};
 use service::{ErrorKind, Remedy};
 
 use crate::{
+    navigation::{Position, menu},
     prelude::*,
     reply::{Page, render},
 };
-
-/// The pages of an exam that the menu has under Results.
-const RESULT_PARTS: [&str; 5] = ["result", "ranking", "rules", "orders", "publications"];
 
 #[derive(Template)]
 #[template(path = "layout.html")]
 struct Layout<'a> {
     cx: &'a Context,
     page: &'a Page,
-    /// The address of the menu's entry that the page belongs to.
-    section: String,
+    position: Position,
     requests: Vec<PendingRequest>,
 }
 
@@ -34,53 +32,18 @@ struct FirstApproval {
     why: String,
 }
 
-/// The parts of the console that the caller has.
-pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
-    let all = [
-        (Permission::Status, "/today", t("layout.today")),
-        (Permission::Status, "/exams", t("common.exams")),
-        (Permission::Status, "/sittings", t("common.sittings")),
-        (Permission::Candidates, "/candidates", t("common.candidates")),
-        (Permission::Content, "/papers", t("common.papers")),
-        (Permission::Marking, "/marking", t("common.marking")),
-        (Permission::Results, "/results", t("common.results")),
-        (Permission::Objections, "/objections", t("objections.objections")),
-        (Permission::Monitor, "/portal", t("portal.portal")),
-        (Permission::Status, "/machines", t("common.machines")),
-        (Permission::Records, "/people", t("common.people")),
-    ];
-    all.into_iter()
-        .filter(|(permission, ..)| cx.may(*permission))
-        .map(|(_, path, name)| (path, name))
-        .collect()
-}
-
-pub(crate) async fn wrap(cx: &Context, path: &str, page: &Page) -> Result<String, ServiceError> {
+pub(crate) async fn wrap(cx: &Context, address: &Uri, page: &Page) -> Result<String, ServiceError> {
     let mut requests = cx
         .call_if_allowed(ListRequests {})
         .await
         .filter(|_| cx.may(Permission::Officers))
         .unwrap_or_default();
     requests.sort_by_key(|request| request.by == cx.name());
-    let section = match path.split('/').nth(1).unwrap_or_default() {
-        "applications" | "venues" => "/exams".into(),
-        "readiness" => "/machines".into(),
-        "cases" => "/sittings".into(),
-        "exams" if path.split('/').nth(3) == Some("objections") => "/objections".into(),
-        "exams"
-            if path
-                .split('/')
-                .nth(3)
-                .is_some_and(|part| RESULT_PARTS.contains(&part)) =>
-        {
-            "/results".into()
-        }
-        first => format!("/{first}"),
-    };
+    let position = Position::of(cx, address, page.sitting).await;
     render(&Layout {
         cx,
         page,
-        section,
+        position,
         requests,
     })
 }

@@ -16,6 +16,7 @@ mod format;
 mod layout;
 mod listeners;
 mod naming;
+mod navigation;
 mod pages;
 mod reply;
 mod routes;

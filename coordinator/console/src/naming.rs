@@ -112,7 +112,7 @@ pub(crate) fn compared(before: &Counts, after: &Counts) -> Vec<(Status, u32, u32
 pub(crate) fn remedy(finding: &str) -> Option<(&'static str, Text)> {
     let by_word = [
         ("open case", "cases", t("cases.see_them")),
-        ("finish the marking", "result#papers", t("results.see_marking")),
+        ("finish the marking", "marking", t("results.see_marking")),
         ("reinstate", "orders", t("results.see_orders")),
         ("rules", "rules", t("results.change_rules")),
         ("category", "rules", t("results.change_rules")),

@@ -13,6 +13,8 @@ pub(crate) enum Reply {
     /// Stands in the place that the form names, or in a part of the page that loads later.
     Fragment(String),
     Redirect(&'static str),
+    /// The page of an older address is now at this one.
+    Moved(String),
     /// The browser opens `to` and shows the message there. An empty `to` is the page that it is on.
     Done {
         to: String,
@@ -27,6 +29,8 @@ pub(crate) enum Reply {
 pub(crate) struct Page {
     pub(crate) title: String,
     pub(crate) html: String,
+    /// The sitting that the page belongs to, where its address does not say so.
+    pub(crate) sitting: Option<u32>,
 }
 
 impl Reply {
@@ -34,6 +38,7 @@ impl Reply {
         Ok(Self::Page(Page {
             title: title.into(),
             html: render(template)?,
+            sitting: None,
         }))
     }
 

@@ -7,9 +7,10 @@ use ops_api::{BodyKind, Method, Operation, Spec, operations as op};
 use crate::{
     dispatch::{Route, Site},
     pages::{
-        applications, candidates, cards, cases, changes, closings, exams, halls, invitations, machines,
-        marks, objections, papers, people, portal, publications, readiness, requests, results, roster,
-        scores, sign_in, sittings, today, troubled_venues, venues,
+        applications, batches, candidates, cards, cases, changes, closings, exam_work, exams, halls,
+        invitations, machines, marks, new_exam, objections, one_pc, papers, people, portal, publications,
+        readiness, requests, results, roster, scores, sign_in, sittings, slips, today, troubled_venues,
+        venues,
     },
 };
 
@@ -30,6 +31,7 @@ macro_rules! routes {
 pub(crate) fn all(site: &Site) -> Vec<Route> {
     let mut all = [
         people_and_machines(),
+        on_one_pc(),
         before_the_day(),
         the_day_and_after(),
         the_halls(),
@@ -72,6 +74,7 @@ fn people_and_machines() -> Vec<Route> {
         Get "/people/audit", audit::ListAudit => people::audit;
         Get "/people/audit/file", audit::ExportAudit => people::export_audit;
         Get "/machines", overview::GetOverview => machines::page;
+        Get "/machines/certificate", lan::GetLan => machines::certificate;
         Post "/machines/districts", districts::AddDistrict => machines::add_district;
         Post "/machines/invite", machines::InviteNode => machines::invite;
         Get "/machines/venues", machines::HandOutInvitations => invitations::page;
@@ -83,12 +86,29 @@ fn people_and_machines() -> Vec<Route> {
     }
 }
 
+fn on_one_pc() -> Vec<Route> {
+    routes! {
+        Get "/first", one_pc::MakeFirstAccount => one_pc::first_account;
+        Post "/first", one_pc::MakeFirstAccount => one_pc::make_first_account;
+        Get "/one-pc", one_pc::DownloadBackup => one_pc::page;
+        Post "/one-pc", one_pc::ConfirmKeySaved => one_pc::confirm_key;
+        Get "/one-pc/key", one_pc::DownloadKey => one_pc::key;
+        Get "/one-pc/backup", one_pc::DownloadBackup => one_pc::backup;
+        Get "/time", one_pc::ConfirmTime => one_pc::time;
+        Post "/time", one_pc::ConfirmTime => one_pc::confirm_time;
+    }
+}
+
 fn before_the_day() -> Vec<Route> {
     routes! {
-        Get "/exams", overview::GetOverview => exams::list;
-        Post "/exams", exams::CreateExam => exams::create;
-        Get "/exams/{exam}", exams::GetExam => exams::page;
+        Get "/exams", exams::ListExams => exams::list;
+        Get "/new-exam", exams::CreateExam => new_exam::page;
+        Upload "/exams", exams::CreateExam => new_exam::create;
+        Get "/exams/{exam}/slips", slips::ListSlips => slips::page;
+        Post "/exams/{exam}/slips", slips::RegisterNames => slips::add;
+        Get "/exams/{exam}", exams::ListExams => exam_work::page;
         Post "/exams/{exam}", exams::UpdateExam => exams::update;
+        Post "/exams/{exam}/matches", exams::MatchChoices => exams::matching::save;
         Get "/exams/{exam}/files/{list}", exams::ExportExam => exams::file;
         Get "/exams/{exam}/seats", exams::GetExam => exams::seats::page;
         Post "/exams/{exam}/seats", exams::AllotSeats => exams::seats::draw;
@@ -140,13 +160,14 @@ fn the_day_and_after() -> Vec<Route> {
         Upload "/papers", papers::ImportPaper => papers::upload;
         Get "/papers/{paper}", papers::ImportPaper => papers::page;
         Post "/papers/{paper}", papers::ReleasePaper => papers::decide;
-        Get "/marking", marks::GetMarkingStatus => marks::list;
+        Get "/batches", sittings::ListSittings => batches::page;
+        Get "/marking", marks::GetMarkingStatus => batches::older_list;
         Get "/marking/{sitting}", marks::GetMarkingStatus => marks::page;
         Get "/marking/{sitting}/progress", marks::GetMarkingStatus => marks::progress;
         Post "/marking/{sitting}/tolerance", marks::ChangeTolerance => marks::set_tolerance;
         Get "/marking/{sitting}/{item}", marks::GetScript => marks::script;
         Post "/marking/{sitting}/{item}", marks::GiveMark => marks::mark;
-        Get "/results", scores::ListScoreSets => scores::list;
+        Get "/results", scores::ListScoreSets => batches::older_list;
         Get "/results/{sitting}/{step}", scores::ListScoreSets => scores::page;
         Get "/results/{sitting}/{step}/content", scores::ListScoreSets => scores::content;
         Get "/results/{sitting}/files/{table}", scores::ExportTable => scores::file;
@@ -177,6 +198,7 @@ fn the_closing() -> Vec<Route> {
         Get "/exams/{exam}/closing", closings::ListEditions => closings::page;
         Get "/exams/{exam}/closing/preview", closings::PreviewClosing => closings::preview;
         Post "/exams/{exam}/closing", closings::CloseExam => closings::close;
+        Post "/exams/{exam}/closing/early", papers::WithdrawPaper => closings::class_test::end_early;
         Get "/exams/{exam}/editions/{number}", closings::ListEditions => closings::record;
         Get "/exams/{exam}/editions/{number}/{file}", closings::ExportClosing => closings::file;
         Get "/exams/{exam}/exceptions", closings::ListEditions => closings::exceptions::page;
@@ -188,6 +210,9 @@ fn the_closing() -> Vec<Route> {
 
 fn the_result() -> Vec<Route> {
     routes! {
+        Get "/exams/{exam}/marking", exams::ListExams => results::marking::page;
+        Get "/exams/{exam}/analysis", scores::AnalyseItems => results::marking::analysis;
+        Get "/exams/{exam}/key", scores::AnalyseItems => results::marking::key;
         Get "/exams/{exam}/result", results::SummariseExam => results::page;
         Get "/exams/{exam}/result/summary", results::SummariseExam => results::summary;
         Get "/exams/{exam}/result/file", results::ExportExamResults => results::list::file;

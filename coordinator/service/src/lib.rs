@@ -24,14 +24,17 @@ mod countersign;
 mod deliveries;
 mod differences;
 mod districts;
+mod dry_run;
 mod error;
 mod exams;
 mod heard;
+mod lan;
 mod logs;
 mod lookup;
 mod machines;
 mod marks;
 mod objections;
+mod one_pc;
 mod papers;
 mod portal;
 mod portal_client;
@@ -47,7 +50,10 @@ mod status;
 mod venue_names;
 mod venues;
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
 
 use cluster::{
     clock::CentreClock,
@@ -115,6 +121,8 @@ pub struct Service {
     limits: Arc<access::limits::Limits>,
     /// This coordinator's own address for operators.
     own_url: Arc<str>,
+    /// In a dry run, this takes the first command instead of Raft.
+    intercepted: Option<Arc<OnceLock<Command>>>,
 }
 
 /// Carries out one operation. Adapters go through [`Service::call`], which checks the caller's permission first.
@@ -149,6 +157,7 @@ impl Service {
             result_caches: Arc::default(),
             limits: Arc::default(),
             own_url: deps.own_url.into(),
+            intercepted: None,
         };
         let caches = service.result_caches.clone();
         tasks.spawn_periodic("result-caches", Duration::from_mins(1), move |_| {
@@ -207,6 +216,12 @@ impl Service {
         })
     }
 
+    /// Whether the cluster has a roster, or a sitting outside any exam. Only then does the console offer sittings by batch.
+    pub fn has_batches(&self) -> bool {
+        self.centre
+            .read(|state| state.candidate_count() > 0 || state.sittings().any(|one| one.exam().is_none()))
+    }
+
     /// Without a leader, nothing can be changed.
     pub fn has_leader(&self) -> bool {
         self.centre.leader().is_some() && self.centre.hears_majority()
@@ -229,7 +244,16 @@ impl Service {
         urls
     }
 
+    fn is_dry_run(&self) -> bool {
+        self.intercepted.is_some()
+    }
+
     async fn propose(&self, caller: &Caller, command: Command) -> Result<Outcome, ServiceError> {
+        if let Some(intercepted) = &self.intercepted {
+            intercepted.get_or_init(|| command);
+            // The error ends the handler, and `Service::dry_run` discards it.
+            return Err(ServiceError::conflict("a dry run changes nothing"));
+        }
         Ok(self.centre.propose(&caller.audit_name(), command).await?)
     }
 
@@ -278,7 +302,9 @@ impl Service {
             self.centre.read(&look)
         };
         found.ok_or_else(|| {
-            ServiceError::unavailable("the change was made, but this machine of the main server lags behind; ask again")
+            ServiceError::unavailable(
+                "the change was made, but this machine of the main server lags behind; ask again",
+            )
         })
     }
 }

@@ -18,12 +18,19 @@ const FAULTS = [
   "choice,1,A,?,yes,", "number,1,seven,?,,", "choice,-1,A,?,yes,no", "choice,1,C,?,yes,no", "order,1,A;A,?,yes,no",
 ];
 
+async function ofSitting(desk, link, ...links) {
+  await desk.go("Batches");
+  await desk.follow(link, `#sitting-${SITTING}`);
+  for (const next of links) await desk.follow(next, "#page");
+}
+
 async function theSample(officer) {
-  for (const text of ["Sample sitting", "All have handed in", "Not approved yet"]) await officer.sees(text);
+  for (const text of ["Sample sitting", "All have handed in", "Not released yet"]) await officer.sees(text);
   await officer.look("today");
-  await officer.go("Results");
-  await officer.look("results");
-  await officer.follow("Essay sitting");
+  await officer.go("Batches");
+  await officer.look("batches");
+  await officer.follow("Results", "tr:has-text('Essay sitting')");
+  await officer.isUnder("Batches", "Essay sitting");
   await officer.follow("Marks and questions");
   await officer.sees("capital of Maharashtra", "tr[data-state=look]");
   await officer.look("analysis");
@@ -32,7 +39,7 @@ async function theSample(officer) {
 /** Gives the file of access codes. Ten candidates sit, and 600 others make the import take two steps. */
 async function theRoster(officer) {
   const rows = Array.from({ length: 610 }, (_, n) => `${900_000 + n},Asha ${n} ${MARKUP},${DISTRICTS[n % 5]},${n < 10 ? "tet" : "other"}`);
-  await officer.go("Candidates", "Import a roster…");
+  await officer.go("Batches", "Import a roster…");
   await officer.fill({ Roster: file("bad-roster.csv", ["number,name,district,batch", rows[0], `900001,Om,${MARKUP},tet`]) });
   await officer.press("Check the file");
   await officer.sees("1 thing to mend");
@@ -94,7 +101,7 @@ async function thePaper([first, second]) {
   await first.follow("Seal the paper");
   await first.press("Release it now…");
   await first.look("paper");
-  await first.follow("Ask to open it now");
+  await first.follow("Ask to release it now");
   assert.equal((await ctl("paper", "list"))[6].released, false);
   await second.approve(PAPER);
   await first.sees("The paper is released");
@@ -102,9 +109,9 @@ async function thePaper([first, second]) {
 
 /** Gives the close. It opened a quarter of an hour ago, so a district where nobody begins is a problem at once. */
 async function theSitting(officer) {
-  await officer.go("Sittings");
+  await officer.go("Today", "All sittings");
   await officer.look("sittings");
-  await officer.follow("Plan a sitting…");
+  await officer.go("Batches", "Plan a sitting…");
   await officer.look("plan");
   await officer.fill({ Title: TITLE, Paper: PAPER, Minutes: 30, Who: "batch:tet" });
   const closes = Math.ceil(Date.now() / 60_000 + 1.5) * 60_000;
@@ -178,7 +185,7 @@ async function theyStartLate([first, second], rows) {
 async function theMarking(markers) {
   const marks = [() => 4, (n) => (n === 9 ? 10 : 4), () => 7];
   for (const [index, marker] of markers.entries()) {
-    await marker.go("Marking", TITLE);
+    await ofSitting(marker, "Marking");
     if (index === 2) await marker.look("marking");
     await marker.follow(index < 2 ? "Mark answers" : "Moderate 1");
     if (index === 2) await marker.sees("The markers gave 4 and 10");
@@ -201,7 +208,7 @@ async function theMarking(markers) {
 }
 
 async function theResults([first, second]) {
-  await first.go("Results", TITLE);
+  await ofSitting(first, "Results");
   await first.sees("To look into");
   await first.look("arrived");
   await first.follow("Next: score");
@@ -215,7 +222,7 @@ async function theResults([first, second]) {
   await first.look("key");
   await first.follow("Ask a second officer");
   await second.approve("key", "request-key");
-  await second.go("Results", TITLE, "Merit list and files", "Score again", "Score the sitting");
+  await ofSitting(second, "Results", "Merit list and files", "Score again", "Score the sitting");
   await second.sees("Totals that changed: 10");
   await second.follow("Merit list and files");
   await second.sees(`Asha 9 ${MARKUP}`);
@@ -227,14 +234,14 @@ async function theResults([first, second]) {
 }
 
 async function oneCandidate([first, second], codes) {
-  await first.go("Candidates", "Print admit cards…");
+  await first.go("Batches", "Print admit cards…");
   await first.fill({ Sitting: String(SITTING), "Files of access codes": codes, Language: "mr" });
   await first.press("Show the cards");
   await first.sees("Cards 1 to 10 of 10");
   await first.look("cards");
   assert.equal((await first.page.pdf({ format: "A4" })).toString("latin1").match(/\/Type \/Page\b/gu).length, 10);
   await first.go("Candidates");
-  await first.fill({ Number: "900003" });
+  await first.fill({ "Candidate number": "900003" });
   await first.follow("Find");
   await first.look("candidates");
   await first.follow("Asha 3");
@@ -260,7 +267,7 @@ async function oneCandidate([first, second], codes) {
   await first.follow("Ask a second officer");
   await second.approve("resit");
   await second.sees("(resit)");
-  await first.go("Candidates", "Print admit cards…");
+  await first.go("Batches", "Print admit cards…");
   await first.fill({ Sitting: String(SITTING + 1), "Files of access codes": codes });
   await first.press("Show the cards");
   for (const text of ["Cards 1 to 1 of 1", /newer code than these files.\s*900003 Usha/u]) await first.sees(text);
@@ -273,13 +280,13 @@ async function oneCandidate([first, second], codes) {
 /** The other changes, to the sample's second sitting. */
 async function theOtherChanges([first, second]) {
   const changes = [
-    [{ Move: true, "New opening": inIndia(Date.now() + 2e8), Reason: "Rain" }, "Rain"],
+    [{ "Change times": true, "Some districts": true, Pune: true, "New opening": inIndia(Date.now() + 2e8), Reason: "Rain" }, "Rain"],
     [{ "More time": true, "Minutes more": 15, Reason: "Heat" }, "15 min more"],
     [{ "Send a notice": true, Question: 2, Text: MARKUP }, "Shown to 0"],
     [{ "Another paper": true, "New paper": "4v1", Reason: "Leak" }, "Paper 4v1"],
     [{ "Cancel the sitting": true, Reason: MARKUP }, `Cancelled: ${MARKUP}`],
   ];
-  await first.go("Sittings", "Second sitting");
+  await first.go("Batches", "Second sitting");
   for (const [fields, shown] of changes) {
     await first.fill(fields);
     await first.press("Show what would change");

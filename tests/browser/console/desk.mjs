@@ -64,6 +64,11 @@ export class Desk {
     for (const link of links) await this.follow(link, "#page");
   }
 
+  /** The menu's current entry is the first of `names`, and the trail has them all. */
+  async isUnder(...names) {
+    assert.deepEqual(await this.page.locator("#bar nav [aria-current], #trail a").allInnerTexts(), [names[0], ...names], this.page.url());
+  }
+
   /** By the beginning of each label. */
   async fill(values) {
     for (const [label, value] of Object.entries(values)) {
@@ -95,7 +100,7 @@ export class Desk {
   async look(name) {
     const { page } = this;
     const found = [];
-    await page.locator("[data-load]").waitFor({ state: "detached" });
+    await page.locator("[data-load]").first().waitFor({ state: "detached" });
     await bringAxe(page);
     await page.evaluate(() => scrollTo(0, 0));
     for (const colorScheme of colorSchemes()) {

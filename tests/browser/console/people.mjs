@@ -1,20 +1,23 @@
 // Accounts that are made in the console, and what each role may not do.
 import assert from "node:assert/strict";
-import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Desk, MARKUP } from "./desk.mjs";
 import { both, ctl, path } from "./system.mjs";
+import { CODE_MS, totp } from "./totp.mjs";
+
+export { totp };
 
 export const PASSWORD = "four unrelated words here";
-const CODE_MS = 30_000;
 const ALL = "viewer district content marker officer engineer auditor metrics";
 const WATCHERS = "viewer district officer engineer auditor";
 
 /** Who may use an address. The first pattern that fits counts. */
 const ALLOWED = [
-  [/ \/(live|me|me\/shares.*|sign-in.*|sign-out|activate|\{\*unknown\})?$/u, ALL],
-  [/portal\/(invite|remove)/u, "officer engineer"],
+  [/ \/(live|me|me\/shares.*|sign-in.*|sign-out|activate|first|machines\/certificate|\{\*unknown\})?$/u, ALL],
+  [/^Get \/(batches|exams|exams\/\{exam\}(\/marking)?)$/u, `${WATCHERS} content marker`],
+  [/one-pc|slips/u, "officer"],
+  [/portal\/(invite|remove)| \/time$/u, "officer engineer"],
   [/ \/portal$/u, "viewer officer engineer auditor"],
   [/schedule$/u, "officer"],
   [/^Post .*objections.*questions/u, "content officer"],
@@ -26,7 +29,7 @@ const ALLOWED = [
   [/claim|bundle/u, "district officer engineer"],
   [/seen|districts|answers/u, "officer engineer"],
   [/machines\//u, "engineer"],
-  [/new|applications|venues\/|codes|roster|cards|tolerance|Post \/papers/u, "officer"],
+  [/new|applications|venues\/|codes|roster|cards|slips|tolerance|Post \/papers/u, "officer"],
   [/papers/u, "content officer"],
   [/marking/u, "marker officer"],
   [/^Post|^Upload|^Roster/u, "officer"],
@@ -37,14 +40,6 @@ const ALLOWED = [
 ];
 const ROUTES = [...readFileSync("../../../coordinator/console/src/routes.rs", "utf8").matchAll(/(Get|Post|Upload|Roster) "(.+)", \w+::(\w+)/gu)];
 const may = (role, request) => ALLOWED.find(([pattern]) => pattern.test(request))[1].includes(role);
-
-/** RFC 6238, as an authenticator app computes it. */
-export function totp(key, stepsAhead) {
-  const bits = [...key].map((sign) => "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".indexOf(sign).toString(2).padStart(5, "0")).join("");
-  const step = Buffer.from((Math.floor(Date.now() / CODE_MS) + stepsAhead).toString(16).padStart(16, "0"), "hex");
-  const mac = createHmac("sha1", Buffer.from(bits.match(/.{8}/gu).map((byte) => parseInt(byte, 2)))).update(step).digest();
-  return String((mac.readUInt32BE(mac[19] & 15) & 0x7fffffff) % 1e6).padStart(6, "0");
-}
 
 const codeStep = () => Math.floor(Date.now() / CODE_MS);
 
@@ -125,10 +120,13 @@ export async function eachRoleTriesWhatItMayNot(device, desks) {
       desk = await atActivation(device, role, (await ctl("--token-file", path("controller.token"), "account", "invitation", role)).code);
       await desk.follow("Activate");
     }
-    const sections = ["today", "exams", "sittings", "candidates", "papers", "marking", "results", "objections", "portal", "machines", "people"];
+    const sections = ["today", "exams", "batches", "candidates", "papers", "machines", "people"];
     const menu = await desk.page.locator("#bar nav a").allInnerTexts();
     assert.deepEqual(menu.map((name) => name.toLowerCase()), sections.filter((section) => may(role, `Get /${section}`)));
-    for (const section of sections) assert.equal((await desk.page.request.get(`/${section}`)).status(), may(role, `Get /${section}`) ? 200 : 403, `${role}: ${section}`);
+    for (const page of [...sections, "sittings", "marking", "results", "objections", "portal"]) {
+      assert.equal((await desk.page.request.get(`/${page}`)).status(), may(role, `Get /${page}`) ? 200 : 403, `${role}: ${page}`);
+    }
+    if (role !== "metrics") await opensAnExam(desk, role);
     const forbidden = ROUTES.filter(([, method, address]) => !may(role, `${method} ${address}`));
     for (const [, method, address] of forbidden) {
       const how = { method: method === "Get" ? "GET" : "POST", headers: { "Pariksha-Console": "form" } };
@@ -143,6 +141,16 @@ export async function eachRoleTriesWhatItMayNot(device, desks) {
     if (!desks[role]) await desk.page.context().close();
   }
   return refusals;
+}
+
+/** The exam's page offers each role only what it may open. */
+async function opensAnExam(desk, role) {
+  await desk.go("Exams", /^Sample TET, Paper I$/u);
+  await desk.sees("Morning");
+  for (const address of await desk.page.locator("#page a[href]").evaluateAll((links) => links.map(({ href }) => href))) {
+    assert.equal((await desk.page.request.get(address)).status(), 200, `${role}: ${address}`);
+  }
+  if (role === "district") await desk.look("exam-of-district");
 }
 
 async function seesOnlyPune(desk) {

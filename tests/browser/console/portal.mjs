@@ -41,7 +41,7 @@ const object = (number, place, objection) =>
   json(asCandidate(number, `/tet/objections/${place}`, { method: "PUT", body: JSON.stringify({ ground: "wrong-key", evidence: "none", ...objection }) }));
 
 async function thePortals(officer) {
-  await officer.go("Portal");
+  await officer.go("Machines", "Portals");
   await officer.sees("Has everything", "#portals");
   await officer.sees("publication 1 (Provisional key) is not on the portal");
   await officer.press("Invite a portal…");
@@ -82,6 +82,7 @@ async function theSchedule(officer) {
   await officer.fill({ "At a time": true, "Goes live at": inIndia(Date.now() + DAY), Deadline: inIndia(Date.now() + 3 * DAY) });
   await officer.look("schedule");
   await officer.follow(/^Put it on the portal$/u);
+  await officer.follow("All publications");
   await officer.sees("Goes live on", within);
   await officer.sees("Has it", within);
   assert.equal((await asCandidate(1, "")).status, 401);
@@ -89,6 +90,7 @@ async function theSchedule(officer) {
   await officer.follow("Change the times…");
   await officer.fill({ Now: true });
   await officer.follow(/^Put it on the portal$/u);
+  await officer.follow("All publications");
   await officer.sees("Live since", within);
   await eventually(async () => assert.equal((await examOf(1)).objecting, "open"));
 
@@ -99,6 +101,7 @@ async function theSchedule(officer) {
   await officer.sees("can only move to a later one", "[role=alert]");
   await officer.fill({ Deadline: later });
   await officer.follow("Set the deadline");
+  await officer.follow("All publications");
   await eventually(async () => assert.equal(inIndia((await examOf(1)).publication.objections_until), later));
 }
 
@@ -129,9 +132,9 @@ async function theTexts(expert) {
 }
 
 async function theExpertAnswers(expert) {
-  await expert.go("Objections");
+  await expert.go("Exams", "Teacher", /^Objections$/u);
   await expert.look("objections");
-  await expert.follow("See the questions", "section:has-text('Teacher')");
+  await expert.follow("See the questions");
   await expert.sees("Published key: ");
   assert.deepEqual(await expert.page.locator("tbody a").allInnerTexts(), [3, 7, 1].map((item) => `Question ${item} of paper 1v1`));
   await expert.sees("5 gave", "#question-1v1-3");
@@ -262,7 +265,7 @@ async function aCorrectionThatWaits(officers) {
   await second.look("publications-on-portal");
   await second.go("Today");
   await second.sees("revised result of tet is not on the portal", ".problems");
-  await second.go("Portal");
+  await second.go("Machines", "Portals");
   await second.sees("publication 3 (Revised result) is not on the portal", ".note.bad");
   await second.follow("Put it on the portal…");
   await second.fill({ Now: true, No$: true });

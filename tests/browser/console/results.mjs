@@ -143,15 +143,14 @@ async function theCorrections(officers, exam) {
   const also = 1 + (exam.paper.questions[11].key % 3);
   const urdu = ["item,also,dropped,bonus,mediums", "5,,yes,,ur", "14,,yes,,ur", "19,,,yes,ur", `12,${"ABC"[also - 1]},,,ur`];
   const forms = [
-    { "The question counts for nobody": true, "Question number": 3, "For which medium": "mr" },
+    { "The question counts for nobody": true, "For which medium": "mr" },
     { "I have a file of key corrections": true, File: file(`${exam.name}-urdu.csv`, urdu) },
   ];
-  await first.page.goto(`/exams/${exam.name}/result`);
-  await first.follow("Marks and questions");
-  await first.sees("Distribution of marks");
   for (const [index, fields] of forms.entries()) {
-    await first.page.goto(`/exams/${exam.name}/result`);
-    await first.follow("Correct the key");
+    await first.page.goto(`/exams/${exam.name}/analysis`);
+    await first.sees("Distribution of marks");
+    if (index === 0) await look(first, exam, "exam-analysis");
+    await (index === 0 ? first.follow("Correct…", "tr:has(b:text-is('3.'))") : first.follow("Correct the key…"));
     await first.fill(fields);
     await first.press("Show who gains and loses");
     await decide(officers, exam, { words: [/\d+ gains?, \d+ lose/u], name: index === 0 && "key-by-medium" });
@@ -186,9 +185,14 @@ async function theResit(officers, exam) {
   await first.fill({ "Candidate numbers": people.map(({ number }) => number).join(" "), Paper: paper.id, ...times, Reason: "No power" });
   await first.press("Show what would change");
   await decide(officers, exam, { words: [String(people[0].number)] });
+  await first.page.goto(`/exams/${exam.name}/cards`);
+  await first.follow("(resit)", "#page");
+  await first.fill({ "Files of access codes": path(`${exam.name}-codes.csv`) });
+  await first.press("Show the cards");
+  await first.sees("Cards 1 to 3 of 3");
   await first.page.goto(`/papers/${paper.id}`);
   await first.press("Release it now…");
-  await first.follow("Ask to open it now");
+  await first.follow("Ask to release it now");
   await second.approve(paper.id);
   await sleep(Math.max(0, exam.closes - Date.now()));
   await sit(people, (await ctl("sitting", "list")).find((row) => row.resit_of === exam.sitting).id, paper);
@@ -259,6 +263,28 @@ async function theAuditor(officer, exam, number) {
   await local("ctl", "verify", await officer.download("Download their file", `#publication-${number}`), "--closing", closing);
 }
 
+/** The addresses of a sitting's own scores and merit list lead to the exam's pages. */
+async function allIsUnderTheExam(officer, { name, title, sitting, spare }) {
+  const { page } = officer;
+  assert.deepEqual(await page.locator("#bar nav a").allInnerTexts(), ["Today", "Exams", "Candidates", "Papers", "Machines", "People"]);
+  for (const [step, part] of [["merit", "ranking"], ["files/merit", "ranking"], ["score", "marking"], ["analysis", "analysis"], ["key", "key"]]) {
+    await page.goto(`/results/${sitting}/${step}`);
+    assert.equal(new URL(page.url()).pathname, `/exams/${name}/${part}`);
+    await officer.isUnder("Exams", title);
+  }
+  await officer.follow(`paper ${spare.id}`, "#page");
+  await officer.sees(`Correct the key of paper ${spare.id}`);
+  await page.goto(`/marking/${sitting}`);
+  await officer.sees("No answer waits for a decision", `#sitting-${sitting}`);
+  await officer.look("exam-marking");
+  for (const address of [`/results/${sitting}/arrived`, `/sittings/${sitting}/attendance`, `/cases?sitting=${sitting}&all=true`]) {
+    await page.goto(address);
+    await officer.isUnder("Exams", title, "Morning");
+  }
+  await officer.follow("Unfair means", "#page");
+  await officer.isUnder("Exams", title, "Morning");
+}
+
 async function theCycle(officers, exam) {
   const [first, second] = officers;
   if (exam === EXAMS[0]) await beforeTheClosing(officers, exam);
@@ -301,10 +327,7 @@ test("two officers declare the results of two exams, and another program comes t
   await theCycle(officers, EXAMS[0]);
   await theRules(officers, EXAMS[1], "once the exam is closed");
   await (FULL ? theCycle : theShortCycle)(officers, EXAMS[1]);
-  await officers[0].go("Results");
-  await officers[0].look("results-of-exams");
-  await officers[0].follow(EXAMS[1].title, "#page");
-  await officers[0].sees("The result as it is now");
+  await allIsUnderTheExam(officers[0], EXAMS[0]);
   await theScreening(officers);
 }));
 

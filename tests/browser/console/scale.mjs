@@ -46,7 +46,7 @@ async function prepare(officer) {
     return Object.assign(new Candidate(MORE.includes(district) ? `http://${hostOf(district)}:${PORT}` : nodeOf(district), 1e6 + n, CODE), { district });
   });
   const rows = people.map(({ candidate, district }, n) => `${candidate},Asha ${ALL[n % 31]}kar ${ALL[n % 29]}e,${district},tet,${CODE}`);
-  await officer.go("Candidates", "Import a roster…");
+  await officer.go("Batches", "Import a roster…");
   await officer.fill({ Roster: file("all.csv", ["number,name,district,batch,access_code", ...rows]) });
   console.time("roster checked and imported");
   await officer.press("Check the file");

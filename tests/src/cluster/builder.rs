@@ -24,6 +24,7 @@ pub struct Builder<'a> {
     settings: Vec<(String, String)>,
     has_sample: bool,
     has_portal: bool,
+    has_released_data: bool,
     program: Option<PathBuf>,
     prepare: Option<Prepare<'a>>,
 }
@@ -50,13 +51,13 @@ impl<'a> Builder<'a> {
         self
     }
 
-    /// With the sample that a newcomer gets, but for its portal. Only the whole cluster can have it.
+    /// With the older sample: a roster, sittings by batch, two officers and no portal. Only the whole cluster can have it.
     pub fn sample(mut self) -> Self {
         self.has_sample = true;
         self
     }
 
-    /// With all of the sample. The portal's exams are still being published when the start returns.
+    /// With the sample that a newcomer gets, which has exams only. Its closed exams are still being published when the start returns.
     pub fn sample_with_portal(mut self) -> Self {
         self.has_portal = true;
         self.sample()
@@ -66,6 +67,18 @@ impl<'a> Builder<'a> {
     pub fn program(mut self, program: &Path) -> Self {
         self.program = Some(program.to_owned());
         self
+    }
+
+    /// Starts on the data that a released version wrote, from [`crate::binary::Release::data`]. Only the whole cluster can.
+    pub fn released_data(mut self, archive: &'a Path) -> Self {
+        self.has_released_data = true;
+        self.prepare(move |data| {
+            let mut tar = std::process::Command::new("tar");
+            tar.args(["--zstd", "--strip-components=1", "--no-same-owner", "-xf"]);
+            let unpacked = tar.arg(archive).arg("-C").arg(data).status()?;
+            anyhow::ensure!(unpacked.success(), "{} cannot be unpacked", archive.display());
+            Ok(())
+        })
     }
 
     /// Does something first in the directory that the cluster will use.
@@ -81,7 +94,12 @@ impl<'a> Builder<'a> {
             prepare(directory.path())?;
         }
         let program = self.program.unwrap_or_else(|| pariksha().clone());
-        for lease in ports::leases().take(PORT_RANGES_MAX) {
+        let leases: Box<dyn Iterator<Item = ports::PortLease> + Send> = if self.has_released_data {
+            Box::new(ports::released().into_iter())
+        } else {
+            Box::new(ports::leases().take(PORT_RANGES_MAX))
+        };
+        for lease in leases {
             let plan = Plan::of_directory(directory.path(), lease.first).with(self.topology.clone());
             let port_base = plan.port_base.to_string();
             let mut arguments = vec!["--port-base", &port_base];

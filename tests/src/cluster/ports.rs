@@ -17,11 +17,23 @@ pub(crate) struct PortLease {
     _lock: TcpListener,
 }
 
+/// The range that the data of released versions keeps. No other cluster gets it.
+const RELEASED: u16 = 24_000;
+
+/// The range for a released version's data, unless another test has it.
+pub(super) fn released() -> Option<PortLease> {
+    lease(RELEASED)
+}
+
+fn lease(first: u16) -> Option<PortLease> {
+    let lock = TcpListener::bind((Ipv4Addr::LOCALHOST, first + RANGE_PORTS - 1)).ok()?;
+    Some(PortLease { first, _lock: lock })
+}
+
 /// The ranges that no test has. Another program may still use one of their ports.
 pub(crate) fn leases() -> impl Iterator<Item = PortLease> {
-    (0..RANGES).filter_map(|step| {
-        let first = FIRST + ((std::process::id() + step) % RANGES) as u16 * RANGE_PORTS;
-        let lock = TcpListener::bind((Ipv4Addr::LOCALHOST, first + RANGE_PORTS - 1)).ok()?;
-        Some(PortLease { first, _lock: lock })
-    })
+    (0..RANGES)
+        .map(|step| FIRST + ((std::process::id() + step) % RANGES) as u16 * RANGE_PORTS)
+        .filter(|first| *first != RELEASED)
+        .filter_map(lease)
 }

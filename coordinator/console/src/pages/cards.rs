@@ -11,7 +11,7 @@ use ops_api::{
     operations::{
         cards::{CardSelection, PlanCards, VenueCards},
         districts::ListDistricts,
-        exams::{ExamRow, ExamStep, ListExams},
+        exams::{ExamAction, ExamRow, ExamStep, ListExams},
         machines::ListNodes,
         sittings::ListSittings,
     },
@@ -31,18 +31,21 @@ const NAMED_MAX: usize = 200;
 #[template(path = "cards/page.html")]
 struct Choose<'a> {
     cx: &'a Context,
-    /// `None` on the page for sittings by batch.
+    /// `None` where the cards are for one sitting: a resit, or a sitting by batch.
     exam: Option<ExamRow>,
     /// The other exams that are not over.
     others: Vec<ExamRow>,
     /// The exam's venues by district.
     districts: Vec<&'a [VenueCards]>,
+    /// The coming sittings that have cards of their own.
     sittings: Vec<SittingRow>,
 }
 
 #[derive(Template)]
 #[template(path = "cards/sheets.html")]
 struct Sheets {
+    /// The exam to go back to; empty for a sitting by batch.
+    back_to: String,
     language: Language,
     words: &'static words::Words,
     cards: Vec<CardText>,
@@ -61,27 +64,54 @@ struct Sheets {
 
 async fn coming_exams(cx: &Context) -> Result<Vec<ExamRow>, ServiceError> {
     let mut exams = cx.call(ListExams {}).await?;
-    exams.retain(|row| row.step < ExamStep::Over && row.registered > 0 && row.name != cx.form.text("exam"));
+    exams.retain(|row| row.can(ExamAction::Cards) && row.name != cx.form.text("exam"));
     Ok(exams)
 }
 
-pub(crate) async fn page(cx: Context) -> Outcome {
-    let mut sittings = cx.call(ListSittings {}).await?;
-    // An exam's resit is for a few of its candidates, so it has cards of its own.
-    sittings.retain(|row| row.exam.is_none() || row.resit_of.is_some());
-    sittings.retain(|row| row.reserve_of.is_none() && !row.cancelled && cx.now() < row.closes);
+fn is_coming(row: &SittingRow, now: i64) -> bool {
+    row.reserve_of.is_none() && !row.cancelled && now < row.closes
+}
+
+fn choose_sitting(cx: &Context, sittings: Vec<SittingRow>) -> Outcome {
     let choose = Choose {
-        cx: &cx,
+        cx,
         exam: None,
-        others: coming_exams(&cx).await?,
+        others: Vec::new(),
         districts: Vec::new(),
         sittings,
     };
     Reply::page(t("cards.print_admit_cards"), &choose)
 }
 
+/// The cards of sittings by batch. Any other cards are printed under their exam.
+pub(crate) async fn page(cx: Context) -> Outcome {
+    let (mut sittings, asked) = (
+        cx.call(ListSittings {}).await?,
+        cx.form.get::<Option<u32>>("sitting")?,
+    );
+    if let Some(row) = sittings.iter().find(|row| Some(row.id) == asked)
+        && let Some(exam) = &row.exam
+    {
+        return Ok(Reply::Moved(format!("/exams/{exam}/cards?sitting={}", row.id)));
+    }
+    if !cx.has_batches() {
+        return Ok(Reply::Moved("/exams".into()));
+    }
+    sittings.retain(|row| row.exam.is_none() && is_coming(row, cx.now()));
+    choose_sitting(&cx, sittings)
+}
+
 pub(crate) async fn page_of_exam(cx: Context) -> Outcome {
     let exam = exams::named(&cx).await?;
+    // A resit is for a few of the exam's candidates, so it has cards of its own.
+    let mut resits = exam.sittings.clone();
+    resits.retain(|row| row.resit_of.is_some() && is_coming(row, cx.now()));
+    if cx.form.has("sitting") {
+        return choose_sitting(&cx, resits);
+    }
+    if !exam.can(ExamAction::Cards) {
+        return Ok(Reply::Moved(format!("/exams/{}", exam.name)));
+    }
     let body = CardSelection {
         exams: vec![exam.name.clone()],
         ..CardSelection::default()
@@ -94,7 +124,7 @@ pub(crate) async fn page_of_exam(cx: Context) -> Outcome {
         districts: venues
             .chunk_by(|one, next| one.district == next.district)
             .collect(),
-        sittings: Vec::new(),
+        sittings: resits,
     };
     Reply::page(t("cards.print_admit_cards"), &choose)
 }
@@ -103,7 +133,11 @@ pub(crate) async fn make(cx: Context) -> Outcome {
     let form = &cx.form;
     let (district, venue) = form.place("place");
     let selection = CardSelection {
-        exams: form.all("exam"),
+        exams: if form.has("sitting") {
+            Vec::new()
+        } else {
+            form.all("exam")
+        },
         sitting: form.get("sitting")?,
         district,
         venue,
@@ -138,6 +172,7 @@ pub(crate) async fn make(cx: Context) -> Outcome {
         },
     );
     let sheets = Sheets {
+        back_to: form.text("exam"),
         language,
         words: words::of(language),
         cards: Vec::new(),

@@ -7,19 +7,26 @@ use ops_api::operations::{
         CASES_AT_ONCE, Case, CaseKind, CaseList, CaseOutcome, DismissCases, Dismissal, GetCase, ListCases,
         OpenCases,
     },
+    exams::{ExamAction, ListExams},
     overview::{GetOverview, Overview},
 };
-use protocol::ids::SittingId;
+use protocol::ids::{CandidateId, SittingId};
 
-use crate::{form::unreadable, naming::Named, prelude::*};
+use crate::{
+    form::unreadable,
+    naming::Named,
+    prelude::*,
+    reply::{Page, render},
+};
 
 #[derive(Template)]
 #[template(path = "cases/list.html")]
 struct ListPage<'a> {
     cx: &'a Context,
     list: CaseList,
-    /// The exam, sitting or candidate that the list is narrowed to: its address and name.
-    parent: Option<(String, String)>,
+    can_withhold: bool,
+    /// The candidate that the list is narrowed to.
+    candidate: Option<CandidateId>,
     /// The list's address without `all` and `skip`, up to a `?` or `&`.
     address: String,
     /// Where the pages before and after this one begin.
@@ -31,6 +38,7 @@ struct ListPage<'a> {
 #[derive(Template)]
 #[template(path = "cases/page.html")]
 struct CasePage<'a> {
+    can_withhold: bool,
     cx: &'a Context,
     case: &'a Case,
 }
@@ -137,6 +145,13 @@ async fn named(cx: &Context) -> Result<Vec<Case>, ServiceError> {
     Ok(cases)
 }
 
+/// Whether the exam of any of these cases takes orders now.
+async fn can_withhold(cx: &Context, cases: &[Case]) -> Result<bool, ServiceError> {
+    let exams = cx.call(ListExams {}).await?;
+    let mut closed = exams.iter().filter(|exam| exam.can(ExamAction::Results));
+    Ok(closed.any(|exam| cases.iter().any(|case| case.exam.as_ref() == Some(&exam.name))))
+}
+
 pub(crate) async fn list(cx: Context) -> Outcome {
     let form = &cx.form;
     let request = ListCases {
@@ -147,14 +162,6 @@ pub(crate) async fn list(cx: Context) -> Outcome {
         skip: form.get("skip")?,
     };
     let (list, overview) = (cx.call(request.clone()).await?, cx.call(GetOverview {}).await?);
-    let parent = match (request.candidate, request.sitting, request.exam) {
-        (Some(number), ..) => Some((
-            format!("/candidates/{number}"),
-            t("candidates.candidate_number").with("number", number).into(),
-        )),
-        (_, Some(id), _) => Some((format!("/sittings/{id}"), label(&overview, id))),
-        (.., exam) => exam.map(|name| (format!("/exams/{}", name.percent_encoded()), name)),
-    };
     let filters = ["exam", "sitting", "candidate"]
         .into_iter()
         .filter(|name| form.has(name));
@@ -173,9 +180,10 @@ pub(crate) async fn list(cx: Context) -> Outcome {
     Reply::page(
         t("cases.cases"),
         &ListPage {
+            can_withhold: can_withhold(&cx, &list.cases).await?,
             cx: &cx,
             list,
-            parent,
+            candidate: request.candidate,
             address,
             neighbours,
             not_known,
@@ -189,7 +197,16 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             case: cx.form.text("case"),
         })
         .await?;
-    Reply::page(case.kind.name(), &CasePage { cx: &cx, case })
+    let can_withhold = can_withhold(&cx, std::slice::from_ref(case)).await?;
+    Ok(Reply::Page(Page {
+        title: case.kind.name().into(),
+        html: render(&CasePage {
+            can_withhold,
+            cx: &cx,
+            case,
+        })?,
+        sitting: Some(case.sitting.0),
+    }))
 }
 
 pub(crate) async fn decide(cx: Context) -> Outcome {

@@ -6,7 +6,7 @@ use ops_api::{
 };
 use protocol::ids::{ItemNo, SittingId};
 
-use super::scores::{self, Opened, open_exam};
+use super::scores;
 use crate::{
     chart::{self, Segment},
     prelude::*,
@@ -14,8 +14,7 @@ use crate::{
 
 #[derive(Template)]
 #[template(path = "marks/page.html")]
-struct MarkingPage<'a> {
-    cx: &'a Context,
+struct MarkingPage {
     sitting: SittingRow,
     late: bool,
 }
@@ -84,19 +83,14 @@ fn segments(row: &MarkingRow) -> Vec<Segment> {
     )
 }
 
-pub(crate) async fn list(cx: Context) -> Outcome {
-    Opened::page(&cx, t("common.marking"), Vec::new(), |id| {
-        format!("/marking/{id}")
-    })
-    .await
-}
-
 pub(crate) async fn page(cx: Context) -> Outcome {
     let sitting = scores::sitting(&cx).await?;
+    if let Some(exam) = &sitting.exam {
+        return Ok(Reply::Moved(format!("/exams/{exam}/marking")));
+    }
     Reply::page(
         sitting.label.clone(),
         &MarkingPage {
-            cx: &cx,
             sitting,
             late: cx.form.get("late")?,
         },

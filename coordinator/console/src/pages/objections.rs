@@ -23,13 +23,6 @@ use super::{
 use crate::{naming::Named, prelude::*};
 
 #[derive(Template)]
-#[template(path = "objections/all.html")]
-struct AllExams<'a> {
-    cx: &'a Context,
-    schedules: Vec<Schedule>,
-}
-
-#[derive(Template)]
 #[template(path = "objections/exam.html")]
 struct OneExam<'a> {
     cx: &'a Context,
@@ -90,10 +83,9 @@ fn medium_name(code: &str) -> String {
     }
 }
 
-pub(crate) async fn of_all_exams(cx: Context) -> Outcome {
-    let mut schedules = Schedule::all(&cx).await?;
-    schedules.retain(has_rounds);
-    Reply::page(t("objections.objections"), &AllExams { cx: &cx, schedules })
+/// This older address listed the rounds of all exams.
+pub(crate) async fn of_all_exams(_: Context) -> Outcome {
+    Ok(Reply::Moved("/exams".into()))
 }
 
 pub(crate) async fn of_exam(cx: Context) -> Outcome {

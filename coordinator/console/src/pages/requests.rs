@@ -105,15 +105,18 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
             .map_or("/today".into(), |exam| format!("/exams/{exam}{part}"))
     };
     let to = match asked.kind {
-        ActKind::KeyCorrection => return Ok(scores::key_is_corrected(asked.exam, "/results")),
+        ActKind::KeyCorrection => return Ok(scores::key_is_corrected(asked.exam, "/batches")),
         // That page says by itself how far the closing is.
         ActKind::Closing => return Ok(Reply::done(in_exam("/closing"), "")),
         ActKind::Exception => in_exam("/exceptions"),
-        ActKind::Rules => in_exam("/result"),
+        ActKind::Release | ActKind::Schedule if asked.exam.is_some() => in_exam(""),
+        ActKind::Marking => in_exam("/marking"),
         ActKind::Order => in_exam("/orders"),
         ActKind::Publication => in_exam("/publications"),
         ActKind::NodeRemoval => "/machines".into(),
+        ActKind::Dismissal if asked.exam.is_some() => in_exam("/cases"),
         ActKind::Dismissal => "/cases".into(),
+        ActKind::Resit if asked.exam.is_some() => in_exam(""),
         ActKind::Resit => "/sittings".into(),
         ActKind::Change => asked.preview.map_or("/sittings".into(), |preview| {
             format!("/sittings/{}", preview.sitting)

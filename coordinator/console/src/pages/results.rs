@@ -1,6 +1,7 @@
 //! A closed exam's result in figures: the one that would be declared now, or with `publication` the one that was.
 
 pub(crate) mod list;
+pub(crate) mod marking;
 pub(crate) mod orders;
 pub(crate) mod rules;
 pub(crate) mod screening;
@@ -40,7 +41,6 @@ struct Frame<'a> {
 #[derive(Template)]
 #[template(path = "results/summary.html")]
 struct SummaryFragment<'a> {
-    cx: &'a Context,
     chosen: &'a Chosen,
     summary: &'a Summary,
     breakdowns: [Breakdown; 3],
@@ -135,7 +135,6 @@ pub(crate) async fn summary(cx: Context) -> Outcome {
         Breakdown::new(t("results.by_medium"), all, &summary.mediums, exams::medium),
     ];
     Reply::fragment(&SummaryFragment {
-        cx: &cx,
         chosen,
         summary,
         breakdowns,

@@ -1,4 +1,5 @@
-//! From the last answer to the merit list, in five steps. A step reads every attempt, so its content loads after its page.
+//! A sitting by batch from the last answer to the merit list, in five steps. A step reads every attempt, so its content loads after its
+//! page. An exam has its own pages in `results::marking`, which share the reviews, the analysis and the key's form.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +8,6 @@ use import::spreadsheet;
 use ops_api::{
     AnalysisRow, Decide, Download, Reconciliation, ReviewRow, ScoreRequest, ScoreSetRow, SittingRow, Upload,
     operations::{
-        exams::{ExamRow, ListExams},
         papers::{CorrectKey, PreviewKey},
         scores::{
             AnalyseItems, DecideReview, ExportMeritList, ExportTable, ListReviews, ListScoreSets, Reconcile,
@@ -17,25 +17,15 @@ use ops_api::{
     },
 };
 use papers::analysis::ItemReport;
-use protocol::language::Language;
+use protocol::{ids::SittingId, language::Language};
 
-use super::exams::has_closing;
 use crate::{
     chart::{self, Chart},
     prelude::*,
 };
 
 const RANKS_SHOWN: usize = 50;
-
-/// The sittings that have opened, each with the address of its page.
-#[derive(Template)]
-#[template(path = "scores/list.html")]
-pub(super) struct Opened {
-    title: Text,
-    /// The closed exams, which stand above them.
-    exams: Vec<ExamRow>,
-    sittings: Vec<(String, SittingRow)>,
-}
+const REVIEWS_SHOWN: usize = 50;
 
 #[derive(Template)]
 #[template(path = "scores/page.html")]
@@ -63,6 +53,14 @@ struct Score<'a> {
 }
 
 #[derive(Template)]
+#[template(path = "scores/reviews.html")]
+struct Reviews<'a> {
+    cx: &'a Context,
+    sitting: SittingRow,
+    reviews: Vec<ReviewRow>,
+}
+
+#[derive(Template)]
 #[template(path = "scores/analysis.html")]
 struct Analysis<'a> {
     cx: &'a Context,
@@ -81,29 +79,6 @@ struct Merit<'a> {
     rows: Vec<BTreeMap<String, String>>,
 }
 
-impl Opened {
-    pub(super) async fn page(
-        cx: &Context,
-        title: Text,
-        exams: Vec<ExamRow>,
-        address: fn(u32) -> String,
-    ) -> Outcome {
-        let sittings = opened(cx)
-            .await?
-            .into_iter()
-            .map(|row| (address(row.id), row))
-            .collect();
-        Reply::page(
-            title.clone(),
-            &Self {
-                title,
-                exams,
-                sittings,
-            },
-        )
-    }
-}
-
 impl Arrived {
     fn has_all(&self) -> bool {
         self.report
@@ -120,7 +95,7 @@ impl Analysis<'_> {
 }
 
 /// The name of the exam whose closing the sitting still waits for.
-pub(super) fn open_exam(sitting: &SittingRow) -> Option<&str> {
+fn open_exam(sitting: &SittingRow) -> Option<&str> {
     sitting.exam.as_deref().filter(|_| !sitting.is_closed)
 }
 
@@ -129,20 +104,17 @@ pub(super) fn hundredths(value: &str) -> i32 {
     (value.parse::<f64>().unwrap_or_default() * 100.0).round() as i32
 }
 
-/// The newest first, without reserves that nobody sat.
-async fn opened(cx: &Context) -> Result<Vec<SittingRow>, ServiceError> {
-    let all = cx.call(ListSittings {}).await?;
+/// The sittings among `all` that have opened, without reserves that nobody sat.
+pub(super) fn opened(all: &[SittingRow], now: i64) -> Vec<SittingRow> {
     let is_used = |id| {
         all.iter()
             .flat_map(|row| row.changed.iter().chain(&row.changed_venues))
             .any(|terms| terms.reserve.is_some_and(|reserve| reserve.0 == id))
     };
-    Ok(all
-        .iter()
-        .rev()
-        .filter(|row| row.opens <= cx.now() && (row.reserve_of.is_none() || is_used(row.id)))
+    all.iter()
+        .filter(|row| row.opens <= now && (row.reserve_of.is_none() || is_used(row.id)))
         .cloned()
-        .collect())
+        .collect()
 }
 
 /// The sitting that the path names.
@@ -156,17 +128,24 @@ pub(super) async fn sitting(cx: &Context) -> Result<SittingRow, ServiceError> {
     found.ok_or_else(|| ServiceError::not_found(t("scores.there_is_no_sitting").with("sitting", id)))
 }
 
-pub(crate) async fn list(cx: Context) -> Outcome {
-    let mut exams = cx.call(ListExams {}).await?;
-    exams.retain(has_closing);
-    Opened::page(&cx, t("common.results"), exams, |id| {
-        format!("/results/{id}/arrived")
-    })
-    .await
+/// The exam's page that takes the place of a step of its sitting. An exam's sitting has no scores or merit list of its own.
+fn moved_to_exam(cx: &Context, sitting: &SittingRow, step: &str) -> Option<Reply> {
+    let (exam, id) = (sitting.exam.as_ref()?, sitting.id);
+    let part = match step {
+        "score" => "marking".into(),
+        "analysis" => format!("analysis?sitting={id}"),
+        "key" => format!("key?sitting={id}&item={}", cx.form.text("item").percent_encoded()),
+        "merit" => "ranking".into(),
+        _ => return None,
+    };
+    Some(Reply::Moved(format!("/exams/{exam}/{part}")))
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {
     let sitting = sitting(&cx).await?;
+    if let Some(moved) = moved_to_exam(&cx, &sitting, &cx.form.text("step")) {
+        return Ok(moved);
+    }
     let with: Vec<_> = cx
         .form
         .all("with")
@@ -184,17 +163,13 @@ pub(crate) async fn page(cx: Context) -> Outcome {
 }
 
 pub(crate) async fn content(cx: Context) -> Outcome {
-    let (cx, sitting) = (&cx, cx.form.get("sitting")?);
+    let (cx, sitting) = (&cx, sitting(&cx).await?);
+    let id = SittingId(sitting.id);
     match cx.form.text("step").as_str() {
         "score" => {
-            let current = cx
-                .call(ListScoreSets { sitting })
-                .await?
-                .into_iter()
-                .find(|set| set.stands);
-            let mut reviews = cx.call(ListReviews { sitting }).await?;
-            reviews.retain(|review| review.decision.is_none());
-            let sitting = self::sitting(cx).await?;
+            let sets = cx.call(ListScoreSets { sitting: id }).await?;
+            let current = sets.into_iter().find(|set| set.stands);
+            let reviews = undecided(cx, id).await?;
             Reply::fragment(&Score {
                 cx,
                 sitting,
@@ -202,55 +177,73 @@ pub(crate) async fn content(cx: Context) -> Outcome {
                 reviews,
             })
         }
-        "analysis" => {
-            let mut report = cx
-                .call(AnalyseItems {
-                    sitting,
-                    key_version: None,
-                    count_late: None,
-                })
-                .await?;
-            report.items.sort_by_key(|item| {
-                (
-                    !item.is_doubtful(),
-                    item.item_rest.as_deref().map_or(0, hundredths).min(0),
-                )
-            });
-            let chart = chart::histogram(&report.totals, |from, to, count| {
-                t("scores.from_from_to_under")
-                    .with("from", from)
-                    .with("to", to)
-                    .count(count.grouped())
-                    .into()
-            });
-            Reply::fragment(&Analysis { cx, report, chart })
+        "reviews" => {
+            let reviews = undecided(cx, id).await?;
+            Reply::fragment(&Reviews { cx, sitting, reviews })
         }
-        "merit" => {
-            let list = merit_list(cx).await?;
-            let doubts = doubts(&list);
-            let rows = blocking::run(|| first_rows(list)).await??;
-            let mut others = opened(cx).await?;
-            others.retain(|row| row.id != sitting.0 && row.reserve_of.or(row.resit_of).is_none());
-            Reply::fragment(&Merit {
-                cx,
-                others,
-                doubts,
-                sets: cx.call(ListScoreSets { sitting }).await?,
-                rows,
-            })
-        }
+        "analysis" => analysis(cx, id).await,
+        "merit" => match moved_to_exam(cx, &sitting, "merit") {
+            Some(moved) => Ok(moved),
+            None => merit(cx, id).await,
+        },
         _ => {
-            let mut report = cx.call(Reconcile { sitting }).await?;
-            // That is the next step.
+            let mut report = cx.call(Reconcile { sitting: id }).await?;
+            // Scoring is the next step, and an exam needs none.
             for district in &mut report.districts {
                 district
                     .differences
                     .retain(|difference| !difference.needs_scoring);
             }
-            let sitting = self::sitting(cx).await?;
             Reply::fragment(&Arrived { sitting, report })
         }
     }
+}
+
+async fn undecided(cx: &Context, sitting: SittingId) -> Result<Vec<ReviewRow>, ServiceError> {
+    let mut reviews = cx.call(ListReviews { sitting }).await?;
+    reviews.retain(|review| review.decision.is_none());
+    Ok(reviews)
+}
+
+async fn analysis(cx: &Context, sitting: SittingId) -> Outcome {
+    let request = AnalyseItems {
+        sitting,
+        key_version: None,
+        count_late: None,
+    };
+    let mut report = cx.call(request).await?;
+    report.items.sort_by_key(|item| {
+        (
+            !item.is_doubtful(),
+            item.item_rest.as_deref().map_or(0, hundredths).min(0),
+        )
+    });
+    let chart = chart::histogram(&report.totals, |from, to, count| {
+        t("scores.from_from_to_under")
+            .with("from", from)
+            .with("to", to)
+            .count(count.grouped())
+            .into()
+    });
+    Reply::fragment(&Analysis { cx, report, chart })
+}
+
+async fn merit(cx: &Context, sitting: SittingId) -> Outcome {
+    let list = merit_list(cx).await?;
+    let doubts = doubts(&list);
+    let rows = blocking::run(|| first_rows(list)).await??;
+    let mut others = opened(&cx.call(ListSittings {}).await?, cx.now());
+    others
+        .retain(|row| row.id != sitting.0 && row.exam.is_none() && row.reserve_of.or(row.resit_of).is_none());
+    others.reverse();
+    let sets = cx.call(ListScoreSets { sitting }).await?;
+    Reply::fragment(&Merit {
+        cx,
+        others,
+        sets,
+        doubts,
+        rows,
+    })
 }
 
 async fn merit_list(cx: &Context) -> Result<Download, ServiceError> {
@@ -299,7 +292,10 @@ pub(crate) async fn file(cx: Context) -> Outcome {
     let (sitting, table) = (cx.form.get("sitting")?, cx.form.text("table"));
     let name = format!("sitting-{sitting}-{table}");
     let download = match table.as_str() {
-        "merit" => merit_list(&cx).await?,
+        "merit" => match moved_to_exam(&cx, &self::sitting(&cx).await?, "merit") {
+            Some(moved) => return Ok(moved),
+            None => merit_list(&cx).await?,
+        },
         _ => {
             cx.call(ExportTable {
                 sitting,

@@ -9,7 +9,7 @@ use ops_api::operations::{
     shares::ListDealings,
 };
 
-use crate::{layout, prelude::*, reply::Page};
+use crate::{navigation, prelude::*, reply::Page};
 
 #[derive(Template)]
 #[template(path = "sign_in/page.html")]
@@ -36,8 +36,15 @@ struct OwnAccount {
 }
 
 pub(crate) async fn home(cx: Context) -> Outcome {
+    let installation = cx.installation();
+    if installation.time_unconfirmed && cx.may(Permission::Recover) {
+        return Ok(Reply::Redirect("/time"));
+    }
+    if installation.key_unsaved && cx.may(Permission::Officers) {
+        return Ok(Reply::Redirect("/one-pc"));
+    }
     Ok(Reply::Redirect(
-        layout::menu(&cx).first().map_or("/me", |(path, _)| path),
+        navigation::menu(&cx).first().map_or("/me", |(path, _)| path),
     ))
 }
 
@@ -50,6 +57,7 @@ pub(crate) async fn layout_only(_: Context) -> Outcome {
     Ok(Reply::Page(Page {
         title: String::new(),
         html: String::new(),
+        sitting: None,
     }))
 }
 
@@ -133,12 +141,12 @@ fn code(form: &Form) -> Option<Secret> {
     form.has("code").then(|| form.secret("code"))
 }
 
-fn new_password(form: &Form) -> Result<Secret, ServiceError> {
+pub(super) fn new_password(form: &Form) -> Result<Secret, ServiceError> {
     let password = Some(form.secret("password")).filter(|password| password.0 == form.secret("again").0);
     password.ok_or_else(|| ServiceError::bad_request(t("sign_in.two_passwords_differ_type")))
 }
 
-fn session(signed_in: SignedIn) -> Outcome {
+pub(super) fn session(signed_in: SignedIn) -> Outcome {
     if let Some(session) = signed_in.session {
         return Ok(Reply::Session(session.token.0));
     }

@@ -1,0 +1,108 @@
+//! The menu, and where a page stands below it. A page whose address names an exam, or one of its sittings, stands under that exam.
+
+use std::collections::HashMap;
+
+use axum::{extract::Query, http::Uri};
+use ops_api::operations::{exams::ListExams, sittings::ListSittings};
+
+use crate::prelude::*;
+
+const EXAMS: &str = "/exams";
+const BATCHES: &str = "/batches";
+const TODAY: &str = "/today";
+
+/// Where a page stands in the console.
+pub(crate) struct Position {
+    /// The address of the menu's entry that the page belongs to.
+    pub(crate) section: String,
+    /// The address and the name of each page above it, from the menu's entry down.
+    pub(crate) trail: Vec<(String, String)>,
+}
+
+/// The parts of the console that the caller has.
+pub(crate) fn menu(cx: &Context) -> Vec<(&'static str, Text)> {
+    let all = [
+        (Permission::Status, TODAY, t("layout.today")),
+        (Permission::Overview, EXAMS, t("common.exams")),
+        (Permission::Overview, BATCHES, t("batches.batches")),
+        (Permission::Candidates, "/candidates", t("common.candidates")),
+        (Permission::Content, "/papers", t("common.papers")),
+        (Permission::Status, "/machines", t("common.machines")),
+        (Permission::Records, "/people", t("common.people")),
+    ];
+    all.into_iter()
+        .filter(|(permission, path, _)| cx.may(*permission) && (*path != BATCHES || cx.has_batches()))
+        .map(|(_, path, name)| (path, name))
+        .collect()
+}
+
+/// The menu's entry under which sittings are marked and scored, for an address that names no exam.
+pub(crate) fn batches_or_exams(cx: &Context) -> &'static str {
+    if cx.has_batches() { BATCHES } else { EXAMS }
+}
+
+impl Position {
+    /// `sitting` is for a page that belongs to a sitting which its address does not name.
+    pub(crate) async fn of(cx: &Context, address: &Uri, sitting: Option<u32>) -> Self {
+        let parts: Vec<_> = address.path().split('/').skip(1).collect();
+        let Query(query) = Query::<HashMap<String, String>>::try_from_uri(address).unwrap_or_default();
+        let asked = |name: &str| query.get(name).map(String::as_str);
+        let (exam, named) = match parts[..] {
+            ["today", ..] => (None, None),
+            ["exams", exam, ..] => (Some(exam), None),
+            ["sittings" | "marking" | "results", id, ..] => (asked("exam"), Some(id)),
+            _ => (asked("exam"), asked("sitting")),
+        };
+        let found = match (sitting.or_else(|| named?.parse().ok()), exam) {
+            (Some(id), _) => Self::under_sitting(cx, id, &parts).await,
+            (None, Some(name)) => Self::under_exam(cx, name).await,
+            (None, None) => None,
+        };
+        let mut position = found.unwrap_or_else(|| Self::under_entry(cx, section_of(&parts)));
+        position.trail.retain(|(above, _)| above != address.path());
+        position
+    }
+
+    fn under_entry(cx: &Context, section: String) -> Self {
+        let entry = menu(cx).into_iter().filter(|(path, _)| *path == section);
+        let trail = entry.map(|(path, name)| (path.into(), name.into())).collect();
+        Self { section, trail }
+    }
+
+    async fn under_exam(cx: &Context, name: &str) -> Option<Self> {
+        let all = cx.call_if_allowed(ListExams {}).await?;
+        let exam = all.into_iter().find(|row| row.name.eq_ignore_ascii_case(name))?;
+        let mut position = Self::under_entry(cx, EXAMS.into());
+        position.trail.push((format!("/exams/{}", exam.name), exam.title));
+        Some(position)
+    }
+
+    async fn under_sitting(cx: &Context, id: u32, parts: &[&str]) -> Option<Self> {
+        let all = cx.call_if_allowed(ListSittings {}).await?;
+        let sitting = all.into_iter().find(|row| row.id == id)?;
+        let mut position = match &sitting.exam {
+            Some(name) => Self::under_exam(cx, name).await?,
+            None => Self::under_entry(cx, BATCHES.into()),
+        };
+        if let ["marking", _, _] = parts {
+            position
+                .trail
+                .push((format!("/marking/{id}"), t("common.marking").into()));
+        } else if cx.may(Permission::Status) {
+            position.trail.push((format!("/sittings/{id}"), sitting.title));
+        }
+        Some(position)
+    }
+}
+
+/// The menu's entry for a path that names no known exam or sitting.
+fn section_of(parts: &[&str]) -> String {
+    match parts {
+        ["sittings"] => TODAY.into(),
+        ["new-exam" | "applications" | "venues" | "sittings" | "cases", ..] => EXAMS.into(),
+        ["candidates", "roster" | "cards", ..] => BATCHES.into(),
+        ["readiness" | "portal", ..] => "/machines".into(),
+        [first, ..] => format!("/{first}"),
+        [] => String::new(),
+    }
+}

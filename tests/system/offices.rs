@@ -1,6 +1,9 @@
 //! Nodes in the networks that offices really have: NAT, DHCP, two cards, IPv6 alone, and the nodes as the hall's name servers.
 
+mod class_test;
+mod dual_boot;
 mod lab;
+mod serve;
 mod venues;
 
 use std::path::PathBuf;

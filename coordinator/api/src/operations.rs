@@ -16,11 +16,13 @@ pub mod deliveries;
 pub mod districts;
 pub mod exams;
 pub mod halls;
+pub mod lan;
 pub mod logs;
 pub mod machines;
 pub mod marks;
 pub mod monitoring;
 pub mod objections;
+pub mod one_pc;
 pub mod overview;
 pub mod papers;
 pub mod portal;
@@ -32,6 +34,7 @@ pub mod scores;
 pub mod screening;
 pub mod shares;
 pub mod sittings;
+pub mod slips;
 pub mod venues;
 
 use crate::{Operation, Spec, Visit};
@@ -39,9 +42,9 @@ use crate::{Operation, Spec, Visit};
 /// Calls [`Visit::visit`] for each operation.
 pub fn visit<V>(visitor: &mut V)
 where
-    V: monitoring::Visitor + machines::Visitor + districts::Visitor + papers::Visitor,
-    V: sittings::Visitor + scores::Visitor + marks::Visitor + logs::Visitor,
-    V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor,
+    V: monitoring::Visitor + machines::Visitor + lan::Visitor + districts::Visitor + papers::Visitor,
+    V: sittings::Visitor + scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
+    V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
@@ -51,6 +54,7 @@ where
     overview::Visitor::visit_all(visitor);
     readiness::Visitor::visit_all(visitor);
     machines::Visitor::visit_all(visitor);
+    lan::Visitor::visit_all(visitor);
     districts::Visitor::visit_all(visitor);
     candidates::Visitor::visit_all(visitor);
     candidate_data::Visitor::visit_all(visitor);
@@ -58,6 +62,7 @@ where
     registrations::Visitor::visit_all(visitor);
     venues::Visitor::visit_all(visitor);
     cards::Visitor::visit_all(visitor);
+    slips::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
@@ -76,6 +81,7 @@ where
     objections::Visitor::visit_all(visitor);
     logs::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
+    one_pc::Visitor::visit_all(visitor);
     audit::Visitor::visit_all(visitor);
 }
 

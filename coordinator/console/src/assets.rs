@@ -14,7 +14,8 @@ pub(crate) async fn console(Path(name): Path<String>) -> Result<impl IntoRespons
             concat!(
                 include_str!("../assets/base.css"),
                 include_str!("../assets/pages.css"),
-                include_str!("../assets/settle.css")
+                include_str!("../assets/settle.css"),
+                include_str!("../assets/slips.css")
             ),
         ),
         "console.js" => ("text/javascript", include_str!("../assets/console.js")),

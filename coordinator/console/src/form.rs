@@ -16,11 +16,13 @@ use crate::{format, texts::t};
 /// A resit's list of candidates has the most.
 const FIELDS_MAX: usize = 5_000;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Form {
     /// Those of the path come first, and the first of a name counts.
     fields: Vec<(String, String)>,
     files: Vec<(String, Bytes)>,
+    /// The name of the field that each of `files` came in.
+    file_fields: Vec<String>,
     /// An upload holds its permit for as long as this lives.
     _body: Bytes,
 }
@@ -34,7 +36,7 @@ impl Form {
             .map(|(name, value)| (name.to_owned(), value.to_owned()))
             .chain(query)
             .collect();
-        let mut files = Vec::new();
+        let (mut files, mut file_fields) = (Vec::new(), Vec::new());
         if !body.is_empty() {
             let media_type = head
                 .headers
@@ -51,7 +53,10 @@ impl Form {
                         return Err(unreadable("it has too many fields"));
                     }
                     Some(name) if name.is_empty() => {}
-                    Some(name) => files.push((name, part.bytes().await.map_err(unreadable)?)),
+                    Some(name) => {
+                        file_fields.push(part.name().unwrap_or_default().to_owned());
+                        files.push((name, part.bytes().await.map_err(unreadable)?));
+                    }
                     None => fields.push((
                         part.name().unwrap_or_default().to_owned(),
                         part.text().await.map_err(unreadable)?,
@@ -62,6 +67,7 @@ impl Form {
         Ok(Self {
             fields,
             files,
+            file_fields,
             _body: body,
         })
     }
@@ -141,6 +147,13 @@ impl Form {
     /// The names and contents of all uploaded files.
     pub(crate) fn files(&self) -> &[(String, Bytes)] {
         &self.files
+    }
+
+    /// Removes the file of one field from the uploaded files, and gives its content.
+    pub(crate) fn take_file(&mut self, field: &str) -> Option<Bytes> {
+        let place = self.file_fields.iter().position(|own| own == field)?;
+        self.file_fields.remove(place);
+        Some(self.files.remove(place).1)
     }
 
     /// The name and content of the uploaded file.

@@ -7,15 +7,18 @@ mod checker;
 mod correction;
 mod lists;
 mod lock;
+mod matching;
 mod meanings;
+mod possible;
 mod problems;
 mod registrations;
+mod slips;
 
 use exams::Registration;
 use ops_api::{
     NamedCandidates, Permission,
     operations::{
-        exams::{CreateExam, ExamDetail, ExamRow, ExamStep, GetExam, ListExams, UpdateExam},
+        exams::{CreateExam, ExamAction, ExamDetail, ExamRow, ExamStep, GetExam, ListExams, UpdateExam},
         registrations::{RegistrationRow, Removal},
     },
 };
@@ -132,6 +135,10 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
     if detail.exam.step >= ExamStep::Over {
         detail.problems.clear();
     }
+    if detail.exam.step >= ExamStep::Over || !detail.exam.can(ExamAction::Import) {
+        detail.unmatched.clear();
+    }
+    possible::refine(service, &mut detail).await;
     Ok(detail)
 }
 
@@ -173,6 +180,7 @@ fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
         registered: state.registration_count(exam.id()),
         seated: state.seated_count(exam.id()),
         cards: exam.cards.into(),
+        slips_since: state.slips_since(exam.id()).map(|since| since.0),
         electives: offered.flat_map(|offered| offered.0.keys().cloned()).collect(),
         ..ExamRow::default()
     };
@@ -185,19 +193,28 @@ fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
     let has_begun = held
         .iter()
         .any(|terms| terms.opens() <= now && !is_sealed(terms.planned.paper));
+    // A class test is ended early by withdrawing its paper.
+    let was_stopped = |one: &Sitting| {
+        state
+            .withdrawal(one.paper)
+            .is_some_and(|row| state.all_terms(one).any(|terms| terms.opens() < row.at))
+    };
+    let has_ended_early = row.has_slips() && held.is_empty() && state.sittings_of(exam).any(was_stopped);
     let last = state.editions(exam.id()).next_back();
     row.step = match () {
         () if last.is_some_and(|row| row.signature().is_none()) => ExamStep::Closing,
         () if last.is_some() && state.unclosed_sittings(exam.id()).next().is_none() => ExamStep::Closed,
         () if has_begun && held.iter().all(|terms| terms.ends() <= now) => ExamStep::Over,
+        () if has_ended_early => ExamStep::Over,
         () if row.registered == 0 => ExamStep::Import,
         () if has_begun => ExamStep::Running,
         () if held.iter().all(|terms| terms.ends() <= now) => ExamStep::Plan,
-        () if row.seated < row.registered => ExamStep::Allot,
-        () if row.cards < row.registered => ExamStep::Cards,
+        () if !row.has_slips() && row.seated < row.registered => ExamStep::Allot,
+        () if !row.has_slips() && row.cards < row.registered => ExamStep::Cards,
         () if held.iter().any(|terms| is_sealed(terms.planned.paper)) => ExamStep::Release,
         () => ExamStep::Ready,
     };
+    possible::fill(&mut row, state, &held, now);
     row
 }
 

@@ -60,7 +60,8 @@ pub use storage::{
 };
 pub use subjects::{
     access, cases, closings, countersigned, deliveries, departures, differences, exam, hall_codes, incidents,
-    irregularities, keys, locks, places, plans, portal, results, retirement, shares, sites, venues,
+    irregularities, keys, lan, locks, one_pc, places, plans, portal, results, retirement, shares, sites,
+    slips, venues,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -120,6 +121,12 @@ pub enum SubjectCommand {
     Locks(locks::LockCommand) = 16,
     /// Confirms what sites have delivered of a sitting, or writes it off.
     Deliveries(deliveries::DeliveryCommand) = 17,
+    /// Founds an installation on one PC, or records what only such a one does.
+    OnePc(one_pc::OnePcCommand) = 18,
+    /// Notes how an installation in one local network is reached.
+    Lan(lan::LanCommand) = 19,
+    /// Gives an exam slips instead of seats and admit cards.
+    Slips(slips::SlipCommand) = 20,
 }
 
 impl SubjectCommand {
@@ -143,6 +150,9 @@ impl SubjectCommand {
             Self::Retirement(command) => command,
             Self::Locks(command) => command,
             Self::Deliveries(command) => command,
+            Self::Lan(command) => command,
+            Self::Slips(command) => command,
+            Self::OnePc(command) => command,
         }
     }
 }
@@ -167,6 +177,9 @@ storage::any_table::tables! {
         places: places::Places = places::Places::new(),
         deliveries: deliveries::Deliveries = deliveries::Deliveries::new(),
         differences: differences::Differences = differences::Differences::new(),
+        lan: lan::Lan = lan::Lan::new(),
+        one_pc: one_pc::OnePc = one_pc::OnePc::new(),
+        slips: slips::Slips = slips::Slips::new(),
     }
 }
 
@@ -190,6 +203,9 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     retirement::golden,
     locks::golden,
     deliveries::golden,
+    one_pc::golden,
+    lan::golden,
+    slips::golden,
 ];
 
 #[cfg(test)]

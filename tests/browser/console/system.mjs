@@ -1,6 +1,7 @@
 // The local system around the console: its commands, its sample officers, and candidates who sit by the nodes' API.
 //
 // PARIKSHA_PROGRAM, PARIKSHA_LOCAL_DATA   the program and the data of a running system
+// PARIKSHA_CONSOLE                        the console's address, if that system is `pariksha serve`
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -17,7 +18,7 @@ export const path = (name) => join(setting("PARIKSHA_LOCAL_DATA"), name);
 export const local = async (...words) => (await promisify(execFile)(PROGRAM, words.map(String), { maxBuffer: 1 << 28 })).stdout;
 export const ctl = async (...words) => JSON.parse(await local("ctl", "--json", ...words));
 export const atNode = (node, ...words) => local("as-node", ...words, "--data", path(node));
-const ADDRESSES = (await local("console")).match(/http:\S+/gu);
+const ADDRESSES = (process.env.PARIKSHA_CONSOLE ?? await local("console")).match(/https?:\S+/gu);
 /** They sign the sample's officers in. */
 export const LINKS = ADDRESSES.filter((address) => address.includes("#session="));
 export const CONSOLE = new URL(ADDRESSES[0]).origin;

@@ -3,9 +3,9 @@
 use std::{path::Path, process::Stdio};
 
 use anyhow::{Result, ensure};
-use tests::{binary::workspace, cluster::Cluster};
+use tests::{binary::workspace, cluster::Cluster, portal::Portal};
 
-/// It begins with what a newcomer has: the sample, and the links that the start prints.
+/// It begins with the sample by batch, and the links that the start prints.
 async fn run(script: &str) -> Result<()> {
     if !super::is_ready() {
         return Ok(());
@@ -37,6 +37,16 @@ pub(super) async fn run_in(cluster: &Cluster, script: &str, files: &[(&str, &Pat
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn browser_follows_the_tour_of_the_readme() -> Result<()> {
+    if !super::is_ready() {
+        return Ok(());
+    }
+    let cluster = Cluster::whole().sample_with_portal().start().await?;
+    crate::tour::wait_for_the_sample(&cluster).await?;
+    run_in(&cluster, "tour.mjs", &[]).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn browser_runs_a_whole_exam_from_the_console() -> Result<()> {
     if !super::is_ready() {
         return Ok(());
@@ -46,6 +56,22 @@ async fn browser_runs_a_whole_exam_from_the_console() -> Result<()> {
     let text = include_str!("../../browser/console/doubts.txt");
     std::fs::write(&doubts, import::template::docx_of(text)?)?;
     run_in(&cluster, "day.mjs", &[]).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn browser_takes_two_exams_from_an_empty_system_to_certificates() -> Result<()> {
+    if !super::is_ready() {
+        return Ok(());
+    }
+    let machines = Cluster::whole().coordinators(1).districts(&["mumbai", "pune"]);
+    let cluster = machines.start().await?;
+    let portal = Portal::of(&cluster).await?;
+    run_in(
+        &cluster,
+        "cycle.mjs",
+        &[("PARIKSHA_PORTAL", Path::new(&portal.url))],
+    )
+    .await
 }
 
 /// The cards need a node in each of the file's five districts. libfaketime spares the wait between the two sittings.
@@ -106,4 +132,25 @@ async fn browser_runs_a_shared_room_from_the_hall_page() -> Result<()> {
     }
     let cluster = machines.start().await?;
     run_in(&cluster, "../invigilator/phone.mjs", &files).await
+}
+
+/// Writes the Word paper of `class.mjs`. Its last question has no key, which is a doubt to settle.
+pub(crate) fn write_class_paper(folder: &Path) -> Result<()> {
+    let text = "1. Which river flows through Nashik?\n(a) Tapi\n(b) Godavari\nAns: b\n\
+        2. Which city lies on the Mutha?\n(a) Pune\n(b) Nagpur\nAns: a\n\
+        3. Which of these is a fort?\n(a) Koyna\n(b) Raigad\n";
+    Ok(std::fs::write(
+        folder.join("geography.docx"),
+        import::template::docx_of(text)?,
+    )?)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn browser_makes_a_class_test_with_two_officers() -> Result<()> {
+    if !super::is_ready() {
+        return Ok(());
+    }
+    let cluster = Cluster::builder().districts(&["mumbai", "pune"]).start().await?;
+    write_class_paper(&cluster.plan.data)?;
+    run_in(&cluster, "new_exam.mjs", &[]).await
 }

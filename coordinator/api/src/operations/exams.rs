@@ -1,6 +1,8 @@
 //! Exams: where each stands, its lists, and the lot that gives its seats. `{exam}` is an exam's name.
 
-use exams::allot::Reason;
+use std::collections::BTreeSet;
+
+use exams::{Stage, Topic, allot::Reason};
 use protocol::{choices::Electives, ids::SittingId};
 use serde::{Deserialize, Serialize};
 
@@ -25,6 +27,11 @@ operations! {
     /// Changes what an exam's admit cards say about it, or whether it needs locked computers.
     Post "/api/v1/exams/{exam}", Manage,
     UpdateExam { exam: String } with ExamChange => ExamDetail;
+
+    /// Replaces electives and mediums that the exam's papers lack, in all its registrations. Later imports remember the electives.
+    /// If it breaks off, ask again for what is still unmatched.
+    Post "/api/v1/exams/{exam}/matches", Manage,
+    MatchChoices { exam: String } with Vec<ChoiceMatch> => Matched;
 
     /// Gives one of an exam's lists.
     Get "/api/v1/exams/{exam}/export", Records [Shows("list of an exam")],
@@ -139,12 +146,64 @@ pub struct ExamRow {
     pub seated: u64,
     /// For how many an admit card was made, whether it is still right or not.
     pub cards: u64,
+    /// When it was made from a list of names. Absent for an exam with applicants, seats and admit cards.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slips_since: Option<i64>,
     /// Its sittings, reserves and resits.
     pub sittings: Vec<SittingRow>,
     /// The electives that the papers of those sittings offer.
     pub electives: Electives,
     /// The first step of preparing the exam that is not done yet.
     pub step: ExamStep,
+    /// What can be done with it now, whoever asks. In the list, `draw` and `close` go by its counts and times alone.
+    #[serde(default)]
+    pub possible: BTreeSet<ExamAction>,
+    /// The furthest stage that it has published; null before its first publication.
+    #[serde(default)]
+    pub published: Option<Stage>,
+    /// The stages that its next publication can have. Empty until it is closed.
+    #[serde(default)]
+    pub next_stages: Vec<Stage>,
+}
+
+impl ExamRow {
+    /// Whether its candidates get slips, and need neither seats nor admit cards.
+    pub fn has_slips(&self) -> bool {
+        self.slips_since.is_some()
+    }
+
+    /// Whether the exam's state allows this action now. It says nothing about the caller's permissions.
+    pub fn can(&self, action: ExamAction) -> bool {
+        self.possible.contains(&action)
+    }
+}
+
+/// Something that staff can do during only a part of an exam's life.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum ExamAction {
+    /// Import applicants, and change their registrations.
+    Import,
+    /// Plan a further sitting.
+    Plan,
+    /// Draw seats for the candidates who have none.
+    Draw,
+    /// Take seats back.
+    Unseat,
+    /// Print admit cards. A resit has its own.
+    Cards,
+    /// Print the invigilators' sheets.
+    HallSheets,
+    /// Require locked computers, or allow any.
+    Lock,
+    /// Close the exam, or its resits.
+    Close,
+    /// Mark, correct the key, give orders, admit exceptions and publish.
+    Results,
+    /// An action of a newer version.
+    #[serde(other)]
+    Unknown,
 }
 
 /// The first thing that an exam lacks.
@@ -195,6 +254,48 @@ pub struct ExamDetail {
     pub draws: Vec<DrawRow>,
     /// What somebody should mend before the day.
     pub problems: Vec<ExamProblem>,
+    /// The first 50 electives and mediums that candidates chose and none of its papers has. Empty until it has a sitting.
+    #[serde(default)]
+    pub unmatched: Vec<UnmatchedChoice>,
+}
+
+/// An elective or a medium that the list of applicants has and the exam's papers lack.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct UnmatchedChoice {
+    /// `electives` or `medium`.
+    pub topic: Topic,
+    /// The elective's name, or the language's code.
+    pub value: String,
+    /// How many registrations have it.
+    pub candidates: u64,
+    /// The electives or languages that the papers have.
+    pub offered: Vec<String>,
+    /// The offered elective with the most similar name, if there is one.
+    pub suggestion: Option<String>,
+    /// Whether these candidates miss questions until it is matched. With an unmatched medium they get the paper's main language.
+    pub loses_questions: bool,
+}
+
+/// What replaces an [`UnmatchedChoice`].
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ChoiceMatch {
+    /// `electives` or `medium`.
+    pub topic: Topic,
+    /// The unmatched elective or language.
+    pub value: String,
+    /// One of the offered values. Null takes the choice away.
+    pub means: Option<String>,
+}
+
+/// What matching has changed.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct Matched {
+    /// How many registrations have another elective or medium now.
+    pub changed: u64,
 }
 
 /// Something that is wrong for some of an exam's candidates.

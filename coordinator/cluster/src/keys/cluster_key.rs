@@ -47,6 +47,8 @@ pub struct ClusterKey([u8; 32]);
 pub enum Secret {
     /// The CA's private key, PEM.
     Ca,
+    /// The LAN CA's private key, PEM.
+    LanCa,
     /// The key a paper is sealed under.
     Paper(PaperRef),
     /// A paper's answer key.
@@ -63,6 +65,7 @@ impl fmt::Display for Secret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Ca => f.write_str("ca-key"),
+            Self::LanCa => f.write_str("lan-ca-key"),
             Self::Paper(paper) => write!(f, "paper-key {paper}"),
             Self::Answers(paper) => write!(f, "answer-key {paper}"),
             Self::Endorsing => f.write_str("endorsing-key"),
@@ -96,7 +99,7 @@ impl ClusterKey {
 
     /// Reads the key, or makes one from these random bytes if there is no such file.
     pub fn read_or_create(path: &Path, random: [u8; 32]) -> Result<Self, ClusterKeyError> {
-        match whole_file::create(path, format!("{}\n", hex::encode(random)).as_bytes()) {
+        match whole_file::create(path, Self(random).to_file().as_bytes()) {
             Ok(()) => Ok(Self(random)),
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Self::read(path),
             Err(source) => Err(ClusterKeyError::File {
@@ -106,14 +109,32 @@ impl ClusterKey {
         }
     }
 
+    /// The content of the key's file.
+    pub fn to_file(&self) -> String {
+        format!("{}\n", hex::encode(self.0))
+    }
+
     /// A key for one use alone; it says nothing of the cluster key.
     pub fn derived(&self, context: &str) -> [u8; 32] {
         blake3::derive_key(context, &self.0)
     }
 
+    /// The operators' token of an installation that began on one PC. It is derived, so that a backup and this key restore everything.
+    pub fn one_pc_ops_token(&self) -> String {
+        format!(
+            "pko1-{}",
+            hex::encode(self.derived("pariksha one-pc operators' token v1"))
+        )
+    }
+
     /// A MAC for one use alone. Its comparison is constant-time.
     pub fn mac(&self, context: &str, message: &str) -> blake3::Hash {
         blake3::keyed_hash(&self.derived(context), message.as_bytes())
+    }
+
+    /// What the access code on one slip is made from. `holder` names the exam and the candidate.
+    pub fn slip_secret(&self, holder: &str) -> Hash {
+        Hash(self.mac("pariksha slips v1", holder).into())
     }
 
     /// The secret of one district's telephone codes.

@@ -1,5 +1,6 @@
 //! Closing an exam: what it would find, the writing of its answer sheets, and what the observer and the board's safe get.
 
+pub(crate) mod class_test;
 pub(crate) mod exceptions;
 
 use ops_api::operations::{
@@ -38,6 +39,8 @@ struct Preview<'a> {
     shown: approval::Shown,
     /// How many differences the officer sees. The approval is refused if there are more by then.
     differences: String,
+    /// How many have not begun a class test that all others have handed in.
+    absentees: Option<u64>,
 }
 
 /// The page that the observer takes away on paper.
@@ -91,18 +94,25 @@ pub(crate) async fn page(cx: Context) -> Outcome {
 
 pub(crate) async fn preview(cx: Context) -> Outcome {
     let exam = exams::named(&cx).await?;
-    let found = cx
+    let mut found = cx
         .call(PreviewClosing {
             exam: exam.name.clone(),
         })
         .await?;
     let differences = found.differences.count.to_string();
+    let absentees =
+        class_test::finished_paper(&exam, &found).map(|_| found.registered.saturating_sub(found.attempts));
+    // A node confirms a sitting only once nobody can begin it. Ending the test waits for that, so there is nothing to warn of yet.
+    if absentees.is_some() && found.nodes.iter().all(|node| node.undelivered == 0) {
+        found.nodes.clear();
+    }
     let shown = approval::show(&cx, &exam.name, found).await?;
     Reply::fragment(&Preview {
         cx: &cx,
         exam,
         shown,
         differences,
+        absentees,
     })
 }
 
@@ -112,7 +122,9 @@ pub(crate) async fn close(cx: Context) -> Outcome {
         exam: cx.form.text("exam"),
         body: confirmation(&cx.form),
     };
-    cx.call(request).await?;
+    if cx.call(request).await?.done && exams::named(&cx).await?.has_slips() {
+        return class_test::to_results(&cx).await;
+    }
     // The page says by itself whether it waits or is being closed.
     Ok(Reply::done("", ""))
 }

@@ -22,6 +22,7 @@ use ops_api::{
     operations::{
         accounts::{AccountRow, ListAccounts},
         approvals::ListRequests,
+        exams::ExamRow,
         papers::{
             DealShares, GetRepeats, ImportPaper, ListPapers, ReleasePaper, ScheduleRelease,
             UnscheduleRelease, WithdrawPaper,
@@ -31,7 +32,7 @@ use ops_api::{
     },
     paper_file,
 };
-use protocol::language::Language;
+use protocol::{choices::Electives, language::Language};
 
 use self::settle::Settle;
 use super::{
@@ -41,6 +42,7 @@ use super::{
 use crate::{
     form::{Form, unreadable},
     prelude::*,
+    reply::render,
 };
 
 /// The form proposes to open a paper this long before its first sitting.
@@ -49,7 +51,29 @@ const OPENS_AHEAD_MS: i64 = 15 * 60_000;
 #[derive(Template)]
 #[template(path = "papers/list.html")]
 struct List {
+    /// The exam that the paper is for, if the officer came from its page.
+    exam: Option<ExamRow>,
     papers: Vec<(Gate, PaperRow)>,
+}
+
+/// A paper's file, with what its form says about reading it.
+#[derive(Clone)]
+pub(super) struct Upload {
+    format: Format,
+    bytes: Bytes,
+    language: String,
+    options: Options,
+    decisions: Decisions,
+}
+
+/// What a check of a paper found. Its template adds the button that seals the paper.
+#[derive(Default, Template)]
+#[template(path = "papers/findings.html")]
+pub(super) struct Findings {
+    pub(super) html: String,
+    /// Whether it can be sealed.
+    pub(super) is_whole: bool,
+    pub(super) electives: Electives,
 }
 
 #[derive(Template)]
@@ -80,7 +104,10 @@ struct Paper<'a> {
     dealing: Option<DealingRow>,
     /// Those who can hold a share.
     accounts: Vec<AccountRow>,
-    is_in_exam: bool,
+    /// The name of its exam; empty if it has none.
+    exam: String,
+    /// Whether its exam's closing covers all its sittings.
+    is_closed: bool,
     /// The warning of repeated questions, until the paper is released.
     repeats: Option<String>,
 }
@@ -106,6 +133,7 @@ pub(crate) async fn list(cx: Context) -> Outcome {
     Reply::page(
         t("common.papers"),
         &List {
+            exam: super::exams::asked(&cx).await?,
             papers: with_gates(&cx).await?,
         },
     )
@@ -146,50 +174,77 @@ async fn uploaded(form: &Form) -> Result<(Format, Bytes), ServiceError> {
     }
 }
 
-pub(crate) async fn upload(cx: Context) -> Outcome {
-    let (format, bytes) = uploaded(&cx.form).await?;
-    let named = cx
-        .form
-        .files()
-        .first()
-        .and_then(|(name, _)| format.language_of(name));
-    let language = named.map_or_else(|| cx.form.text("language"), str::to_owned);
-    let title = cx.form.text("title");
-    let options = Options {
-        key_from_emphasis: cx.form.has("emphasis"),
-        columns: columns::mapping(&cx.form)?,
-    };
-    let decisions = settle::decisions(&cx.form)?;
-    if cx.form.has("confirmed") {
-        let (format, body) = paper_file::joined(format.id(), bytes, &decisions);
-        let request = ImportPaper {
-            title: Some(title),
+impl Upload {
+    pub(super) async fn read(form: &Form) -> Result<Self, ServiceError> {
+        let (format, bytes) = uploaded(form).await?;
+        let named = form
+            .files()
+            .first()
+            .and_then(|(name, _)| format.language_of(name));
+        Ok(Self {
+            format,
+            bytes,
+            language: named.map_or_else(|| form.text("language"), str::to_owned),
+            options: Options {
+                key_from_emphasis: form.has("emphasis"),
+                columns: columns::mapping(form)?,
+            },
+            decisions: settle::decisions(form)?,
+        })
+    }
+
+    pub(super) async fn check(&self, form: &Form) -> Result<Findings, ServiceError> {
+        let (upload, form) = (self.clone(), form.clone());
+        blocking::run(move || {
+            let source = Source {
+                name: "",
+                bytes: &upload.bytes,
+                format: Some(upload.format),
+                language: &upload.language,
+                title: &form.text("title"),
+            };
+            check(&form, source, upload.format, &upload.options, &upload.decisions)
+        })
+        .await?
+    }
+
+    /// The operation that seals it.
+    pub(super) fn request(self, form: &Form) -> Result<ImportPaper, ServiceError> {
+        let (format, body) = paper_file::joined(self.format.id(), self.bytes, &self.decisions);
+        Ok(ImportPaper {
+            title: Some(form.text("title")),
             partial: false,
             version_of: None,
             format,
-            language: Some(language),
-            keep_order: cx.form.get("order")?,
-            columns: Some(options.columns.to_string()),
-            key_from_emphasis: Some(options.key_from_emphasis),
+            language: Some(self.language),
+            keep_order: form.get("order")?,
+            columns: Some(self.options.columns.to_string()),
+            key_from_emphasis: Some(self.options.key_from_emphasis),
             body,
-        };
-        let paper = cx.call(request).await?.row.paper;
-        return Ok(Reply::done(
-            format!("/papers/{paper}"),
-            t("papers.paper_is_sealed_nobody"),
-        ));
+        })
     }
-    blocking::run(move || {
-        let source = Source {
-            name: "",
-            bytes: &bytes,
-            format: Some(format),
-            language: &language,
-            title: &title,
-        };
-        check(&cx.form, source, format, &options, &decisions)
-    })
-    .await?
+}
+
+pub(crate) async fn upload(cx: Context) -> Outcome {
+    let upload = Upload::read(&cx.form).await?;
+    if cx.form.has("confirmed") {
+        let paper = cx.call(upload.request(&cx.form)?).await?.row.paper;
+        return Ok(sealed(&cx, &paper));
+    }
+    Reply::fragment(&upload.check(&cx.form).await?)
+}
+
+/// A paper joins an exam through a sitting, so an officer who came from an exam goes on to plan one.
+fn sealed(cx: &Context, paper: &str) -> Reply {
+    let (exam, done) = (
+        cx.form.text("exam").percent_encoded(),
+        t("papers.paper_is_sealed_nobody"),
+    );
+    if exam.is_empty() || !cx.may(Permission::Manage) {
+        return Reply::done(format!("/papers/{paper}"), done);
+    }
+    let to = format!("/sittings/new?exam={exam}&paper={paper}");
+    Reply::done(to, format!("{done} {}", t("steps.now_plan_sitting")))
 }
 
 /// Says what the file would be as a paper, and keeps nothing of it.
@@ -199,7 +254,7 @@ fn check(
     format: Format,
     options: &Options,
     decisions: &Decisions,
-) -> Outcome {
+) -> Result<Findings, ServiceError> {
     let (imported, mut errors) = match read_with_decisions(source, &|_| None, options, decisions) {
         Ok(read) => (Some(read.imported), read.errors),
         Err(errors) => (None, errors),
@@ -212,7 +267,11 @@ fn check(
         let Some(columns) = survey::paper(format, source.bytes, &options.columns) else {
             return Err(errors.into());
         };
-        return Reply::fragment(&Step::of_paper(form, columns, input_errors(errors)));
+        let html = render(&Step::of_paper(form, columns, input_errors(errors)))?;
+        return Ok(Findings {
+            html,
+            ..Findings::default()
+        });
     }
     let whole = imported.as_ref().filter(|_| errors.is_empty());
     let summary = whole.map(|imported| Summary::of(imported, source.title, format));
@@ -226,7 +285,10 @@ fn check(
         warnings.retain(|warning| !settle.shows(warning));
         settle.other_errors = errors.errors.len();
     }
-    Reply::fragment(&Checked {
+    let offered = summary.iter().flat_map(|summary| summary.electives.keys());
+    let electives = offered.filter_map(|name| name.parse().ok()).collect();
+    let is_whole = summary.is_some();
+    let html = render(&Checked {
         settle,
         summary,
         errors: input_errors(errors),
@@ -238,6 +300,11 @@ fn check(
             decisions.to_string()
         },
         columns: options.columns.to_string(),
+    })?;
+    Ok(Findings {
+        html,
+        is_whole,
+        electives,
     })
 }
 
@@ -274,7 +341,11 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             dealing: dealings.into_iter().find(|one| one.paper == paper),
             accounts,
             repeats: repeats.map(|found| found.to_string()),
-            is_in_exam: sittings.iter().any(|one| one.exam.is_some()),
+            exam: sittings
+                .iter()
+                .find_map(|one| one.exam.clone())
+                .unwrap_or_default(),
+            is_closed: !sittings.is_empty() && sittings.iter().all(|one| one.is_closed),
             cx: &cx,
             gate,
             row,
@@ -333,7 +404,9 @@ pub(crate) async fn decide(cx: Context) -> Outcome {
         }
         other => return Err(unreadable(other)),
     };
-    Ok(Reply::decided("", &decided))
+    let exam: Option<String> = form.get("back")?;
+    let to = exam.map(|name| format!("/exams/{}", name.percent_encoded()));
+    Ok(Reply::decided(to.unwrap_or_default(), &decided))
 }
 
 pub(crate) async fn own_share(cx: Context) -> Outcome {

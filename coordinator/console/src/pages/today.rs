@@ -41,6 +41,8 @@ struct Today<'a> {
     incidents: Vec<(&'a str, &'a str)>,
     irregularities: Vec<Irregularity<'a>>,
     cases: Vec<cases::Line>,
+    /// HTML that offers new slips after a change of address.
+    outdated_slips: String,
 }
 
 /// One that nobody has marked as seen.
@@ -78,6 +80,7 @@ impl Today<'_> {
 
 pub(crate) async fn page(cx: Context) -> Outcome {
     let overview = &*cx.call(GetOverview {}).await?;
+    let outdated_slips = super::outdated_slips::note(&cx, None).await?;
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     let (problems, now, today) = (&problems::all(&cx, overview), overview.at, overview.at.day());
     let mut rows: Vec<_> = overview
@@ -124,6 +127,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             incidents: incidents(overview),
             irregularities,
             cases: cases::Line::all(overview),
+            outdated_slips,
         },
     )
 }

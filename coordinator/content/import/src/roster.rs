@@ -8,6 +8,7 @@ mod choices;
 mod columns;
 pub mod difference;
 pub(crate) mod headers;
+pub mod names;
 mod needs;
 mod one_roster;
 mod sheets;

@@ -5,6 +5,7 @@
 
 pub mod application_file;
 pub mod details_file;
+pub mod names_file;
 pub mod numbers_file;
 pub mod roster_file;
 pub mod venue_file;

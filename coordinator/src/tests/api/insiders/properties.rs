@@ -65,6 +65,7 @@ fn bodies(spec: Spec) -> Option<Vec<String>> {
         "PlanSitting" | "PreviewSitting" => [Mode::Batch, Mode::Exam]
             .map(|mode| Board::plan_body(mode, "1v1", "nobody", -900..-800))
             .into(),
+        "RegisterNames" => vec![json!([{ "name": "Other", "preferences": [1] }])],
         "PlanResit" | "PreviewResit" => vec![resit],
         "PreviewException" | "AdmitException" => {
             admit.map(|admit| json!({ "admit": admit, "reason": "x" })).into()
@@ -74,6 +75,7 @@ fn bodies(spec: Spec) -> Option<Vec<String>> {
             vec![json!({ "kind": "disqualify", "candidates": [1], "reason": "x" })]
         }
         "PreviewPublication" | "Publish" => vec![json!({ "stage": "interim" })],
+        "MatchChoices" => vec![json!([{ "topic": "medium", "value": "mr", "means": "en" }])],
         "AdoptSittings" => vec![json!({ "sittings": [1] })],
         "AllotSeats" | "PreviewAllotment" => vec![json!({ "seed": 1 })],
         "RemoveCandidate" | "WithdrawPaper" => vec![json!({ "reason": "x" })],

@@ -75,6 +75,15 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Deliveries(_)) {
             crate::subjects::deliveries::prepare_golden(&mut state);
         }
+        if matches!(golden.commands[0].1, SubjectCommand::OnePc(_)) {
+            state = State::new();
+            must_apply(&mut state, crate::tests::init("c"));
+            must_apply(&mut state, Command::FinishUpgrade { level: 10 });
+        }
+        if matches!(golden.commands[0].1, SubjectCommand::Slips(_)) {
+            state = with_an_exam();
+            must_apply(&mut state, Command::FinishUpgrade { level: 10 });
+        }
         for (_, command, expected) in golden.commands {
             let entry = apply(&mut state, command);
             wrong.extend((entry != expected).then(|| format!("`{entry}` is not `{expected}`")));

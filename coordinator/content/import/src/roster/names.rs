@@ -1,0 +1,149 @@
+//! A class list: a table with a column of names, or just one name on each line. Unlike a list of applicants, it identifies nobody, so
+//! unknown columns are skipped and any number in it is only a roll number.
+
+use super::applications::KIND;
+use crate::{
+    digits::digit,
+    fault::{ImportErrors, Problem},
+    mapping::ColumnMapping,
+    tables::table::{self, Row},
+};
+
+/// The columns that are read, beside the roll number.
+const READ: [&str; 12] = [
+    "name",
+    "first_name",
+    "middle_name",
+    "last_name",
+    "medium",
+    "electives",
+    "category",
+    "gender",
+    "disability",
+    "extra_minutes_per_hour",
+    "needs",
+    "scribe",
+];
+
+/// The first of these columns that a list has is its roll number.
+const ROLLS: [&str; 3] = ["roll", "application", "number"];
+
+/// Headers that are too vague for a list of applicants.
+const CLASS_HEADERS: &str =
+    "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\nprn=application\nid=number";
+
+/// A roll number and a name in three parts. A wider table needs a header.
+const BARE_CELLS_MAX: usize = 4;
+
+/// Reading stops here. The caller has a lower bound with its own advice.
+const ROWS_MAX: usize = 10_000;
+
+/// One person's cells, each with the name that its column has in a list of applicants.
+pub type Cells = Vec<(&'static str, String)>;
+
+/// A class list that was read. Its cells are not checked yet.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Names {
+    /// Each person's line in the file, and their cells.
+    pub rows: Vec<(u64, Cells)>,
+    /// The headers of the columns that are not read.
+    pub skipped: Vec<String>,
+}
+
+/// Reads a text or a workbook.
+pub fn read(bytes: &[u8]) -> Result<Names, ImportErrors> {
+    let mapping: ColumnMapping = CLASS_HEADERS.parse().unwrap_or_default();
+    let is_name = |name: &str| name.ends_with("name");
+    let is_header = |row: &Row| columns(row, &mapping).iter().any(|(_, name)| is_name(name));
+    let mut table = table::read(bytes, ROWS_MAX, &is_header)?;
+    let (first, mut names) = (table.first()?.0.clone(), Names::default());
+    let read = is_header(&first).then(|| columns(&first, &mapping));
+    let name_at = |place: usize| match &read {
+        Some(read) => read.iter().find(|(own, _)| *own == place).map(|(_, name)| *name),
+        None => Some("name"),
+    };
+    let of_names: Vec<usize> = (0..first.cells.len())
+        .filter(|place| name_at(*place).is_some_and(is_name))
+        .collect();
+    table.check_fonts(&of_names);
+    for (place, header) in first.cells.iter().enumerate() {
+        if name_at(place).is_none() && !header.is_empty() {
+            names.skipped.push(header.clone());
+        }
+    }
+    let mut errors = table.errors.clone();
+    for row in table.rows.iter().skip(usize::from(read.is_some())) {
+        if !row.check(&mut errors, name_at) || row.is_total() {
+            continue;
+        }
+        let cells = match &read {
+            Some(_) if first.cells.len() == 1 => bare(row),
+            Some(_) if row.goes_beyond(&first) => Err(Problem::TooManyCells {
+                held: row.cells.len(),
+                named: first.cells.len(),
+            }),
+            Some(read) => Ok(read
+                .iter()
+                .map(|(place, name)| (*name, row.cell(*place).to_owned()))
+                .collect()),
+            None => bare(row),
+        };
+        match cells {
+            Ok(cells) if cells.iter().all(|(_, cell)| cell.is_empty()) => {}
+            Ok(cells) => names.rows.push((row.line, cells)),
+            Err(problem) => errors.add(row.line, "", &problem),
+        }
+    }
+    if errors.is_empty() { Ok(names) } else { Err(errors) }
+}
+
+/// The places and names of the columns that would be read if this row were the header.
+fn columns(row: &Row, mapping: &ColumnMapping) -> Vec<(usize, &'static str)> {
+    // With the wrong separator, a whole line is one cell, and its words may still sound like a header.
+    if row.cells.iter().any(|cell| cell.contains(['\t', ';', '|'])) && row.cells.len() == 1 {
+        return Vec::new();
+    }
+    let header = KIND.header(row, mapping);
+    let roll = ROLLS
+        .iter()
+        .find_map(|wanted| header.read().find(|(_, name)| name == wanted));
+    let known = header
+        .read()
+        .filter_map(|(place, name)| Some((place, READ.into_iter().find(|own| *own == name)?)));
+    known.chain(roll.map(|(place, _)| (place, "roll"))).collect()
+}
+
+/// Reads a line without a header. Its last word with a digit is the roll number, because a serial number would come first.
+fn bare(row: &Row) -> Result<Cells, Problem> {
+    let cells = row.cells.iter().flat_map(|cell| cell.split(['\t', ';', '|']));
+    let cells: Vec<&str> = cells.filter(|cell| !cell.trim().is_empty()).collect();
+    if cells.len() > BARE_CELLS_MAX || cells.iter().any(|cell| cell.contains('@')) {
+        let advice = "this is more than a name and a roll number; write one person on each line, or name the columns in a first line";
+        return Err(Problem::Message(advice.into()));
+    }
+    let words = cells
+        .iter()
+        .flat_map(|cell| cell.split_whitespace())
+        .flat_map(split_serial);
+    let words = words.filter(|word| !matches!(*word, "" | "-" | "–" | "•"));
+    let (numbers, name): (Vec<&str>, Vec<&str>) =
+        words.partition(|word| word.contains(|letter| digit(letter).is_some()));
+    let roll = numbers
+        .last()
+        .map_or("", |word| word.trim_matches(['.', '(', ')']));
+    Ok(vec![("name", name.join(" ")), ("roll", roll.to_owned())])
+}
+
+/// Splits `1.Asha` after its number.
+fn split_serial(word: &str) -> [&str; 2] {
+    match word.split_once(['.', ')']) {
+        Some((serial, rest))
+            if serial.chars().all(|letter| digit(letter).is_some())
+                && rest.starts_with(char::is_alphabetic) =>
+        {
+            [serial, rest]
+        }
+        Some(_) | None => [word, ""],
+    }
+}

@@ -1,0 +1,180 @@
+//! From a class list to the entries of [`ops_api::operations::slips::RegisterNames`]. Cells are checked as in a list of applicants.
+
+use std::collections::BTreeMap;
+
+use exams::{Patch, fold};
+use import::roster::names;
+use ops_api::{InputError, input_errors, operations::slips::SLIPS_MAX};
+use protocol::{
+    choices::{Electives, listed},
+    ids::DistrictId,
+};
+
+use crate::application_file::{Known, patch_of};
+
+/// The centre's bound for a roll number and a gender. The importer counts characters, which may have three bytes each.
+const SHORT_BYTES_MAX: usize = 64;
+
+/// A class list without errors.
+#[derive(Debug, Default)]
+pub struct NamesFile {
+    /// In the order of the list.
+    pub people: Vec<Patch>,
+    /// Names that several people have, with no roll number to tell them apart.
+    pub namesakes: Vec<String>,
+    /// The headers of the columns that are not read.
+    pub skipped: Vec<String>,
+}
+
+impl NamesFile {
+    /// Reads a text or a workbook. `offered` are the paper's electives; without any, a column of subjects is ignored.
+    pub fn read(bytes: &[u8], district: DistrictId, offered: &Electives) -> Result<Self, Vec<InputError>> {
+        let list = names::read(bytes).map_err(input_errors)?;
+        if list.rows.is_empty() {
+            return Err(fault("", "the list has no name; write one on each line".into()));
+        }
+        if list.rows.len() > SLIPS_MAX {
+            return Err(fault(
+                "",
+                format!(
+                    "the list has more than {SLIPS_MAX} names; create the exam without list and paper, and then import its applicants"
+                ),
+            ));
+        }
+        let mut file = Self {
+            skipped: list.skipped,
+            ..Self::default()
+        };
+        let (mut errors, mut first_lines) = (Vec::new(), BTreeMap::new());
+        for (line, cells) in list.rows {
+            let taken = person(&cells, offered).and_then(|patch| {
+                let [name, roll] = [&patch.name, &patch.roll].map(|text| text.clone().unwrap_or_default());
+                let first = *first_lines.entry((fold(&name), fold(&roll))).or_insert(line);
+                if first != line && !roll.is_empty() {
+                    return Err(fault(
+                        "",
+                        format!("line {first} has the same name and roll number; remove one of the two"),
+                    ));
+                }
+                if first != line && !file.namesakes.contains(&name) {
+                    file.namesakes.push(name);
+                }
+                file.people.push(Patch {
+                    preferences: Some(vec![district]),
+                    ..patch
+                });
+                Ok(())
+            });
+            errors.extend(
+                taken
+                    .err()
+                    .into_iter()
+                    .flatten()
+                    .map(|error| InputError { line, ..error }),
+            );
+        }
+        if errors.is_empty() { Ok(file) } else { Err(errors) }
+    }
+}
+
+fn person(cells: &names::Cells, offered: &Electives) -> Result<Patch, Vec<InputError>> {
+    let read = cells
+        .iter()
+        .filter(|(column, _)| *column != "electives" || !offered.is_empty());
+    let fields: Vec<_> = read.map(|(column, cell)| (*column, cell.as_str())).collect();
+    let patch = patch_of(&fields, &Known::default(), None)?;
+    for (column, text) in [("roll", &patch.roll), ("gender", &patch.gender)] {
+        if text.as_ref().is_some_and(|text| text.len() > SHORT_BYTES_MAX) {
+            return Err(fault(column, "this is too long; shorten it".into()));
+        }
+    }
+    let has_chosen = patch
+        .electives
+        .as_ref()
+        .is_some_and(|own| !own.is_empty() && own.is_subset(offered));
+    if !offered.is_empty() && !has_chosen {
+        let problem = format!(
+            "the paper has electives; write theirs into a column `Electives`, out of: {}",
+            listed(offered)
+        );
+        return Err(fault("electives", problem));
+    }
+    Ok(patch)
+}
+
+fn fault(column: &str, problem: String) -> Vec<InputError> {
+    vec![InputError {
+        line: 0,
+        column: column.into(),
+        problem,
+    }]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(text: &str) -> Result<NamesFile, Vec<InputError>> {
+        NamesFile::read(text.as_bytes(), DistrictId(1), &Electives::new())
+    }
+
+    #[test]
+    fn a_class_is_read_however_it_was_typed_or_pasted() {
+        let cases = [
+            ("Asha Patil\r\n\r\nरवी जोशी\n", "Asha Patil/ रवी जोशी/"),
+            ("Names\nPatil, Asha", "Patil Asha/"),
+            (
+                "1. Asha Patil\n2.Ravi K. Joshi\n3 - Meera",
+                "Asha Patil/1 Ravi K. Joshi/2 Meera/3",
+            ),
+            ("1\tFY07\tAsha Patil\n2\tFY08\tRavi", "Asha Patil/FY07 Ravi/FY08"),
+            ("Roll No\tName\n7\tAsha Patil", "Asha Patil/7"),
+            ("Sr. No.\tName\n7\tAsha Patil", "Asha Patil/"),
+            (
+                "Class XI\nSr No,PRN,Student Name,Div,Subject\n1,0042,Asha Patil,B,Physics\n,,Total: 1",
+                "Asha Patil/0042",
+            ),
+            ("Surname;First name\nPatil;Asha", "Asha Patil/"),
+        ];
+        let shown = |one: Patch| format!("{}/{}", one.name.unwrap(), one.roll.unwrap_or_default());
+        let found = cases.map(|(text, _)| match read(text) {
+            Ok(file) => file.people.into_iter().map(shown).collect::<Vec<_>>().join(" "),
+            Err(errors) => format!("{errors:?}"),
+        });
+        assert_eq!(found, cases.map(|(_, expected)| expected));
+    }
+
+    #[test]
+    fn namesakes_are_two_people_unless_their_roll_number_is_the_same() {
+        let file = read("Asha Patil\nAsha  Patil\n1 Ravi\n2 Ravi").unwrap();
+        assert_eq!(
+            (file.people.len(), file.namesakes),
+            (4, vec!["Asha Patil".to_owned()])
+        );
+        assert_eq!(read("1 Ravi\n1 ravi").unwrap_err()[0].line, 2);
+    }
+
+    #[test]
+    fn a_line_that_is_no_person_is_refused_by_its_number() {
+        for line in [
+            "17",
+            "???? ????",
+            "Ravi,ravi@example.org",
+            "Ravi,Meera,Sunil,Anil,Uma",
+            "=SUM(A:A)",
+        ] {
+            assert_eq!(read(&format!("Asha\n{line}")).unwrap_err()[0].line, 2, "{line}");
+        }
+        assert!(read("Name\n").is_err());
+        assert!(read(&"Asha\n".repeat(SLIPS_MAX)).is_ok());
+        assert!(read(&"Asha\n".repeat(SLIPS_MAX + 1)).is_err());
+    }
+
+    #[test]
+    fn everybody_needs_one_of_the_papers_electives() {
+        let offered = ["science".parse().unwrap()].into();
+        let list = b"Name,Electives\nAsha,Science\nRavi,Arts\nUma,";
+        let errors = NamesFile::read(list, DistrictId(1), &offered).unwrap_err();
+        assert_eq!(errors.iter().map(|one| one.line).collect::<Vec<_>>(), [3, 4]);
+    }
+}

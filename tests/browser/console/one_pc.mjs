@@ -1,0 +1,163 @@
+// One person holds a test on a PC that runs `pariksha serve`, from the first account to the results' workbook. The script gives no command.
+// It counts that person's actions as cycle.mjs does, and checks the words of each page. Its argument is `first`, or `renumbered` for the
+// start after the PC has got another address.
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { test } from "node:test";
+import { Tablet } from "../invigilator/tablet.mjs";
+import { go, isAtDistrict, question, telling, withDevices } from "../page.mjs";
+import { Person } from "../person.mjs";
+import { CREATE, PAPER, checkAndSettle, resultsOf, slipsOf } from "./class.mjs";
+import { Desk, findings } from "./desk.mjs";
+import { PASSWORD } from "./people.mjs";
+import { eventually, file, inIndia, path } from "./system.mjs";
+import { retiredOn } from "./words.mjs";
+
+/** An action is an address that is opened, a press, or a field that is filled in. Raise this only for a good reason. */
+const ACTIONS_MAX = 21;
+const TEACHER = "Sunita Rao";
+const FIRST_NAMES = ["Asha", "Ravi", "Sana", "Vijay", "Meera", "Anil", "Kavita", "Imran", "Lata", "Joseph"];
+const SURNAMES = ["Patil", "Kale", "Shaikh", "Jadhav", "Joshi", "Gaikwad"];
+const NAMES = Array.from({ length: 60 }, (_, n) => `${FIRST_NAMES[n % 10]} ${SURNAMES[(n + Math.floor(n / 30)) % 6]}`).with(3, "विजय जाधव");
+const PRINTED = readFileSync(path("printed.txt"), "utf8");
+const [, ADDRESS] = /Candidates type: +(\S+)/u.exec(PRINTED);
+
+const [actions, retired] = [[], new Set()];
+
+class Teacher extends Desk {
+  static async open(device, address) {
+    actions.push("the printed link");
+    return Object.assign(new Teacher(), await Desk.open(device, address));
+  }
+
+  async press(name, within) {
+    await this.page.locator("[data-load]").waitFor({ state: "detached" });
+    for (const found of await retiredOn(this.page)) retired.add(found);
+    actions.push(name);
+    await super.press(name, within);
+  }
+
+  fill(values) {
+    actions.push(...Object.keys(values));
+    return super.fill(values);
+  }
+}
+
+/** A browser tries plain HTTP for an address without a scheme. That page goes on by itself if the certificate is accepted. */
+async function sitsDown(device, slip) {
+  const person = await Person.on(await (await device()).newPage(), { ...slip, url: `http://${slip.address}` });
+  await person.page.waitForURL(/^https:/u);
+  return person;
+}
+
+/** Two of the three answers are right, in whichever order the questions come. */
+const answers = (person) => telling(person.page, async () => {
+  await person.until("item");
+  for (const place of [0, 1, 2]) {
+    if (place > 0) await go(person.page, "next");
+    await question(person.page).getByRole("radio", { name: /Godavari|Nagpur|Raigad/u }).check();
+    await isAtDistrict(person.page);
+  }
+});
+
+async function handsIn(person) {
+  await person.until("receipt");
+  await person.page.locator("[data-delivered=true]").waitFor();
+}
+
+async function printsSlips(teacher) {
+  const { page } = teacher;
+  const slips = await slipsOf(teacher);
+  assert.deepEqual(slips.map(({ name }) => name), NAMES);
+  await teacher.look("slips");
+  await page.reload();
+  assert.deepEqual(await slipsOf(teacher), slips);
+  await teacher.press("Print");
+  const pdf = await page.pdf({ format: "A4", path: path("slips.pdf") });
+  assert.equal(pdf.toString("latin1").match(/\/Type \/Page\b/gu).length, 6, "61 slips take six sheets");
+  return slips;
+}
+
+/** The invigilator has only their own slip. */
+async function aComputerFails(device, slip, [address, code]) {
+  const first = await sitsDown(device, slip);
+  await answers(first);
+  await first.context.close();
+  const tablet = await Tablet.open(device, address.replace(/\/hall$/u, ""));
+  await tablet.signIn(TEACHER, code);
+  const second = await sitsDown(device, slip);
+  await second.movesHere(() => telling(tablet.page, () => tablet.tap(/Compare and allow/u, /^Yes, allow/u)));
+  await handsIn(second);
+}
+
+async function firstStart(device) {
+  const teacher = await Teacher.open(device, /https:\S+first\?code=\S+/u.exec(PRINTED)[0]);
+  await teacher.fill({ Name: TEACHER, "New password": PASSWORD, "The same again": PASSWORD });
+  await teacher.follow("Make the account");
+  await teacher.download("Download the key");
+  await teacher.follow("It is on a USB drive");
+  await teacher.follow("New exam…");
+  const list = file("class.csv", ["Roll No,Name of the Student", ...NAMES.map((name, n) => `${n + 1},${name}`)]);
+  await teacher.fill({ Title: "Geography, unit test 1", "Class list": list, "File of": PAPER, Start: inIndia(Date.now()) });
+  await checkAndSettle(teacher);
+  await teacher.look("new-exam-checked");
+  await teacher.follow(CREATE);
+  const slips = await printsSlips(teacher);
+  assert.equal(slips[0].address, ADDRESS);
+  await aComputerFails(device, slips[3], await teacher.page.locator("#invigilator dd").allInnerTexts());
+
+  await teacher.follow("Go to the exam");
+  await teacher.look("class-exam");
+  await teacher.follow("Close the exam…");
+  await teacher.sees("59 candidates have not begun");
+  assert.doesNotMatch(await teacher.page.locator("#page").innerText(), /not delivered/u);
+  await teacher.look("class-closing");
+  await teacher.follow("Close it and show the results");
+  await teacher.sees("2 of 3");
+  await teacher.look("class-results");
+  const results = await resultsOf(teacher);
+  const { name, roll, total } = results.get(slips[3].candidate);
+  assert.deepEqual([name, roll, total], [NAMES[3], "4", "2"]);
+  assert.equal([...results.values()].filter(({ status }) => status === "absent").length, 59);
+  console.log(`from \`pariksha serve\` to the workbook: 1 command and ${actions.length} actions: ${actions.join("; ")}`);
+  assert.ok(actions.length <= ACTIONS_MAX);
+  await preparesAnother(teacher);
+}
+
+/** It starts with the next full minute, so its release is scheduled. */
+async function preparesAnother(teacher) {
+  await teacher.go("Exams", "New exam…");
+  await teacher.fill({ Title: "Geography, again", "Or type": NAMES[0], "File of": PAPER, Start: inIndia(Date.now() + 60_000) });
+  await teacher.press("Check names and paper");
+  await teacher.follow(CREATE);
+  writeFileSync(path("slips.json"), JSON.stringify(await slipsOf(teacher)));
+}
+
+async function afterRenumbering(device) {
+  const teacher = await Desk.open(device);
+  await teacher.fill({ Name: TEACHER, Password: PASSWORD });
+  await teacher.follow("Sign in");
+  await teacher.sees(`The address has changed to ${ADDRESS}`);
+  await teacher.look("new-address");
+  await teacher.follow("Print new slips…");
+  const [[before], [slip]] = [JSON.parse(readFileSync(path("slips.json"), "utf8")), await slipsOf(teacher)];
+  assert.deepEqual(slip, { ...before, address: ADDRESS });
+  await teacher.follow("Go to the exam");
+  await eventually(async () => {
+    await teacher.page.reload();
+    assert.match(await teacher.page.locator("#next").innerText(), /Watch the day/u);
+  });
+  const person = await sitsDown(device, slip);
+  await answers(person);
+  await handsIn(person);
+  await teacher.follow("Close the exam…");
+  await teacher.follow("Close it and show the results");
+  await teacher.sees("2 of 3");
+}
+
+test(`one person holds a test from one PC: ${process.argv[2]}`, () => withDevices(async ({ device }) => {
+  // As if the lab's computers had installed the certificate, which offices/serve.rs checks.
+  const pastWarning = (options) => device({ ...options, ignoreHTTPSErrors: true });
+  await { first: firstStart, renumbered: afterRenumbering }[process.argv[2]](pastWarning);
+  assert.deepEqual([[...retired], [...findings].filter(([, found]) => found.length > 0)], [[], []]);
+}));

@@ -1,0 +1,48 @@
+//! One person holds a test with `pariksha serve` and the console alone. Chromium runs on another host of the lab's network.
+
+use std::{fs, process::Stdio};
+
+use anyhow::{Context, Result, ensure};
+use tests::binary::workspace;
+
+use super::{lab::Lab, serve::serve};
+use crate::browser::{self, console::write_class_paper};
+
+/// Runs one part of `one_pc.mjs`. It knows only what `serve` has printed.
+async fn in_browser(lab: &Lab, printed: &str, part: &str) -> Result<()> {
+    let console = printed
+        .split_whitespace()
+        .skip_while(|word| *word != "Console:")
+        .nth(1);
+    fs::write(lab.folder.path().join("printed.txt"), printed)?;
+    let ran = tokio::process::Command::new("node")
+        .args(["--test-reporter=spec", "one_pc.mjs", part])
+        .current_dir(workspace().join("tests/browser/console"))
+        // Any command that the script tried would fail.
+        .env("PARIKSHA_PROGRAM", "/bin/false")
+        .env("PARIKSHA_CONSOLE", console.context("serve prints the console's address")?)
+        .env("PARIKSHA_LOCAL_DATA", lab.folder.path())
+        .stdin(Stdio::null())
+        .kill_on_drop(true)
+        .status();
+    ensure!(ran.await?.success(), "one_pc.mjs {part} failed");
+    Ok(())
+}
+
+#[tokio::test]
+async fn browser_holds_a_test_from_one_pc() -> Result<()> {
+    if !browser::is_ready() {
+        return Ok(());
+    }
+    let Some(lab) = Lab::around("offices::class_test::browser_holds_a_test_from_one_pc").await? else {
+        return Ok(());
+    };
+    let mut pc = lab.in_office("pc", "lab", "192.168.1.20/24").await?;
+    lab.sh("ip link set lab address 02:00:00:00:00:01; ip address add 192.168.1.1/24 dev lab")
+        .await?;
+    write_class_paper(lab.folder.path())?;
+    in_browser(&lab, &serve(&mut pc, "--name Modern").await?, "first").await?;
+
+    pc.renumber("lab", "192.168.1.31/24").await?;
+    in_browser(&lab, &serve(&mut pc, "--name Modern").await?, "renumbered").await
+}

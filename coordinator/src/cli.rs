@@ -29,7 +29,9 @@ use crate::config::{self, CoordinatorSettings, Overrides};
 const FAILURE: u8 = 1;
 const USAGE: u8 = 2;
 
-/// One member of the centre of Pariksha.
+const EXAMPLES: &str = include_str!("cli/examples.txt");
+
+/// One machine of Pariksha's main server.
 #[derive(Debug, Parser)]
 #[command(
     name = "pariksha-coordinator",
@@ -43,32 +45,34 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Makes this machine the first coordinator of a new centre, or a further one: looks at everything first, and starts the service
+    /// Sets up a new main server, or adds this machine to one, and starts the service
     Setup(setup::Setup),
-    /// Looks at this machine and at the other coordinators, and names a remedy for what is not in order
+    /// Checks this machine and its links to the others, and says how to fix each fault
     Doctor(doctor::Doctor),
-    /// Writes all that the centre knows into one encrypted file while it runs, and checks it by restoring it
+    /// Writes all that the main server knows into one encrypted file while it runs, and checks it by restoring it
     Backup(backup::Backup),
-    /// Makes a whole centre of a backup, on a machine that has none; or only checks the backup
+    /// Restores the main server from a backup on a new machine, or only checks the backup
     Restore(backup::Restore),
     /// Switches the service to the version that was installed last, or back
     Upgrade(upkeep::upgrade::Flags),
     /// Writes all that an engineer needs into one file, without names, codes or answers
     SupportBundle(doctor::Bundled),
-    /// Prints up to which level this program knows a cluster's commands
+    /// Prints up to which level this program knows a main server's commands
     #[command(hide = true)]
     Level,
-    /// Makes a new cluster: its CA, its keys, its first coordinator, the operators' ops.json
+    /// Without the package's service: makes a new main server, with its keys and ops.json
     Init(init::Init),
-    /// Makes this machine a further coordinator of a cluster, with a token from `parikshactl coordinator token`
+    /// Without the package's service: adds this machine to a main server
     Join(join::Join),
-    /// Runs the coordinator
+    /// Runs this machine's part of the main server
     Run(Run),
-    /// Tells a stopped coordinator where the others are now: for when several moved at once and none finds another
+    /// Tells a stopped machine the others' new addresses, after several moved at once
     Moved(moved::Moved),
-    /// Makes a stopped coordinator the whole centre: for when the others are lost, or this is a copy from a backup
+    /// Makes this stopped machine the whole main server, after the others are lost
+    ///
+    /// This cannot be undone. Without --yes it is a dry run, which says what it would cost.
     Recover(recover::Recover),
-    /// Gives a stopped coordinator new certificates, with the cluster key: for when it does not renew them by itself
+    /// Gives a stopped machine new certificates, if it did not renew them itself
     Renew(Run),
     /// The configuration
     #[command(subcommand)]
@@ -103,7 +107,7 @@ struct Run {
     /// The TCP address of the ops API (ops.address)
     #[arg(long, value_name = "IP:PORT")]
     ops_address: Option<String>,
-    /// The file with the cluster key (cluster_key_file)
+    /// The file with the main server's key (cluster_key_file)
     #[arg(long, value_name = "FILE")]
     cluster_key: Option<PathBuf>,
 }
@@ -149,7 +153,8 @@ pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles)
 
 /// The same, with the code as a number.
 pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> u8 {
-    let arguments = match Arguments::try_parse_from(arguments) {
+    let program = upkeep::examples::attach(Arguments::command(), EXAMPLES);
+    let arguments: Arguments = match upkeep::examples::parse(program, arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
             let _ = error.print();
@@ -219,5 +224,6 @@ pub(crate) fn init_for_test(
         },
         cluster: "test".into(),
         cluster_key: cluster_key.to_owned(),
+        one_pc: false,
     })
 }

@@ -37,12 +37,14 @@ const UNREACHABLE: u8 = 3;
 /// What was verified or imported is altered, incomplete or in doubt.
 const NOT_SOUND: u8 = 4;
 
-/// The district node of Pariksha.
+const EXAMPLES: &str = include_str!("cli/examples.txt");
+
+/// An exam server of Pariksha.
 #[derive(Debug, Parser)]
 #[command(
     name = "pariksha-node",
     version,
-    after_help = "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the exam server could not be reached,\n\
+    after_help = "Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the exam server could not be reached, \
                   4 what was verified or imported is altered, incomplete or in doubt.\n\
                   Every setting of node.toml is also an environment variable: PARIKSHA_NODE_HTTP__HTTPS_ADDRESS \
                   is http.https_address."
@@ -54,23 +56,23 @@ struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Make this machine a node, with the invitation from the centre: looks at everything first, and starts the service.
+    /// Make this machine an exam server with the board's invitation, and start the service.
     Setup(setup::Setup),
-    /// Look at this machine, the other node and the way to the centre, and name a remedy for what is not in order.
+    /// Check this machine, the other exam server and the line, and say how to fix each fault.
     Doctor(operator_port::NodeArgs),
-    /// Let simulated candidates sit a practice exam here, cut the line, stop this node, and print what passed.
+    /// Let simulated candidates sit a practice exam here, cut the line, stop this exam server, and print what passed.
     Drill(drill::Flags),
     /// Switch the service to the version that was installed last, or back.
     Upgrade(upkeep::upgrade::Flags),
     /// Write all that an engineer needs into one file, without names, codes or answers.
     SupportBundle(doctor::Bundled),
-    /// Run the node until SIGTERM or Ctrl-C.
+    /// Run the exam server until SIGTERM or Ctrl-C.
     Run(PathArgs),
-    /// Join a cluster: once in this node's life, with the token of `parikshactl node token`.
+    /// Without the package's service: join an installation, with the invitation from `parikshactl node invite`.
     Join(join::Join),
-    /// Say that this node is reached elsewhere from now on: its office moved, or its network got other numbers.
+    /// Say that this exam server is reached elsewhere from now on: its office moved, or its network got other numbers.
     Move(moved::Move),
-    /// New certificates by a file that somebody carries, where there is no line to the centre.
+    /// New certificates by a file that somebody carries, where there is no line to the main server.
     #[command(subcommand)]
     Renew(renew::RenewCommand),
     /// Look at the configuration, or change it.
@@ -79,13 +81,13 @@ enum Command {
     /// Verify and export logs.
     #[command(subcommand)]
     Log(log::LogCommand),
-    /// Roster, sittings and papers that are carried here in a file, where there is no line to the centre.
+    /// Candidates, sittings and papers from a file, where there is no line.
     #[command(subcommand)]
     Feed(feed::FeedCommand),
-    /// Changes to an exam that the board reads out by telephone, where there is no line to the centre.
+    /// Changes to an exam that the board reads out by telephone, where there is no line to the main server.
     #[command(subcommand)]
     Sitting(sitting::SittingCommand),
-    /// Papers: open one with officers' shares.
+    /// Release a paper with its holders' shares, where there is no line.
     #[command(subcommand)]
     Paper(paper::PaperCommand),
     /// Photos of candidates, shown to each when they sign in.
@@ -94,13 +96,17 @@ enum Command {
     /// Answers that are carried here in a file.
     #[command(subcommand)]
     Answers(answers::AnswersCommand),
-    /// Candidates' attempts: unlock one for another device, give more time, open one again.
+    /// Let a candidate change devices, give more time, or reopen an attempt.
+    ///
+    /// These commands do what the hall page does, for any hall of this exam server. They write the same records, without a name.
+    ///
+    /// If one says `it was not begun`, try the other exam server. Each takes 120 unlocks, 120 reopenings and 60 extensions a minute.
     #[command(subcommand)]
     Attempt(attempt::AttemptCommand),
-    /// The time, where this machine was off and nobody can be asked for it.
+    /// Confirm the time after a power cut, where there is no line.
     #[command(subcommand)]
     Clock(clock::ClockCommand),
-    /// Show how the running node fares.
+    /// Show who sits, what is delivered, and what is wrong.
     Status(status::Status),
     /// Write a shell's completion script to stdout.
     Completion {
@@ -170,7 +176,8 @@ fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
 
 /// Runs the command line and says how it ended.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let arguments = match Arguments::try_parse_from(arguments) {
+    let program = upkeep::examples::attach(Arguments::command(), EXAMPLES);
+    let arguments: Arguments = match upkeep::examples::parse(program, arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
             // Help and version come this way too; nobody is left to tell if the terminal is gone.
@@ -232,6 +239,10 @@ mod tests {
     #[test]
     fn the_command_line_is_consistent() {
         Arguments::command().debug_assert();
+        assert_eq!(
+            upkeep::examples::refused(&Arguments::command(), EXAMPLES),
+            [""; 0]
+        );
     }
 
     #[test]

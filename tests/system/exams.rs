@@ -246,6 +246,11 @@ async fn beside_the_roster(cluster: &Cluster, codes: &[Row]) -> anyhow::Result<(
 
 /// Asha has not begun yet. The cluster has no officers, so the operators' token closes alone.
 async fn close_after_the_last_hand_in(cluster: &Cluster, asha: &SignIn) -> anyhow::Result<()> {
+    ensure!(
+        refused(cluster, "sitting export 1 --out @early")
+            .await?
+            .contains("closed")
+    );
     let sealed = refused(cluster, "result score 1").await?;
     ensure!(sealed.contains("stays sealed"), "{sealed}");
     let early = refused(cluster, "exam close one --out @early").await?;
@@ -296,8 +301,8 @@ async fn one_person_has_one_code_and_two_exams_that_nothing_else_changes() -> an
     cluster.wan("mumbai", Line::Whole).await?;
     oracle::all_is_delivered(&cluster).await?;
     close_after_the_last_hand_in(&cluster, &sign_in(&codes[0])?).await?;
-    ctl(&cluster, "result score 1").await?;
-    let balance = ctl(&cluster, "result reconcile 1").await?;
+    stored_scores_say_that_they_are_no_result(&cluster).await?;
+    let balance = ctl(&cluster, "sitting reconcile 1").await?;
     ensure!(
         balance["districts"][0]["registered"] == 2 && balance["districts"][0]["started"] == 2,
         "{balance}"
@@ -354,5 +359,30 @@ async fn without_an_exam_shared_seats_and_extra_time_are_warnings_and_absentees_
     crowd::import_paper(&cluster, "second.csv", &tests::exam::Exam::made(2).csv).await?;
     ctl(&cluster, "sitting create --exam past --paper 2v1 --title Gone --opens 2020-01-01T10:00:00+05:30 --closes +1h --duration 60m").await?;
     ensure!(column(&export(&cluster, "past --list absentees").await?, "name") == ["Om Patil"]);
+    Ok(())
+}
+
+/// Leaves sitting 1 scored. The exam's own commands need no scores, so they come first.
+async fn stored_scores_say_that_they_are_no_result(cluster: &Cluster) -> anyhow::Result<()> {
+    ctl(cluster, "sitting export 1 --out @records").await?;
+    ensure!(std::fs::read_to_string(cluster.path("records/events.csv"))?.contains("answered"));
+    for line in [
+        "marks review 1",
+        "sitting analyse 1",
+        "sitting reconcile 1",
+        "result score 1",
+        "result export 1",
+        "result normalise --sittings 1",
+    ] {
+        let output = cluster.ctl_output(&line.split(' ').collect::<Vec<_>>()).await?;
+        let warns = output
+            .stderr
+            .starts_with(b"WARNING: this is not the result of exam ");
+        assert!(
+            output.status.success() && warns == line.starts_with("result"),
+            "{line}: {output:?}"
+        );
+        assert!(!String::from_utf8_lossy(&output.stdout).contains("not the result"));
+    }
     Ok(())
 }

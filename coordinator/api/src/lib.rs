@@ -10,6 +10,7 @@ mod concerned;
 pub mod context_file;
 pub mod differences;
 pub mod download;
+pub mod dry_run;
 mod electives;
 mod evidence;
 mod incidents;

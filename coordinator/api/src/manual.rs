@@ -103,13 +103,18 @@ fn describe((spec, docs): (Spec, Docs)) -> openapi::Operation {
         body: Some(Body::Problem(Type::of::<ProblemBody>())),
         ..Response::default()
     };
+    let dry_run = if crate::dry_run::OPERATIONS.contains(&spec) {
+        " With `/dry-run` added to the path, it is only checked."
+    } else {
+        ""
+    };
     let status = if docs.response.is_some() { 200 } else { 204 };
     openapi::Operation {
         id: spec.name,
         method: spec.method.as_str(),
         path: spec.path,
         summary: summary.into(),
-        description: description.trim().into(),
+        description: format!("{description}{dry_run}").trim().into(),
         security: match spec.permission {
             Permission::Anyone => None,
             Permission::Host => Some("host"),

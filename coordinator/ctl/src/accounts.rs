@@ -15,10 +15,11 @@ use protocol::role::Role;
 
 use super::{
     client::Client,
+    dry_run,
     failure::Failure,
     files, login,
     output::{Output, table},
-    release::{OfficerToken, summary},
+    release::{OfficerToken, decide, explain_new_officer, summary},
     session_file::SessionFile,
     times,
 };
@@ -28,6 +29,9 @@ pub(super) enum AccountCommand {
     /// Lists the accounts
     List,
     /// Makes an account; the person activates it with an invitation
+    ///
+    /// Once there are two officers, the second approves it and gets the invitation. A new officer's invitation has two parts: each
+    /// approver gets one from `account invitation`, and tells it to the new officer alone.
     Add {
         /// The name that they sign in with, and that the audit log shows
         name: String,
@@ -46,10 +50,10 @@ pub(super) enum AccountCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// Sets your first password, and signs you in; an officer also sets up an authenticator app
+    /// Sets your first password and signs you in; an officer also sets up an authenticator app
     ///
-    /// Asks for the invitation, the password, and an officer for a code. A script gives them as lines on stdin. An officer who was
-    /// added with `officer add` needs no invitation, and gives --officer-token.
+    /// It asks for the invitation and the password, and an officer for a code. A script gives them as lines on stdin. An officer types
+    /// both parts of the invitation on one line.
     Activate {
         /// The name of your account
         name: String,
@@ -67,7 +71,7 @@ pub(super) enum AccountCommand {
         #[arg(long, alias = "role", group = "what", value_delimiter = ',')]
         roles: Option<Vec<Role>>,
         /// All their districts from now on
-        #[arg(long, group = "what", value_delimiter = ',')]
+        #[arg(long, alias = "district", group = "what", value_delimiter = ',')]
         districts: Option<Vec<String>>,
         /// Where colleagues reach them
         #[arg(long, group = "what")]
@@ -75,19 +79,31 @@ pub(super) enum AccountCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// After a lost password or phone: ends the person's sessions, and invites them again
+    /// Ends a person's password and sessions, and invites them again; takes two officers
+    ///
+    /// Use it after a lost password or phone.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Reset {
         /// Their name, as `account list` shows it
         name: String,
         #[command(flatten)]
         officer: OfficerToken,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
-    /// Removes an account for good; its sessions end at once
+    /// Removes an account, and ends its sessions; takes two officers
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Remove {
         /// Their name, as `account list` shows it
         name: String,
         #[command(flatten)]
         officer: OfficerToken,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
 }
 
@@ -96,6 +112,8 @@ pub(super) enum TokenCommand {
     /// Lists the named tokens
     List,
     /// Writes a new token to a file; it works once a second officer has approved it
+    ///
+    /// A script gives the file with --token-file.
     Add {
         /// What the audit log calls it, e.g. prometheus
         name: String,
@@ -108,11 +126,16 @@ pub(super) enum TokenCommand {
         officer: OfficerToken,
     },
     /// Revokes a token
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Remove {
         /// Its name, as `token list` shows it
         name: String,
         #[command(flatten)]
         officer: OfficerToken,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
 }
 
@@ -122,7 +145,7 @@ pub(super) struct Rights {
     #[arg(long, alias = "role", value_delimiter = ',', required = true)]
     roles: Vec<Role>,
     /// For the role district: latur,beed
-    #[arg(long, value_delimiter = ',')]
+    #[arg(long, alias = "district", value_delimiter = ',')]
     districts: Vec<String>,
 }
 
@@ -150,17 +173,7 @@ pub(super) async fn run(
             rights,
             phone,
             officer,
-        } => {
-            invite(
-                AddAccount {
-                    body: rights.of(name.clone(), phone),
-                },
-                name,
-                &officer.on(client)?,
-                output,
-            )
-            .await
-        }
+        } => add(rights.of(name, phone), &officer.on(client)?, output).await,
         AccountCommand::Invitation { name, officer } => output.show(
             &officer.on(client)?.call(GetInvitation { account: name }).await?,
             invitation,
@@ -189,22 +202,39 @@ pub(super) async fn run(
                 summary,
             )
         }
-        AccountCommand::Reset { name, officer } => {
-            invite(
-                ResetAccount {
-                    account: name.clone(),
-                },
-                name,
+        AccountCommand::Reset {
+            name,
+            officer,
+            dry_run,
+        } => reset(name, dry_run, &officer.on(client)?, output).await,
+        AccountCommand::Remove {
+            name,
+            officer,
+            dry_run,
+        } => {
+            let dry_run =
+                dry_run.then_some("The account would be gone for good, and its sessions would end.");
+            decide(
+                RemoveAccount { account: name },
+                dry_run,
                 &officer.on(client)?,
                 output,
             )
             .await
         }
-        AccountCommand::Remove { name, officer } => output.show(
-            &officer.on(client)?.call(RemoveAccount { account: name }).await?,
-            summary,
-        ),
     }
+}
+
+async fn reset(name: String, is_dry_run: bool, client: &Client, output: &Output) -> Result<(), Failure> {
+    let request = ResetAccount {
+        account: name.clone(),
+    };
+    if is_dry_run {
+        let consequence =
+            "Their password, their sessions and the shares that they have not fetched would end.";
+        return dry_run::show(request, consequence, client, output).await;
+    }
+    invite(request, name, client, output).await
 }
 
 pub(super) async fn tokens(command: TokenCommand, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -233,11 +263,24 @@ pub(super) async fn tokens(command: TokenCommand, client: &Client, output: &Outp
             }
             output.show(&decided?, summary)
         }
-        TokenCommand::Remove { name, officer } => output.show(
-            &officer.on(client)?.call(RemoveToken { token: name }).await?,
-            summary,
-        ),
+        TokenCommand::Remove {
+            name,
+            officer,
+            dry_run,
+        } => {
+            let dry_run = dry_run.then_some("Programs that use this token would be refused.");
+            decide(RemoveToken { token: name }, dry_run, &officer.on(client)?, output).await
+        }
     }
+}
+
+async fn add(body: Profile, client: &Client, output: &Output) -> Result<(), Failure> {
+    let (name, is_officer) = (body.name.clone(), body.roles.contains(&Role::Officer));
+    invite(AddAccount { body }, name, client, output).await?;
+    if is_officer {
+        explain_new_officer(client, output).await;
+    }
+    Ok(())
 }
 
 async fn invite(

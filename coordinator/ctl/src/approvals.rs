@@ -16,7 +16,7 @@ use super::{
     accounts,
     approver::{Approved, Approver, View},
     client::Client,
-    closings,
+    closings, dry_run,
     failure::Failure,
     output::{Output, table},
     publications,
@@ -34,11 +34,14 @@ pub(super) enum ApprovalCommand {
         request: String,
     },
     /// Approves exactly what another officer asked for, and carries it out
+    ///
+    /// If they typed a time such as +30m, you approve the instant that it meant then. `approval show` has the preview.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Approve {
         /// The request's id, as `approval list` shows it
         request: String,
-        /// For a request that deals shares: the directory to write them to. For a closing or an exception: the board's folder. For a
-        /// publication: a new folder for the auditor's set
+        /// For a closing or an exception: the board's folder. For a publication: a new folder for the auditor's set
         #[arg(long, value_name = "DIR")]
         out: Option<PathBuf>,
         /// For a closing or a publication: the six digits in your authenticator app [default: asked for after the preview, or a line on stdin]
@@ -46,6 +49,9 @@ pub(super) enum ApprovalCommand {
         code: Option<String>,
         #[command(flatten)]
         officer: OfficerToken,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
     /// Turns a request down, or takes your own back
     Reject {
@@ -86,9 +92,26 @@ pub(super) async fn run(command: ApprovalCommand, client: &Client, output: &Outp
         }
         ApprovalCommand::Approve {
             request,
+            officer,
+            dry_run: true,
+            ..
+        } => {
+            let request = request.to_lowercase();
+            let consequence = format!("`parikshactl approval show {request}` has all that it would do.");
+            dry_run::show(
+                ApproveRequest { request },
+                &consequence,
+                &officer.on(client)?,
+                output,
+            )
+            .await
+        }
+        ApprovalCommand::Approve {
+            request,
             out,
             code,
             officer,
+            ..
         } => approve(request.to_lowercase(), out, code, &officer.on(client)?, output).await,
         ApprovalCommand::Reject {
             request,

@@ -2,7 +2,7 @@
 
 use std::{error::Error, num::ParseIntError, path::PathBuf};
 
-use clap::{CommandFactory, Parser, Subcommand, error::ContextKind};
+use clap::{Parser, Subcommand, error::ContextKind};
 use protocol::ids::Sequence;
 
 use super::{
@@ -28,30 +28,31 @@ use super::{
     publications::{ObserverCommand, VerifyOptions},
     release::{OfficerCommand, OfficerToken},
     roster::RosterCommand,
-    scores::ResultCommand,
+    scores::{ReportCommand, ResultCommand, ReviewCommand},
     sittings::SittingCommand,
     venues::VenueCommand,
     web::WebCommand,
 };
 
-/// Central operations of Pariksha: rosters, papers, sittings, releases, status, results.
+const GLOBAL: &str = "Options of every command";
+
+/// Runs exams on a main server of Pariksha, from a terminal or a script
 #[derive(Debug, Parser)]
 #[command(name = "parikshactl", version, after_help = EXIT_CODES, propagate_version = true)]
 pub(super) struct Arguments {
-    /// The cluster's context file, as `pariksha-coordinator init` writes it [default: ops.json here, else /etc/pariksha/ops.json]
+    /// The file that says where the main server is [default: ops.json here, else /etc/pariksha/ops.json]
     #[arg(
         long,
-        global = true,
-        overrides_with = "context",
+        global = true, help_heading = GLOBAL, overrides_with = "context",
         env = "PARIKSHA_OPS",
         value_name = "FILE"
     )]
     pub(super) context: Option<PathBuf>,
     /// A named token to act with, or where `login` keeps the session [default: your session, else the context's token]
-    #[arg(long, global = true, env = "PARIKSHA_TOKEN_FILE", value_name = "FILE")]
+    #[arg(long, global = true, help_heading = GLOBAL, env = "PARIKSHA_TOKEN_FILE", value_name = "FILE")]
     pub(super) token_file: Option<PathBuf>,
-    /// JSON on stdout instead of tables
-    #[arg(long, global = true)]
+    /// Print JSON instead of tables
+    #[arg(long, global = true, help_heading = GLOBAL)]
     pub(super) json: bool,
     #[command(subcommand)]
     pub(super) command: Command,
@@ -62,6 +63,8 @@ pub(super) enum Command {
     /// Signs you in for 12 hours; later commands act in your name
     ///
     /// Asks for your password, and an officer for the code of their authenticator app. A script gives them as lines on stdin.
+    ///
+    /// Your session is a file in ~/.local/state/pariksha, unless --token-file names another.
     Login {
         /// The name of your account
         name: String,
@@ -82,10 +85,10 @@ pub(super) enum Command {
     /// Districts of the state
     #[command(subcommand)]
     District(DistrictCommand),
-    /// Nodes in the districts
+    /// The exam servers in districts and exam centres
     #[command(subcommand)]
     Node(NodeCommand),
-    /// Members of the centre
+    /// The machines of the main server
     #[command(subcommand)]
     Coordinator(CoordinatorCommand),
     /// Exams: where each stands, its seats, its lists, its closing and its result
@@ -97,10 +100,10 @@ pub(super) enum Command {
     /// Lists of applicants and rosters of candidates, and their admit cards
     #[command(subcommand)]
     Roster(RosterCommand),
-    /// One candidate: find, show, correct, remove, restore
+    /// The list of applicants, admit cards, and each candidate's details
     #[command(subcommand)]
     Candidate(CandidateCommand),
-    /// Papers: import, list, release
+    /// Papers: check, seal and release them, and correct their keys
     #[command(subcommand)]
     Paper(PaperCommand),
     /// Officers: two of them release papers
@@ -109,41 +112,43 @@ pub(super) enum Command {
     /// Requests that wait for a second officer
     #[command(subcommand)]
     Approval(ApprovalCommand),
-    /// Sittings: a paper in a time window for an exam or a batch
+    /// Sittings: when and where an exam's candidates get a paper
     #[command(subcommand)]
-    Sitting(SittingCommand),
+    Sitting(Either<SittingCommand, ReportCommand>),
     /// The codes by which invigilators sign in, and the attendance that they took
     #[command(subcommand)]
     Hall(HallCommand),
     /// What the halls report that the board must decide on
     #[command(subcommand)]
     Case(CaseCommand),
-    /// Coordinators and districts at a glance
+    /// Shows the main server, the districts and all alarms
     Status,
-    /// What the venues lack for the coming sittings, and whom to call. Ends with exit code 8 unless all are ready
+    /// Shows what exam centres lack for the coming sittings, and whom to call
+    ///
+    /// It ends with exit code 8 unless all are ready.
     Readiness {
-        /// Only this district, by name or number, with each of its venues that lacks something
+        /// Only this district, by name or number, with each of its exam centres that lacks something
         #[arg(long)]
         district: Option<String>,
     },
-    /// What happened at nodes and to logs
+    /// Events that somebody must look at, such as more time given in a hall
     #[command(subcommand)]
     Incident(IncidentCommand),
     /// The end of an upgrade of all machines
     #[command(subcommand)]
     Upgrade(UpgradeCommand),
-    /// The cluster's certificate authority, and all machines' certificates
+    /// The installation's certificate authority (CA), and all machines' certificates
     #[command(subcommand)]
     Ca(CaCommand),
     /// Certificates that the halls' browsers trust without a warning
     #[command(subcommand)]
     Web(WebCommand),
-    /// Scores and the reconciliation
+    /// A sitting's stored scores. They are not an exam's result
     #[command(subcommand)]
     Result(ResultCommand),
-    /// Marks that people give: for responses that no rule can judge
+    /// Marking by people, and answers under review
     #[command(subcommand)]
-    Marks(MarksCommand),
+    Marks(Either<MarksCommand, ReviewCommand>),
     /// The portals, on which candidates see their answers and results
     #[command(subcommand)]
     Portal(PortalCommand),
@@ -153,27 +158,35 @@ pub(super) enum Command {
     /// Candidates' objections to a key or a result, and the board's answers
     #[command(subcommand)]
     Objection(ObjectionCommand),
-    /// The nodes' logs as the centre holds them
+    /// The exam servers' logs as the main server holds them
     #[command(subcommand)]
     Log(LogCommand),
-    /// The cluster itself
+    /// The main server's public key, addresses and strict mode
     #[command(subcommand)]
     Cluster(ClusterCommand),
+    /// The time of an installation on one PC
+    #[command(subcommand)]
+    Clock(super::clock::ClockCommand),
     /// Candidates' receipts
     #[command(subcommand)]
     Receipt(ReceiptCommand),
-    /// Attempts as the centre has merged them
+    /// Attempts: what each candidate did in a sitting
     #[command(subcommand)]
     Attempt(AttemptCommand),
-    /// Checks a publication, and computes every result in it again; asks no centre
+    /// Checks a publication, and computes every result in it again; works offline
     ///
     /// Prints each fault, each change that the board has listed, and what these files cannot show. A fault ends it with exit code 7.
+    ///
+    /// Take --closing from the observer and --previous from your own copy. The board can sign anything with its own key.
     Verify(VerifyOptions),
-    /// An observer's key, and their signature under a publication; asks no centre
+    /// An observer's key, and their signature under a publication; works offline
     #[command(subcommand)]
     Observer(ObserverCommand),
-    /// Machines, disks, lines and money for a number of candidates or for the imported venues, with every assumption
+    /// Estimates machines, disks, lines and cost, and lists every assumption
     Capacity(capacity::Flags),
+    /// Prints the exit codes
+    #[command(hide = true, override_help = EXIT_CODES)]
+    ExitCodes,
     /// Writes the manual pages into a folder
     #[command(hide = true)]
     Manual { folder: PathBuf },
@@ -184,13 +197,22 @@ pub(super) enum Command {
     },
 }
 
+/// The subcommands of two modules under one name.
+#[derive(Debug, Subcommand)]
+pub(super) enum Either<A: Subcommand, B: Subcommand> {
+    #[command(flatten)]
+    Own(A),
+    #[command(flatten)]
+    Other(B),
+}
+
 #[derive(Debug, Subcommand)]
 pub(super) enum NodeCommand {
-    /// Makes the invitation that `pariksha-node setup` takes: a one-time token with the centre's addresses
+    /// Makes the one-time invitation that `pariksha-node setup` takes
     ///
-    /// With --venue or --all-venues, exam centres get their own pair of nodes, and their candidates leave the district's.
+    /// With --venue or --all-venues, exam centres get their own pair of exam servers, and their candidates leave the district's.
     Invite {
-        /// The node's name, e.g. mumbai-1. An exam centre's pair is named after it
+        /// The exam server's name, e.g. mumbai-1. An exam centre's pair is named after it
         #[arg(required_unless_present = "venues", conflicts_with = "all_venues")]
         name: Option<String>,
         /// Its district, by name or number
@@ -201,7 +223,7 @@ pub(super) enum NodeCommand {
         #[command(flatten)]
         carried: InviteOptions,
     },
-    /// Shows the invitations that wait for the nodes of exam centres, to hand them out
+    /// Shows the invitations that wait for the exam servers of exam centres, to hand them out
     Invitations {
         /// Only those of this district, by name or number
         #[arg(long)]
@@ -210,87 +232,117 @@ pub(super) enum NodeCommand {
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    /// Removes a node whose machine is lost or stolen, and makes the invitation for the one that takes its place
+    /// Removes a lost or stolen exam server, and invites its replacement
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Replace {
         /// Its name or number
         name: String,
-        /// Also if it has answers that the centre lacks; they can be imported later, should its disk be found
+        /// Also if it has answers that the main server lacks; they can be imported later, should its disk be found
         #[arg(long)]
         undelivered: bool,
         #[command(flatten)]
         carried: InviteOptions,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
-    /// Makes a one-time token with which a node joins
+    /// Makes a one-time token with which an exam server joins
     Token {
-        /// The node's name, e.g. mumbai-1
+        /// The exam server's name, e.g. mumbai-1
         name: String,
         /// Its district, by name or number
         #[arg(long)]
         district: String,
     },
-    /// Lists the nodes
+    /// Lists the exam servers
     List,
-    /// Answers the file of `pariksha-node renew request`: new certificates for a node without a line
+    /// Answers the file of `pariksha-node renew request`: new certificates for an exam server without a line
     Renew {
-        /// The node's request
+        /// The exam server's request
         file: PathBuf,
         /// The file to carry back
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
     },
-    /// Removes a node that left or was stolen: nobody listens to it any more, and its name can be used again
+    /// Removes an exam server that left or was stolen
     ///
-    /// Nobody is signed out. Its machine can join again with a new token.
+    /// No candidate is signed out. Its name is free again, and its machine can join with a new invitation.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Remove {
         /// Its name or number
         name: String,
-        /// Also if it has answers that the centre lacks; they can be imported later, should its disk be found
+        /// Also if it has answers that the main server lacks; they can be imported later, should its disk be found
         #[arg(long)]
         undelivered: bool,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
 }
 
 #[derive(Debug, Subcommand)]
 pub(super) enum UpgradeCommand {
-    /// Shows which machine runs which version, and whether all coordinators are ready for the end of an upgrade
+    /// Shows each machine's version, and whether the upgrade can be finished
     Show,
-    /// Lets the centre use all that its version can do. From then on no machine can go back to the version before
-    Finish,
+    /// Ends an upgrade, and turns on the new version's features
+    ///
+    /// Afterwards no machine can go back to the version before.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
+    Finish {
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
+    },
 }
 
 #[derive(Debug, Subcommand)]
 pub(super) enum CoordinatorCommand {
-    /// Makes the invitation that `pariksha-coordinator setup` takes: a one-time token with the centre's addresses
+    /// Makes the one-time invitation that `pariksha-coordinator setup` takes
     Invite,
-    /// Removes a coordinator whose machine is lost, and makes the invitation for the one that takes its place
+    /// Removes a lost machine of the main server, and invites its replacement
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Replace {
         /// Its id, as `coordinator list` shows it
         id: u64,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
-    /// Makes a one-time token with which a coordinator joins
+    /// Makes a one-time token with which a machine joins
     Token,
-    /// Lists the coordinators
+    /// Lists the machines of the main server
     List,
-    /// Removes a coordinator that will not come back; a wiped one joins under a new id
+    /// Removes a machine of the main server that will not come back
+    ///
+    /// Once it is wiped, it can join under a new id.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Remove {
         /// Its id, as `coordinator list` shows it
         id: u64,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
 }
 
 #[derive(Debug, Subcommand)]
 pub(super) enum LogCommand {
-    /// Lists the logs and how far the centre has them
+    /// Lists the logs and how far the main server has them
     List {
-        /// Write the list to this file, signed by the cluster: auditors check logs against it with
-        /// `pariksha-node log verify --logs FILE`
+        /// Write the list to this file, signed by the main server: auditors check logs against it with `pariksha-node log verify --logs
+        /// FILE`
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
         /// With --out: the logs of this district alone
         #[arg(long, value_name = "DISTRICT", requires = "out")]
         district: Option<String>,
     },
-    /// Lists the frames of another history that came for a log: kept as evidence, never merged
+    /// Lists the frames that contradict a log. They are kept as evidence, and never count
     Forks {
         /// The log, as `log list` shows it
         log: String,
@@ -299,6 +351,8 @@ pub(super) enum LogCommand {
         out: Option<PathBuf>,
     },
     /// Writes a log's frames: for each its length (4 bytes, big-endian) and its bytes, unchanged
+    ///
+    /// Until an exam is closed, this is refused for its answers. --to still gives the frames before them.
     Frames {
         /// The log, as `log list` shows it
         log: String,
@@ -312,9 +366,10 @@ pub(super) enum LogCommand {
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
     },
-    /// Takes a file of `pariksha-node log export`: the frames count once, however often and by whatever way they come
+    /// Imports the answers in a file from `pariksha-node log export`
     ///
-    /// The whole file is checked before anything is sent. Altered, incomplete and other clusters' files are refused.
+    /// Each answer counts once, however often it arrives. The whole file is checked first, and is refused if it is altered, incomplete or
+    /// from another installation.
     Import {
         /// The file
         file: PathBuf,
@@ -323,11 +378,13 @@ pub(super) enum LogCommand {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum ClusterCommand {
-    /// Prints the cluster's name, identity and public key: what receipts are verified with offline
+    /// Prints the main server's name and public key, with which receipts and logs are checked
     Show,
     /// Prints the context without its token: the ops.json for people who sign in
     Context,
-    /// Strict mode: the token in ops.json is only an engineer's, and officers must sign in
+    /// Turns strict mode on or off; takes two officers
+    ///
+    /// In strict mode the token in ops.json has only the role engineer, and officers must sign in.
     Strict {
         /// Whether it holds from now on
         #[arg(value_parser = ["on", "off"])]
@@ -339,34 +396,19 @@ pub(super) enum ClusterCommand {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum ReceiptCommand {
-    /// Checks a receipt offline, with the cluster's public key alone
+    /// Checks a receipt offline, with the main server's public key alone
     Verify {
         /// The receipt as the candidate has it, JSON
         file: PathBuf,
-        /// The cluster's public key (pkc1-...), or a file that holds it
+        /// The main server's public key (pkc1-...), or a file that holds it
         #[arg(long, value_name = "KEY|FILE")]
         cluster_key: String,
     },
-    /// Asks the centre: is the submission held, was the published score computed from exactly those responses
+    /// Asks whether the main server has a receipt's answers, and scored exactly those
     Check {
         /// The receipt as the candidate has it, JSON
         file: PathBuf,
     },
-}
-
-/// Prints a completion script.
-pub(super) fn print_completion(shell: clap_complete::Shell) {
-    clap_complete::generate(
-        shell,
-        &mut Arguments::command(),
-        "parikshactl",
-        &mut std::io::stdout(),
-    );
-}
-
-/// Writes a manual page for each command.
-pub(super) fn write_manual(folder: &std::path::Path) -> std::io::Result<()> {
-    clap_mangen::generate_to(Arguments::command(), folder)
 }
 
 /// Where to find the number, for somebody who gave a name in its place.
@@ -389,6 +431,8 @@ pub(super) fn advice_on(error: &clap::Error) -> Option<&'static str> {
 
 #[cfg(test)]
 mod tests {
+    use clap::CommandFactory;
+
     use super::*;
 
     #[test]

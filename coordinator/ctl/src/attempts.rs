@@ -23,7 +23,9 @@ pub(super) enum AttemptCommand {
         /// The sitting's number
         sitting: SittingId,
     },
-    /// Has the district open an exam again that ended by mistake
+    /// Lets a candidate continue an attempt that ended by mistake
+    ///
+    /// If it says NOT CONFIRMED, their exam servers have no line: telephone the hall. Repeating the command replaces the earlier request.
     Reopen {
         /// The sitting's number
         sitting: SittingId,
@@ -33,7 +35,7 @@ pub(super) enum AttemptCommand {
         #[arg(long, value_name = "N", default_value_t = 0)]
         minutes: u16,
         /// The reason, for the record: up to 130 letters of Marathi or Hindi, 390 of English
-        #[arg(long, value_name = "REASON")]
+        #[arg(long = "reason", alias = "why", value_name = "REASON")]
         why: String,
     },
 }

@@ -49,17 +49,19 @@ pub(super) enum AuditCommand {
         #[arg(long, default_value = "50")]
         limit: u16,
     },
-    /// Writes the whole log, one JSON object a line; keep it away from the centre
+    /// Writes the whole log, one JSON object a line; keep it away from the main server
     Export {
         /// The file to write [default: stdout]
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    /// Checks that no entry was altered or removed; with an earlier export, also that the centre still has all of it
+    /// Checks that no entry was altered or removed; with an earlier export, also that the main server still has all of it
+    ///
+    /// Exit code 7 means that one copy was altered, or that the main server was restored from an older backup.
     Verify {
         /// What `audit export` wrote
         file: Option<PathBuf>,
-        /// Check only the file, and do not ask the centre
+        /// Check only the file, and do not ask the main server
         #[arg(long, requires = "file")]
         offline: bool,
         /// Also check against the heads that an exam's closing and exceptions have signed: its folder, or an observer's file
@@ -158,7 +160,7 @@ async fn verify(
     let signed = SignedHeads::read(closing)?;
     let earlier = file.map(|file| head_of(file, &signed)).transpose()?;
     let mut verifier = Verifier::new(
-        "the centre's audit log".into(),
+        "the main server's audit log".into(),
         earlier.unwrap_or_default(),
         &signed,
     );
@@ -166,7 +168,9 @@ async fn verify(
     let compared =
         earlier.map(|earlier| format!("\nIts first {} entries are those of the file.", earlier.entries));
     output.show(&signed.covering(verifier.finish()?), |verified| {
-        whole("The centre's audit log", &verified.head) + &compared.unwrap_or_default() + &covered(verified)
+        whole("The main server's audit log", &verified.head)
+            + &compared.unwrap_or_default()
+            + &covered(verified)
     })
 }
 
@@ -264,12 +268,12 @@ impl<'a> Verifier<'a> {
             |(_, signed): &&(u32, AuditHead)| signed.entries == self.head.entries && *signed != self.head;
         if let Some((number, signed)) = self.signed.heads.iter().find(differs) {
             return Err(self.broken(format!(
-                "its first {} entries are not those that edition {number} signed. One was altered, added or removed; or this is the log of another centre, or of one that was restored in between",
+                "its first {} entries are not those that edition {number} signed. One was altered, added or removed; or this is the log of another installation, or of one that was restored in between",
                 signed.entries
             )));
         }
         if self.head.entries == self.earlier.entries && self.head != self.earlier {
-            return Err(self.broken("it does not begin with the file's entries. One of them was rewritten, or the centre was restored from an older backup"));
+            return Err(self.broken("it does not begin with the file's entries. One of them was rewritten, or the main server was restored from an older backup"));
         }
         Ok(())
     }
@@ -289,7 +293,7 @@ impl<'a> Verifier<'a> {
         }
         match (self.head.entries, self.earlier.entries) {
             (0, _) => Err(self.broken("it has no entries")),
-            (now, then) if now < then => Err(self.broken(format!("it has {now} entries, and the file {then}. Its end was removed, or the centre was restored from an older backup"))),
+            (now, then) if now < then => Err(self.broken(format!("it has {now} entries, and the file {then}. Its end was removed, or the main server was restored from an older backup"))),
             _ => Ok(self.head),
         }
     }

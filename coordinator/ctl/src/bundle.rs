@@ -42,7 +42,7 @@ pub(super) async fn run(
 ) -> Result<(), Failure> {
     let cluster = client.call(GetCluster {}).await?;
     let keys = cluster.public_key.parse::<ClusterKeys>();
-    let keys = keys.map_err(|error| Failure::Other(format!("the centre's public key: {error}")))?;
+    let keys = keys.map_err(|error| Failure::Other(format!("the main server's public key: {error}")))?;
     let mut file = NewFile::replacing(out, MAGIC)?;
     let fetched = output
         .spin("making the bundle", fetch(asked, &mut file, client))
@@ -98,7 +98,7 @@ fn words(bundle: &Bundle) -> String {
         ""
     };
     format!(
-        "Bundle for {}, made {}: {}\n{} bytes are in {}. Only {} can read them.{sealed}\nOn one node there: sudo pariksha-node feed import FILE",
+        "Bundle for {}, made {}: {}\n{} bytes are in {}. Only {} can read them.{sealed}\nOn one exam server there: sudo pariksha-node feed import FILE",
         bundle.district,
         times::shown(bundle.made),
         bundle.contents,

@@ -25,7 +25,10 @@ use super::{
     failure::Failure,
     files::NewFile,
     output::{Output, table},
-    roster::correction::{self, Correction},
+    roster::{
+        self, ListCommand,
+        correction::{self, Correction},
+    },
     times,
 };
 
@@ -34,7 +37,9 @@ const WITHOUT_A_LINE: &str =
 
 #[derive(Debug, Subcommand)]
 pub(super) enum CandidateCommand {
-    /// Finds candidates by number, application number, roll number or part of a name, in Latin letters or Devanagari
+    #[command(flatten)]
+    List(ListCommand),
+    /// Finds candidates by a number on their admit card or certificate, or by part of a name
     Find {
         /// For example 27001, PUN-0042, sunita patil, sunita patil pune or पाटील
         #[arg(required = true)]
@@ -56,11 +61,13 @@ pub(super) enum CandidateCommand {
         #[arg(long, value_name = "FILE.json")]
         out: Option<PathBuf>,
     },
-    /// Changes what the roster or an exam says of a candidate, or gives them a new access code
-    Correct(Box<Correction>),
-    /// Takes a candidate off the roster and out of their exams, so that they can begin no exam
+    /// Changes a candidate's details or seat, or gives them a new access code
     ///
-    /// An exam that they have begun goes on and is scored, and their results stay. `candidate restore` undoes it.
+    /// After the closing, a change of details is an exception: see `exam exception add`.
+    Correct(Box<Correction>),
+    /// Takes a candidate out of their exams
+    ///
+    /// An attempt that they have begun goes on and is scored, and their results stay. `candidate restore` undoes it.
     Remove {
         /// The number on the admit card
         candidate: CandidateId,
@@ -83,6 +90,7 @@ pub(super) enum CandidateCommand {
 
 pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
+        CandidateCommand::List(command) => roster::run_on_list(command, client, output).await,
         CandidateCommand::Find { text } => {
             let search = client.call(FindCandidates { text: text.join(" ") });
             output.show(&output.spin("searching", search).await?, list)
@@ -90,7 +98,7 @@ pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Out
         CandidateCommand::Show { candidate, sitting } => {
             let record = client.call(GetCandidate { candidate, sitting });
             output.show(&output.spin("reading the exam", record).await?, describe)?;
-            output.note("\nThis is what has reached the centre. `parikshactl status` shows whether the district has more.");
+            output.note("\nThis is what has reached the main server. `parikshactl status` shows whether the district has more.");
             Ok(())
         }
         CandidateCommand::Export { candidate, out } => {
@@ -168,27 +176,26 @@ fn list(found: &CandidatesFound) -> String {
     if found.total == 0 {
         return "nobody matches; try fewer words, or the beginning of the surname".to_owned();
     }
+    let has_batches = found.candidates.iter().any(|row| !row.batch.is_empty());
     let cells = |row: &CandidateRow| {
         let state = if row.removed.is_some() {
             "removed"
         } else {
             "registered"
         };
-        [
-            &row.number.to_string(),
-            &row.name,
-            &row.roll,
-            &row.district,
-            &row.batch,
-            state,
-        ]
-        .map(str::to_owned)
-        .to_vec()
+        let mut cells = vec![
+            row.number.to_string(),
+            row.name.clone(),
+            row.roll.clone(),
+            row.district.clone(),
+        ];
+        cells.extend(has_batches.then(|| row.batch.clone()));
+        cells.push(state.to_owned());
+        cells
     };
-    let table = table(
-        &["number", "name", "roll", "district", "batch", "state"],
-        found.candidates.iter().map(cells),
-    );
+    let mut header = vec!["number", "name", "admit card", "district", "batch", "state"];
+    header.retain(|name| has_batches || *name != "batch");
+    let table = table(&header, found.candidates.iter().map(cells));
     match found.total.saturating_sub(found.candidates.len() as u64) {
         0 => table,
         more => format!(
@@ -245,7 +252,7 @@ fn in_exam(row: &RegistrationRow, name: &str) -> String {
             "sitting",
             row.sitting.map(|id| id.to_string()).unwrap_or_default(),
         ),
-        ("venue", row.venue.clone()),
+        ("exam centre", row.venue.clone()),
         ("hall", row.hall.clone()),
         ("seat", row.seat.clone()),
         ("extra time", extra_time(row.extra_permille)),
@@ -294,7 +301,7 @@ fn roster_entry(record: &CandidateRecord) -> String {
         ("district", row.district.clone()),
         ("moves", moves.unwrap_or_default()),
         ("batch", row.batch.clone()),
-        ("centre", record.centre.clone()),
+        ("exam centre", record.centre.clone()),
         ("hall", record.hall.clone()),
         ("seat", record.seat.clone()),
         ("extra time", extra_time(record.extra_permille)),

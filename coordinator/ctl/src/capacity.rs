@@ -24,22 +24,23 @@ use super::{
 #[derive(Debug, Clone, Copy, clap::Args)]
 #[command(group = clap::ArgGroup::new("places").args(["districts", "venues"]).requires("candidates"))]
 pub(super) struct Flags {
-    /// Candidates who sit at one time, in the whole state [default: one at each seat of the imported venues, each with its own nodes]
+    /// Candidates who sit at one time, in the whole state [default: one at each seat of the imported exam centres, each with its own exam
+    /// servers]
     #[arg(long, requires = "places", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     candidates: Option<u64>,
-    /// Districts that they are spread over, each with its own nodes
+    /// Districts that they are spread over, each with its own exam servers
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=10_000))]
     districts: Option<u64>,
-    /// Or venues that they are spread over, each with its own nodes
+    /// Or exam centres that they are spread over, each with its own exam servers
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     venues: Option<u64>,
-    /// Items of the paper
-    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    /// Questions of the paper
+    #[arg(long = "questions", alias = "items", value_name = "QUESTIONS", value_parser = clap::value_parser!(u64).range(1..=1_000))]
     items: u64,
-    /// Candidates who sit at one time in the largest district or venue [default: 1.5 times the mean]
+    /// Candidates who sit at one time in the largest district or exam centre [default: 1.5 times the mean]
     #[arg(long, value_name = "CANDIDATES", requires = "candidates")]
     largest: Option<u64>,
-    /// Candidates of all sittings of one test, whose answers the centre keeps [default: --candidates]
+    /// Candidates of all sittings of one test, whose answers the main server keeps [default: --candidates]
     #[arg(long, value_name = "CANDIDATES", value_parser = clap::value_parser!(u64).range(1..=1_000_000_000))]
     registered: Option<u64>,
 }
@@ -68,7 +69,7 @@ pub(super) async fn run_on_venues(flags: Flags, client: &Client, output: &Output
     let seats: Vec<u64> = rows.iter().map(|row| row.venue.seats().into()).collect();
     if seats.is_empty() {
         return Err(Failure::Usage(
-            "no venues are imported; give --candidates, with --districts or --venues".into(),
+            "no exam centres are imported; give --candidates, with --districts or --venues".into(),
         ));
     }
     let candidates = seats.iter().sum();
@@ -92,7 +93,7 @@ fn text(plan: &Plan) -> String {
     let (need, (count, place)) = (&plan.need, plan.need.places());
     let mut parts = vec![
         format!(
-            "{} candidates, {count} {place}s, {} items",
+            "{} candidates, {count} {place}s, {} questions",
             need.candidates, need.items
         ),
         districts(plan, place),
@@ -108,14 +109,18 @@ fn districts(plan: &Plan, place: &str) -> String {
     type Row = (&'static str, fn(&District) -> String);
     let rows: [Row; 12] = [
         ("candidates", |district| district.candidates.to_string()),
-        ("nodes", |district| district.nodes.to_string()),
-        ("candidates a node, one node down", |district| {
+        ("exam servers", |district| district.nodes.to_string()),
+        ("candidates per exam server, one down", |district| {
             district.candidates_per_node.to_string()
         }),
-        ("memory a node, MB", |district| whole(district.memory_mb_per_node)),
-        ("disk a node, GB", |district| whole(district.disk_gb_per_node)),
+        ("memory per exam server, MB", |district| {
+            whole(district.memory_mb_per_node)
+        }),
+        ("disk per exam server, GB", |district| {
+            whole(district.disk_gb_per_node)
+        }),
         ("answers/s", |district| whole(district.answers_per_second)),
-        ("a node's cores in the start rush, %", |district| {
+        ("an exam server's cores in the start rush, %", |district| {
             tenth(100.0 * district.rush_cpu_share)
         }),
         ("WAN up while it runs, Mbit/s", |district| {
@@ -124,7 +129,7 @@ fn districts(plan: &Plan, place: &str) -> String {
         ("WAN up after a day without, Mbit/s", |district| {
             tenth(district.wan_catch_up_mbit)
         }),
-        ("WAN down before a sitting, MB a node", |district| {
+        ("WAN down before a sitting, MB per exam server", |district| {
             tenth(district.wan_down_mb_per_node)
         }),
         ("LAN in the start rush, Mbit/s", |district| {
@@ -148,29 +153,32 @@ fn districts(plan: &Plan, place: &str) -> String {
 fn centre(centre: &Centre) -> String {
     let rows = [
         ("clusters", centre.clusters.to_string()),
-        ("coordinators", centre.coordinators.to_string()),
+        ("machines", centre.coordinators.to_string()),
         ("answers/s", whole(centre.answers_per_second)),
         (
-            "merged attempts a coordinator, MB of memory",
+            "merged attempts per machine, MB of memory",
             whole(centre.memory_mb_per_coordinator),
         ),
-        ("disk a coordinator, GB", whole(centre.disk_gb_per_coordinator)),
+        ("disk per machine, GB", whole(centre.disk_gb_per_coordinator)),
         ("WAN in, Mbit/s", tenth(centre.wan_in_mbit)),
-        ("feed to all nodes, GB a sitting", tenth(centre.traffic_out_gb)),
+        (
+            "feed to all exam servers, GB a sitting",
+            tenth(centre.traffic_out_gb),
+        ),
         ("$ a month", whole(centre.dollars)),
     ];
     let rows = rows.into_iter().map(|(name, value)| vec![name.to_owned(), value]);
-    table(&["the centre", ""], rows)
+    table(&["the main server", ""], rows)
 }
 
 fn money(plan: &Plan) -> String {
     let monthly = &plan.monthly;
     let rows = [
         (
-            format!("{} nodes and their lines", monthly.nodes),
+            format!("{} exam servers and their lines", monthly.nodes),
             monthly.districts_dollars,
         ),
-        ("the centre".to_owned(), monthly.centre_dollars),
+        ("the main server".to_owned(), monthly.centre_dollars),
         ("together".to_owned(), monthly.total_dollars),
     ];
     let rows = rows.into_iter().map(|(name, dollars)| vec![name, whole(dollars)]);
@@ -188,9 +196,12 @@ fn assumptions(plan: &Plan) -> String {
             Source::Assumed => "assumed",
         };
         vec![
-            parameter.name.to_owned(),
+            parameter.label.unwrap_or(parameter.name).to_owned(),
             parameter.value.to_string(),
-            parameter.unit.to_owned(),
+            match parameter.unit {
+                "nodes" | "coordinators" => "machines".to_owned(),
+                unit => unit.to_owned(),
+            },
             source.to_owned(),
             parameter.reason.to_owned(),
         ]

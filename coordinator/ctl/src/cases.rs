@@ -3,15 +3,10 @@
 use std::collections::BTreeSet;
 
 use clap::Subcommand;
-use ops_api::{
-    Decided,
-    operations::{
-        cases::{
-            Case, CaseKind, CaseList, CaseOutcome, CasePerson, DismissCases, Dismissal, GetCase, ListCases,
-        },
-        changes::{PlanResit, PreviewResit, ResitRequest},
-        results::{GiveOrder, Hold, NewOrder, PreviewOrder},
-    },
+use ops_api::operations::{
+    cases::{Case, CaseKind, CaseList, CaseOutcome, CasePerson, DismissCases, Dismissal, GetCase, ListCases},
+    changes::{PlanResit, PreviewResit, ResitRequest},
+    results::{GiveOrder, Hold, NewOrder, PreviewOrder},
 };
 use protocol::{
     ids::{CandidateId, SittingId},
@@ -23,7 +18,7 @@ use super::{
     client::Client,
     failure::Failure,
     output::{Output, printable, quoted, table},
-    release::{OfficerToken, summary},
+    release::{self, OfficerToken},
     times,
 };
 
@@ -58,6 +53,8 @@ pub(super) enum CaseCommand {
     /// Plans a resit for the candidates of these cases, withholds their results, or decides that nothing follows
     ///
     /// A resit and a withholding take two officers, and so does dismissing a report of unfair means, a lead, or a start at two places.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Decide(DecideOptions),
 }
 
@@ -85,6 +82,9 @@ pub(super) struct DecideOptions {
     /// Why, for the audit log. Candidates may read the reason of a withholding
     #[arg(long)]
     reason: String,
+    /// Only check that it is possible, and say what it would do
+    #[arg(long)]
+    dry_run: bool,
     #[command(flatten)]
     officer: OfficerToken,
 }
@@ -115,20 +115,21 @@ pub(super) async fn run(command: CaseCommand, client: &Client, output: &Output) 
         CaseCommand::Show { case } => output.show(&client.call(GetCase { case }).await?, shown),
         CaseCommand::Decide(options) => {
             let client = options.officer.on(client)?;
-            output.show(&decide(options, &client, output).await?, summary)
+            decide(options, &client, output).await
         }
     }
 }
 
-async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Result<Decided, Failure> {
+async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let reason = options.reason;
-    let approver = Approver::new(client, output);
+    let approver = Approver::new(client, output).yes(options.dry_run);
+    let dry_run = options.dry_run.then_some("The decision would stay on record.");
     if options.nothing {
         let body = Dismissal {
             cases: options.cases,
             reason,
         };
-        return client.call(DismissCases { body }).await;
+        return release::decide(DismissCases { body }, dry_run, client, output).await;
     }
     let mut cases = Vec::new();
     for case in options.cases {
@@ -166,7 +167,7 @@ async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Res
             body: body.clone(),
         };
         approver.review(preview, "Withhold these results?").await?;
-        return approver.approve(GiveOrder { exam, body }).await;
+        return release::decide(GiveOrder { exam, body }, dry_run, client, output).await;
     };
     let (sitting, opens) = (first.sitting, opens.resolve_ms(times::now_ms()));
     let body = ResitRequest {
@@ -188,7 +189,7 @@ async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Res
         body: body.clone(),
     };
     approver.review(preview, "Ask for this resit?").await?;
-    approver.approve(PlanResit { sitting, body }).await
+    release::decide(PlanResit { sitting, body }, dry_run, client, output).await
 }
 
 fn listed(list: &CaseList) -> String {

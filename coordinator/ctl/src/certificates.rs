@@ -12,6 +12,7 @@ use protocol::wire::renewal::RenewalRequest;
 
 use super::{
     client::Client,
+    dry_run,
     failure::Failure,
     files::{NewFile, read_input},
     output::{Output, table},
@@ -27,29 +28,49 @@ pub(super) enum CaCommand {
         out: Option<PathBuf>,
     },
     /// Makes a new CA beside the old one. All machines change to it by themselves, while exams go on
-    Replace,
+    ///
+    /// This cannot be undone. --dry-run checks it first.
+    Replace {
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
+    },
     /// Ends the trust in the old CA, once no machine needs it
-    Finish,
+    ///
+    /// This cannot be undone. --dry-run checks it first.
+    Finish {
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
+    },
 }
 
 pub(super) async fn ca(command: CaCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     let state: CaState = match command {
         CaCommand::Show { .. } => client.call(GetCa {}).await?,
-        CaCommand::Replace => client.call(ReplaceCa {}).await?,
-        CaCommand::Finish => client.call(FinishCaReplacement {}).await?,
+        CaCommand::Replace { dry_run: true } => {
+            let consequence = "Every machine would change to a new CA, and browsers that have the old one would need it too.";
+            return dry_run::show(ReplaceCa {}, consequence, client, output).await;
+        }
+        CaCommand::Finish { dry_run: true } => {
+            let consequence = "No machine would trust the old CA any more, nor a backup from its time.";
+            return dry_run::show(FinishCaReplacement {}, consequence, client, output).await;
+        }
+        CaCommand::Replace { .. } => client.call(ReplaceCa {}).await?,
+        CaCommand::Finish { .. } => client.call(FinishCaReplacement {}).await?,
     };
     if let CaCommand::Show { out: Some(out) } = &command {
         write(out, "-----BEGIN CERTIFICATE", &state.certificate)?;
     }
     output.show(&state, text)?;
-    if let CaCommand::Replace = command {
+    if let CaCommand::Replace { .. } = command {
         output.note(
             "Give the new CA to Prometheus now, and to the halls' browsers that have the old one: parikshactl ca show --out FILE. Until then Prometheus and Firefox may refuse the new certificates.",
         );
     }
-    if let CaCommand::Finish = command {
+    if let CaCommand::Finish { .. } = command {
         output.note(
-            "If the CA was replaced since the last backup of the centre, make a new one now: nodes do not trust the old one.",
+            "If the CA was replaced since the last backup of the main server, make a new one now: exam servers do not trust the old one.",
         );
     }
     Ok(())
@@ -93,7 +114,7 @@ pub(super) async fn renew(file: &Path, out: &Path, client: &Client, output: &Out
     let request: RenewalRequest =
         serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| {
             Failure::Usage(format!(
-                "{} is not a node's request, or not all of it; `pariksha-node renew request` writes one",
+                "{} is not an exam server's request, or not all of it; `pariksha-node renew request` writes one",
                 file.display()
             ))
         })?;

@@ -153,7 +153,7 @@ fn text(checked: &Checked) -> String {
             kinds.join(", "),
         ]
     });
-    let header = ["file", "format", "", "items", "deliverable", "kinds"];
+    let header = ["file", "format", "", "questions", "deliverable", "kinds"];
     let mut parts = vec![table(&header, rows)];
     parts.extend(checked.files.iter().filter_map(reasons));
     parts.push(format!(
@@ -162,7 +162,7 @@ fn text(checked: &Checked) -> String {
         checked.partly_imported,
         checked.refused,
         checked.skipped,
-        counted(checked.items, "item", "items"),
+        counted(checked.items, "question", "questions"),
         checked.deliverable
     ));
     parts.join("\n\n")

@@ -10,6 +10,7 @@ use bytes::Bytes;
 use ops_api::{
     BodyKind, CA_HEADER, COORDINATORS_HEADER, Call, Method, OFFICER_HEADER, Operation, Parameters,
     ProblemBody, REMOVED, Spec, download,
+    dry_run::{self, Forecast},
 };
 use reqwest::{Response, Url, header};
 use serde::de::DeserializeOwned;
@@ -109,10 +110,20 @@ impl Client {
 
     /// Calls an operation whose result is a file, which [`piece`] then reads.
     pub(super) async fn download<O: Operation>(&self, request: O) -> Result<Response, Failure> {
+        self.send_to(request, None).await
+    }
+
+    /// Has the centre check one of [`dry_run::OPERATIONS`] without carrying it out.
+    pub(super) async fn dry_run(&self, request: impl Operation) -> Result<Forecast, Failure> {
+        decode(self.send_to(request, Some(dry_run::SEGMENT)).await?).await
+    }
+
+    /// `suffix` is a further segment after the operation's path.
+    async fn send_to<O: Operation>(&self, request: O, suffix: Option<&str>) -> Result<Response, Failure> {
         let (parameters, body) = request
             .encode()
             .map_err(|error| Failure::Other(error.to_string()))?;
-        self.send(O::SPEC, &parameters, body).await
+        self.send(O::SPEC, suffix, &parameters, body).await
     }
 
     /// The same for a file that is needed whole.
@@ -121,10 +132,16 @@ impl Client {
     }
 
     /// Tries the URLs in order. A read goes on after any failure to talk; a change only if it cannot have arrived.
-    async fn send(&self, spec: Spec, parameters: &Parameters, body: Bytes) -> Result<Response, Failure> {
+    async fn send(
+        &self,
+        spec: Spec,
+        suffix: Option<&str>,
+        parameters: &Parameters,
+        body: Bytes,
+    ) -> Result<Response, Failure> {
         let mut problems = Vec::new();
         for base in &self.urls {
-            let url = address(base, spec, parameters);
+            let url = address(base, spec, suffix, parameters);
             let (request, upload) = self.request(spec, url, body.clone());
             let answer = upload.timeout(SILENCE_MAX, request.send()).await;
             match answer.ok_or(None).and_then(|answer| answer.map_err(Some)) {
@@ -169,7 +186,7 @@ impl Client {
             problems.push("check this machine's date; if the CA was replaced, take a copy of an ops.json that is in use".into());
         }
         Err(Failure::Unreachable(format!(
-            "no coordinator answered: {}. These are the `urls` in {}",
+            "the main server did not answer: {}. These are the `urls` in {}",
             problems.join("; "),
             self.file.display()
         )))
@@ -207,7 +224,7 @@ impl<O: Operation<Output: DeserializeOwned>> Call<O, Failure> for Client {
 }
 
 /// The operation's path below `base`, with its parameters filled in and percent-encoded.
-fn address(base: &Url, spec: Spec, Parameters(parameters): &Parameters) -> Url {
+fn address(base: &Url, spec: Spec, suffix: Option<&str>, Parameters(parameters): &Parameters) -> Url {
     let (in_path, in_query): (Vec<_>, Vec<_>) = parameters
         .iter()
         .partition(|(name, _)| spec.has_path_parameter(name));
@@ -219,7 +236,8 @@ fn address(base: &Url, spec: Spec, Parameters(parameters): &Parameters) -> Url {
     if let Ok(mut segments) = url.path_segments_mut() {
         segments
             .pop_if_empty()
-            .extend(spec.path.split('/').skip(1).map(fill));
+            .extend(spec.path.split('/').skip(1).map(fill))
+            .extend(suffix);
     }
     if !in_query.is_empty() {
         url.query_pairs_mut().extend_pairs(in_query);

@@ -21,7 +21,9 @@ use ops_api::{
 
 use self::{arguments::CloseOptions, outcome::finish};
 pub(crate) use self::{arguments::ClosingCommand, outcome::sign};
-use super::{approver::Approver, client::Client, failure::Failure, output::Output, release::summary};
+use super::{
+    approver::Approver, client::Client, dry_run, failure::Failure, output::Output, release::summary,
+};
 
 pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
@@ -31,6 +33,7 @@ pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Outpu
             name,
             sittings,
             officer,
+            dry_run,
         } => {
             let request = AdoptSittings {
                 exam: name.clone(),
@@ -38,11 +41,15 @@ pub(crate) async fn run(command: ClosingCommand, client: &Client, output: &Outpu
                     sittings: sittings.into_iter().collect(),
                 },
             };
+            if dry_run {
+                let consequence = "These sittings would belong to the exam for good.";
+                return dry_run::show(request, consequence, &officer.on(client)?, output).await;
+            }
             let decided = officer.on(client)?.call(request).await?;
             output.show(&decided, summary)?;
             if decided.done {
                 output.note(&format!(
-                    "the centre now registers their candidates. When `parikshactl exam show {name}` lists the sittings, the exam can be closed"
+                    "the main server now registers their candidates. When `parikshactl exam show {name}` lists the sittings, the exam can be closed"
                 ));
             }
             Ok(())

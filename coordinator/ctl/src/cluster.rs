@@ -60,7 +60,7 @@ async fn show(client: &Client, output: &Output) -> Result<(), Failure> {
             ("public key", &row.public_key),
         ];
         table(
-            &["cluster", ""],
+            &["installation", ""],
             rows.map(|(name, value)| vec![name.to_owned(), value.clone()]),
         )
     })

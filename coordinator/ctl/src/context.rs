@@ -40,7 +40,7 @@ impl Context {
         let path = path.or(usual).unwrap_or(Path::new(DEFAULT_FILE)).to_owned();
         let size = std::fs::metadata(&path).map_err(|error| {
             Failure::Usage(format!(
-                "{}: {error}; name the cluster's context with --context FILE or PARIKSHA_OPS (the first coordinator wrote ops.json; sudo finds it in /etc/pariksha)",
+                "{}: {error}; name the main server's file with --context FILE or PARIKSHA_OPS (its first machine wrote ops.json; sudo finds it in /etc/pariksha)",
                 path.display()
             ))
         })?;

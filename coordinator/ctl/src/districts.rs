@@ -22,7 +22,7 @@ pub(super) enum DistrictCommand {
         /// Its name, unique in the state
         name: String,
     },
-    /// Gives a district another name. Rosters and commands may still use the former one
+    /// Renames a district. Lists and commands may still use the former name
     Rename {
         /// Its name or number
         district: String,
@@ -31,13 +31,14 @@ pub(super) enum DistrictCommand {
     },
     /// Lists the districts
     List,
-    /// Writes a district's roster, sittings and papers into a file, for `pariksha-node feed import` where there is no line
+    /// Writes a district's candidates, sittings and papers into a file, for exam servers without a line
     ///
-    /// Only the nodes that the district or exam centre has now can read the file. It holds a paper's key only if the paper is released.
+    /// `pariksha-node feed import` takes it. Only the exam servers that the district or exam centre has now can read it. It holds a
+    /// paper's key only if the paper is released.
     Bundle {
         /// The district's name
         district: String,
-        /// An exam centre of the district that has its own nodes; the district's bundle has nothing for those
+        /// An exam centre of the district that has its own exam servers; the district's bundle has nothing for those
         #[arg(long, value_name = "NAME")]
         venue: Option<String>,
         /// The file to write, e.g. pune.bundle
@@ -84,5 +85,8 @@ fn list(rows: &[DistrictRow]) -> String {
             row.nodes.to_string(),
         ]
     };
-    table(&["id", "name", "candidates", "nodes"], rows.iter().map(cells))
+    table(
+        &["id", "name", "candidates", "exam servers"],
+        rows.iter().map(cells),
+    )
 }

@@ -111,7 +111,7 @@ async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Res
     }
     if files.is_empty() {
         return Err(Failure::Other(format!(
-            "no node{within} has this exam yet; plan a sitting{within}, and let the nodes join"
+            "no exam server{within} has this exam yet; plan a sitting{within}, and let the exam servers join"
         )));
     }
     std::fs::create_dir_all(&out).map_err(|error| Failure::file(&out, &error))?;

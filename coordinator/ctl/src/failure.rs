@@ -8,16 +8,17 @@ pub(super) const USAGE: u8 = 2;
 
 /// Shown at the end of `--help`.
 pub(super) const EXIT_CODES: &str = "Exit codes:
-  0  done
-  1  failed: a local file, an unexpected answer, a fault at the centre or at a portal
+  0  done; with --partial also if lines were left out, which it lists
+  1  failed: a local file, an unexpected answer, a fault at the main server or at a portal
   2  the command line is wrong
-  3  no coordinator could be reached, or the centre has no leader just now
-  4  the centre refused: the message says what to change
-  5  the input file has errors: nothing was imported; or a checked file was refused or has findings that block,
-     or a case of conformance came out otherwise
+  3  the main server could not be reached, or has no leader just now
+  4  the main server refused: the message says what to change
+  5  the input file has errors: nothing was imported; or a checked file was refused or has
+     findings that block, or a case of conformance differs
   6  the reconciliation does not balance
-  7  a receipt, a publication or an exported file does not hold: forged, altered, incomplete, or of another cluster
-  8  a venue is not ready";
+  7  a receipt, a closing, a publication, the audit log or an exported file is forged, altered,
+     incomplete, or from another installation
+  8  an exam centre is not ready";
 
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
@@ -54,7 +55,7 @@ pub(super) enum Failure {
     #[error("the reconciliation does not balance: {0} differences; the report lists them by candidate")]
     Unbalanced(usize),
     /// So many venues lack something; the report was printed.
-    #[error("venues that are not ready: {0}. With --district, the report lists each")]
+    #[error("exam centres that are not ready: {0}. With --district, the report lists each")]
     NotReady(u64),
     /// Files that were checked have errors; the report was printed.
     #[error("{0} of the checked files have errors; the report lists them")]
@@ -73,7 +74,7 @@ pub(super) enum Failure {
     Portals(&'static str),
     /// So many candidates' objections on a stick were not taken; the report was printed.
     #[error(
-        "the objections of {0} candidates are damaged or for another centre, and the others were taken. Export them again, to another stick"
+        "the objections of {0} candidates are damaged or for another installation, and the others were taken. Export them again, to another USB drive"
     )]
     UnreadableLists(usize),
 }

@@ -2,7 +2,7 @@
 
 use ops_api::{
     Operation,
-    operations::{accounts::Secret, closings::Confirmation},
+    operations::{accounts::Secret, closings::Confirmation, one_pc::GetInstallation},
 };
 use serde::de::DeserializeOwned;
 
@@ -20,9 +20,13 @@ pub(super) async fn call<O>(
 where
     O: Operation<Output: DeserializeOwned>,
 {
+    let has_app = client.is_signed_in()
+        && !client
+            .call(GetInstallation {})
+            .await
+            .is_ok_and(|one| one.approves_alone);
     let ask = || {
-        client
-            .is_signed_in()
+        has_app
             .then(|| output.ask(&format!("{}: ", login::CODE)))
             .flatten()
     };

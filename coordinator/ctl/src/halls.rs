@@ -12,7 +12,7 @@ use protocol::ids::SittingId;
 
 use super::{
     client::Client,
-    exams,
+    dry_run, exams,
     failure::Failure,
     files::NewFile,
     output::{Output, printable, table},
@@ -23,8 +23,8 @@ use super::{
 pub(super) enum HallCommand {
     /// Lists each hall's code of the day, or writes pages to print
     ///
-    /// Without --day, it covers each hall's next seven days with an exam, from today. A code stays the same until it is replaced, or
-    /// the roster renames its hall or centre.
+    /// Without --day, it covers each hall's next seven days with an exam. A code stays the same until it is replaced, or its hall or exam
+    /// centre is renamed.
     Sheet {
         /// Only this district
         #[arg(long)]
@@ -40,6 +40,8 @@ pub(super) enum HallCommand {
     ///
     /// Whoever signed in with the old code is signed out. In a district without a line that happens when somebody signs in with the new
     /// one, so read it out by telephone.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     ReplaceCode {
         /// The hall's district
         #[arg(long)]
@@ -56,6 +58,9 @@ pub(super) enum HallCommand {
         /// Writes its new sheet, to print from a browser
         #[arg(long, value_name = "FILE.html")]
         out: Option<PathBuf>,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
     /// Lists who began without being marked present, and what the halls corrected at the door
     Attendance {
@@ -85,13 +90,20 @@ pub(super) async fn run(command: HallCommand, client: &Client, output: &Output) 
             day,
             reason,
             out,
+            dry_run,
         } => {
             let body = NewHallCode {
                 hall,
                 day: date(day),
                 reason,
             };
-            let made = client.call(ReplaceHallCode { district, body }).await?;
+            let request = ReplaceHallCode { district, body };
+            if dry_run {
+                let consequence =
+                    "The printed code would stop working, and whoever used it would be signed out.";
+                return dry_run::show(request, consequence, client, output).await;
+            }
+            let made = client.call(request).await?;
             show_sheets(&made, out.as_deref(), output)
         }
         HallCommand::Attendance { sitting, out: None } => {
@@ -153,7 +165,7 @@ fn show_sheets(made: &HallSheets, out: Option<&Path>, output: &Output) -> Result
     }
     output.show(&made.sheets, |sheets| match out {
         _ if sheets.is_empty() => {
-            "There are no sheets. Import a roster, and plan a sitting or name a --day.".to_owned()
+            "There are no sheets. Import the applicants, and plan a sitting or name a --day.".to_owned()
         }
         Some(path) => format!(
             "The sheets are in {}. Print it from a browser, and keep it from candidates.",

@@ -10,9 +10,9 @@ use super::{client::Client, failure::Failure, output::Output};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum IncidentCommand {
-    /// Lists all that there ever were; those that nobody has seen are marked NEW
+    /// Lists the incidents; those that nobody has seen are marked NEW
     List,
-    /// Prints the new ones and notes that you have seen them: they are alarms no more
+    /// Prints the new incidents, and ends their alarm
     Seen,
 }
 

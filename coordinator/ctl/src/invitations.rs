@@ -8,6 +8,7 @@ use std::{
 
 use ops_api::{
     JoinTokenMade, MakeNodeToken, NodeInvitation, NodeRow, VenuesToInvite,
+    operations::lan::GetLan,
     operations::machines::{
         HandOutInvitations, InviteCoordinator, InviteNode, InviteVenueNodes, ListCoordinators, ListNodes,
         RemoveCoordinator, RemoveNode,
@@ -31,10 +32,10 @@ pub(super) struct InviteOptions {
     /// The host name that candidates will type, e.g. mumbai-1.exam.example.org. Certificates that browsers trust need one
     #[arg(long)]
     host: Option<String>,
-    /// Also write it to this stick, where `pariksha-node setup` finds it
+    /// Also write it to this USB drive, where `pariksha-node setup` finds it
     #[arg(long, value_name = "DIR")]
     stick: Option<PathBuf>,
-    /// With --stick: the node's package, to be copied there too
+    /// With --stick: the exam server's package, to be copied there too
     #[arg(long, value_name = "FILE", requires = "stick")]
     package: Option<PathBuf>,
 }
@@ -43,13 +44,13 @@ pub(super) struct InviteOptions {
 #[derive(Debug, Default, clap::Args)]
 #[group(skip)]
 pub(super) struct VenueOptions {
-    /// The exam centre that the nodes are for, by its name
+    /// The exam centre that the exam servers are for, by its name
     #[arg(long, group = "venues")]
     venue: Option<String>,
-    /// Invite a pair of nodes for each exam centre of the district that lacks them
+    /// Invite a pair of exam servers for each exam centre of the district that lacks them
     #[arg(long, group = "venues", conflicts_with_all = ["host", "stick"])]
     all_venues: bool,
-    /// For exam centres: each node's host name is its name in front of this, e.g. exam.example.org
+    /// For exam centres: each exam server's host name is its name in front of this, e.g. exam.example.org
     #[arg(long, requires = "venues", conflicts_with = "host")]
     domain: Option<String>,
     /// For exam centres: write the invitations to this CSV file
@@ -73,8 +74,16 @@ pub(super) async fn node(
     let made = client.call(InviteNode { body: asked.clone() }).await?;
     let invitation = invitation(&made, options.host, client).await?;
     show(&made, &invitation, "sudo pariksha-node setup", output)?;
-    if invitation.host.is_none() {
-        output.note("It has no host name, so browsers will warn. If the node is to have one, give this again with --host.");
+    // The LAN CA certifies bare addresses too. Main servers up to 0.5.0 do not know the question.
+    if invitation.host.is_none()
+        && client
+            .call(GetLan {})
+            .await
+            .unwrap_or_default()
+            .certificate
+            .is_none()
+    {
+        output.note("It has no host name, so browsers will warn. If the exam server is to have one, give this again with --host.");
     }
     folder.map_or(Ok(()), |folder| {
         put_on_stick(&folder, &asked.name, &invitation.to_string(), output)
@@ -97,11 +106,14 @@ pub(super) async fn venues(
         domain: venues.domain,
     };
     let all = output
-        .spin("inviting the nodes", client.call(InviteVenueNodes { body }))
+        .spin(
+            "inviting the exam servers",
+            client.call(InviteVenueNodes { body }),
+        )
         .await?;
     show_sheet(&all, venues.out.as_deref(), output)?;
     if all.iter().any(|one| one.host.is_none()) {
-        output.note("Without a host name, browsers will warn. If the nodes are to have names, give this again with --domain.");
+        output.note("Without a host name, browsers will warn. If the exam servers are to have names, give this again with --domain.");
     }
     let Some(folder) = folder else { return Ok(()) };
     all.iter()
@@ -120,7 +132,7 @@ pub(super) async fn hand_out(
 fn show_sheet(all: &[NodeInvitation], out: Option<&Path>, output: &Output) -> Result<(), Failure> {
     let Some(until) = all.iter().map(|one| one.expires).min() else {
         return output.show(&all, |_| {
-            "No invitation waits. parikshactl node list shows the nodes.".into()
+            "No invitation waits. parikshactl node list shows the exam servers.".into()
         });
     };
     if let Some(file) = out {
@@ -138,13 +150,13 @@ fn show_sheet(all: &[NodeInvitation], out: Option<&Path>, output: &Output) -> Re
             file.display()
         ),
         None => table(
-            &["exam centre", "node", "invitation"],
+            &["exam centre", "exam server", "invitation"],
             all.iter()
                 .map(|one| vec![one.venue.clone(), one.node.clone(), one.invitation.clone()]),
         ),
     })?;
     output.note(&format!(
-        "Each works once, until {}, and whoever has one can join as that node. On each machine: sudo pariksha-node setup",
+        "Each works once, until {}, and whoever has one can join as that exam server. On each machine: sudo pariksha-node setup",
         times::shown(until)
     ));
     Ok(())
@@ -156,7 +168,7 @@ fn put_on_stick(folder: &Path, node: &str, invitation: &str, output: &Output) ->
     let written = store::whole_file::replace(&file, format!("{invitation}\n").as_bytes());
     written.map_err(|error| Failure::file(&file, &error))?;
     output.note(&format!(
-        "It is on the stick as {}. Whoever has the stick can join as this node.",
+        "It is on the USB drive as {}. Whoever has it can join as this exam server.",
         file.display()
     ));
     Ok(())
@@ -177,7 +189,7 @@ pub(super) async fn replace_node(
     let old = nodes.into_iter().find(is_meant);
     let old = old.ok_or_else(|| {
         Failure::Usage(format!(
-            "there is no node {name}; parikshactl node list shows them"
+            "there is no exam server {name}; parikshactl node list shows them"
         ))
     })?;
     let node_id = old.id.to_string();
@@ -225,15 +237,13 @@ pub(super) async fn coordinator(
     if let Some(id) = in_place_of {
         output
             .spin(
-                "removing the coordinator",
+                "removing the machine",
                 client.call(RemoveCoordinator {
                     id: CoordinatorId(id),
                 }),
             )
             .await?;
-        output.note(&format!(
-            "Coordinator {id} was removed. If its machine still runs, stop it."
-        ));
+        output.note(&format!("Machine {id} was removed. If it still runs, stop it."));
     }
     let made = client.call(InviteCoordinator {}).await?;
     let invitation = invitation(&made, None, client).await?;
@@ -282,7 +292,7 @@ async fn invitation(
 ) -> Result<Invitation, Failure> {
     let rows = client.call(ListCoordinators {}).await?;
     made.invitation(&rows, host)
-        .map_err(|_| Failure::Other("the centre's token cannot be read".into()))
+        .map_err(|_| Failure::Other("the main server's token cannot be read".into()))
 }
 
 /// The invitation alone on stdout, so that it can be piped.

@@ -16,17 +16,20 @@ mod cases;
 mod certificates;
 mod check;
 mod client;
+mod clock;
 mod closings;
 mod cluster;
 mod conformance;
 mod context;
 mod discovery;
 mod districts;
+mod dry_run;
 mod exams;
 mod failure;
 mod files;
 mod fresh_code;
 mod halls;
+mod help;
 mod import_flags;
 mod incidents;
 mod invitations;
@@ -64,9 +67,8 @@ mod web;
 use std::{ffi::OsString, process::ExitCode};
 
 use accounts::AccountCommand;
-use arguments::{Arguments, Command, ReceiptCommand};
+use arguments::{Arguments, Command, Either, ReceiptCommand};
 use audit::AuditCommand;
-use clap::Parser;
 use client::Client;
 use closings::ClosingCommand;
 use context::Context;
@@ -94,7 +96,7 @@ pub fn exit_code_with(
     page: PageFiles,
     advise: impl FnOnce(),
 ) -> u8 {
-    let arguments = match Arguments::try_parse_from(arguments) {
+    let arguments: Arguments = match upkeep::examples::parse(help::program(), arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
             let _ = error.print();
@@ -124,11 +126,12 @@ pub fn exit_code_with(
 fn run_offline(command: &Command, page: PageFiles, output: &Output) -> Option<Result<(), Failure>> {
     Some(match command {
         Command::Completion { shell } => {
-            arguments::print_completion(*shell);
+            help::print_completion(*shell);
             Ok(())
         }
+        Command::ExitCodes => output.data(format!("{}\n", failure::EXIT_CODES).as_bytes()),
         Command::Manual { folder } => {
-            arguments::write_manual(folder).map_err(|error| Failure::file(folder, &error))
+            help::write_manual(folder).map_err(|error| Failure::file(folder, &error))
         }
         Command::Web(WebCommand::Ca { domain, folder }) => web::make_ca(domain, folder, output),
         Command::Capacity(flags) => capacity::run(flags.need()?, output),
@@ -202,7 +205,8 @@ async fn dispatch(
         Command::Paper(command) => paper::run(command, client, output).await,
         Command::Officer(command) => release::officers(command, client, output).await,
         Command::Approval(command) => approvals::run(command, client, output).await,
-        Command::Sitting(command) => sittings::run(command, client, output).await,
+        Command::Sitting(Either::Other(command)) => scores::run_report(command, client, output).await,
+        Command::Sitting(Either::Own(command)) => sittings::run(command, client, output).await,
         Command::Hall(command) => halls::run(command, client, output).await,
         Command::Case(command) => cases::run(command, client, output).await,
         Command::Ca(command) => certificates::ca(command, client, output).await,
@@ -213,11 +217,13 @@ async fn dispatch(
         Command::Incident(command) => incidents::run(command, client, output).await,
         Command::Upgrade(command) => machines::upgrade(command, client, output).await,
         Command::Result(command) => scores::run(command, client, output).await,
-        Command::Marks(command) => marks::run(command, client, output).await,
+        Command::Marks(Either::Other(command)) => scores::run_review(command, client, output).await,
+        Command::Marks(Either::Own(command)) => marks::run(command, client, output).await,
         Command::Portal(command) => portal::run(command, client, output).await,
         Command::Notice(command) => notices::run(command, client, output).await,
         Command::Objection(command) => objections::run(command, client, output).await,
         Command::Log(command) => logs::run(command, client, output).await,
+        Command::Clock(command) => clock::run(command, client, output).await,
         Command::Cluster(command) => cluster::run(command, context, client, output).await,
         Command::Login { name } => login::login(name, session, client, output).await,
         Command::Logout => login::logout(session, client, output).await,
@@ -229,6 +235,7 @@ async fn dispatch(
         Command::Attempt(command) => attempts::run(command, client, output).await,
         // Answered before a client is made.
         Command::Completion { .. }
+        | Command::ExitCodes
         | Command::Manual { .. }
         | Command::Verify(_)
         | Command::Observer(_)

@@ -39,19 +39,19 @@ pub(super) async fn run(path: &Path, client: &Client, output: &Output) -> Result
     let keys: ClusterKeys = cluster
         .public_key
         .parse()
-        .map_err(|error| Failure::Other(format!("the centre's public key: {error}")))?;
+        .map_err(|error| Failure::Other(format!("the main server's public key: {error}")))?;
     check(path, &keys, output)?;
     let (logs, ends) = send(path, client, output).await?;
     output.show(&logs, |logs| {
         let line = |log: &ImportedLog| match log.after.saturating_sub(log.before) {
             0 => format!(
-                "log {}: nothing new in {}; the centre held it up to sequence {} already",
+                "log {}: nothing new in {}; the main server held it up to sequence {} already",
                 log.log,
                 counted(log.frames, "frame", "frames"),
                 log.before
             ),
             _ => format!(
-                "log {}: {}; the centre held it up to sequence {}, now up to {}",
+                "log {}: {}; the main server held it up to sequence {}, now up to {}",
                 log.log,
                 counted(log.frames, "frame", "frames"),
                 log.before,
@@ -73,7 +73,7 @@ pub(super) async fn run(path: &Path, client: &Client, output: &Output) -> Result
                 .for_each(|line| output.warn(&printable(line)));
         }
         Err(failure) => output.warn(&format!(
-            "the centre has not noted that this file is all that its node has: {failure}"
+            "the main server has not noted that this file is all that its exam server has: {failure}"
         )),
     }
     Ok(())

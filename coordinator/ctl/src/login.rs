@@ -33,6 +33,9 @@ pub(super) async fn login(
         },
     };
     let mut signed_in = client.call(request.clone()).await?;
+    if let Some(Secret(uri)) = &signed_in.totp_uri {
+        show_app_setup(uri);
+    }
     if signed_in.session.is_none() {
         request.body.code = Some(ask(CODE)?);
         signed_in = client.call(request).await?;
@@ -62,24 +65,28 @@ pub(super) async fn activate(
     };
     let mut signed_in = client.call(request.clone()).await?;
     if let Some(Secret(uri)) = &signed_in.totp_uri {
-        let picture = QrCode::new(uri)
-            .ok()
-            .filter(|_| io::stderr().is_terminal())
-            .map(|code| code.render::<Dense1x2>().build());
-        // Black on white whatever the terminal's colours: not every app reads an inverted code.
-        for line in picture.iter().flat_map(|picture| picture.lines()) {
-            eprintln!(
-                "{}",
-                console::style(line).for_stderr().black().on_white().on_bright()
-            );
-        }
-        say(format_args!(
-            "Add this to an authenticator app on your phone:\n{uri}"
-        ));
+        show_app_setup(uri);
         request.body.code = Some(ask(CODE)?);
         signed_in = client.call(request).await?;
     }
     keep(signed_in, path, output)
+}
+
+fn show_app_setup(uri: &str) {
+    let picture = QrCode::new(uri)
+        .ok()
+        .filter(|_| io::stderr().is_terminal())
+        .map(|code| code.render::<Dense1x2>().build());
+    // Black on white whatever the terminal's colours: not every app reads an inverted code.
+    for line in picture.iter().flat_map(|picture| picture.lines()) {
+        eprintln!(
+            "{}",
+            console::style(line).for_stderr().black().on_white().on_bright()
+        );
+    }
+    say(format_args!(
+        "Add this to an authenticator app on your phone:\n{uri}"
+    ));
 }
 
 pub(super) async fn change_password(
@@ -124,7 +131,7 @@ pub(super) async fn whoami(client: &Client, output: &Output) -> Result<(), Failu
 fn keep(signed_in: SignedIn, path: &Path, output: &Output) -> Result<(), Failure> {
     let session = signed_in
         .session
-        .ok_or_else(|| Failure::Other("the centre gave no session".into()))?;
+        .ok_or_else(|| Failure::Other("the main server gave no session".into()))?;
     store::whole_file::replace(path, format!("{}\n", session.token.0).as_bytes())
         .map_err(|error| Failure::file(path, &error))?;
     output.show(&session.profile, |profile| {

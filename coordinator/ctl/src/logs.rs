@@ -22,7 +22,13 @@ pub(super) async fn run(command: LogCommand, client: &Client, output: &Output) -
             let rows = client.call(ListLogs {}).await?;
             output.show(&rows, |rows| {
                 table(
-                    &["log", "node", "records", "hash of the last frame", "signed head"],
+                    &[
+                        "log",
+                        "exam server",
+                        "records",
+                        "hash of the last frame",
+                        "signed head",
+                    ],
                     rows.iter().map(|row| {
                         vec![
                             row.log.clone(),
@@ -100,7 +106,7 @@ async fn signed_list(
     let said = serde_json::json!({ "bytes": bytes, "out": out });
     output.show(&said, |_| {
         format!(
-            "the list of logs is in {}, signed by the cluster; give it to the auditor with the logs, and the public key \
+            "the list of logs is in {}, signed by the main server; give it to the auditor with the logs, and the public key \
              (parikshactl cluster show) by another way:\n\
              pariksha-node log verify --cluster-key KEY --logs {} FILES",
             out.display(),

@@ -13,6 +13,7 @@ use super::{
     arguments::{CoordinatorCommand, NodeCommand, UpgradeCommand},
     certificates,
     client::Client,
+    dry_run,
     failure::Failure,
     invitations,
     output::{Output, table},
@@ -38,7 +39,19 @@ pub(crate) async fn node(command: NodeCommand, client: &Client, output: &Output)
         NodeCommand::Replace {
             name,
             undelivered,
+            dry_run: true,
+            ..
+        } => try_removal(name, undelivered, Some(true), client, output).await,
+        NodeCommand::Remove {
+            name,
+            undelivered,
+            dry_run: true,
+        } => try_removal(name, undelivered, None, client, output).await,
+        NodeCommand::Replace {
+            name,
+            undelivered,
             carried,
+            ..
         } => invitations::replace_node(&name, undelivered, carried, client, output).await,
         NodeCommand::Token { name, district } => {
             let made = client
@@ -48,15 +61,19 @@ pub(crate) async fn node(command: NodeCommand, client: &Client, output: &Output)
                 .await?;
             show_token(&made, output)
         }
-        NodeCommand::Remove { name, undelivered } => {
+        NodeCommand::Remove {
+            name, undelivered, ..
+        } => {
             let request = RemoveNode {
                 node: name.clone(),
                 undelivered,
                 replacing: None,
             };
-            output.spin("removing the node", client.call(request)).await?;
+            output
+                .spin("removing the exam server", client.call(request))
+                .await?;
             output.show(&serde_json::json!({ "removed": name }), |_| {
-                format!("node {name} was removed; if its machine was stolen, change the district's access to the network too")
+                format!("exam server {name} was removed; if its machine was stolen, change the district's access to the network too")
             })
         }
         NodeCommand::Renew { file, out } => certificates::renew(&file, &out, client, output).await,
@@ -65,6 +82,23 @@ pub(crate) async fn node(command: NodeCommand, client: &Client, output: &Output)
             output.show(&rows, |rows| nodes(rows))
         }
     }
+}
+
+async fn try_removal(
+    node: String,
+    undelivered: bool,
+    replacing: Option<bool>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let consequence =
+        format!("Exam server {node} would be removed, and could deliver nothing more by its line.");
+    let request = RemoveNode {
+        node,
+        undelivered,
+        replacing,
+    };
+    dry_run::show(request, &consequence, client, output).await
 }
 
 fn nodes(rows: &[NodeRow]) -> String {
@@ -90,7 +124,14 @@ pub(crate) async fn coordinator(
 ) -> Result<(), Failure> {
     match command {
         CoordinatorCommand::Invite => invitations::coordinator(None, client, output).await,
-        CoordinatorCommand::Replace { id } => invitations::coordinator(Some(id), client, output).await,
+        CoordinatorCommand::Replace { id, dry_run: true }
+        | CoordinatorCommand::Remove { id, dry_run: true } => {
+            let consequence =
+                format!("Machine {id} would be removed, and could come back only as a new one.");
+            let id = CoordinatorId(id);
+            dry_run::show(RemoveCoordinator { id }, &consequence, client, output).await
+        }
+        CoordinatorCommand::Replace { id, .. } => invitations::coordinator(Some(id), client, output).await,
         CoordinatorCommand::Token => {
             let made = client.call(InviteCoordinator {}).await?;
             show_token(&made, output)
@@ -99,15 +140,13 @@ pub(crate) async fn coordinator(
             let rows = client.call(ListCoordinators {}).await?;
             output.show(&rows, |rows| coordinators(rows))
         }
-        CoordinatorCommand::Remove { id } => {
+        CoordinatorCommand::Remove { id, .. } => {
             let request = RemoveCoordinator {
                 id: CoordinatorId(id),
             };
-            output
-                .spin("removing the coordinator", client.call(request))
-                .await?;
+            output.spin("removing the machine", client.call(request)).await?;
             output.show(&serde_json::json!({ "removed": id }), |_| {
-                format!("coordinator {id} was removed")
+                format!("machine {id} was removed")
             })
         }
     }
@@ -120,7 +159,11 @@ pub(crate) async fn upgrade(
 ) -> Result<(), Failure> {
     let state: UpgradeState = match command {
         UpgradeCommand::Show => client.call(GetUpgrade {}).await?,
-        UpgradeCommand::Finish => client.call(FinishUpgrade {}).await?,
+        UpgradeCommand::Finish { dry_run: true } => {
+            let consequence = "No machine could go back to the version before. `parikshactl upgrade show` lists their versions.";
+            return dry_run::show(FinishUpgrade {}, consequence, client, output).await;
+        }
+        UpgradeCommand::Finish { dry_run: false } => client.call(FinishUpgrade {}).await?,
     };
     let version = |said: Option<&str>| said.unwrap_or("?").to_owned();
     output.show(&state, |state| {
@@ -144,14 +187,17 @@ pub(crate) async fn upgrade(
             .len()
             > 1;
         let said = if state.finished && is_mixed {
-            "Not all machines run the same version yet. Nothing at the centre waits for that."
+            "Not all machines run the same version yet. Nothing at the main server waits for that."
         } else if state.finished {
-            "The upgrade is finished: the centre uses all that its version can do."
+            "The upgrade is finished: the main server uses all that its version can do."
         } else {
             "The upgrade is not finished: each machine can still go back to the version before."
         };
-        let coordinators = table(&["coordinator", "state", "version"], rows);
-        format!("{coordinators}\n\n{}\n{said}", table(&["node", "version"], nodes))
+        let coordinators = table(&["machine", "state", "version"], rows);
+        format!(
+            "{coordinators}\n\n{}\n{said}",
+            table(&["exam server", "version"], nodes)
+        )
     })
 }
 

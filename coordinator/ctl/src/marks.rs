@@ -25,14 +25,15 @@ use super::{
 
 #[derive(Debug, Subcommand)]
 pub(super) enum MarksCommand {
-    /// Writes the responses to an item that a marker can mark, without saying whose they are (CSV)
+    /// Writes the answers to a question for a marker, without saying whose they are
     ///
-    /// Two markers mark each response, neither sees what the other gave. With --moderate come the responses on which the
-    /// two differ, with both marks; a third person decides.
+    /// Two markers mark each answer, and neither sees the other's mark. --moderate writes the answers on which they differ, for a third
+    /// person.
     Export {
         /// The sitting's number
         sitting: SittingId,
-        /// The item's number
+        /// The question's number
+        #[arg(value_name = "QUESTION")]
         item: ItemNo,
         /// Who marks: always the same name for the same person. The file is imported under this name only
         #[arg(long)]
@@ -40,7 +41,7 @@ pub(super) enum MarksCommand {
         /// What a moderator must decide
         #[arg(long)]
         moderate: bool,
-        /// With responses that came after the deadline
+        /// Include answers that came after the deadline
         #[arg(long)]
         count_late: bool,
         /// Into a file (created with mode 0600) instead of stdout; a workbook with the question where its name ends in .xlsx
@@ -64,14 +65,14 @@ pub(super) enum MarksCommand {
         #[arg(long)]
         overwrite: bool,
     },
-    /// Withdraws marks that were imported by mistake, which frees their place for another marker
+    /// Withdraws marks that were imported by mistake, so that another marker can give them
     ///
-    /// The marks stay in the table `marks` of the export, with the reason. If a response is left with fewer than two
-    /// markers, its moderator's mark is withdrawn too.
+    /// They stay on record, with the reason. If an answer is left with fewer than two markers, its moderator's mark is withdrawn too.
     Withdraw {
         /// The sitting's number
         sitting: SittingId,
-        /// The item's number
+        /// The question's number
+        #[arg(value_name = "QUESTION")]
         item: ItemNo,
         /// The name under which the marks were imported
         #[arg(long)]
@@ -83,19 +84,22 @@ pub(super) enum MarksCommand {
         #[arg(long, value_name = "FILE")]
         file: Option<PathBuf>,
     },
-    /// Says of each item marked by hand how many responses are done, differ, are moderated
+    /// Shows how far the marking of each question is
     Status {
         /// The sitting's number
         sitting: SittingId,
-        /// With responses that came after the deadline
+        /// Include answers that came after the deadline
         #[arg(long)]
         count_late: bool,
     },
-    /// Says how far two markers of an item may differ before a moderator must decide; 0 when it is never said
+    /// Sets how far two markers may differ before a moderator must decide
+    ///
+    /// It is 0 at first. Within it the mean counts: with a tolerance of 1, marks of 3 and 4 make 3.5.
     Tolerance {
         /// The sitting's number
         sitting: SittingId,
-        /// The item's number
+        /// The question's number
+        #[arg(value_name = "QUESTION")]
         item: ItemNo,
         /// Marks, e.g. 0.5
         marks: String,
@@ -178,7 +182,10 @@ async fn tolerate(
     let body = SetTolerance { item, tolerance };
     let set = client.call(ChangeTolerance { sitting, body }).await?;
     output.show(&set, |set| {
-        format!("item {}: two markers may differ by {}", set.item, set.tolerance)
+        format!(
+            "question {}: two markers may differ by {}",
+            set.item, set.tolerance
+        )
     })
 }
 
@@ -300,7 +307,7 @@ async fn withdraw(request: WithdrawMarks, client: &Client, output: &Output) -> R
             ),
         };
         format!(
-            "item {item}: {} of {} withdrawn{moderations}{}\n\
+            "question {item}: {} of {} withdrawn{moderations}{}\n\
              an exam's result follows at once; the scores of sitting {sitting} change when you score it again",
             counted(done.withdrawn, "mark", "marks"),
             done.marker,
@@ -316,7 +323,7 @@ fn changes(heading: &str, changed: &[ChangedMark]) -> String {
     }
     let line = |one: &ChangedMark| {
         format!(
-            "  item {}, script {}: {} becomes {}",
+            "  question {}, script {}: {} becomes {}",
             one.item, one.script, one.from, one.to
         )
     };
@@ -350,10 +357,10 @@ fn without_responses(file: &[u8]) -> Result<Vec<u8>, Failure> {
 
 fn status(rows: &[MarkingRow]) -> String {
     if rows.is_empty() {
-        return "no item of this sitting is marked by hand".to_owned();
+        return "no question of this sitting is marked by hand".to_owned();
     }
     let header = [
-        "item",
+        "question",
         "max",
         "tolerance",
         "responses",

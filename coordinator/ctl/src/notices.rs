@@ -13,6 +13,8 @@ use super::{
 #[derive(Debug, Subcommand)]
 pub(super) enum NoticeCommand {
     /// Posts a notice on the portals at once, as plain text in one language or several
+    ///
+    /// Anybody can read it without signing in. Each text has at most 2,000 characters.
     Post(Texts),
     /// Lists the notices on the portals, the newest first
     List,

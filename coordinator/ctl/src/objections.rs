@@ -152,7 +152,7 @@ async fn answer(options: &AnswerOptions, client: &Client, output: &Output) -> Re
         client.call(request).await?;
         output.show(&body, |body| view::result_answer(body).join("\n"))?;
         if body.is_accepted {
-            output.note("this changes no result: two officers must still correct it, and publish again");
+            output.note("this changes no result: it must still be corrected, and published again");
         }
     }
     Ok(())

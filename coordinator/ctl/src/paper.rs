@@ -169,7 +169,7 @@ fn papers(rows: &[PaperRow]) -> String {
         &[
             "paper",
             "title",
-            "items",
+            "questions",
             "sealed bytes",
             "key version",
             "released",

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep};
 
 pub(super) use self::arguments::PortalCommand;
 use self::arguments::{InviteOptions, ScheduleOptions};
-use super::{client::Client, failure::Failure, files, output::Output, times};
+use super::{client::Client, dry_run, failure::Failure, files, output::Output, times};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const TIMEOUT_SECONDS: u32 = 600;
@@ -129,13 +129,19 @@ async fn schedule(
         body.objections_until.or(held.objections_until),
         now,
     );
-    if !output.agreed(&format!(
-        "After this, {what} {planned}. What is live cannot be taken down. Go on?"
-    )) {
+    let consequence = format!("After this, {what} {planned}. What is live cannot be taken down.");
+    let request = SchedulePublication {
+        exam: exam.clone(),
+        number,
+        body,
+    };
+    if options.dry_run {
+        return dry_run::show(request, &consequence, client, output).await;
+    }
+    if !output.agreed(&format!("{consequence} Go on?")) {
         return Err(Failure::Other("nothing was changed".into()));
     }
-    let exam = exam.clone();
-    let done = client.call(SchedulePublication { exam, number, body }).await?;
+    let done = client.call(request).await?;
     output.show(&done, |done| {
         let times = view::timing(done.live_at, done.objections_until, times::now_ms());
         format!("{what} {times}")

@@ -102,7 +102,7 @@ pub(super) async fn finish(
         return output.show(&outcome, |outcome| summary(&outcome.decided));
     }
     let number = preview.number;
-    let write = format!("parikshactl exam publications {exam} --number {number} --out DIR");
+    let write = format!("parikshactl exam publications {exam} --publication {number} --out DIR");
     let warn = |_: &Failure| {
         output.warn(&format!(
             "it is published, but the auditor's set is not written. To write it: {write}"
@@ -152,7 +152,7 @@ async fn wait_until_listed(exam: &str, number: u32, client: &Client) -> Result<P
         sleep(LOOK_EVERY).await;
     }
     Err(Failure::Other(format!(
-        "this coordinator does not list publication {number} yet"
+        "this machine of the main server does not list publication {number} yet"
     )))
 }
 
@@ -199,11 +199,11 @@ pub(super) async fn take_back(
         body: body.into(),
     };
     let row = output
-        .spin("the centre computes it again", client.call(request))
+        .spin("the main server computes it again", client.call(request))
         .await?;
     output.show(&row, view::publication)?;
     output.note(
-        "the centre has this publication, with its keys, rules and orders. Take any later one back before you publish. Enter the markers' marks and the decisions since the backup again",
+        "the main server has this publication, with its keys, rules and orders. Take any later one back before you publish. Enter the markers' marks and the decisions since the backup again",
     );
     Ok(())
 }

@@ -13,7 +13,7 @@ use super::{
 
 pub(super) async fn run(district: Option<String>, client: &Client, output: &Output) -> Result<(), Failure> {
     let asked = client.call(GetReadiness { district });
-    let report = output.spin("asking the coordinators", asked).await?;
+    let report = output.spin("asking the main server", asked).await?;
     output.show(&*report, text)?;
     match report.venues - report.ready {
         0 => Ok(()),
@@ -66,30 +66,35 @@ fn text(report: &ReadinessReport) -> String {
                 .join("\n"),
         );
     }
-    parts.push(format!("{} of {} venues are ready", report.ready, report.venues));
+    parts.push(format!(
+        "{} of {} exam centres are ready",
+        report.ready, report.venues
+    ));
     parts.join("\n\n")
 }
 
 fn name(site: &SiteReadiness) -> String {
     match (&site.venue, site.serves.len()) {
         (Some(venue), _) => venue.clone(),
-        (None, 0) => "its own nodes".into(),
-        (None, count) => format!("its own nodes (for {count} of its venues)"),
+        (None, 0) => "its own exam servers".into(),
+        (None, count) => format!("its own exam servers (for {count} of its exam centres)"),
     }
 }
 
 fn heading(gap: Gap) -> &'static str {
     match gap {
-        Gap::NoNode => "no node: give `parikshactl node invite`, or seat everybody at a venue with nodes",
-        Gap::NotJoined => "invited, but not joined: set the node up with its invitation",
-        Gap::OneNode => "only one node: give `parikshactl node invite` for a second",
+        Gap::NoNode => {
+            "no exam server: give `parikshactl node invite`, or seat everybody at an exam centre with exam servers"
+        }
+        Gap::NotJoined => "invited, but not joined: set the exam server up with its invitation",
+        Gap::OneNode => "only one exam server: give `parikshactl node invite` for a second",
         Gap::NotHeard => "not heard: check the power and the line",
-        Gap::Roster => "candidates are missing: leave the nodes on with a line, or send a bundle",
-        Gap::Paper => "the paper is missing: leave the nodes on with a line, or send a bundle",
+        Gap::Roster => "candidates are missing: leave the exam servers on with a line, or send a bundle",
+        Gap::Paper => "the paper is missing: leave the exam servers on with a line, or send a bundle",
         Gap::Certificate => "certificate: renew it",
         Gap::Clock => "the time is wrong: `pariksha-node doctor` there says how to set it",
         Gap::Drill => "no drill that counts: give `pariksha-node drill` there",
         Gap::HallSheets => "hall sheets are void: give `parikshactl hall sheet`, and destroy the old ones",
-        Gap::Other => "a node has a fault: give `pariksha-node doctor` there",
+        Gap::Other => "an exam server has a fault: give `pariksha-node doctor` there",
     }
 }

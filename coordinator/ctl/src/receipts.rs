@@ -31,7 +31,7 @@ pub(super) fn verify(file: &Path, cluster_key: &str, output: &Output) -> Result<
     let signed = signed(&form)?;
     let endorsement = form.signed_endorsement().ok_or_else(|| {
         Failure::NotProved(
-            "the receipt carries no endorsement of its node; ask the centre: parikshactl receipt check"
+            "the receipt carries no endorsement of its exam server; ask the main server: parikshactl receipt check"
                 .to_owned(),
         )
     })?;
@@ -55,7 +55,7 @@ pub(super) fn verify(file: &Path, cluster_key: &str, output: &Output) -> Result<
     });
     output.show(&said, |_| {
         format!(
-            "genuine: node {} signed that candidate {} handed in {} of paper {} in sitting {}\n\
+            "genuine: exam server {} signed that candidate {} handed in {} of paper {} in sitting {}\n\
              reference {}, digest {}",
             receipt.log.node,
             receipt.attempt.candidate,
@@ -81,7 +81,7 @@ pub(super) async fn check(file: &Path, client: &Client, output: &Output) -> Resu
         return Ok(());
     }
     Err(Failure::NotProved(format!(
-        "the receipt and what the centre has differ: {}",
+        "the receipt and what the main server has differ: {}",
         answer.differences.join("; ")
     )))
 }
@@ -97,12 +97,12 @@ fn sentences(answer: &ReceiptAnswer) -> String {
     let besides = match besides.as_slice() {
         [] => String::new(),
         items => format!(
-            "\nitem {} counts too: another node had acknowledged it before",
+            "\nquestion {} counts too: another exam server had acknowledged it before",
             items.join(", ")
         ),
     };
     format!(
-        "signed by the node: {}\nheld by the centre: {}\nscored from exactly these responses: {scored}{besides}",
+        "signed by the exam server: {}\nheld by the main server: {}\nscored from exactly these responses: {scored}{besides}",
         word(answer.genuine),
         word(answer.held),
     )
@@ -137,7 +137,7 @@ fn read(file: &Path) -> Result<ReceiptForm, Failure> {
     match serde_json::from_slice(bytes.strip_prefix(mark).unwrap_or(&bytes)) {
         Ok(ReceiptFile::Alone(form) | ReceiptFile::Within { receipt: form }) => Ok(form),
         Err(_) => Err(Failure::NotProved(format!(
-            "{} is not a receipt as a node gives it",
+            "{} is not a receipt as an exam server gives it",
             file.display()
         ))),
     }

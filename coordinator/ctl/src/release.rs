@@ -4,41 +4,50 @@ use std::path::PathBuf;
 
 use clap::Subcommand;
 use ops_api::{
-    AddOfficer, Decided, MakeShares, OfficerRow, ScheduleRequest, WithdrawRequest,
+    AddOfficer, Decided, MakeShares, OfficerRow, Operation, ScheduleRequest, WithdrawRequest,
     operations::approvals::ListRequests,
     operations::papers::{
         AppointOfficer, DealShares, GetRepeats, ListOfficers, ReleasePaper, RemoveOfficer, ScheduleRelease,
         UnscheduleRelease, WithdrawPaper,
     },
     operations::shares::{DealToAccounts, DealingRow, FetchShare, HolderRow, ListDealings, NewDealing},
+    operations::sittings::ListSittings,
 };
+use papers::plural::counted;
 
 use super::{
     approver::Approver,
     client::Client,
+    dry_run,
     failure::Failure,
     output::{Output, table},
     secret, share_files, times,
 };
 
+const RELEASED: &str = "The exam servers would get the paper's key, and it could not be sealed again.";
+const DEALT: &str = "Enough holders could release the paper together. A fetched share cannot be taken back.";
+
 /// An officer's token for one command.
 #[derive(Debug, Clone, clap::Args)]
 pub(super) struct OfficerToken {
     /// The file with an officer's token; not needed after `login`
-    #[arg(long, value_name = "FILE", env = "PARIKSHA_OFFICER_TOKEN")]
+    #[arg(long, value_name = "FILE", env = "PARIKSHA_OFFICER_TOKEN", hide = true)]
     officer_token: Option<PathBuf>,
 }
 
 #[derive(Debug, Subcommand)]
 pub(super) enum ReleaseCommand {
-    /// Gives a paper's key to the nodes: from now on it can be read
+    /// Releases a paper now, so that candidates can read it; takes two officers
     ///
-    /// Where the cluster has officers, the first one's approval is recorded and the second one's releases.
+    /// This cannot be undone. --dry-run checks it first.
     Release {
         /// The paper's version, e.g. 1v1
         paper: String,
         #[command(flatten)]
         officer: OfficerToken,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
     /// Sets the time at which a paper is released by itself; a second officer approves it with `approval approve`
     Schedule {
@@ -57,7 +66,11 @@ pub(super) enum ReleaseCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// Withdraws a paper for good: nodes give it out no more, answers that were given stay
+    /// Withdraws a paper, so that nobody else can begin it; takes two officers
+    ///
+    /// Answers that were given stay.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Withdraw {
         /// The paper's version, e.g. 1v1
         paper: String,
@@ -66,11 +79,16 @@ pub(super) enum ReleaseCommand {
         reason: String,
         #[command(flatten)]
         officer: OfficerToken,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
-    /// Deals a paper's key to named people, so that enough of them can open it at a node that the centre cannot reach
+    /// Deals shares of a paper's key, for a release without a line; takes two officers
     ///
-    /// Each fetches their own share with `paper fetch-share`. Dealing again ends that for the earlier shares; those that
-    /// were fetched stay valid among themselves.
+    /// Each holder fetches their own with `paper fetch-share`. Enough of them can release the paper with `pariksha-node paper unlock`.
+    /// After a new dealing the earlier shares can no longer be fetched, but those that were fetched stay valid among themselves.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Deal {
         /// The paper's version, e.g. 1v1
         paper: String,
@@ -82,6 +100,9 @@ pub(super) enum ReleaseCommand {
         need: u8,
         #[command(flatten)]
         officer: OfficerToken,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
     /// Writes your own share of a paper's key, as a text file and a QR code (mode 0600); the audit log records it
     FetchShare {
@@ -117,7 +138,7 @@ pub(super) enum ReleaseCommand {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum OfficerCommand {
-    /// Makes your own secret as an officer, in a file that you alone can read, and prints its hash; asks nobody
+    /// Makes your own secret as an officer, in a file that you alone can read, and prints its hash; works offline
     ///
     /// Tell the hash to the officers who add you, yourself: who knows the secret can act in your name.
     Secret {
@@ -130,8 +151,8 @@ pub(super) enum OfficerCommand {
     Add {
         /// Their name, unique
         name: String,
-        /// What `officer secret` printed for them. Without it the centre makes a token and prints it here, once: for the
-        /// first two officers alone
+        /// What `officer secret` printed for them. Without it the main server makes a token and prints it here, once: for the first two
+        /// officers alone
         #[arg(long, value_name = "HASH")]
         secret_hash: Option<String>,
         #[command(flatten)]
@@ -169,9 +190,17 @@ impl OfficerToken {
 
 /// Warns of repeated questions before an approval that can let a paper leave the centre.
 async fn confirm_repeats(command: &ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
-    let (ReleaseCommand::Release { paper, .. }
+    let (ReleaseCommand::Release {
+        paper,
+        dry_run: false,
+        ..
+    }
     | ReleaseCommand::Schedule { paper, .. }
-    | ReleaseCommand::Deal { paper, .. }
+    | ReleaseCommand::Deal {
+        paper,
+        dry_run: false,
+        ..
+    }
     | ReleaseCommand::Shares { paper, .. }) = command
     else {
         return Ok(());
@@ -188,20 +217,17 @@ async fn confirm_repeats(command: &ReleaseCommand, client: &Client, output: &Out
 pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     confirm_repeats(&command, client, output).await?;
     match command {
-        ReleaseCommand::Release { paper, officer } => {
-            let client = officer.on(client)?;
-            let work = client.call(ReleasePaper { paper });
-            let decided: Decided = output.spin("releasing the paper's key", work).await?;
-            output.show(&decided, summary)
+        ReleaseCommand::Release {
+            paper,
+            officer,
+            dry_run,
+        } => {
+            let request = ReleasePaper { paper };
+            decide(request, dry_run.then_some(RELEASED), &officer.on(client)?, output).await
         }
         ReleaseCommand::Schedule { paper, at, officer } => {
-            schedule(
-                paper,
-                at.resolve_ms(times::now_ms()),
-                &officer.on(client)?,
-                output,
-            )
-            .await
+            let at = at.resolve_ms(times::now_ms());
+            schedule(paper, at, &officer.on(client)?, output).await
         }
         ReleaseCommand::Unschedule { paper, officer } => {
             let decided = officer.on(client)?.call(UnscheduleRelease { paper }).await?;
@@ -211,20 +237,18 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             paper,
             reason,
             officer,
-        } => {
-            let body = WithdrawRequest { reason };
-            let decided = officer.on(client)?.call(WithdrawPaper { paper, body }).await?;
-            output.show(&decided, summary)
-        }
+            dry_run,
+        } => withdraw(paper, reason, dry_run, &officer.on(client)?, output).await,
         ReleaseCommand::Deal {
             paper,
             to,
             need,
             officer,
+            dry_run,
         } => {
             let body = NewDealing { holders: to, need };
-            let decided = officer.on(client)?.call(DealToAccounts { paper, body }).await?;
-            output.show(&decided, summary)
+            let request = DealToAccounts { paper, body };
+            decide(request, dry_run.then_some(DEALT), &officer.on(client)?, output).await
         }
         ReleaseCommand::FetchShare { paper, out } => {
             share_files::write_own(&out, &client.call(FetchShare { paper }).await?, output)
@@ -247,6 +271,48 @@ pub(super) async fn run(command: ReleaseCommand, client: &Client, output: &Outpu
             output.show(&made.decided, summary)
         }
     }
+}
+
+/// Approves an act. With a consequence in `dry_run`, it only says what the approval would do.
+pub(super) async fn decide(
+    request: impl Operation<Output = Decided>,
+    dry_run: Option<&str>,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    match dry_run {
+        Some(consequence) => dry_run::show(request, consequence, client, output).await,
+        None => output.show(&output.spin("approving", client.call(request)).await?, summary),
+    }
+}
+
+async fn withdraw(
+    paper: String,
+    reason: String,
+    is_dry_run: bool,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let mut lines =
+        vec!["Nobody could begin this paper any more. Answers that were given would stay.".to_owned()];
+    if is_dry_run {
+        let sittings = client.call(ListSittings {}).await?;
+        lines.extend(sittings.iter().filter(|row| row.paper == paper).map(|row| {
+            let (opens, candidates) = (
+                times::shown(row.opens),
+                counted(row.candidates, "candidate", "candidates"),
+            );
+            format!("  sitting {}, {}, {opens}: {candidates}", row.id, row.title)
+        }));
+    }
+    let (body, consequence) = (WithdrawRequest { reason }, lines.join("\n"));
+    decide(
+        WithdrawPaper { paper, body },
+        is_dry_run.then_some(consequence.as_str()),
+        client,
+        output,
+    )
+    .await
 }
 
 fn holders(dealings: &[DealingRow]) -> String {
@@ -314,6 +380,7 @@ pub(super) async fn officers(
         } => {
             let body = AddOfficer { name, secret_hash };
             let answer = officer.on(client)?.call(AppointOfficer { body }).await?;
+            explain_new_officer(client, output).await;
             if answer.1.token.is_some() {
                 // Not on stdout, so that `> FILE` makes a token's file.
                 output.note(&summary(&answer.0));
@@ -345,6 +412,25 @@ pub(super) async fn officers(
                 )
             })
         }
+    }
+}
+
+/// Says what follows from an officer who was just added. An older main server, or a failed call, only means that nothing is said.
+pub(super) async fn explain_new_officer(client: &Client, output: &Output) {
+    if client
+        .call(ops_api::operations::one_pc::GetInstallation {})
+        .await
+        .is_ok_and(|one| one.approves_alone)
+    {
+        return output.warn("once two officers have activated their accounts, every approval takes both, each with an authenticator app. That cannot be undone");
+    }
+    let mut officers = client.call(ListOfficers {}).await.unwrap_or_default();
+    officers.retain(|row| !row.removed);
+    if let [only] = &officers[..] {
+        output.warn(&format!(
+            "from now on it takes two officers to release a paper, close an exam or publish, and {0} is the only one. Add a second, or go back with: parikshactl account remove \"{0}\"",
+            only.name
+        ));
     }
 }
 

@@ -1,5 +1,5 @@
-//! `parikshactl roster`: reads and checks the file here, shows what an import would change, makes access codes here, sends
-//! chunks; and has admit cards made.
+//! `parikshactl candidate import|cards`, and the older `parikshactl roster`. Files are read and access codes are made here, and the
+//! centre gets them in chunks.
 
 mod applicants;
 mod arguments;
@@ -30,7 +30,7 @@ use ops_api::{
 use papers::plural::counted;
 use protocol::{ids::SittingId, limits::ROSTER_PAGE_MAX, wording::and_more};
 
-pub(super) use self::arguments::RosterCommand;
+pub(super) use self::arguments::{ListCommand, RosterCommand};
 use self::{applicants::List, arguments::Import, past::Stage};
 use super::{
     client::Client, failure::Failure, files, import_flags::ColumnFlags, output::Output, sittings, table_file,
@@ -94,11 +94,22 @@ pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output
             .check(client, output)
             .await?
             .preview(output),
-        RosterCommand::Cards(options) => cards::run(options, client, output).await,
+        RosterCommand::Cards(options) => cards::run(*options, client, output).await,
         RosterCommand::Import(flags) if flags.exams.exams.is_empty() => {
             import_roster(*flags, client, output).await
         }
         RosterCommand::Import(flags) => import_applicants(*flags, client, output).await,
+    }
+}
+
+pub(super) async fn run_on_list(
+    command: ListCommand,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    match command {
+        ListCommand::Import(flags) => import_applicants(*flags, client, output).await,
+        ListCommand::Cards(options) => cards::run(*options, client, output).await,
     }
 }
 

@@ -2,7 +2,7 @@
 
 mod analysis;
 mod arguments;
-mod export;
+pub(crate) mod export;
 pub(crate) mod names;
 mod review;
 mod sets;
@@ -18,8 +18,8 @@ use ops_api::{
 use papers::plural::counted;
 use protocol::{ids::SittingId, wording::and_more};
 
-pub(crate) use self::arguments::ResultCommand;
 use self::arguments::{ExportFormat, ExportOptions};
+pub(crate) use self::arguments::{RecordsOptions, ReportCommand, ResultCommand, ReviewCommand};
 use super::{
     client::Client,
     failure::Failure,
@@ -33,6 +33,7 @@ use crate::paper::marks_change;
 const CHANGES_SHOWN_MAX: usize = 20;
 
 pub(crate) async fn run(command: ResultCommand, client: &Client, output: &Output) -> Result<(), Failure> {
+    warnings::of_exams(command.scored_sittings(), client, output).await;
     match command {
         ResultCommand::Score { sitting, count_late } => {
             score(sitting, &ScoreRequest { count_late }, client, output).await
@@ -53,30 +54,8 @@ pub(crate) async fn run(command: ResultCommand, client: &Client, output: &Output
             };
             normalise(request, sittings, out.as_deref(), client, output).await
         }
-        ResultCommand::Analyse {
-            sitting,
-            key_version,
-            out,
-        } => analysis::analyse(sitting, key_version, out.as_deref(), client, output).await,
-        ResultCommand::Reconcile { sitting } => reconcile(sitting, client, output).await,
-        ResultCommand::Review { sitting } => review::list(sitting, client, output).await,
-        ResultCommand::Decide {
-            sitting,
-            candidate,
-            item,
-            answer,
-            marks,
-            reason,
-        } => {
-            let request = Decide {
-                candidate,
-                item,
-                answer,
-                marks,
-                reason,
-            };
-            review::decide(sitting, &request, client, output).await
-        }
+        ResultCommand::Report(command) => run_report(command, client, output).await,
+        ResultCommand::Review(command) => run_review(command, client, output).await,
         ResultCommand::CorrectName {
             sitting,
             candidate,
@@ -95,6 +74,48 @@ pub(crate) async fn run(command: ResultCommand, client: &Client, output: &Output
                 output,
             )
             .await
+        }
+    }
+}
+
+pub(crate) async fn run_report(
+    command: ReportCommand,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    match command {
+        ReportCommand::Analyse {
+            sitting,
+            key_version,
+            out,
+        } => analysis::analyse(sitting, key_version, out.as_deref(), client, output).await,
+        ReportCommand::Reconcile { sitting } => reconcile(sitting, client, output).await,
+    }
+}
+
+pub(crate) async fn run_review(
+    command: ReviewCommand,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    match command {
+        ReviewCommand::Review { sitting } => review::list(sitting, client, output).await,
+        ReviewCommand::Decide {
+            sitting,
+            candidate,
+            item,
+            answer,
+            marks,
+            reason,
+        } => {
+            let request = Decide {
+                candidate,
+                item,
+                answer,
+                marks,
+                reason,
+            };
+            review::decide(sitting, &request, client, output).await
         }
     }
 }
@@ -161,7 +182,7 @@ async fn score(
 
 fn tallied(scored: &Scored) -> String {
     let mut text = format!(
-        "sitting {}: {} scored with answer key version {}, {} of them with items to be reviewed",
+        "sitting {}: {} scored with answer key version {}, {} of them with questions to be reviewed",
         scored.sitting,
         counted(scored.scored, "attempt", "attempts"),
         scored.key_version,
@@ -288,7 +309,7 @@ fn text(report: &Reconciliation) -> String {
     }
     text.push_str(match (report.balances, is_all_known) {
         (true, true) => "\nbalances",
-        (true, false) => "\nbalances, as far as the centre can know",
+        (true, false) => "\nbalances, as far as the main server can know",
         (false, _) => "\nDOES NOT BALANCE",
     });
     text

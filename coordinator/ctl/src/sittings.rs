@@ -18,7 +18,7 @@ use ops_api::{
 use protocol::ids::SittingId;
 
 pub(super) use self::change::next_steps;
-use super::{client::Client, failure::Failure, output::Output, times};
+use super::{client::Client, failure::Failure, output::Output, scores, times};
 
 #[derive(Debug, Subcommand)]
 pub(super) enum SittingCommand {
@@ -34,22 +34,38 @@ pub(super) enum SittingCommand {
         sitting: SittingId,
     },
     /// Moves a sitting, starts it late, gives more time, changes its paper or cancels it; a second officer approves
+    ///
+    /// Without --districts or --venue, the change is for everybody. Lengths are totals, up to 12 hours: after 15m, write 25m for 10 more.
+    /// A late start does not give back time that was lost during an attempt; --more-time does.
+    ///
+    /// More time, a late start and a cancellation cannot be undone. --dry-run shows them first.
     Change(change::ChangeOptions),
     /// Shows a message to everybody who sits, until the end; a second officer approves
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Notice(change::NoticeOptions),
     /// Lists the codes to read out by telephone to districts and exam centres without a line
     Codes {
         /// Its number, as `sitting list` shows it
         sitting: SittingId,
-        /// Only where a node is not heard
+        /// Only where an exam server is not heard
         #[arg(long)]
         cut_off: bool,
     },
-    /// Plans another exam for some candidates, which counts instead of their first; a second officer approves
+    /// Plans a resit, which counts instead of its candidates' first attempt; a second officer approves
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Resit(resit::ResitOptions),
     /// Stops waiting for the answers of an exam centre whose disks are lost; a second officer approves
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     WriteOff(write_off::WriteOffOptions),
-    /// Lists the sittings and changes that nodes have and the centre has lost: it was restored from an older backup
+    /// Writes every answer, event and marker's mark of a sitting as tables
+    ///
+    /// The table `events` has each answer with its time, also those that were changed later. It is refused until the exam is
+    /// closed. `exam results` has the results.
+    Export(scores::RecordsOptions),
+    /// Lists the sittings and changes that exam servers have and the main server has lost: it was restored from an older backup
     Lost,
     /// Plans a lost sitting again, as it was, and restores its lost changes
     TakeBack {
@@ -75,19 +91,19 @@ pub(super) struct Plan {
     /// How long an attempt lasts, e.g. 60m
     #[arg(long, value_parser = times::duration_ms)]
     duration: u32,
-    /// all, or names or numbers of districts: mumbai,pune [default with --exam: all]
-    #[arg(long, value_delimiter = ',', required_unless_present = "exam")]
+    /// Only these districts, by name or number: mumbai,pune [default: all]
+    #[arg(long, alias = "district", value_delimiter = ',')]
     districts: Vec<String>,
     /// The exam whose candidates sit it
-    #[arg(long, conflicts_with = "batch")]
+    #[arg(long, conflicts_with = "batch", required_unless_present = "districts")]
     exam: Option<String>,
     /// Only candidates of this batch
-    #[arg(long, default_value = "")]
+    #[arg(long, default_value = "", hide = true)]
     batch: String,
-    /// The oldest version of the node's program that may serve it, e.g. 1.4.0
+    /// The oldest version of the exam server's program that may serve it, e.g. 1.4.0
     #[arg(long, value_name = "VERSION", default_value = "")]
     node_min: String,
-    /// The newest version of the node's program that may serve it
+    /// The newest version of the exam server's program that may serve it
     #[arg(long, value_name = "VERSION", default_value = "")]
     node_max: String,
 
@@ -147,10 +163,11 @@ pub(super) async fn run(command: SittingCommand, client: &Client, output: &Outpu
         ),
         SittingCommand::Resit(options) => resit::run(options, client, output).await,
         SittingCommand::WriteOff(options) => write_off::run(options, client, output).await,
+        SittingCommand::Export(options) => scores::export::records(&options, client, output).await,
         SittingCommand::Lost => {
             let rows = client.call(ListLostSittings {}).await?;
             if rows.is_empty() {
-                output.note("no sitting was lost, as far as the nodes that are connected know");
+                output.note("no sitting was lost, as far as the exam servers that are connected know");
             }
             output.show(&rows, |rows| view::list(rows))
         }

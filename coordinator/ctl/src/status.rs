@@ -17,7 +17,7 @@ use super::{
 
 pub(super) async fn run(client: &Client, output: &Output) -> Result<(), Failure> {
     let status = output
-        .spin("asking the coordinators", client.call(GetStatus {}))
+        .spin("asking the main server", client.call(GetStatus {}))
         .await?;
     output.show(&status, text)
 }
@@ -63,8 +63,8 @@ fn venues(districts: &[DistrictStatus]) -> String {
             .count()
     };
     format!(
-        "{} own nodes: {} of {} nodes are heard, {} not ready, {} on a slow line. `parikshactl readiness` says more\n",
-        counted(venues.len(), "venue has its", "venues have their"),
+        "{} own exam servers: {} of {} are heard, {} not ready, {} on a slow line. `parikshactl readiness` says more\n",
+        counted(venues.len(), "exam centre has its", "exam centres have their"),
         count(|node| node.wan == Wan::Connected),
         count(|_| true),
         count(|node| !node.not_ready.is_empty()),
@@ -223,8 +223,11 @@ fn district_wan(district: &DistrictStatus) -> String {
         .count();
     match (district.nodes.len(), district.venues.len()) {
         (_, 0) => own,
-        (0, all) => format!("{heard} of {}", counted(all, "venue", "venues")),
-        (_, all) => format!("{own}; {heard} of {}", counted(all, "venue", "venues")),
+        (0, all) => format!("{heard} of {}", counted(all, "exam centre", "exam centres")),
+        (_, all) => format!(
+            "{own}; {heard} of {}",
+            counted(all, "exam centre", "exam centres")
+        ),
     }
 }
 

@@ -21,9 +21,10 @@ use super::{
 
 #[derive(Debug, Subcommand)]
 pub(super) enum VenueCommand {
-    /// Imports venues from a CSV file or a workbook with a row for each hall: district,venue,address,hall,seats,accessible
+    /// Imports exam centres from a CSV file or a workbook with a row for each hall: district,venue,address,hall,seats,accessible
     ///
-    /// A known venue gets the file's address and halls, and venues that the file lacks stay. Nothing is imported while a line has an error.
+    /// A known exam centre gets the file's address and halls, and exam centres that the file lacks stay. Nothing is imported while a line
+    /// has an error.
     Import {
         /// The file
         file: PathBuf,
@@ -35,9 +36,9 @@ pub(super) enum VenueCommand {
         #[arg(long)]
         dry_run: bool,
     },
-    /// Lists the venues with their halls and computers
+    /// Lists the exam centres with their halls and computers
     List,
-    /// Removes a venue, unless somebody has a seat there for a coming sitting
+    /// Removes an exam centre, unless somebody has a seat there for a coming sitting
     Remove {
         /// Its name, as `venue list` shows it
         venue: String,
@@ -131,7 +132,7 @@ fn imported(done: &VenuesImported, file: &VenueFile) -> String {
         ..
     } = done;
     format!(
-        "venues: {added} new, {changed} changed, {unchanged} unchanged; they have {} and {}",
+        "exam centres: {added} new, {changed} changed, {unchanged} unchanged; they have {} and {}",
         counted(halls, "hall", "halls"),
         counted(seats, "computer", "computers")
     )
@@ -139,7 +140,7 @@ fn imported(done: &VenuesImported, file: &VenueFile) -> String {
 
 fn list(rows: &[VenueRow]) -> String {
     if rows.is_empty() {
-        return "there are no venues yet: parikshactl venue import FILE".to_owned();
+        return "there are no exam centres yet: parikshactl venue import FILE".to_owned();
     }
     let cells = |VenueRow { district_name, venue }: &VenueRow| {
         let accessible: u32 = venue
@@ -157,7 +158,14 @@ fn list(rows: &[VenueRow]) -> String {
         .concat()
     };
     table(
-        &["district", "venue", "halls", "computers", "accessible", "address"],
+        &[
+            "district",
+            "exam centre",
+            "halls",
+            "computers",
+            "accessible",
+            "address",
+        ],
         rows.iter().map(cells),
     )
 }

@@ -37,9 +37,9 @@ const PUBLIC_A_WEEK: usize = 50;
 /// Certificates for browsers.
 #[derive(Debug, Subcommand)]
 pub(super) enum WebCommand {
-    /// Lists each node's host name, and how long its certificate for browsers lasts
+    /// Lists each exam server's host name, and how long its certificate for browsers lasts
     List,
-    /// Obtains a certificate for each node that has none, or one past half its time, and sends it there
+    /// Obtains a certificate for each exam server that has none, or one past half its time, and sends it there
     #[command(group = clap::ArgGroup::new("by").required(true))]
     Renew {
         /// A shell command that runs your ACME client. It gets PARIKSHA_HOST, the signing request in the file PARIKSHA_REQUEST, and
@@ -49,7 +49,7 @@ pub(super) enum WebCommand {
         /// The folder of `parikshactl web ca`
         #[arg(long, value_name = "DIR", group = "by")]
         ca: Option<PathBuf>,
-        /// This node alone, due or not
+        /// This exam server alone, due or not
         #[arg(long, value_name = "NAME")]
         node: Option<String>,
     },
@@ -60,14 +60,14 @@ pub(super) enum WebCommand {
         /// The folder to make for its certificate and key
         folder: PathBuf,
     },
-    /// Prints a node's signing request, for a CA that is asked by hand
+    /// Prints an exam server's signing request, for a CA that is asked by hand
     Request {
-        /// The node's name
+        /// The exam server's name
         node: String,
     },
-    /// Sends a node the certificate that answers its request
+    /// Sends an exam server the certificate that answers its request
     Put {
-        /// The node's name
+        /// The exam server's name
         node: String,
         /// The certificate and those above it, PEM
         file: PathBuf,
@@ -91,7 +91,7 @@ pub(super) async fn run(command: WebCommand, client: &Client, output: &Output) -
             };
             if ca.is_none() && wanted.len() > PUBLIC_A_WEEK {
                 output.warn(&format!(
-                    "{} nodes need a certificate, and Let's Encrypt issues {PUBLIC_A_WEEK} new ones a week for a domain. The board's own CA has no such limit: parikshactl web ca",
+                    "{} exam servers need a certificate, and Let's Encrypt issues {PUBLIC_A_WEEK} new ones a week for a domain. The board's own CA has no such limit: parikshactl web ca",
                     wanted.len()
                 ));
             }
@@ -182,7 +182,7 @@ fn named<'a>(rows: &'a [WebRow], node: &str) -> Result<&'a WebRow, Failure> {
     let found = rows.iter().find(|row| row.node.eq_ignore_ascii_case(node));
     found.ok_or_else(|| {
         Failure::Usage(format!(
-            "there is no node {node}; parikshactl web list shows them"
+            "there is no exam server {node}; parikshactl web list shows them"
         ))
     })
 }
@@ -213,7 +213,7 @@ fn text(rows: &[WebRow]) -> String {
             status(row),
         ]
     });
-    table(&["node", "host", "certificate for browsers"], rows)
+    table(&["exam server", "host", "certificate for browsers"], rows)
 }
 
 fn read(file: &Path) -> Result<String, Failure> {

@@ -18,7 +18,7 @@ use daemon::blocking::blocking_stream;
 use futures::future::BoxFuture;
 use ops_api::{
     CA_HEADER, COORDINATORS_HEADER, Download, Method, OFFICER_HEADER, Output, Parameters, Permission, Reply,
-    Spec, Visit, WARNINGS_HEADER, download::JSON, operations,
+    Spec, Visit, WARNINGS_HEADER, download::JSON, dry_run, operations,
 };
 use service::{Caller, Credentials, Handler, Service, ServiceError};
 
@@ -29,6 +29,7 @@ use crate::{advice, body, problem::Problem};
 struct Route {
     spec: Spec,
     call: fn(Service, Caller, Parameters, Bytes) -> PendingReply,
+    is_dry_run: bool,
 }
 
 type PendingReply = BoxFuture<'static, Result<Reply, ServiceError>>;
@@ -48,7 +49,12 @@ pub fn router(service: &Service, read_timeout: Duration) -> Router {
         };
         let service = service.clone();
         let handler = move |request| route.serve(service, request, read_timeout);
-        router = router.route(route.spec.path, on(method, handler));
+        let path = if route.is_dry_run {
+            &format!("{}/{}", route.spec.path, dry_run::SEGMENT)
+        } else {
+            route.spec.path
+        };
+        router = router.route(path, on(method, handler));
     }
     router
         .fallback(async || {
@@ -64,8 +70,9 @@ pub fn router(service: &Service, read_timeout: Duration) -> Router {
 
 impl<O: Handler> Visit<O> for Routes {
     fn visit(&mut self) {
-        self.0.push(Route {
+        let route = Route {
             spec: O::SPEC,
+            is_dry_run: false,
             call: |service, caller, parameters, body| {
                 Box::pin(async move {
                     let mut output = service.call(caller, O::decode(&parameters, body)?).await?;
@@ -73,7 +80,14 @@ impl<O: Handler> Visit<O> for Routes {
                     output.into_reply().map_err(ServiceError::fault)
                 })
             },
-        });
+        };
+        self.0.push(route);
+        if dry_run::OPERATIONS.contains(&O::SPEC) {
+            self.0.push(Route {
+                is_dry_run: true,
+                ..route
+            });
+        }
     }
 }
 
@@ -89,9 +103,14 @@ impl Route {
         let outcome = async {
             let parameters = self.parameters(&mut head).await?;
             let body = body::read(&service, body, self.spec, read_timeout).await?;
-            Ok::<_, Problem>(respond(
-                (self.call)(service.clone(), caller, parameters, body).await?,
-            ))
+            let call = |service| (self.call)(service, caller.clone(), parameters, body);
+            let reply = if self.is_dry_run {
+                let forecast = service.dry_run(&caller, call).await?;
+                forecast.into_reply().map_err(ServiceError::fault)?
+            } else {
+                call(service.clone()).await?
+            };
+            Ok::<_, Problem>(respond(reply))
         };
         let mut response = outcome.await.into_response();
         // A client learns from each response where the other coordinators are, and whether the CA was replaced.

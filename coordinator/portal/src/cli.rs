@@ -16,6 +16,8 @@ use daemon::{stdout, telemetry};
 use self::place::{PACKAGE, Place};
 use crate::{data::DataDirectory, settings::DATA_VARIABLE};
 
+const EXAMPLES: &str = include_str!("cli/examples.txt");
+
 /// The portal of Pariksha: candidates see their answers, object, and get their result and certificate.
 #[derive(Parser)]
 #[command(
@@ -38,21 +40,21 @@ enum Command {
     Setup(setup::Setup),
     /// Run the portal until SIGTERM or Ctrl-C.
     Run,
-    /// Look at this machine, the certificate and every byte of the files, and name a remedy for what is not in order.
+    /// Check this machine, its certificate and its files, and say how to fix each fault.
     Doctor {
         /// Print the findings as JSON.
         #[arg(long)]
         json: bool,
     },
-    /// Take the files of `parikshactl portal export` from a stick. A running portal shows them within seconds.
+    /// Take the files of `parikshactl portal export` from a USB drive. A running portal shows them within seconds.
     Import {
-        /// The folder on the stick.
+        /// The folder on the USB drive.
         #[arg(value_name = "DIR")]
         folder: PathBuf,
     },
-    /// Copy the encrypted objections and their evidence to a stick, for `parikshactl portal collect`.
+    /// Copy the encrypted objections and their evidence to a USB drive, for `parikshactl portal collect`.
     Export {
-        /// The folder on the stick.
+        /// The folder on the USB drive.
         #[arg(value_name = "DIR")]
         folder: PathBuf,
     },
@@ -74,7 +76,8 @@ enum ConfigCommand {
 
 /// Runs the command line and says how it ended.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let arguments = match Arguments::try_parse_from(arguments) {
+    let program = upkeep::examples::attach(Arguments::command(), EXAMPLES);
+    let arguments: Arguments = match upkeep::examples::parse(program, arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
             // Help and version come this way too; nobody is left to tell if the terminal is gone.
@@ -125,5 +128,9 @@ mod tests {
     #[test]
     fn the_command_line_is_consistent() {
         Arguments::command().debug_assert();
+        assert_eq!(
+            upkeep::examples::refused(&Arguments::command(), EXAMPLES),
+            [""; 0]
+        );
     }
 }

@@ -9,7 +9,7 @@ use ops_api::{
     operations::{approvals::RejectRequest, closings::Confirmation},
 };
 use protocol::{ids::PaperRef, shares};
-use state::{Act, ApprovalRow, Command, Decision, Outcome, Rejection};
+use state::{AccessChange, Act, ApprovalRow, Command, Decision, Outcome, Rejection};
 
 pub(crate) use self::declaration::{Declaration, Declare};
 use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError};
@@ -51,7 +51,7 @@ pub(crate) async fn check_needs(
     for condition in declared.conditions {
         condition.await?;
     }
-    if declared.facts.needs_code {
+    if declared.facts.needs_code && !service.is_dry_run() {
         let code = given.code.as_ref().map(|code| code.0.as_str());
         service.require_fresh_code(caller, code).await?;
     }
@@ -70,11 +70,32 @@ pub(crate) async fn submit_checked(
     caller: &Caller,
     act: Act,
 ) -> Result<SharesMade, ServiceError> {
+    check_approver(service, caller, &act)?;
     let command = Command::Decide {
         act: act.clone(),
         officer: caller.officer().map(str::to_owned),
     };
     approve(service, caller, &act, command).await
+}
+
+/// Refuses callers who may not do alone what needs no second approval. The state cannot tell a named token from the operators'.
+fn check_approver(service: &Service, caller: &Caller, act: &Act) -> Result<(), ServiceError> {
+    let (is_alone, is_lone_removal) = service
+        .centre
+        .read(|state| (state.approves_alone(), state.removes_lone_officer(act)));
+    let locks_out = matches!(
+        act,
+        Act::Access(AccessChange::ResetAccount(name) | AccessChange::RemoveAccount(name)) | Act::DismissOfficer { name }
+            if caller.officer() == Some(name.as_str())
+    );
+    let why = match caller {
+        Caller::Program(_) if is_alone || is_lone_removal => "a named token approves nothing; sign in",
+        Caller::Person(_) if locks_out && (is_alone || is_lone_removal) => {
+            "you are the only officer, and would lock yourself out; do this on the command line, with the operators' token"
+        }
+        _ => return Ok(()),
+    };
+    Err(ServiceError::forbidden(why))
 }
 
 /// Like [`submit`], for an act that deals no shares.
@@ -93,7 +114,9 @@ pub(crate) async fn approve(
     // First, so that a wrong cluster key is known before anybody's approval counts.
     if let Act::Release(paper) | Act::Schedule { paper, .. } = *act {
         key(paper)?;
-    } else if let Act::DealShares { paper, .. } = *act {
+    } else if let Act::DealShares { paper, .. } = *act
+        && !service.is_dry_run()
+    {
         make_check(&service.centre, &key(paper)?, paper).await?;
     }
     let decided = propose(service, caller, act, command).await?;

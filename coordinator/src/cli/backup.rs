@@ -14,7 +14,7 @@ use cluster::{
 };
 use daemon::{Clock, SystemClock, stdout};
 use link::{Authorities, Limits, TrustAnchor};
-use ops_api::{context_file::ContextFile, operations::monitoring::GetBackup};
+use ops_api::{context_file::ContextFile, officer_secret::token_hash, operations::monitoring::GetBackup};
 use protocol::{india, time::Instant};
 use store::whole_file;
 use upkeep::{Package, block_on, centre::Reachability};
@@ -42,7 +42,7 @@ pub(super) struct Backup {
 pub(super) struct Restore {
     /// The file of `pariksha-coordinator backup`
     file: PathBuf,
-    /// The copy of the cluster key from the safe
+    /// The copy of the main server's key from the safe
     #[arg(long, value_name = "FILE", default_value = setup::KEY_FILE)]
     cluster_key: PathBuf,
     /// The copy of ops.json from the safe. It gets this machine's address, and is put in its place
@@ -56,7 +56,7 @@ pub(super) struct Restore {
     /// Without the package's service: the data directory to make
     #[arg(long, value_name = "DIR", requires_all = ["link_address", "ops_address"], conflicts_with_all = ["name", "address"])]
     data: Option<PathBuf>,
-    /// With --data: the UDP address for nodes and coordinators
+    /// With --data: the UDP address for exam servers and the main server's other machines
     #[arg(long, value_name = "IP:PORT", requires = "data")]
     link_address: Option<String>,
     /// With --data: the TCP address of the ops API
@@ -228,6 +228,13 @@ fn make_centre(flags: &Restore, place: &Place, key: &ClusterKey) -> Result<Resto
         context.write(&place.data)?;
         // parikshactl takes the one in its folder first. On a stick that cannot be written, it stays as it is.
         let _ = context.write_to(carried);
+    } else if token_hash(&key.one_pc_ops_token()) == held.cluster.ops_token_hash {
+        let context = ContextFile {
+            urls: vec![place.ops_url()],
+            ca: held.cluster.ca_certificate.clone(),
+            token: key.one_pc_ops_token(),
+        };
+        context.write(&place.data)?;
     }
     recover::make_alone(held.by, &place.data, &Run::at(&place.data).settings()?)?;
     let ca = authority::opened(&held.cluster, key).map_err(anyhow::Error::msg)?;

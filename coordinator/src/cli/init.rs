@@ -27,12 +27,15 @@ const FOUNDER: u64 = 1;
 pub(super) struct Init {
     #[command(flatten)]
     pub(super) place: Place,
-    /// What people call the cluster
+    /// The installation's name
     #[arg(long)]
     pub(super) cluster: String,
-    /// The file with the cluster key; made if there is none. Keep it apart from the data directory and its backups
+    /// The file with the main server's key; made if there is none. Keep it apart from the data directory and its backups
     #[arg(long, value_name = "FILE")]
     pub(super) cluster_key: PathBuf,
+    /// For `pariksha serve`: one officer may approve alone
+    #[arg(long, hide = true)]
+    pub(super) one_pc: bool,
 }
 
 pub(super) fn run(init: &Init) -> Result<()> {
@@ -57,7 +60,11 @@ pub(super) fn found(init: &Init) -> Result<PathBuf> {
     let key_path = std::path::absolute(&init.cluster_key)?;
     let cluster_key = ClusterKey::read_or_create(&key_path, rand::random())?;
     let ca = CertificateAuthority::generate(&init.cluster, authority::system_time(now))?;
-    let token = format!("pko1-{}", hex::encode(rand::random::<[u8; 32]>()));
+    let token = if init.one_pc {
+        cluster_key.one_pc_ops_token()
+    } else {
+        format!("pko1-{}", hex::encode(rand::random::<[u8; 32]>()))
+    };
     let founding = Command::InitCluster {
         name: init.cluster.clone(),
         ca_certificate: ca.certificate_pem().to_owned(),
@@ -68,6 +75,9 @@ pub(super) fn found(init: &Init) -> Result<PathBuf> {
     };
     let directory = place.make()?;
     founding_file::write(&place.data, &founding)?;
+    if init.one_pc {
+        founding_file::mark_one_pc(&place.data)?;
+    }
     make_identity(place, &ca, FOUNDER, now)?.save(&directory)?;
     let context = ContextFile {
         urls: vec![place.ops_url()],

@@ -18,13 +18,13 @@ use crate::data_dir::members_file::MembersFile;
 pub(super) struct Join {
     #[command(flatten)]
     pub(super) place: Place,
-    /// A coordinator's link address
-    #[arg(long, value_name = "HOST:PORT")]
+    /// The link address of one of the main server's machines
+    #[arg(long = "main-server", alias = "from", value_name = "HOST:PORT")]
     pub(super) from: String,
-    /// The token from `parikshactl coordinator token`
+    /// The invitation from `parikshactl coordinator invite`
     #[arg(long, env = "PARIKSHA_JOIN_TOKEN", hide_env_values = true)]
     pub(super) token: String,
-    /// The file with the cluster key, copied from where it is kept
+    /// The file with the main server's key, copied from where it is kept
     #[arg(long, value_name = "FILE")]
     pub(super) cluster_key: PathBuf,
 }

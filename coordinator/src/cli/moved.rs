@@ -13,7 +13,7 @@ pub(super) struct Moved {
     /// The data directory
     #[arg(long, env = "PARIKSHA_COORDINATOR_DATA", value_name = "DIR")]
     data: PathBuf,
-    /// Another coordinator's number and link address; one that runs is enough, because it knows the rest
+    /// Another machine's number and link address; one that runs is enough, because it knows the rest
     #[arg(long = "coordinator", value_name = "ID=HOST:PORT", required = true)]
     coordinators: Vec<Place>,
 }

@@ -18,7 +18,7 @@ pub(super) struct Place {
     /// The data directory to make
     #[arg(long, env = "PARIKSHA_COORDINATOR_DATA", value_name = "DIR")]
     pub(super) data: PathBuf,
-    /// The UDP address for nodes and coordinators
+    /// The UDP address for exam servers and the main server's other machines
     #[arg(long, value_name = "IP:PORT")]
     pub(super) link_address: String,
     /// How others reach the link, where that is another address than it is bound to (a name, a NAT)
@@ -28,7 +28,7 @@ pub(super) struct Place {
     #[arg(long, value_name = "IP:PORT")]
     pub(super) ops_address: String,
     /// A further host name or address of the ops API, for its certificate
-    #[arg(long = "name", value_name = "HOST")]
+    #[arg(long = "host", alias = "name", value_name = "HOST")]
     pub(super) names: Vec<String>,
 }
 

@@ -26,7 +26,7 @@ If that is what you want, give the command again with --yes";
 pub(super) struct Recover {
     #[command(flatten)]
     run: Run,
-    /// You know what it costs
+    /// Do it. Without this flag, the command only says what it would cost
     #[arg(long)]
     yes: bool,
 }

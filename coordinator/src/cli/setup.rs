@@ -47,14 +47,19 @@ const VOTES_WITHIN: Duration = Duration::from_mins(3);
 pub(super) struct Setup {
     /// For a further machine: the invitation of `parikshactl coordinator invite`, or its file
     invitation: Option<String>,
-    /// For the first machine: what people call the new centre
+    /// For the first machine: the installation's name
     #[arg(long, value_name = "NAME", conflicts_with = "invitation")]
     cluster: Option<String>,
     /// For a further machine: a copy of the first one's /etc/pariksha/cluster.key
     #[arg(long, value_name = "FILE", conflicts_with = "cluster")]
     cluster_key: Option<PathBuf>,
-    /// For a further machine: where a coordinator is, beside those of the invitation
-    #[arg(long, value_name = "HOST:PORT", conflicts_with = "cluster")]
+    /// For a further machine: an address of the main server, beside those in the invitation
+    #[arg(
+        long = "main-server",
+        alias = "centre",
+        value_name = "HOST:PORT",
+        conflicts_with = "cluster"
+    )]
     centre: Vec<String>,
     #[command(flatten)]
     reached: Reached,
@@ -64,7 +69,7 @@ pub(super) struct Setup {
 #[derive(Debug, clap::Args)]
 pub(super) struct Reached {
     /// The host name by which districts reach this machine. With a name, another machine can take its place unnoticed
-    #[arg(long, value_name = "HOST")]
+    #[arg(long = "host", alias = "name", value_name = "HOST")]
     name: Option<String>,
     /// Without a name: its address, where it has several
     #[arg(long, value_name = "IP", conflicts_with = "name")]
@@ -109,6 +114,7 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
             place,
             cluster: said,
             cluster_key: KEY_FILE.into(),
+            one_pc: false,
         })?;
         stdout::line(format_args!(
             "The main server is made. Copy these two files to a safe now; no backup holds them:\n  {KEY_FILE}\n  {INSTALLED_CONTEXT}"
@@ -132,7 +138,7 @@ impl Reached {
         if block_on(centre::look_up(&advertised))?.is_empty() {
             let name = self.name.as_deref().unwrap_or_default();
             let said =
-                format!("The name {name} is not found. Enter it at the name server, or leave --name out.");
+                format!("The name {name} is not found. Enter it at the name server, or leave --host out.");
             findings.add([Finding::fault("DNS", said, format!("getent hosts {name}"))]);
         }
         findings.add(machine::disk(PACKAGE.data.as_ref()));
@@ -173,7 +179,7 @@ fn further(flags: &Setup, mut invitation: Invitation, place: Place, findings: &m
         Some(&token),
         &Limits::default(),
     ))?;
-    findings.add(way.names("sudo pariksha-coordinator setup --centre ADDRESS:7400"));
+    findings.add(way.names("sudo pariksha-coordinator setup --main-server ADDRESS:7400"));
     findings.add(way.lines(Finding::fault));
     findings.add([way.clock()]);
     findings.add(way.token_finding("sudo parikshactl coordinator invite"));

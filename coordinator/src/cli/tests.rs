@@ -59,3 +59,9 @@ fn a_nodes_token_is_not_taken_for_a_coordinators() {
     assert!(refused.contains("coordinator invite"), "{refused}");
     assert!(!directory.path().join("data").exists());
 }
+
+#[test]
+fn every_example_is_taken() {
+    let program = Arguments::command();
+    assert_eq!(upkeep::examples::refused(&program, EXAMPLES), [""; 0]);
+}

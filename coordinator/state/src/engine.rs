@@ -3,6 +3,7 @@
 pub(crate) mod apply;
 pub(crate) mod approvals;
 pub(crate) mod check;
+pub(crate) mod dry_run;
 pub(crate) mod eviction;
 pub(crate) mod level;
 pub(crate) mod needs;

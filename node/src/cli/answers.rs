@@ -23,7 +23,26 @@ const ANSWER_MAX: Duration = Duration::from_secs(70);
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum AnswersCommand {
-    /// Import files of answers that candidates' devices saved because they reached no node; importing one twice is harmless
+    /// Import the answers that a candidate's device saved to a file
+    ///
+    /// A file is taken for about a week. Importing it twice is harmless, also at both exam servers. Exit code 1 asks for another try,
+    /// perhaps at the other one. With exit code 4 something was refused, and the rest was taken.
+    ///
+    /// `saved`, `held already`, `superseded` or `handed in before`: do nothing.
+    ///
+    /// `handed in, reference …`: give the candidate the reference.
+    ///
+    /// `not handed in by the candidate`: let them continue on another device, or the attempt ends with its time.
+    ///
+    /// `3 late`: give the lost time back, and import again while it runs. Or tell the board.
+    ///
+    /// `NOT handed in`: the answers are kept. Follow the reason below it, and tell the board if it speaks of other answers.
+    ///
+    /// `WITH OTHER ANSWERS` or `refused`: keep the file, and tell the board.
+    ///
+    /// `the file does not open`: copy or save it again.
+    ///
+    /// `has no sitting 1`: use one of the candidate's own exam servers.
     Import(Import),
 }
 

@@ -10,9 +10,17 @@ use super::{Failure, operator_port::NodeArgs};
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum AttemptCommand {
-    /// Let another device go on with a candidate's open exam: once, within ten minutes, at this node; look at who asks first
+    /// Let a candidate continue on another device; check first who asks
+    ///
+    /// It allows one move within ten minutes, to the device that waits or else the first that asks. It survives a restart, and holds at
+    /// both exam servers.
     Unlock(unlock::Unlock),
-    /// Give candidates more time than planned, after a power cut for example; only with --minutes is it safe to repeat
+    /// Give candidates more time, for example after a power cut
+    ///
+    /// --add adds again each time that you run it. --minutes names the total, so it is safe to repeat. The most is 240 minutes in all.
+    /// While the two exam servers are cut off from each other, give --minutes at each.
+    ///
+    /// With exit code 4 some candidates were refused, and the others got the time.
     Extend(extend::Extend),
     /// Open an exam again that a candidate submitted by mistake
     Reopen(reopen::Reopen),

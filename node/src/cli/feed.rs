@@ -26,9 +26,10 @@ const CHUNK_BYTES: u64 = 256 * 1024;
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum FeedCommand {
-    /// Import a bundle of `parikshactl district bundle`: roster, sittings and papers. The other node gets it from this one.
+    /// Import the file from `parikshactl district bundle`.
     ///
-    /// Importing a bundle twice is harmless, and an older one undoes nothing.
+    /// The other exam server gets it from this one. Importing it twice is harmless, and an older one undoes nothing. An exam server that
+    /// never had a line needs one before its hall page works.
     Import(Import),
 }
 

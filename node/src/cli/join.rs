@@ -22,11 +22,16 @@ pub(super) struct Join {
     /// The one-time token, or a whole invitation.
     #[arg(long)]
     pub(super) token: String,
-    /// A coordinator to join at and to deliver to; may be given several times.
-    #[arg(long = "coordinator", value_name = "HOST:PORT", required = true)]
+    /// An address of the main server; may be given several times.
+    #[arg(
+        long = "main-server",
+        alias = "coordinator",
+        value_name = "HOST:PORT",
+        required = true
+    )]
     pub(super) coordinators: Vec<String>,
-    /// Where this node links (UDP). Peers are told the same address; for 0.0.0.0 (all of IPv4 and IPv6) that of --public-url if it is this
-    /// machine's, else that by which it reaches the centre.
+    /// Where this exam server links (UDP). Peers are told the same address; for 0.0.0.0 (all of IPv4 and IPv6) that of --public-url if it
+    /// is this machine's, else that by which it reaches the main server.
     #[arg(long, value_name = "HOST:PORT", default_value = "0.0.0.0:7411")]
     pub(super) link_address: String,
     /// How peers reach the link, where that is another address than it is bound to (a NAT, a relay).
@@ -41,11 +46,11 @@ pub(super) struct Join {
     /// The operator port: health, metrics, status.
     #[arg(long, value_name = "IP:PORT", default_value = "127.0.0.1:7412")]
     pub(super) operator_address: SocketAddr,
-    /// How candidates reach this node, e.g. https://mumbai-1.example:8443.
+    /// How candidates reach this exam server, e.g. https://mumbai-1.example:8443.
     #[arg(long, value_name = "URL")]
     pub(super) public_url: Option<String>,
     /// A further host name or address that the HTTPS certificate shall be for; may be given several times.
-    #[arg(long = "name", value_name = "HOST")]
+    #[arg(long = "host", alias = "name", value_name = "HOST")]
     pub(super) names: Vec<String>,
 }
 

@@ -34,23 +34,23 @@ pub(super) fn heads(data: &Path) -> Option<Vec<(LogId, Sequence)>> {
 
 #[derive(Debug, Subcommand)]
 pub(super) enum LogCommand {
-    /// Check that logs are whole and, with the cluster's public key and list of logs, genuine and complete.
+    /// Check that logs are whole and, with the main server's public key and list of logs, genuine and complete.
     ///
-    /// Takes logs' directories, data directories of stopped nodes, files of `log export` and of `parikshactl log frames`.
-    /// Only reads: a directory is checked by a copy. Names the first altered, missing or reordered frame by its sequence.
+    /// Takes logs' directories, data directories of stopped exam servers, files of `log export` and of `parikshactl log frames`. Only
+    /// reads: a directory is checked by a copy. Names the first altered, missing or reordered frame by its sequence.
     Verify(Verify),
-    /// Write this node's logs, sealed to the cluster, for a USB stick; `parikshactl log import` takes them.
+    /// Write the answers to an encrypted file, for `parikshactl log import`.
     ///
-    /// Works while the node runs, by its operator port, and while it is stopped.
+    /// It works while the exam server runs, and while it is stopped.
     Export(Export),
 }
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Verify {
-    /// Logs' directories, nodes' data directories, exported files.
+    /// Logs' directories, exam servers' data directories, exported files.
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
-    /// The cluster's public key (pkc1-...) or a file that holds it, as the centre published it: `parikshactl cluster show`.
+    /// The main server's public key (pkc1-...) or a file that holds it, as the main server published it: `parikshactl cluster show`.
     #[arg(long, value_name = "KEY|FILE", value_parser = verify::cluster_key)]
     cluster_key: Option<ClusterKeys>,
     /// The signed list of the logs that there must be: `parikshactl log list --out FILE`.
@@ -77,7 +77,7 @@ pub(super) struct Export {
     /// The file to write; it must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// Where copies go meanwhile while the node is stopped.
+    /// Where copies go meanwhile while the exam server is stopped.
     #[arg(long, value_name = "DIR")]
     scratch: Option<PathBuf>,
     /// The operator port, if it is not the configured one.

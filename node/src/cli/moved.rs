@@ -17,14 +17,15 @@ const ANSWER_MAX: Duration = Duration::from_secs(35);
 pub(super) struct Move {
     #[command(flatten)]
     here: NodeArgs,
-    /// How candidates reach this node now, e.g. https://10.2.0.5:8443.
+    /// How candidates reach this exam server now, e.g. https://10.2.0.5:8443.
     #[arg(long, value_name = "URL")]
     public_url: String,
-    /// How the other node reaches the link, if not as before. Where the machine has lost that address, its new one in the hall is taken.
+    /// How the other exam server reaches the link, if not as before. Where the machine has lost that address, its new one in the hall is
+    /// taken.
     #[arg(long, value_name = "HOST:PORT")]
     advertise_link_address: Option<String>,
     /// A further host name or address that the HTTPS certificate shall be for; may be given several times.
-    #[arg(long = "name", value_name = "HOST")]
+    #[arg(long = "host", alias = "name", value_name = "HOST")]
     names: Vec<String>,
 }
 

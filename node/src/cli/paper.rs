@@ -26,7 +26,7 @@ const FILE_BYTES_MAX: u64 = 64 * 1024;
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum PaperCommand {
-    /// Open a paper with officers' shares while the centre cannot be reached; each node of the district is opened by itself
+    /// Release a paper with its holders' shares; do it at each exam server
     Unlock(Unlock),
 }
 
@@ -37,8 +37,8 @@ pub(super) struct Unlock {
     place: PathArgs,
     /// The paper's version, e.g. 1v1.
     paper: String,
-    /// A file with one share, as `parikshactl paper shares` wrote it; may be given several times. Without it the words are
-    /// read from stdin: an empty line ends a share, a second one or the end of input ends them all.
+    /// A file from `parikshactl paper fetch-share`; give one for each share. Without it the words are read from stdin: an empty line ends
+    /// a share, and a second one ends them all.
     #[arg(long, value_name = "FILE")]
     share: Vec<PathBuf>,
     /// The operator port, if it is not the configured one.

@@ -22,7 +22,10 @@ const LISTED_MAX: usize = 50;
 
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum PhotosCommand {
-    /// Keep candidates' photos, shown to each when they sign in at this node: JPEG, PNG or WebP, named NUMBER.jpg
+    /// Import candidates' photos, which each sees on signing in; do it at each exam server
+    ///
+    /// A photo is a JPEG, PNG or WebP of up to 200 KB, named like 200001.jpg. Photos of people who do not sit here are refused with exit
+    /// code 4, and the others are taken.
     Import(Import),
 }
 

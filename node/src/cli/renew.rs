@@ -22,7 +22,7 @@ const ANSWER_MAX: Duration = Duration::from_secs(10);
 /// The two steps at the node.
 #[derive(Debug, clap::Subcommand)]
 pub(super) enum RenewCommand {
-    /// Write a request, for `parikshactl node renew` at the centre.
+    /// Write a request, for `parikshactl node renew` at the main server.
     Request {
         #[command(flatten)]
         here: NodeArgs,
@@ -30,7 +30,7 @@ pub(super) enum RenewCommand {
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
     },
-    /// Take the centre's answer. The node goes on running.
+    /// Take the main server's answer. The exam server goes on running.
     Take {
         #[command(flatten)]
         here: NodeArgs,

@@ -30,10 +30,10 @@ const READY_WITHIN: Duration = Duration::from_mins(1);
 /// The flags of `setup`.
 #[derive(Debug, clap::Args)]
 pub(super) struct Setup {
-    /// The invitation, or its file. Without it, it is taken from a stick, or asked for.
+    /// The invitation, or its file. Without it, it is taken from a USB drive, or asked for.
     invitation: Option<String>,
     /// The host name that candidates type, if not that of the invitation.
-    #[arg(long, value_name = "HOST")]
+    #[arg(long = "host", alias = "name", value_name = "HOST")]
     name: Option<String>,
     /// This machine's address in the hall, where it has several.
     #[arg(long, value_name = "IP")]
@@ -41,8 +41,8 @@ pub(super) struct Setup {
     /// The port of the exam page.
     #[arg(long, default_value_t = 443, value_parser = clap::value_parser!(u16).range(1..))]
     port: u16,
-    /// Where a coordinator is, beside those of the invitation.
-    #[arg(long, value_name = "HOST:PORT")]
+    /// An address of the main server, beside those in the invitation.
+    #[arg(long = "main-server", alias = "centre", value_name = "HOST:PORT")]
     centre: Vec<String>,
     /// Go on although the data will not outlast a restart. For trials only: the doctor and Readiness still call it a fault.
     #[arg(long)]
@@ -137,9 +137,14 @@ fn checked(flags: &Setup) -> Result<Join> {
     if invitation.coordinators.is_empty() {
         invitation.coordinators.push(prompt::ask(
             "Where is the main server (HOST:PORT)?",
-            "--centre HOST:PORT",
+            "--main-server HOST:PORT",
         )?);
     }
+    // Only the coordinator on this machine can let a node share its address, so that one is asked first.
+    invitation.coordinators.sort_by_cached_key(|one| {
+        !one.parse::<SocketAddr>()
+            .is_ok_and(|one| machine::is_here(one.ip()))
+    });
     let host = flags.name.clone().or_else(|| invitation.host.clone());
     let named = match &host {
         Some(host) => block_on(centre::look_up(&format!("{host}:{}", flags.port)))?,
@@ -160,6 +165,7 @@ fn checked(flags: &Setup) -> Result<Join> {
         &[https_address, usual.operator.address],
         &[usual.link.address],
     ));
+    findings.0.iter_mut().for_each(keep_the_coordinator);
     findings.add(way_to_the_centre(&invitation)?);
     if !flags.accepts(&mut findings) {
         stdout::line(findings.shown(false))?;
@@ -187,6 +193,14 @@ fn checked(flags: &Setup) -> Result<Join> {
     })
 }
 
+/// The usual remedy for a taken port turns its holder off. The node needs the coordinator, so it takes another port instead.
+fn keep_the_coordinator(finding: &mut Finding) {
+    if finding.subject == "ports" && finding.said.contains(Package::COORDINATOR.name) {
+        let said = "The main server runs on this machine too, and has that port. Give the exam page another.";
+        *finding = Finding::fault("ports", said, "sudo pariksha-node setup --port 8443");
+    }
+}
+
 fn way_to_the_centre(invitation: &Invitation) -> Result<Vec<Finding>> {
     let (token, limits) = (&invitation.token, Limits::default());
     let known = TrustAnchor::Pinned(Fingerprint::from(token.ca_fingerprint.0));
@@ -196,7 +210,7 @@ fn way_to_the_centre(invitation: &Invitation) -> Result<Vec<Finding>> {
         Some(token),
         &limits,
     ))?;
-    let mut findings = Vec::from_iter(way.names("sudo pariksha-node setup --centre ADDRESS:7400"));
+    let mut findings = Vec::from_iter(way.names("sudo pariksha-node setup --main-server ADDRESS:7400"));
     findings.extend(way.lines(Finding::fault));
     findings.push(way.clock());
     findings.extend(way.token_finding("sudo parikshactl node invite NAME --district DISTRICT"));

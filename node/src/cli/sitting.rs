@@ -13,7 +13,9 @@ const ANSWER_MAX: Duration = Duration::from_mins(1);
 pub(super) enum SittingCommand {
     /// Enter the board's telephone code: a late start, more time, the reserve paper, or a cancellation
     ///
-    /// The other node gets it from this one. Entering a code twice is harmless.
+    /// The other exam server gets it from this one. Entering a code twice is harmless.
+    ///
+    /// While the two are cut off from each other, enter it at each.
     Code {
         #[command(flatten)]
         here: NodeArgs,

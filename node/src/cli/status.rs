@@ -18,7 +18,7 @@ use crate::{
 pub(super) struct Status {
     #[command(flatten)]
     here: NodeArgs,
-    /// Only the candidates with needs (time, scribe, letters, contrast, reader), and all of them.
+    /// List all candidates with needs (time, scribe, letters, contrast, reader). This is personal data.
     #[arg(long)]
     needs: bool,
 }

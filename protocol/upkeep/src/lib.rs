@@ -9,11 +9,13 @@
 //! | [`network`], [`firewall`] | the networks that this machine is plugged into, and whether it lets them in |
 //! | [`prompt`] | what only a person knows: the invitation, an address |
 //! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
+//! | [`examples`] | the examples in every program's `--help` |
 //! | [`setting`], [`bundle`] | changing one setting; all that an engineer needs, in one file |
 
 pub mod bundle;
 pub mod centre;
 pub mod encryption;
+pub mod examples;
 pub mod finding;
 pub mod firewall;
 pub mod machine;

@@ -38,7 +38,7 @@ pub enum JobError {
     Pipe(#[from] io::Error),
     /// A line that is not what it should be. What is in it is not told: it may be a code.
     #[error(
-        "line {line} of the cards is not what `parikshactl roster cards` writes ({kind}); use both of one version"
+        "line {line} of the cards is not what `parikshactl candidate cards` writes ({kind}); use both of one version"
     )]
     Line {
         /// Which line, from 1.

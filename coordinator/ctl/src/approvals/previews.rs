@@ -41,7 +41,7 @@ impl View for ActPreview {
 fn changed_mark(one: &ops_api::ChangedMark) -> String {
     let from = if one.from.is_empty() { "no mark" } else { &one.from };
     format!(
-        "  item {}, script {}: {from} becomes {}",
+        "  question {}, script {}: {from} becomes {}",
         one.item, one.script, one.to
     )
 }

@@ -6,7 +6,11 @@ use serde::Serialize;
 /// A parameter and its source.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 pub(crate) struct Parameter {
+    /// Scripts find the parameter by this, so it never changes.
     pub(super) name: &'static str,
+    /// What people read, if that is not the name.
+    #[serde(skip)]
+    pub(super) label: Option<&'static str>,
     pub(super) value: f64,
     pub(super) unit: &'static str,
     pub(super) source: Source,
@@ -25,9 +29,10 @@ pub(crate) enum Source {
 }
 
 macro_rules! parameters {
-    ($($constant:ident = $value:literal, $unit:literal, $source:ident, $name:literal, $reason:literal;)*) => {
+    ($($constant:ident = $value:literal, $unit:literal, $source:ident, $name:literal $(as $label:literal)?, $reason:literal;)*) => {
         $(pub(super) const $constant: Parameter = Parameter {
             name: $name,
+            label: [$(Some($label),)? None][0],
             value: $value,
             unit: $unit,
             source: Source::$source,
@@ -46,45 +51,45 @@ parameters! {
         "without --largest; the reference load has 12,000 of 40,000 in one of five districts";
     SAVE_EVERY = 30.0, "s", Assumed, "time between two saves of a candidate",
         "the think time of the load tests";
-    SAVES_PER_ITEM = 1.3, "saves", Assumed, "saves for each item",
+    SAVES_PER_ITEM = 1.3, "saves", Assumed, "saves for each item" as "saves for each question",
         "three of ten answers are changed once";
     RUSH = 60.0, "s", Assumed, "time in which everybody starts",
         "the start rush of the load tests";
-    SITTINGS_RETAINED = 20.0, "sittings", Assumed, "sittings of everybody that the centre keeps",
-        "two a year for ten years: the centre removes no answers";
-    SITTINGS_IN_MEMORY = 2.0, "sittings", Assumed, "sittings of everybody that the centre has in memory",
+    SITTINGS_RETAINED = 20.0, "sittings", Assumed, "sittings of everybody that the centre keeps" as "sittings of everybody that the main server keeps",
+        "two a year for ten years: the main server removes no answers";
+    SITTINGS_IN_MEMORY = 2.0, "sittings", Assumed, "sittings of everybody that the centre has in memory" as "sittings of everybody that the main server has in memory",
         "the one that is open, and an earlier one that somebody reads; the others rest on the disk";
-    NODE_SITTINGS_RETAINED = 2.0, "sittings", Assumed, "sittings of everybody that a node keeps",
-        "the current one, and the one before until the centre and the peer have it and its retention is over";
+    NODE_SITTINGS_RETAINED = 2.0, "sittings", Assumed, "sittings of everybody that a node keeps" as "sittings of everybody that an exam server keeps",
+        "the current one, and the one before until the main server and the peer have it and its retention is over";
     // A district's node.
-    CANDIDATES_PER_NODE = 12_000.0, "candidates", Measured, "candidates that one node serves",
-        "docs/developing/measurements.md: a sign-in rush and a start rush of 12,000 within 60 s at one node; more was not tried";
-    SPARE_NODES = 1.0, "nodes", Assumed, "nodes that may fail in a district",
-        "no acknowledged answer is lost with any one node";
+    CANDIDATES_PER_NODE = 12_000.0, "candidates", Measured, "candidates that one node serves" as "candidates that one exam server serves",
+        "docs/developing/measurements.md: a sign-in rush and a start rush of 12,000 within 60 s at one exam server; more was not tried";
+    SPARE_NODES = 1.0, "nodes", Assumed, "nodes that may fail in a district" as "exam servers that may fail in a district",
+        "no acknowledged answer is lost with any one exam server";
     HTTPS_ANSWERS = 52_700.0, "1/s a core", Measured, "durable answers over HTTPS",
         "docs/developing/measurements.md: 64 connections, one answer a request";
     HANDSHAKES = 5_900.0, "1/s a core", Assumed, "full TLS handshakes",
         "the TLS library alone";
-    NODE_CORES = 2.0, "cores", Assumed, "cores of a node",
+    NODE_CORES = 2.0, "cores", Assumed, "cores of a node" as "cores of an exam server",
         "the machine that all measurements are made on";
     CONNECTION_BYTES = 24_600.0, "B", Measured, "memory of a signed-in connection",
         "docs/developing/measurements.md: 24.0 KB for an idle one, over TLS";
-    NODE_ANSWER_BYTES = 65.0, "B", Measured, "memory of an answer at a node",
+    NODE_ANSWER_BYTES = 65.0, "B", Measured, "memory of an answer at a node" as "memory of an answer at an exam server",
         "docs/developing/measurements.md: with the next figure, 115 B for each of 100 choices in an open log; a text takes its length more";
-    NODE_ATTEMPT_BYTES = 5_000.0, "B", Measured, "memory of an attempt at a node",
+    NODE_ATTEMPT_BYTES = 5_000.0, "B", Measured, "memory of an attempt at a node" as "memory of an attempt at an exam server",
         "docs/developing/measurements.md: the part of those 115 B that does not grow with the answers";
-    NODE_CANDIDATE_BYTES = 1_200.0, "B", Assumed, "memory of a candidate of the day at a node",
+    NODE_CANDIDATE_BYTES = 1_200.0, "B", Assumed, "memory of a candidate of the day at a node" as "memory of a candidate of the day at an exam server",
         "name, seat and three electives, decoded; one of an earlier test takes a fifth of it";
-    NODE_BASE_MEMORY_MB = 1_024.0, "MB", Assumed, "memory of a node besides",
+    NODE_BASE_MEMORY_MB = 1_024.0, "MB", Assumed, "memory of a node besides" as "memory of an exam server besides",
         "operating system, page cache, sled's caches";
     NODE_DISK_BYTES = 320.0, "B", Measured, "disk of one answer in one log",
         "docs/developing/measurements.md: two answers a frame, sled's slack included";
-    NODE_BASE_DISK_GB = 20.0, "GB", Assumed, "disk of a node besides",
+    NODE_BASE_DISK_GB = 20.0, "GB", Assumed, "disk of a node besides" as "disk of an exam server besides",
         "operating system, ballast, quarantined logs";
     // The lines.
     WAN_BYTES = 27.2, "B", Measured, "WAN bytes of an answer as it comes",
         "docs/developing/measurements.md: 400 answers/s, headers of IP and UDP included";
-    NODE_LINK_BYTES = 500.0, "B/s", Assumed, "WAN bytes of a venue's node besides",
+    NODE_LINK_BYTES = 500.0, "B/s", Assumed, "WAN bytes of a venue's node besides" as "WAN bytes of an exam centre's exam server besides",
         "a signed report each second, and the headers of packets that carry few answers";
     CATCH_UP_BYTES = 13.9, "B", Measured, "WAN bytes of an answer in catch-up",
         "docs/developing/measurements.md: two answers a frame";
@@ -92,38 +97,38 @@ parameters! {
         "results the same day";
     ROSTER_BYTES = 200.0, "B", Assumed, "feed bytes of a candidate",
         "name, number, roll, hashed code";
-    ITEM_BYTES = 300.0, "B", Assumed, "sealed bytes of an item",
+    ITEM_BYTES = 300.0, "B", Assumed, "sealed bytes of an item" as "sealed bytes of a question",
         "one language, compressed before it is sealed";
     FIRST_LOAD_BYTES = 43_200.0, "B", Measured, "first load of page and paper",
-        "docs/developing/measurements.md: 43.2 KB with heads, without TLS; 100 items in one language";
+        "docs/developing/measurements.md: 43.2 KB with heads, without TLS; 100 questions in one language";
     // The centre.
-    COORDINATORS = 3.0, "coordinators", Assumed, "coordinators of one cluster",
+    COORDINATORS = 3.0, "coordinators", Assumed, "coordinators of one cluster" as "machines of the main server",
         "one may fail";
-    CENTRE_ANSWERS = 175_200.0, "1/s", Measured, "answers merged and replicated by one cluster",
+    CENTRE_ANSWERS = 175_200.0, "1/s", Measured, "answers merged and replicated by one cluster" as "answers merged and replicated by one main server",
         "docs/developing/measurements.md: a backlog of 2 million, all of the system on two cores";
     CENTRE_ANSWER_BYTES = 35.0, "B", Assumed, "memory of one merged answer",
-        "at a coordinator: 26 B for a choice, and the allocator's slack";
-    CENTRE_ATTEMPT_BYTES = 10_100.0, "B", Measured, "memory of an attempt at a coordinator",
-        "docs/developing/measurements.md: the peak in the state's test less its answers, so with roster, scores and caches";
-    COORDINATOR_MEMORY_MB = 16_384.0, "MB", Assumed, "memory of a coordinator",
+        "at the main server: 26 B for a choice, and the allocator's slack";
+    CENTRE_ATTEMPT_BYTES = 10_100.0, "B", Measured, "memory of an attempt at a coordinator" as "memory of an attempt at the main server",
+        "docs/developing/measurements.md: the peak in the state's test less its answers, so with registrations, scores and caches";
+    COORDINATOR_MEMORY_MB = 16_384.0, "MB", Assumed, "memory of a coordinator" as "memory of a machine of the main server",
         "a common size";
     MEMORY_SHARE = 0.6, "of it", Assumed, "memory that merged attempts may take",
         "the rest is for snapshots, caches and growth";
-    CENTRE_DISK_BYTES = 206.0, "B", Measured, "disk of one answer at one coordinator",
+    CENTRE_DISK_BYTES = 206.0, "B", Measured, "disk of one answer at one coordinator" as "disk of one answer at one machine",
         "docs/developing/measurements.md: Raft's log before it is purged 86, frames and sled's slack 120";
     // Money.
-    NODE_PRICE = 30.0, "$/month", Assumed, "a node",
+    NODE_PRICE = 30.0, "$/month", Assumed, "a node" as "an exam server",
         "2 cores, 4 GB rented; or a small machine bought for three years, and its current";
-    COORDINATOR_PRICE = 100.0, "$/month", Assumed, "a coordinator",
+    COORDINATOR_PRICE = 100.0, "$/month", Assumed, "a coordinator" as "a machine of the main server",
         "4 cores, 16 GB rented";
     DISK_PRICE = 0.1, "$/GB and month", Assumed, "disk",
         "replicated solid state";
-    BACKUP_COPIES = 1.0, "copies", Assumed, "backups of the centre",
-        "beside the coordinators themselves";
+    BACKUP_COPIES = 1.0, "copies", Assumed, "backups of the centre" as "backups of the main server",
+        "beside the machines themselves";
     LINE_PRICE = 25.0, "$/month", Assumed, "a district's line",
         "an office's broadband of 20 Mbit/s";
     LINE_RATE = 20.0, "Mbit/s", Assumed, "what such a line carries",
         "each way; more is bought in steps of this";
-    TRAFFIC_PRICE = 0.09, "$/GB", Assumed, "traffic out of the centre",
+    TRAFFIC_PRICE = 0.09, "$/GB", Assumed, "traffic out of the centre" as "traffic out of the main server",
         "a list price";
 }

@@ -32,7 +32,7 @@ impl Need {
     /// How many places have nodes, and what they are called.
     pub(super) fn places(self) -> (u64, &'static str) {
         self.venues
-            .map_or((self.districts, "district"), |venues| (venues, "venue"))
+            .map_or((self.districts, "district"), |venues| (venues, "exam centre"))
     }
 
     /// Fails with a message if the numbers contradict each other.
@@ -250,25 +250,25 @@ fn remarks(need: Need, nodes: u64, largest: &District, centre: &Centre) -> Vec<S
     let mut remarks = Vec::new();
     if need.venues.is_some() && nodes > NODES_MAX * centre.clusters {
         remarks.push(format!(
-            "a cluster takes {NODES_MAX} nodes: let small venues use their district's"
+            "an installation takes {NODES_MAX} exam servers: let small exam centres use their district's"
         ));
     }
     if centre.clusters > 1 {
         remarks.push(format!(
-            "one cluster does not hold them: {} are needed, each with sittings of its own; one roster over several clusters \
+            "one installation does not hold them: {} are needed, each with sittings of its own; one exam over several installations \
              is not built yet",
             centre.clusters
         ));
     }
     if largest.rush_cpu_share > 0.5 {
         remarks.push(
-            "in the start rush a node is over half busy: use more cores or fewer candidates a node"
+            "in the start rush an exam server is over half busy: use more cores or fewer candidates per exam server"
                 .to_owned(),
         );
     }
     if largest.lan_rush_mbit > 1_000.0 {
         remarks.push(format!(
-            "the largest {}'s start rush takes {:.0} Mbit/s: spread its nodes over several networks",
+            "the largest {}'s start rush takes {:.0} Mbit/s: spread its exam servers over several networks",
             need.places().1,
             largest.lan_rush_mbit
         ));

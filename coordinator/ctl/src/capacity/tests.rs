@@ -33,7 +33,7 @@ const IN_VENUES: Need = Need {
 fn each_venue_gets_a_pair_of_nodes_and_a_very_large_one_more() {
     let even = plan(IN_VENUES);
     assert_eq!((even.monthly.nodes, even.mean_district.candidates), (1_704, 320));
-    assert!(text(&even).contains("852 venues") && even.remarks.is_empty());
+    assert!(text(&even).contains("852 exam centres") && even.remarks.is_empty());
     let need = Need {
         candidates: 26_100,
         venues: Some(3),
@@ -48,7 +48,7 @@ fn each_venue_gets_a_pair_of_nodes_and_a_very_large_one_more() {
         venues: Some(5_001),
         ..IN_VENUES
     });
-    assert!(too_many.remarks[0].contains("takes 10000 nodes"));
+    assert!(too_many.remarks[0].contains("takes 10000 exam servers"));
 }
 
 #[test]
@@ -103,8 +103,12 @@ fn what_one_cluster_does_not_hold_is_said() {
     let plan = plan(STATE);
     assert!(plan.centre.clusters > 1);
     assert_eq!(plan.centre.coordinators % plan.centre.clusters, 0);
-    assert!(plan.remarks.iter().any(|remark| remark.contains("one cluster")));
-    assert!(text(&plan).contains("Mind: one cluster"));
+    assert!(
+        plan.remarks
+            .iter()
+            .any(|remark| remark.contains("one installation"))
+    );
+    assert!(text(&plan).contains("Mind: one installation"));
 }
 
 #[test]
@@ -161,7 +165,10 @@ fn every_parameter_is_named_once_and_says_why() {
             !parameter.reason.is_empty() && !parameter.unit.is_empty(),
             "{parameter:?}"
         );
-        assert!(shown.contains(parameter.name), "{parameter:?}");
+        assert!(
+            shown.contains(parameter.label.unwrap_or(parameter.name)),
+            "{parameter:?}"
+        );
     }
 }
 

@@ -13,6 +13,8 @@ pub(crate) enum ClosingCommand {
     ///
     /// Shows what the closing finds, and gives your approval. After the second approval it waits until the sheets are signed. On an exam
     /// that is closed already it only writes the folder; after a resit it closes that.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Close(CloseOptions),
     /// What is kept of a closed exam and does not count, and how two officers admit it
     #[command(subcommand)]
@@ -20,6 +22,8 @@ pub(crate) enum ClosingCommand {
     /// Makes sittings by batch that are over an exam's, so that they can be closed; takes two officers
     ///
     /// Their reserves, their resits and all sittings of their papers come with them.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Adopt {
         /// The exam's name, as `exam list` shows it
         name: String,
@@ -28,10 +32,14 @@ pub(crate) enum ClosingCommand {
         sittings: Vec<SittingId>,
         #[command(flatten)]
         officer: OfficerToken,
+        /// Only check that it is possible, and say what it would do
+        #[arg(long)]
+        dry_run: bool,
     },
-    /// Gives a centre that was restored from an older backup its closing and exceptions back, or one publication
+    /// Gives a main server that was restored from an older backup its closing and exceptions back, or one publication
     ///
-    /// First the closing, then each publication in its order. What the centre has stays as it is. If the command breaks off, run it again: it continues.
+    /// First the closing, then each publication in its order. What the main server has stays as it is. If the command breaks off, run it
+    /// again: it continues.
     TakeBack {
         /// The exam's name, as `exam list` shows it
         name: String,
@@ -41,7 +49,7 @@ pub(crate) enum ClosingCommand {
         #[command(flatten)]
         officer: OfficerToken,
     },
-    /// Checks the signatures, sheets and names of a closing; asks no centre
+    /// Checks the signatures, sheets and names of a closing; works offline
     ///
     /// Compare the key and the roots that it prints with those that the observer took away.
     Verify {
@@ -78,6 +86,8 @@ pub(crate) enum ExceptionCommand {
     /// Changes answer sheets of a closed exam; takes two officers
     ///
     /// Afterwards write the board's folder again. The next publication lists the exception.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Add(Box<AddOptions>),
 }
 
@@ -89,7 +99,7 @@ pub(crate) struct AddOptions {
     /// Why. It leaves the board with the observer's file, so name candidates by number
     #[arg(long, value_name = "TEXT")]
     pub(super) reason: String,
-    /// Admits what this district's nodes recorded until the closing, and delivered after it
+    /// Admits what this district's exam servers recorded until the closing, and delivered after it
     #[arg(long, group = "admit", value_name = "DISTRICT", conflicts_with = "detail")]
     pub(super) logs: Option<String>,
     /// Admits all that was recorded of these candidates, also after the closing
@@ -110,8 +120,8 @@ pub(crate) struct AddOptions {
         conflicts_with = "detail"
     )]
     pub(super) late_answers: Vec<CandidateId>,
-    /// Gives several candidates other details: a CSV file with the column number, and any of name, roll, category, disability, gender,
-    /// date_of_birth, mothers_name and medium. An empty cell changes nothing
+    /// Changes the details of up to 500 candidates: a CSV file with the column number, and any of name, roll, category, disability,
+    /// gender, `date_of_birth`, `mothers_name` and medium. An empty cell changes nothing
     #[arg(long, group = "admit", value_name = "DETAILS.csv", conflicts_with = "detail")]
     pub(super) file: Option<PathBuf>,
     /// Gives this candidate the details that follow
@@ -120,7 +130,7 @@ pub(crate) struct AddOptions {
     /// Their name
     #[arg(long, group = "detail")]
     pub(super) name: Option<String>,
-    /// Their roll number; "" for none
+    /// The board's own number for them, from the column `roll`; "" for none
     #[arg(long, group = "detail")]
     pub(super) roll: Option<String>,
     /// Their category; "" for none

@@ -51,7 +51,7 @@ pub(super) async fn write_folder(
     let held = folder::read_proofs(folder)?.len();
     if held > editions.len() {
         output.warn(&format!(
-            "{0} has {held} editions, and the centre only {1}. If it was restored: parikshactl exam take-back {exam} {0}",
+            "{0} has {held} editions, and the main server only {1}. If it was restored: parikshactl exam take-back {exam} {0}",
             folder.display(),
             editions.len()
         ));
@@ -77,7 +77,7 @@ pub(crate) async fn write_without_names(
     for (number, root) in (1..).zip(roots) {
         let is_it = |row: &&EditionRow| row.number == number && row.root == Some(root.to_string());
         let row = editions.iter().find(is_it).ok_or_else(|| {
-            Failure::NotProved(format!("the centre lacks edition {number} of the sheets as the publication lists it; tell the board's auditor"))
+            Failure::NotProved(format!("the main server lacks edition {number} of the sheets as the publication lists it; tell the board's auditor"))
         })?;
         let source = Source {
             client,
@@ -124,7 +124,7 @@ impl Source<'_> {
                 return Ok(signed);
             }
             Err(Failure::NotProved(format!(
-                "{} is not edition {} of exam {} as this centre has signed it",
+                "{} is not edition {} of exam {} as this main server has signed it",
                 path.display(),
                 self.number,
                 self.exam
@@ -186,7 +186,7 @@ fn left_alone(failure: Failure) -> Failure {
 fn not_kept(failure: Failure) -> Failure {
     advised(
         failure,
-        "This is what the centre sent, and it was not kept; try again, and if it stays so, tell the board's auditor",
+        "This is what the main server sent, and it was not kept; try again, and if it stays so, tell the board's auditor",
     )
 }
 

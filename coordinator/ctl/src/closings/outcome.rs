@@ -86,7 +86,7 @@ pub(super) async fn finish(
     }
     match outcome.editions.last().filter(|_| outcome.preview.is_some()) {
         Some(last) if last.is_exception => {
-            output.note("the exam's results have it now, and the next publication lists it. A sitting's own scores change when you run: parikshactl result score SITTING");
+            output.note("the exam's results have it now, and the next publication lists it");
         }
         Some(_) => output.note(&format!(
             "the answer keys are open now. To see the results: parikshactl exam results {exam}"

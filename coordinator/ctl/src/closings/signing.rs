@@ -28,9 +28,9 @@ pub(super) async fn wait(
     client: &Client,
     output: &Output,
 ) -> Result<Vec<EditionRow>, Failure> {
-    let bar = output.bar(None, "the centre writes the answer sheets");
+    let bar = output.bar(None, "the main server writes the answer sheets");
     let signed = poll(exam, number, client, |sheets| {
-        bar.set_message(format!("the centre has written {sheets} answer sheets"));
+        bar.set_message(format!("the main server has written {sheets} answer sheets"));
     })
     .await;
     bar.finish_and_clear();
@@ -71,7 +71,7 @@ async fn poll(
         sleep(LOOK_EVERY).await;
     }
     Err(Failure::Other(format!(
-        "the centre has written no answer sheet of exam {exam} for {} minutes; the leading coordinator's log says why",
+        "the main server has written no answer sheet of exam {exam} for {} minutes; the leading machine's log says why",
         STALL_MAX.as_secs() / 60
     )))
 }

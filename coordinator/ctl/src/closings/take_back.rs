@@ -50,9 +50,9 @@ pub(super) async fn run(exam: &str, folder: &Path, client: &Client, output: &Out
         .count()
         >= rows.len()
     {
-        output.note("the centre had all of these already");
+        output.note("the main server had all of these already");
     } else {
-        output.note("the centre has these editions again. Take its publications back next, if it had any. Then repeat the marks and key corrections since the backup");
+        output.note("the main server has these editions again. Take its publications back next, if it had any. Then repeat the marks and key corrections since the backup");
     }
     Ok(())
 }
@@ -131,7 +131,7 @@ impl Transfer<'_> {
         bar.finish_and_clear();
         let finished = self.client.call(FinishTakeBack { exam, number });
         self.output
-            .spin("the centre checks the root", finished)
+            .spin("the main server checks the root", finished)
             .await
             .map_err(repeatable)
     }

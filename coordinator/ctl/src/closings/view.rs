@@ -32,7 +32,7 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
         (
             "two devices disagree",
             &preview.disputed,
-            "The sheets keep both answers, and two officers decide later",
+            "The sheets keep both answers, and which counts is decided later",
         ),
         (
             "answers after the end",
@@ -57,7 +57,7 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
         );
     }
     if !preview.nodes.is_empty() {
-        lines.push("what these nodes deliver after the closing counts only by an exception, so wait for them if you can".to_owned());
+        lines.push("what these exam servers deliver after the closing counts only by an exception, so wait for them if you can".to_owned());
     }
     lines.extend(
         preview
@@ -66,7 +66,7 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
             .map(|text| format!("IRREGULAR: {text}")),
     );
     if lines.len() == 1 {
-        lines.push("everybody who began has handed in, and every node has delivered".to_owned());
+        lines.push("everybody who began has handed in, and every exam server has delivered".to_owned());
     }
     lines.extend(super::differences::lines(&preview.differences));
     lines.extend(signs_differently(&preview.signs_differently));
@@ -93,16 +93,16 @@ fn signs_differently(changes: &[String]) -> impl Iterator<Item = String> {
 fn missing_node(one: &MissingNode) -> String {
     let what = match (one.is_heard, one.undelivered) {
         (true, count) => format!(
-            "has {} that the centre lacks",
+            "has {} that the main server lacks",
             counted(count, "record", "records")
         ),
         (false, 0) => "is not heard, and may hold more answers".to_owned(),
         (false, count) => format!(
-            "is not heard, and has at least {} that the centre lacks",
+            "is not heard, and has at least {} that the main server lacks",
             counted(count, "record", "records")
         ),
     };
-    format!("WARNING: node {} in {} {what}", one.node, one.district)
+    format!("WARNING: exam server {} in {} {what}", one.node, one.district)
 }
 
 pub(crate) fn exception(preview: &ExceptionPreview) -> String {

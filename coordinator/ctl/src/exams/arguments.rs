@@ -15,10 +15,10 @@ pub(crate) enum ExamCommand {
         /// What candidates see it called
         #[arg(long)]
         title: String,
-        /// The board's name on the admit cards [default: that of the newest exam, else the cluster's name]
+        /// The board's name on the admit cards [default: that of the newest exam, else the installation's name]
         #[arg(long)]
         board: Option<String>,
-        /// How long before a sitting opens its candidates must be at the venue [default: 60m]
+        /// How long before a sitting opens its candidates must be at the exam centre [default: 60m]
         #[arg(long, value_name = "DURATION", value_parser = minutes)]
         report_before: Option<u16>,
     },
@@ -33,14 +33,14 @@ pub(crate) enum ExamCommand {
         /// The board's name on the admit cards
         #[arg(long, group = "change")]
         board: Option<String>,
-        /// How long before a sitting opens its candidates must be at the venue, such as 90m
+        /// How long before a sitting opens its candidates must be at the exam centre, such as 90m
         #[arg(long, group = "change", value_name = "DURATION", value_parser = minutes)]
         report_before: Option<u16>,
         /// Whether candidates can begin only with the exam stick or in Safe Exam Browser; a new exam has `no`, and going back to it takes two officers
         #[arg(long, group = "change", value_name = "yes|no", value_parser = yes_or_no)]
         lock: Option<bool>,
     },
-    /// Writes the files for Safe Exam Browser, one for each node, and prints the passwords that end it
+    /// Writes the files for Safe Exam Browser, one for each exam server, and prints the passwords that end it
     Seb(SebOptions),
     /// Lists the exams, the newest first
     List,
@@ -49,11 +49,14 @@ pub(crate) enum ExamCommand {
         /// Its name, as `exam list` shows it
         name: String,
     },
-    /// Draws a sitting, a venue, a hall and a seat for everybody who has none
+    /// Draws a sitting, an exam centre, a hall and a seat for everybody who has none
     ///
-    /// The same seed, registrations, sittings and venues give the same seats. People who stay without a seat are a warning, not a failure.
+    /// The same seed, registrations, sittings and exam centres give the same seats. People who stay without a seat are a warning, not a
+    /// failure.
     Allot(AllotOptions),
     /// Takes seats back, so that `exam allot` gives new ones; those of sittings that have opened stay
+    ///
+    /// Without --district or --venue, it takes back every seat. Admit cards must be made again after the next draw.
     Unseat {
         /// Its name, as `exam list` shows it
         name: String,
@@ -119,7 +122,7 @@ pub(crate) struct Among {
     /// Only this district, by name or number
     #[arg(long)]
     pub(super) district: Option<String>,
-    /// Only the venues of this name
+    /// Only the exam centres of this name
     #[arg(long)]
     pub(super) venue: Option<String>,
 }

@@ -53,12 +53,12 @@ fn step(step: ExamStep) -> &'static str {
 pub(super) fn next_step(exam: &ExamRow) -> String {
     let name = &exam.name;
     let command = match exam.step {
-        ExamStep::Import => format!("roster import FILE --exam {name} --codes codes.csv"),
+        ExamStep::Import => format!("candidate import FILE --exam {name} --codes codes.csv"),
         ExamStep::Plan => format!(
             "sitting create --exam {name} --paper PAPER --title TITLE --opens TIME --closes TIME --duration 150m"
         ),
         ExamStep::Allot => format!("exam allot {name} --dry-run, once the exam centres are imported"),
-        ExamStep::Cards => format!("roster cards --exam {name} --codes codes.csv --out cards"),
+        ExamStep::Cards => format!("candidate cards --exam {name} --codes codes.csv --out cards"),
         ExamStep::Release => "paper schedule PAPER --at TIME".to_owned(),
         ExamStep::Ready => "hall sheet --out halls.html prints the invigilators' codes".to_owned(),
         ExamStep::Running => "status".to_owned(),
@@ -123,7 +123,12 @@ pub(super) fn detail(detail: &ExamDetail) -> String {
             .iter()
             .map(|problem| format!("PROBLEM: {}: {}", problem.candidates, problem.what)),
     );
-    lines.push(format!("next: {}", next_step(exam)));
+    let next = if detail.unmatched.iter().any(|one| one.loses_questions) {
+        sittings::warnings::matching_advice(Some(&exam.name))
+    } else {
+        next_step(exam)
+    };
+    lines.push(format!("next: {next}"));
     lines.join("\n")
 }
 
@@ -134,7 +139,7 @@ pub(super) fn seb_files(files: &[SebFile]) -> String {
             .to_vec()
     };
     table(
-        &["district", "venue", "file", "opens", "quit password"],
+        &["district", "exam centre", "file", "opens", "quit password"],
         files.iter().map(cells),
     )
 }
@@ -180,7 +185,7 @@ fn venues(rows: &[VenueFill]) -> String {
     table(
         &[
             "district",
-            "venue",
+            "exam centre",
             "sitting",
             "halls used",
             "seated",

@@ -19,11 +19,16 @@ pub(crate) enum ObjectionCommand {
         #[arg(long, value_name = "ROWS")]
         skip: Option<u32>,
     },
-    /// Shows a question with its item analysis and its objections, or one candidate's objections
+    /// Shows a question with its analysis and objections, or one candidate's objections
+    ///
+    /// Objections with evidence come first. Each line of a candidate's text begins with a bar. Control characters and marks of direction
+    /// are printed as spaces, and are escaped in JSON.
     Show(ShowOptions),
     /// Answers all objections to a question, or a candidate's objection to their result; repeat it to change the answer
     ///
     /// An answer changes no result. `objection correct` makes one key correction of the accepted ones.
+    ///
+    /// Candidates read the answer when the next publication goes live.
     Answer(AnswerOptions),
     /// Saves the file that a candidate attached; it comes from a stranger, and is never printed
     Evidence(EvidenceOptions),
@@ -37,6 +42,7 @@ pub(crate) struct Round {
     /// The exam's name, as `exam list` shows it
     pub(super) exam: String,
     /// The publication that was objected to, as `portal schedule EXAM` shows it
+    #[arg(value_name = "PUBLICATION")]
     pub(super) number: u32,
 }
 
@@ -45,7 +51,7 @@ pub(crate) struct Round {
 #[group(required = true, multiple = false)]
 pub(crate) struct Subject {
     /// A question as `objection list` shows it, such as 1v1:17
-    #[arg(long, value_name = "PAPER:ITEM", value_parser = question)]
+    #[arg(long, value_name = "PAPER:QUESTION", value_parser = question)]
     pub(super) question: Option<Question>,
     /// A candidate's number
     #[arg(long)]
@@ -103,7 +109,7 @@ pub(crate) struct Verdict {
 
 #[derive(Debug, clap::Args)]
 struct Remedy {
-    /// This is right instead: an option's letter as `objection show` has it, or as in the column `key` of a correction
+    /// This is right instead: an option's letter from `objection show`, or a value as in the column `key` of a key correction
     #[arg(long, allow_negative_numbers = true, conflicts_with = "candidate")]
     key: Option<String>,
     /// This is right too
@@ -131,7 +137,7 @@ pub(crate) struct EvidenceOptions {
     /// A new file, or a folder in which it is named by its id and its kind
     #[arg(long, value_name = "FILE|DIR", default_value = ".")]
     pub(super) out: PathBuf,
-    /// Take it from the stick that `pariksha-portal export` wrote, and not from the portal
+    /// Take it from the USB drive that `pariksha-portal export` wrote, and not from the portal
     #[arg(long, value_name = "DIR")]
     pub(super) from: Option<PathBuf>,
 }
@@ -142,7 +148,7 @@ pub(crate) struct CorrectOptions {
     pub(super) round: Round,
     /// The paper's version, e.g. 1v1
     pub(super) paper: String,
-    /// Only write the correction to this new file, to add rows of your own for `paper key correct`
+    /// Only write the key correction to this new file, to add your own rows for `paper key correct`
     #[arg(long, value_name = "FILE.csv", conflicts_with_all = ["dry_run", "yes"])]
     pub(super) out: Option<PathBuf>,
     /// Show what would change, and change nothing

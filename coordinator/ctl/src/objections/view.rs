@@ -58,7 +58,7 @@ pub(super) fn question(one: &ObjectedQuestion) -> String {
     }
     lines.push(format!("published key: {}", printable(&one.key)));
     if let Some((sitting, report)) = &one.analysis {
-        lines.push(format!("\nitem analysis of sitting {sitting}:"));
+        lines.push(format!("\nquestion analysis of sitting {sitting}:"));
         let cells = analysis::HEADER.iter().zip(analysis::row(report, GIVEN_SHOWN));
         // The first is the question's number.
         lines.extend(

@@ -10,10 +10,10 @@ use crate::{import_flags::PaperFlags, release::ReleaseCommand};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum PaperCommand {
-    /// Imports a paper from a file of questions, seals it and publishes it to the nodes
+    /// Imports a paper, seals it, and sends it to the exam servers
     ///
-    /// Takes Word, CSV, Excel workbooks, GIFT, Aiken, Moodle XML, QTI items, QTI packages as zip or folder, and a zip or folder
-    /// of one such file with its pictures. Nothing is imported while any question has an error, unless --partial is given.
+    /// It reads Word, CSV, Excel workbooks, GIFT, Aiken, Moodle XML and QTI, and a zip or folder of one such file with its pictures.
+    /// Nothing is imported while a question has an error, unless you give --partial.
     Import {
         /// The file, a folder, or the files of one paper: a Word file for each language, and the key
         #[arg(value_name = "FILE", required = true)]
@@ -24,10 +24,10 @@ pub(crate) enum PaperCommand {
         /// Leave out questions with errors instead of importing nothing
         #[arg(long)]
         partial: bool,
-        /// Publish as the next version of this paper
+        /// Import it as the next version of this paper
         #[arg(long, value_name = "PAPER")]
         version_of: Option<u32>,
-        /// csv, xlsx, docx, text, gift, aiken, moodle-xml, qti12, qti-item or package; told by the file itself when left out
+        /// One of csv, xlsx, docx, text, gift, aiken, moodle-xml, qti12, `qti-item` or package [default: found from the file]
         #[arg(long)]
         format: Option<Format>,
         #[command(flatten)]
@@ -35,11 +35,11 @@ pub(crate) enum PaperCommand {
         /// What keeps the file's order for everybody: sections, questions or all; else candidates get orders of their own
         #[arg(long, value_name = "WHAT")]
         keep_order: Option<KeepOrder>,
-        /// Say what would be published, and publish nothing; asks nobody
+        /// Only say what would be imported; works offline
         #[arg(long)]
         dry_run: bool,
     },
-    /// Writes a file to be filled in, with every column and kind of question; asks nobody
+    /// Writes a file to be filled in, with every column and kind of question; works offline
     Template {
         /// The template's format
         #[arg(long, value_enum, default_value = "csv")]
@@ -51,10 +51,10 @@ pub(crate) enum PaperCommand {
     /// The answer key of a paper
     #[command(subcommand)]
     Key(KeyCommand),
-    /// Says of each file of questions whether it can be imported, and what a person should look at; asks nobody
+    /// Says of each file of questions whether it can be imported, and what a person should look at; works offline
     ///
-    /// Reads Word, CSV, Excel workbooks, GIFT, Aiken, Moodle XML, QTI, and zip archives of these. Exit code 5 when a file was refused, in whole or in part, or has
-    /// findings that block: duplicate questions, missing keys, languages that differ, images without text.
+    /// Reads Word, CSV, Excel workbooks, GIFT, Aiken, Moodle XML, QTI, and zip archives of these. Exit code 5 when a file was refused, in
+    /// whole or in part, or has findings that block: duplicate questions, missing keys, languages that differ, images without text.
     Check {
         /// A file, a folder with everything below it, or the files of one paper
         #[arg(value_name = "PATH", required = true)]
@@ -62,10 +62,10 @@ pub(crate) enum PaperCommand {
         #[command(flatten)]
         flags: PaperFlags,
     },
-    /// Takes the questions that have a tag out of all files of a folder, and writes them into one file; asks nobody
+    /// Takes the questions that have a tag out of all files of a folder, and writes them into one file; works offline
     ///
-    /// The file is read, shown, printed and imported like any other. Tags stand in the column `tags` of a table, in GIFT as
-    /// `// [tag:rivers]`, and in Moodle XML.
+    /// The file is read, shown, printed and imported like any other. Tags stand in the column `tags` of a table, in GIFT as `//
+    /// [tag:rivers]`, and in Moodle XML.
     Collect {
         /// The folder, with everything below it
         folder: PathBuf,
@@ -81,23 +81,23 @@ pub(crate) enum PaperCommand {
         #[command(flatten)]
         flags: PaperFlags,
     },
-    /// Shows a file of questions in a browser on this machine as candidates will see it; asks nobody
+    /// Shows a file of questions in a browser on this machine as candidates will see it; works offline
     ///
     /// Prints the address and serves until Ctrl-C. Under each question stands what an answer would be saved as.
     Preview {
         /// The file, a folder, or the files of one paper: a Word file for each language, and the key
         #[arg(value_name = "FILE", required = true)]
         files: Vec<PathBuf>,
-        /// csv, xlsx, docx, text, gift, aiken, moodle-xml, qti12, qti-item or package; told by the file itself when left out
+        /// One of csv, xlsx, docx, text, gift, aiken, moodle-xml, qti12, `qti-item` or package [default: found from the file]
         #[arg(long)]
         format: Option<Format>,
         #[command(flatten)]
         flags: PaperFlags,
     },
-    /// Runs published cases of QTI and says where the outcomes differ; asks nobody
+    /// Runs published cases of QTI and says where the outcomes differ; works offline
     ///
-    /// Takes every folder that holds an item.xml and a cases.json. The last line is `N passed, N failed, N skipped`; cases
-    /// that their authors expect to fail are skipped. Exit code 5 when a case failed.
+    /// Takes every folder that holds an item.xml and a cases.json. The last line is `N passed, N failed, N skipped`; cases that their
+    /// authors expect to fail are skipped. Exit code 5 when a case failed.
     Conformance {
         /// The folder, with everything below it
         #[arg(value_name = "DIR")]
@@ -106,13 +106,15 @@ pub(crate) enum PaperCommand {
     /// Says whether a sealed paper is this file: each question, its options and marks, and the answer key
     ///
     /// It never shows what the paper says, so that it can be used before the release. Exit code 7 when something differs.
+    ///
+    /// Give the same --language, --decisions and --key-from-emphasis as at the import.
     Compare {
         /// The paper's version, e.g. 1v1
         paper: String,
         /// The file, a folder, or the files of one paper: a Word file for each language, and the key
         #[arg(value_name = "FILE", required = true)]
         files: Vec<PathBuf>,
-        /// csv, xlsx, docx, text, gift, aiken, moodle-xml, qti12, qti-item or package; told by the file itself when left out
+        /// One of csv, xlsx, docx, text, gift, aiken, moodle-xml, qti12, `qti-item` or package [default: found from the file]
         #[arg(long)]
         format: Option<Format>,
         #[command(flatten)]
@@ -121,10 +123,9 @@ pub(crate) enum PaperCommand {
         #[arg(long, value_name = "WHAT")]
         keep_order: Option<KeepOrder>,
     },
-    /// Writes a page to be printed and read by people: each question in all its languages, the answer key apart
+    /// Writes a proof to print: each question in all its languages, and the key apart
     ///
-    /// Of a file it asks nobody. Of a paper that the centre has it works after the release, and has the answer key when the
-    /// last sitting is over.
+    /// For a file it works offline. For a sealed paper it works after the release, and has the key once the exam is closed.
     Proof {
         /// A file or several, a folder, or a paper's version, e.g. 1v1
         #[arg(value_name = "FILE|PAPER", required = true)]
@@ -135,15 +136,15 @@ pub(crate) enum PaperCommand {
         /// Without the answer key
         #[arg(long)]
         without_key: bool,
-        /// csv, xlsx, docx, text, gift, aiken, moodle-xml, qti12, qti-item or package; told by the file itself when left out
+        /// One of csv, xlsx, docx, text, gift, aiken, moodle-xml, qti12, `qti-item` or package [default: found from the file]
         #[arg(long)]
         format: Option<Format>,
         #[command(flatten)]
         flags: PaperFlags,
     },
-    /// Writes a paper with its pictures and its corrected answer key into a file that can be imported again
+    /// Writes a paper into a file that can be imported again, with pictures and corrected key
     ///
-    /// After the release; with the answer key when the last sitting is over.
+    /// It works after the release, and has the key once the exam is closed.
     Export {
         /// The paper's version, e.g. 1v1
         paper: String,
@@ -162,17 +163,15 @@ pub(crate) enum PaperCommand {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum KeyCommand {
-    /// Corrects the answer key by a CSV file: a new version of it, all or nothing
+    /// Makes a key correction from a CSV file; takes two officers
     ///
-    /// First it shows what was right and what will be, in the question's own words, and whose marks that changes. In a
-    /// terminal it asks before the new key stands.
+    /// It first shows the old and the new key, and whose marks change. In a terminal it then asks. The whole file counts, or nothing.
     ///
-    /// Columns: item, key, also (another accepted key), dropped, bonus (yes or no), marks, penalty, case, section,
-    /// minimum. What is left empty stays. Pairs are written in words (Pune -> Mutha;Nashik -> Godavari) or by their places
-    /// in the paper's file (1-2;2-1). The key `none` gives an essay back to its markers. `paper template --format key`
-    /// writes an example. Outside an exam, score the sitting again afterwards: results under earlier versions are kept.
+    /// The columns are `item` (the question's number), key, also (another accepted key), dropped, bonus (yes or no), marks, penalty,
+    /// case, section and minimum. An empty cell changes nothing. `paper template --format key` writes an example.
     ///
-    /// In a closed exam, the column mediums (Urdu, kn) limits a row to candidates of these mediums.
+    /// Write pairs in words (Pune -> Mutha;Nashik -> Godavari), or by their places in the paper's file (1-2;2-1). The key `none` gives an
+    /// essay back to its markers. In a closed exam, the column mediums (Urdu, kn) limits a row to candidates of these mediums.
     Correct {
         /// The paper's version, e.g. 1v1
         paper: String,

@@ -60,7 +60,7 @@ fn text(summary: &Summary) -> String {
     let mut lines = vec![
         format!(
             "{} ({}), {}{}",
-            counted(summary.items, "item", "items"),
+            counted(summary.items, "question", "questions"),
             kinds.join(", "),
             counted(&summary.marks, "mark", "marks"),
             if summary.electives.is_empty() {
@@ -78,12 +78,12 @@ fn text(summary: &Summary) -> String {
         lines.push(match elective.as_str() {
             "" => format!(
                 "for everybody: {}, {}",
-                counted(items, "item", "items"),
+                counted(items, "question", "questions"),
                 counted(marks, "mark", "marks")
             ),
             _ => format!(
                 "elective {elective}: {}, {}",
-                counted(items, "item", "items"),
+                counted(items, "question", "questions"),
                 counted(marks, "mark", "marks")
             ),
         });
@@ -91,7 +91,7 @@ fn text(summary: &Summary) -> String {
     if summary.marked_by_hand > 0 {
         lines.push(format!(
             "{} marked by hand",
-            counted(summary.marked_by_hand, "item is", "items are")
+            counted(summary.marked_by_hand, "question is", "questions are")
         ));
     }
     if summary.pictures > 0 {

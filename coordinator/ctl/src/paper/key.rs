@@ -44,13 +44,13 @@ fn correction(corrected: &KeyCorrected) -> String {
         corrected.paper,
         corrected.key_version,
         counted(corrected.changed, "row", "rows"),
-        counted(corrected.dropped, "item is", "items are"),
+        counted(corrected.dropped, "question is", "questions are"),
         counted(corrected.bonus, "is", "are")
     );
     if let Some(exam) = &corrected.exam {
         let own = match papers::medium_names(&corrected.mediums).as_str() {
             "" => String::new(),
-            names => format!(" Some corrections hold only in {names}."),
+            names => format!(" Some key corrections hold only in {names}."),
         };
         return format!(
             "{done}{own} The exam's results follow it from now on:\n  parikshactl exam results {exam}"
@@ -78,7 +78,8 @@ pub(crate) fn key_preview(preview: &KeyPreview) -> String {
         lines.push("the file changes nothing of the key that is held".to_owned());
     }
     if preview.sittings.is_empty() && !preview.is_hidden {
-        lines.push("nobody has begun a sitting of this paper, as far as the centre has heard".to_owned());
+        lines
+            .push("nobody has begun a sitting of this paper, as far as the main server has heard".to_owned());
     }
     lines.extend(preview.sittings.iter().map(key_effect));
     lines.join("\n")

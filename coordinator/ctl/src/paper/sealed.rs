@@ -113,7 +113,7 @@ pub(super) async fn export(
         let key = if has_key {
             "with its answer key"
         } else {
-            "without its answer key, which is given out when nobody can sit it any more: in an exam at its closing, and otherwise as long after its last sitting closes as that lasts. \
+            "without its answer key, which is given out when nobody can sit it any more: in an exam at its closing, and otherwise as long after its last sitting ends as that lasts. \
              Export it again then"
         };
         format!("paper {paper} is in {}, {key}", out.display())
@@ -139,7 +139,7 @@ async fn content(paper: &str, client: &Client, output: &Output) -> Result<Vec<u8
 fn warn_of_mediums(exported: &ExportedPaper, output: &Output) {
     if !exported.corrected_mediums.is_empty() {
         output.warn(&format!(
-            "the file has the common answer key, without the corrections for {} alone",
+            "the file has the common answer key, without the key corrections for {} alone",
             papers::medium_names(&exported.corrected_mediums)
         ));
     }

@@ -18,7 +18,7 @@ pub(crate) enum TemplateFormat {
     Docx,
     /// A paper in GIFT
     Gift,
-    /// A correction of an answer key, as CSV
+    /// A key correction as CSV
     Key,
 }
 

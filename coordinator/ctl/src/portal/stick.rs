@@ -56,7 +56,7 @@ pub(super) async fn export(folder: &Path, client: &Client, output: &Output) -> R
         names.join("\n")
     })?;
     output.note(&format!(
-        "these files are in {}. Eject the stick, and run this at the portal: pariksha-portal import DIR",
+        "these files are in {}. Eject the USB drive, and run this at the portal: pariksha-portal import DIR",
         folder.display()
     ));
     Ok(())

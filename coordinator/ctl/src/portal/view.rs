@@ -26,7 +26,7 @@ pub(super) fn portals(rows: &[PortalRow]) -> String {
 
 fn portal(row: &PortalRow) -> String {
     let state = match &row.version {
-        _ if row.is_offline => "offline: it gets its files on a stick",
+        _ if row.is_offline => "offline: it gets its files on a USB drive",
         None => "does not answer",
         Some(_) if row.is_current => "up to date",
         Some(_) => "not up to date",
@@ -39,7 +39,7 @@ fn portal(row: &PortalRow) -> String {
         (PortalFileState::Held, "has"),
         (PortalFileState::Sending, "is getting"),
         (PortalFileState::Refused, "has refused"),
-        (PortalFileState::Ahead, "is ahead of the centre in"),
+        (PortalFileState::Ahead, "is ahead of the main server in"),
     ] {
         let files = row.files.iter().filter(|one| one.state == state);
         let names: Vec<&str> = files.map(|one| one.file.name.as_str()).collect();

@@ -13,6 +13,8 @@ pub(crate) enum PublicationCommand {
     /// Signs a closed exam's key or result as its next publication; takes two officers
     ///
     /// Shows what differs from the publication before, and gives your approval. A publication is never changed or withdrawn.
+    ///
+    /// This cannot be undone. --dry-run checks it first.
     Publish(PublishOptions),
     /// Lists an exam's publications, or writes the auditor's set or a candidate's file of one
     Publications(ListOptions),
@@ -22,10 +24,10 @@ pub(crate) enum PublicationCommand {
 pub(crate) struct PublishOptions {
     /// The exam's name, as `exam list` shows it
     pub(super) exam: String,
-    /// provisional has the key and the sheets without results; a correction replaces the final result
+    /// `provisional` has the key and the sheets without results. `correction` is a revised result, which replaces the final one
     #[arg(long, value_name = "provisional|interim|final|correction", value_parser = stage)]
     pub(super) stage: Stage,
-    /// One line for the public, so name no candidate; a correction needs one
+    /// One line for the public, so name no candidate; a revised result needs one
     #[arg(long, value_name = "TEXT")]
     pub(super) note: Option<String>,
     /// A new folder for the auditor's set; it is written if yours is the second approval
@@ -46,7 +48,7 @@ pub(crate) struct ListOptions {
     /// The exam's name, as `exam list` shows it
     pub(super) exam: String,
     /// Only this publication [default with --out: the newest]
-    #[arg(long)]
+    #[arg(long = "publication", alias = "number")]
     pub(super) number: Option<u32>,
     /// The folder for the auditor's set, or the candidate's file; a file that differs is never written over
     #[arg(long, value_name = "DIR|FILE")]

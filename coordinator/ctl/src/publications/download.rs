@@ -122,6 +122,6 @@ pub(super) async fn write_candidate(
 
 fn not_kept(why: impl Display) -> Failure {
     Failure::NotProved(format!(
-        "{why}. This is what the centre sent, and it was not kept; try again, and if it stays so, tell the board's auditor"
+        "{why}. This is what the main server sent, and it was not kept; try again, and if it stays so, tell the board's auditor"
     ))
 }

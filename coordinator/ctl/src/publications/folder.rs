@@ -251,10 +251,13 @@ fn check_same_root(folder: &Path, files: &SignedFiles) -> Result<(), Failure> {
     } else if held.root != own.root {
         Err(not_proved(
             &path,
-            "it has the same number as the centre's publication, and another root. Keep it, and tell the board's auditor",
+            "it has the same number as the main server's publication, and another root. Keep it, and tell the board's auditor",
         ))
     } else if !has_own_signature || (&held_file.extra, &held_file.path) != (&own_file.extra, &own_file.path) {
-        Err(left_alone(&path, "it is not the file that the centre signed"))
+        Err(left_alone(
+            &path,
+            "it is not the file that the main server signed",
+        ))
     } else {
         Ok(())
     }

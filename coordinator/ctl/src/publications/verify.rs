@@ -17,7 +17,7 @@ use crate::{failure::Failure, output::Output};
 /// Far above a manifest, a sheet with essays, and the keys of several papers.
 const CANDIDATE_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
-const ONLY_IN_FOLDER: &str = "an observer's signature is only in the folder that they signed, and never in a candidate's file from the centre; check this file without --observer, and compare its root with that folder's";
+const ONLY_IN_FOLDER: &str = "an observer's signature is only in the folder that they signed, and never in a candidate's file from the main server; check this file without --observer, and compare its root with that folder's";
 
 /// Of a file with one key.
 pub(super) const KEY_BYTES_MAX: u64 = 4096;

@@ -65,13 +65,14 @@ pub(super) fn report(report: &Report) -> String {
     lines.extend(note(&report.note));
     lines.push(registered(report.candidates, &result::counts(&report.counts)));
     lines.extend([
+        format!("closed by: {}", printable(&report.closed_by)),
         format!("root: {}", report.root),
         format!("key: {}", printable(&report.key)),
     ]);
     lines.extend(report.candidate.as_ref().map(candidate));
     lines.extend(section("checked:", &report.checked));
     lines.extend(section(
-        "changes during the exam, which two officers signed:",
+        "changes during the exam, which were signed at the closing:",
         &report.during_exam,
     ));
     lines.extend(section(

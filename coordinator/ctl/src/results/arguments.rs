@@ -29,7 +29,7 @@ pub(crate) enum ExamResultCommand {
     ///
     /// A lead is for a committee to look at. It is never a verdict, and changes no result.
     Screen(ScreenOptions),
-    /// Shows how one result came about: each question, each correction, the rule and the status
+    /// Explains one result: each question, each key correction, the rule and the status
     Explain {
         /// The exam's name, as `exam list` shows it
         exam: String,
@@ -89,7 +89,7 @@ pub(crate) struct ListOptions {
     /// For a page to print: only the candidates of the district with this name
     #[arg(long, requires = "out")]
     pub(super) district: Option<String>,
-    /// For a page to print: no names and roll numbers, which would show whose answers the auditor's set has
+    /// For a page to print: no names and application numbers, which would show whose answers the auditor's set has
     #[arg(long, requires = "out")]
     pub(super) without_names: bool,
 }

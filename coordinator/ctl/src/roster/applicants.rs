@@ -339,13 +339,12 @@ fn of_exam(summary: &ExamSummary) -> Vec<String> {
     );
     let kept = &summary.kept_corrections;
     lines.extend(
-        (kept.count > 0).then(|| {
-            format!("  corrections by hand stay, though the file has the values from before: {kept}")
-        }),
+        (kept.count > 0)
+            .then(|| format!("  changes by hand stay, though the file has the values from before: {kept}")),
     );
     lines.extend((summary.other_names > 0).then(|| {
         format!(
-            "  {} spelt otherwise in another exam or the roster:",
+            "  {} spelt otherwise in an earlier list:",
             counted(summary.other_names, "name is", "names are")
         )
     }));

@@ -17,7 +17,7 @@ pub(crate) enum RosterCommand {
     /// for who is new. Needs are scribe, letters, contrast and reader, with commas between them.
     ///
     /// Nothing is imported while any line has an error, unless --partial is given. A candidate without an access_code
-    /// in the file who is not registered yet gets a new code; these are written to --codes, once: the centre keeps
+    /// in the file who is not registered yet gets a new code; these are written to --codes, once: the main server keeps
     /// only a keyed hash. A registered candidate keeps the code they have.
     ///
     /// With --exam the file is an application site's export. Its key is the column application, and new people get candidate numbers. It
@@ -37,7 +37,29 @@ pub(crate) enum RosterCommand {
     /// Makes admit cards as PDF, with each candidate's access code and a QR code to sign in at
     ///
     /// The access codes come from the codes files. Typeset by pariksha-cards, in fonts that are installed on this machine.
-    Cards(CardsOptions),
+    Cards(Box<CardsOptions>),
+}
+
+/// The commands of `parikshactl candidate` that work on a whole list.
+#[derive(Debug, Subcommand)]
+pub(crate) enum ListCommand {
+    /// Registers a list of applicants for exams, from a CSV file or a workbook
+    ///
+    /// The column `application` identifies each person, and new people get candidate numbers. Other columns are name, district, exam,
+    /// preference, medium, electives, category, disability, needs, gender, `date_of_birth` and `mothers_name`. People whom the file
+    /// lacks stay registered.
+    ///
+    /// New access codes are written to --codes before anything is sent. Keep that file: the main server has only their hashes. If an
+    /// import breaks off, run it again with another file for --codes, and keep both.
+    ///
+    /// Nothing is imported while a line has an error, unless you give --partial. In a terminal the command asks what an unknown value
+    /// means. In a script it ends with exit code 5, and prints the flags to add.
+    #[command(mut_arg("exams", |flag| flag.required(true)), mut_arg("correct_results", |flag| flag.hide(true)))]
+    Import(Box<Import>),
+    /// Makes admit cards as PDF, each with the access code and a QR code for signing in
+    ///
+    /// It needs the program pariksha-cards, and the fonts of fonts-noto-core. It names the people who get no card, and --json lists them all.
+    Cards(Box<CardsOptions>),
 }
 
 #[derive(Debug, clap::Args)]
@@ -48,7 +70,7 @@ pub(crate) struct Import {
     pub(super) columns: ColumnFlags,
     #[command(flatten)]
     pub(super) exams: ExamFlags,
-    /// Only show what would change, as `roster preview` does
+    /// Only show what would change
     #[arg(long)]
     pub(super) dry_run: bool,
     /// Import the good lines and list the others

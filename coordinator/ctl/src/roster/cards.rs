@@ -23,10 +23,10 @@ use crate::{client::Client, failure::Failure, files, import_flags::ColumnFlags, 
 /// What the command line asked for.
 #[derive(Debug, clap::Args)]
 pub(crate) struct CardsOptions {
-    /// The files that `roster import --codes` wrote. For a sitting by batch they may have the columns slot, centre, hall and seat
+    /// The files of access codes that `candidate import --codes` wrote
     #[arg(value_name = "CODES.csv", required_unless_present = "codes")]
     files: Vec<PathBuf>,
-    /// A codes file, too; may be given several times
+    /// A file of access codes; may be given several times
     #[arg(long, value_name = "CODES.csv")]
     codes: Vec<PathBuf>,
     /// The exam whose candidates get cards; may be given several times, and somebody in several gets one card
@@ -37,13 +37,13 @@ pub(crate) struct CardsOptions {
         conflicts_with = "sitting"
     )]
     exams: Vec<String>,
-    /// Instead of exams: the number of one sitting
+    /// Instead of exams: the number of one sitting, such as a resit
     #[arg(long)]
     sitting: Option<SittingId>,
     /// Only those who sit in this district
     #[arg(long)]
     district: Option<String>,
-    /// Only those who sit in the venue of this name
+    /// Only those who sit in the exam centre of this name
     #[arg(long)]
     venue: Option<String>,
     /// Only the cards that are wrong by now, and those that were never made
@@ -54,23 +54,23 @@ pub(crate) struct CardsOptions {
     each: bool,
     #[command(flatten)]
     columns: ColumnFlags,
-    /// A new folder, for a PDF of each venue or person. With --sitting, or if it ends in .pdf: a new file, and of many cards
+    /// A new folder, for a PDF of each exam centre or person. With --sitting, or if it ends in .pdf: a new file, and of many cards
     /// cards-001.pdf and so on. Only you can read them
     #[arg(long, value_name = "PATH")]
     out: PathBuf,
     /// en, mr or hi
     #[arg(long, default_value = "en")]
     language: Language,
-    /// Where candidates sign in [default: a node of their district]
+    /// Where candidates sign in [default: an exam server of their district]
     #[arg(long, value_name = "URL")]
     address: Option<String>,
-    /// A text file with an instruction a line, instead of the ones that every card has
+    /// A text file that replaces the cards' instructions: up to 10 lines of 250 characters
     #[arg(long, value_name = "FILE")]
     instructions: Option<PathBuf>,
     /// A font to use before those that are installed; may be given several times
     #[arg(long = "font", value_name = "FILE")]
     fonts: Vec<PathBuf>,
-    /// Cards in one file
+    /// Cards in one PDF, up to 1000 [default: 200]
     #[arg(long, value_name = "CARDS")]
     per_file: Option<u16>,
 }
@@ -148,7 +148,7 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
     }
     run.forget(&typeset.refused.iter().map(|(number, _)| *number).collect());
     if let Err(failure) = run.note::<Failure>(client).await {
-        output.warn(&format!("the cards are in {}, but the centre has not noted all of them, so --outdated would make them again", options.out.display()));
+        output.warn(&format!("the cards are in {}, but the main server has not noted all of them, so --outdated would make them again", options.out.display()));
         return Err(failure);
     }
     report::show(&options, run.tally(), &typeset, output)

@@ -24,7 +24,7 @@ pub(super) async fn run(
     let findings = file.check(ask).await?;
     progress.finish_and_clear();
     if findings.loses_seats {
-        output.warn("halls, seats, mediums and electives are not stored until the centre's upgrade to 0.4.0 is finished (parikshactl upgrade finish); import the file again then");
+        output.warn("halls, seats, mediums and electives are not stored until the main server's upgrade to 0.4.0 is finished (parikshactl upgrade finish); import the file again then");
     }
     let Some(NoRoom {
         new,
@@ -37,10 +37,10 @@ pub(super) async fn run(
     let remedy = if is_until_upgrade {
         "It takes more once its upgrade to 0.4.0 is finished: parikshactl upgrade finish"
     } else {
-        "Use earlier candidates' numbers again, or another cluster"
+        "Use earlier candidates' numbers again, or another installation"
     };
     let message = format!(
-        "the roster has {new} new candidates, but the centre has room for {room}; nothing was imported. {remedy}"
+        "the roster has {new} new candidates, but the main server has room for {room}; nothing was imported. {remedy}"
     );
     Err(failure(findings, message))
 }
@@ -67,7 +67,7 @@ pub(super) fn warn_of_removed(findings: &Findings, output: &Output) {
         let Some(removal) = removed else { continue };
         output.warn(&format!(
             "{name} was removed on {} ({}), and this file registers number {number} as a new candidate, without earlier \
-             corrections or needs. parikshactl candidate restore, before the import, keeps those",
+             changes or needs. parikshactl candidate restore, before the import, keeps those",
             times::shown(removal.at),
             removal.reason
         ));

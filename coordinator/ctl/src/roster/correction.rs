@@ -25,20 +25,20 @@ use crate::{client::Client, failure::Failure, output::Output, sittings, times};
 pub(crate) struct Correction {
     /// The number on the admit card
     candidate: CandidateId,
-    /// Corrects only their registration in this exam [default: the roster, or else their exams that are not over]
+    /// Only their registration in this exam [default: all their exams that are not over]
     #[arg(long)]
     exam: Option<String>,
     /// The name from now on
     #[arg(long, group = "change")]
     name: Option<String>,
-    /// The roll number; "" for none
+    /// The board's own number for them, from the column `roll`; "" for none
     #[arg(long, group = "change")]
     roll: Option<String>,
     /// The district's name. Somebody who sits an exam moves when it is over
     #[arg(long, group = "change")]
     district: Option<String>,
     /// The batch; "" for none
-    #[arg(long, group = "change")]
+    #[arg(long, group = "change", hide = true)]
     batch: Option<String>,
     /// Extra time, from 0 to 60
     #[arg(long, group = "change", value_name = "MINUTES")]
@@ -52,8 +52,8 @@ pub(crate) struct Correction {
     /// All their electives, with commas. An exam that they have begun keeps the old ones
     #[arg(long, group = "change")]
     electives: Option<String>,
-    /// The school or college where they sit; "" for none
-    #[arg(long, visible_alias = "venue", group = "change")]
+    /// The exam centre where they sit; "" for none
+    #[arg(long = "venue", alias = "centre", value_name = "NAME", group = "change")]
     centre: Option<String>,
     /// The room in it; "" for none
     #[arg(long, group = "change")]
@@ -61,29 +61,29 @@ pub(crate) struct Correction {
     /// The seat there, such as D7; "" for none
     #[arg(long, group = "change")]
     seat: Option<String>,
-    /// In an exam: their sitting, by number, or with --exam by title; "" for none of their own
+    /// Their sitting, by number, or with --exam by title; "" for none of their own
     #[arg(long, group = "change")]
     sitting: Option<String>,
-    /// In an exam: their category, in the board's words; "" for none
+    /// Their category, in the board's words; "" for none
     #[arg(long, group = "change")]
     category: Option<String>,
-    /// In an exam: yes gives at least 20 extra minutes an hour, and no takes those back
+    /// Yes gives at least 20 extra minutes an hour, and no takes those back
     #[arg(long, group = "change", value_name = "yes|no")]
     disability: Option<String>,
-    /// In an exam: their gender; "" for none
+    /// Their gender; "" for none
     #[arg(long, group = "change")]
     gender: Option<String>,
-    /// In an exam: such as 31/01/1980 or 1980-01-31; "" for none
+    /// Such as 31/01/1980 or 1980-01-31; "" for none
     #[arg(long, group = "change", value_name = "DATE")]
     date_of_birth: Option<String>,
-    /// In an exam: their mother's name; "" for none
+    /// Their mother's name; "" for none
     #[arg(long, group = "change", value_name = "NAME")]
     mothers_name: Option<String>,
     /// Makes a new access code and writes it to this new file; the printed code stops working
     #[arg(long, group = "change", value_name = "OUT.csv")]
     new_code: Option<PathBuf>,
     /// Also corrects the name and roll number in the results of these past sittings
-    #[arg(long, value_name = "SITTINGS", value_delimiter = ',')]
+    #[arg(long, value_name = "SITTINGS", value_delimiter = ',', hide = true)]
     correct_results: Vec<SittingId>,
 }
 
@@ -153,7 +153,7 @@ async fn correct_roster(
     let number = correction.candidate;
     let options = ImportOptions {
         refusal: format!("candidate {number} was not changed"),
-        repeat: "this correction without --new-code".to_owned(),
+        repeat: "this command without --new-code".to_owned(),
         partial: false,
         replace_codes: correction.new_code.is_some(),
         codes: correction.new_code.clone(),
@@ -167,7 +167,7 @@ async fn correct_roster(
         request.body.access_code.clone_from(&done.roster.first_code);
         let corrected = client.call(request).await;
         done.exams = Some(corrected.inspect_err(|_| {
-            output.note("the roster was corrected, but not their exams; repeat the correction");
+            output.note("the roster was corrected, but not their exams; repeat the command");
         })?);
     }
     output.show(&done, |done| describe(number, done))?;

@@ -2,7 +2,10 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand, ValueEnum};
+use clap::{
+    Args, Subcommand, ValueEnum,
+    builder::{PossibleValuesParser, TypedValueParser},
+};
 use protocol::ids::{CandidateId, ItemNo, SittingId};
 
 /// Scores, exports, comparisons.
@@ -43,45 +46,10 @@ pub(crate) enum ResultCommand {
         #[arg(long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    /// Says of each item how hard it was, whether it told good from weak, what was chosen, what was left out
-    Analyse {
-        /// The sitting's number
-        sitting: SittingId,
-        /// By this version of the answer key; the scores that stand when it is not said
-        #[arg(long)]
-        key_version: Option<u16>,
-        /// Into a file (created with mode 0600): everything as JSON, or the table as a workbook where the name ends in .xlsx
-        #[arg(long, value_name = "FILE")]
-        out: Option<PathBuf>,
-    },
-    /// Checks for each district that every candidate and every acknowledged answer is accounted for, and that the scores are current
-    Reconcile {
-        /// The sitting's number
-        sitting: SittingId,
-    },
-    /// Shows the answers that wait for a person's decision, because devices disagree or the key cannot judge them
-    Review {
-        /// The sitting's number
-        sitting: SittingId,
-    },
-    /// Decides an answer under review; a later decision replaces an earlier one, and both are kept
-    Decide {
-        /// The sitting's number
-        sitting: SittingId,
-        /// The candidate's number
-        candidate: CandidateId,
-        /// The question's number in the paper
-        item: ItemNo,
-        /// The answer that counts, by its id in `result review`
-        #[arg(long, value_name = "ID", required_unless_present = "marks")]
-        answer: Option<String>,
-        /// The marks for an answer that the key cannot judge
-        #[arg(long)]
-        marks: Option<String>,
-        /// The reason, for the record: up to 130 letters of Marathi or Hindi, 390 of English
-        #[arg(long)]
-        reason: String,
-    },
+    #[command(flatten)]
+    Report(ReportCommand),
+    #[command(flatten)]
+    Review(ReviewCommand),
     /// Corrects one candidate's name or roll number in the results of a sitting, and leaves the roster as it is
     CorrectName {
         /// The sitting's number
@@ -94,6 +62,60 @@ pub(crate) enum ResultCommand {
         /// The right roll number
         #[arg(long)]
         roll: Option<String>,
+    },
+}
+
+/// The reports on a sitting, under `sitting` and under their older name `result`.
+#[derive(Debug, Subcommand)]
+pub(crate) enum ReportCommand {
+    /// Shows how hard each question was, and whether it told strong candidates from weak
+    ///
+    /// The terminal and a workbook get a summary. JSON has every answer's count, also by district.
+    Analyse {
+        /// The sitting's number
+        sitting: SittingId,
+        /// By this version of the answer key; the scores that stand when it is not said
+        #[arg(long)]
+        key_version: Option<u16>,
+        /// Into a file (created with mode 0600): everything as JSON, or the table as a workbook where the name ends in .xlsx
+        #[arg(long, value_name = "FILE")]
+        out: Option<PathBuf>,
+    },
+    /// Checks that every candidate and every confirmed answer is accounted for
+    ///
+    /// The report must end with `balances`. Otherwise it lists the differences by candidate, and the exit code is 6.
+    Reconcile {
+        /// The sitting's number
+        sitting: SittingId,
+    },
+}
+
+/// The answers under review, under `marks` and under their older name `result`.
+#[derive(Debug, Subcommand)]
+pub(crate) enum ReviewCommand {
+    /// Shows the answers that wait for a person's decision, because devices disagree or the key cannot judge them
+    Review {
+        /// The sitting's number
+        sitting: SittingId,
+    },
+    /// Decides an answer under review; a later decision replaces an earlier one, and both are kept
+    Decide {
+        /// The sitting's number
+        sitting: SittingId,
+        /// The candidate's number
+        candidate: CandidateId,
+        /// The question's number in the paper
+        #[arg(value_name = "QUESTION")]
+        item: ItemNo,
+        /// The answer that counts, by its id in `marks review`
+        #[arg(long, value_name = "ID", required_unless_present = "marks")]
+        answer: Option<String>,
+        /// The marks for an answer that the key cannot judge
+        #[arg(long)]
+        marks: Option<String>,
+        /// The reason, for the record: up to 130 letters of Marathi or Hindi, 390 of English
+        #[arg(long)]
+        reason: String,
     },
 }
 
@@ -116,6 +138,18 @@ pub(crate) struct ExportOptions {
     pub(super) key_version: Option<u16>,
 }
 
+#[derive(Debug, Args)]
+pub(crate) struct RecordsOptions {
+    /// The sitting's number
+    pub(super) sitting: SittingId,
+    /// A new folder, which only you can read
+    #[arg(long, value_name = "DIR")]
+    pub(super) out: PathBuf,
+    /// The tables' format; a workbook holds at most 1,048,576 rows
+    #[arg(long, default_value = "csv", value_parser = table_format())]
+    pub(super) format: ExportFormat,
+}
+
 /// A form of tables.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ExportFormat {
@@ -127,6 +161,23 @@ pub(crate) enum ExportFormat {
     Xlsx,
     /// Columns with types, packed; with --dir
     Parquet,
+}
+
+fn table_format() -> impl TypedValueParser<Value = ExportFormat> {
+    PossibleValuesParser::new(["csv", "xlsx", "parquet"]).try_map(|name| ExportFormat::from_str(&name, false))
+}
+
+impl ResultCommand {
+    /// The sittings whose stored scores or ranks the command gives out.
+    pub(super) fn scored_sittings(&self) -> &[SittingId] {
+        match self {
+            Self::Normalise { sittings, .. } => sittings,
+            Self::Score { sitting, .. }
+            | Self::Compare { sitting, .. }
+            | Self::Export(ExportOptions { sitting, .. }) => std::slice::from_ref(sitting),
+            Self::Versions { .. } | Self::Report(_) | Self::Review(_) | Self::CorrectName { .. } => &[],
+        }
+    }
 }
 
 impl ExportFormat {

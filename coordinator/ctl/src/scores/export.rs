@@ -1,5 +1,5 @@
 //! `parikshactl result export --dir`: every table of a sitting as files, and a manifest with their hashes, written last: a
-//! folder without one is not whole.
+//! folder without one is not whole. `sitting export` writes two of these tables.
 
 use std::{
     fs::DirBuilder,
@@ -18,7 +18,7 @@ use ops_api::{
 };
 
 use super::{
-    arguments::{ExportFormat, ExportOptions},
+    arguments::{ExportFormat, ExportOptions, RecordsOptions},
     sets, warnings,
 };
 use crate::{
@@ -49,7 +49,14 @@ pub(super) async fn folder(
     let mut files = Vec::new();
     for table in tables::EXPORTED {
         let what = format!("writing {}", table.name);
-        let file = write_table(options, &set, &table, (folder, format), client);
+        let request = ExportTable {
+            sitting: options.sitting,
+            table: table.name.to_owned(),
+            key_version: Some(set.key_version),
+            count_late: Some(set.policy == warnings::COUNT_LATE),
+            all_columns: true,
+        };
+        let file = write_table(request, &table, (folder, format), client);
         files.push(output.spin(&what, file).await?);
     }
     let all = sets::list(options.sitting, client).await?;
@@ -82,6 +89,39 @@ pub(super) async fn folder(
     Ok(())
 }
 
+/// `parikshactl sitting export`: the tables that need no stored scores.
+pub(crate) async fn records(
+    options: &RecordsOptions,
+    client: &Client,
+    output: &Output,
+) -> Result<(), Failure> {
+    let RecordsOptions {
+        sitting,
+        ref out,
+        format,
+    } = *options;
+    prepare(out)?;
+    let mut files = Vec::new();
+    for table in [tables::EVENTS, tables::MARKS] {
+        let request = ExportTable {
+            sitting,
+            table: table.name.to_owned(),
+            key_version: None,
+            count_late: None,
+            all_columns: true,
+        };
+        let file = write_table(request, &table, (out, format), client);
+        files.push(output.spin(&format!("writing {}", table.name), file).await?);
+    }
+    output.show(&files, |files| {
+        format!(
+            "the records of sitting {sitting} are in {}\n{}",
+            out.display(),
+            list(files)
+        )
+    })
+}
+
 /// The folder, made when it is not there. Nothing in it is ever overwritten.
 fn prepare(folder: &Path) -> Result<(), Failure> {
     DirBuilder::new()
@@ -111,19 +151,11 @@ fn chosen(options: &ExportOptions, all: &[ScoreSetRow]) -> Result<ScoreSetRow, F
 }
 
 async fn write_table(
-    options: &ExportOptions,
-    set: &ScoreSetRow,
+    request: ExportTable,
     table: &Table,
     (folder, format): (&Path, ExportFormat),
     client: &Client,
 ) -> Result<FileEntry, Failure> {
-    let request = ExportTable {
-        sitting: options.sitting,
-        table: table.name.to_owned(),
-        key_version: Some(set.key_version),
-        count_late: Some(set.policy == warnings::COUNT_LATE),
-        all_columns: true,
-    };
     let mut response = client.download(request).await?;
     let name = format!("{}.{}", table.name, format.ending());
     let file: PathBuf = folder.join(&name);
@@ -149,8 +181,8 @@ fn write_manifest(folder: &Path, manifest: &Manifest) -> Result<(), Failure> {
     NewFile::create(&path)?.save(&json)
 }
 
-fn text(folder: &Path, manifest: &Manifest) -> String {
-    let rows = manifest.files.iter().map(|file| {
+fn list(files: &[FileEntry]) -> String {
+    let rows = files.iter().map(|file| {
         vec![
             file.name.clone(),
             file.rows.to_string(),
@@ -158,7 +190,11 @@ fn text(folder: &Path, manifest: &Manifest) -> String {
             file.sha256.clone(),
         ]
     });
-    let files = crate::output::table(&["file", "rows", "bytes", "sha256"], rows);
+    crate::output::table(&["file", "rows", "bytes", "sha256"], rows)
+}
+
+fn text(folder: &Path, manifest: &Manifest) -> String {
+    let files = list(&manifest.files);
     format!(
         "sitting {} by answer key version {} ({}) is in {}\n{files}",
         manifest.sitting,

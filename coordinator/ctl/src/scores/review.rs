@@ -58,7 +58,10 @@ fn case(sitting: SittingId, row: &ReviewRow) -> String {
     } else {
         "the key cannot judge this answer"
     };
-    let mut lines = vec![format!("candidate {}, item {}: {why}", row.candidate, row.item)];
+    let mut lines = vec![format!(
+        "candidate {}, question {}: {why}",
+        row.candidate, row.item
+    )];
     lines.extend((!row.question.is_empty()).then(|| format!("  question: {}", printable(&row.question))));
     for answer in &row.answers {
         let late = if answer.late { ", late" } else { "" };
@@ -99,7 +102,7 @@ fn how_to_decide(sitting: SittingId, row: &ReviewRow) -> String {
         [only] => format!("--answer {} --marks 0..{max}", only.id),
         _ => "--answer ID".to_owned(),
     };
-    format!("  to decide: parikshactl result decide {sitting} {candidate} {item} {how} --reason \"...\"")
+    format!("  to decide: parikshactl marks decide {sitting} {candidate} {item} {how} --reason \"...\"")
 }
 
 /// A candidate's text must not steer the terminal.

@@ -97,8 +97,14 @@ pub(super) async fn compare(
 
 fn sentence(row: &ChangedRow) -> String {
     let shown = |marks: &Option<String>| marks.clone().unwrap_or_else(|| "none".to_owned());
-    let item =
-        |item: &ChangedItem| format!("item {} {} -> {}", item.item, shown(&item.from), shown(&item.to));
+    let item = |item: &ChangedItem| {
+        format!(
+            "question {} {} -> {}",
+            item.item,
+            shown(&item.from),
+            shown(&item.to)
+        )
+    };
     let items: Vec<String> = row.items.iter().map(item).collect();
     let difference = match &row.difference {
         Some(less) if less.starts_with('-') => format!(" ({less})"),

@@ -1,6 +1,8 @@
 //! Warnings about scores, on stderr whatever form the output has, each with the command that helps.
 
-use ops_api::{ScoreSetRow, ScoreWarning, WarningKind};
+use std::collections::BTreeSet;
+
+use ops_api::{ScoreSetRow, ScoreWarning, WarningKind, operations::sittings::ListSittings};
 use protocol::ids::SittingId;
 
 use super::sets;
@@ -27,9 +29,27 @@ pub(super) async fn fetch(
     Some(set.policy.clone())
 }
 
+/// Says of each exam that has one of these sittings that stored scores are not its result.
+pub(super) async fn of_exams(sittings: &[SittingId], client: &Client, output: &Output) {
+    if sittings.is_empty() {
+        return;
+    }
+    // If the centre cannot be asked, the command itself fails next.
+    let all = client.call(ListSittings {}).await.unwrap_or_default();
+    let named = all
+        .into_iter()
+        .filter(|row| sittings.contains(&SittingId(row.id)));
+    for exam in named.filter_map(|row| row.exam).collect::<BTreeSet<_>>() {
+        output.warn(&format!(
+            "this is not the result of exam {exam}. A sitting's scores and ranks ignore the exam's rules and orders, and include \
+             disqualified candidates. For the result: parikshactl exam results {exam}"
+));
+    }
+}
+
 /// These sittings with their reserves and resits that have scores, because a merit list takes those in.
 pub(super) async fn with_related(mut sittings: Vec<SittingId>, client: &Client) -> Vec<SittingId> {
-    let all = client.call(ops_api::operations::sittings::ListSittings {}).await;
+    let all = client.call(ListSittings {}).await;
     // In the order of their numbers, so the reserve of a resit is found too.
     for row in all.unwrap_or_default() {
         let id = SittingId(row.id);
@@ -126,10 +146,10 @@ fn lines(sitting: SittingId, policy: &str, warnings: &[ScoreWarning]) -> Vec<Str
         let advice = match warning.kind {
             WarningKind::Rules => format!(". To take the new marks: {score}"),
             WarningKind::Open | WarningKind::Unheard => {
-                format!(". Before you publish, see: parikshactl result reconcile {sitting}")
+                format!(". Before you publish, see: parikshactl sitting reconcile {sitting}")
             }
             WarningKind::Review => {
-                format!(". See: parikshactl marks status {sitting}, parikshactl result review {sitting}")
+                format!(". See: parikshactl marks status {sitting}, parikshactl marks review {sitting}")
             }
             WarningKind::Unregistered => format!(". Import them, then: {score}"),
             WarningKind::Roster => {

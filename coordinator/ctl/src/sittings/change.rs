@@ -27,7 +27,7 @@ pub(crate) struct ChangeOptions {
     /// The new opening, before it has opened: 11:00 (that day, IST), +30m (after the planned one), or 2027-01-31T11:00:00+05:30
     #[arg(long = "move", group = "change", value_name = "TIME", value_parser = times::moment)]
     move_to: Option<times::Moment>,
-    /// Closes so much later in all, e.g. 2h, so that those who begin late get the full time. Before the opening, it also opens later
+    /// Ends so much later in all, e.g. 2h, so that those who begin late get the full time. Before the opening, it also opens later
     #[arg(long, group = "change", value_name = "DELAY", value_parser = times::seconds)]
     start_late: Option<u32>,
     /// Every exam lasts so much longer in all, e.g. 15m
@@ -40,7 +40,7 @@ pub(crate) struct ChangeOptions {
     #[arg(long, group = "change", requires = "reason")]
     cancel: bool,
     /// Only these districts: latur,beed
-    #[arg(long, value_delimiter = ',')]
+    #[arg(long, alias = "district", value_delimiter = ',')]
     districts: Vec<String>,
     #[command(flatten)]
     venues: VenueOptions,
@@ -70,7 +70,7 @@ pub(crate) struct NoticeOptions {
     #[arg(long, value_name = "TEXT")]
     ur: Option<String>,
     /// Only these districts: latur,beed
-    #[arg(long, value_delimiter = ',')]
+    #[arg(long, alias = "district", value_delimiter = ',')]
     districts: Vec<String>,
     #[command(flatten)]
     venues: VenueOptions,

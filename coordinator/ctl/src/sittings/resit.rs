@@ -20,7 +20,7 @@ pub(crate) struct ResitOptions {
     #[arg(long, group = "who")]
     file: Option<PathBuf>,
     /// Everybody of the sitting in these districts: latur,beed, or all
-    #[arg(long, group = "who", value_delimiter = ',')]
+    #[arg(long, alias = "district", group = "who", value_delimiter = ',')]
     districts: Vec<String>,
     #[command(flatten)]
     venues: VenueOptions,

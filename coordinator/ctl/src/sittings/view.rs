@@ -45,10 +45,10 @@ pub(crate) fn list(rows: &[SittingRow]) -> String {
             "title",
             "paper",
             "opens",
-            "closes",
+            "ends",
             "minutes",
             "districts",
-            "batch",
+            "for",
             "candidates",
             "remarks",
         ],
@@ -138,10 +138,10 @@ pub(super) fn codes(codes: &[TelephoneCode]) -> String {
         ]
     };
     let table = table(
-        &["district", "nodes", "the sitting", "code"],
+        &["district", "exam servers", "the sitting", "code"],
         codes.iter().map(cells),
     );
-    format!("{table}\nEach enters its codes at one of its nodes: pariksha-node sitting code CODE")
+    format!("{table}\nEach enters its codes at one of its exam servers: pariksha-node sitting code CODE")
 }
 
 fn districts<'a>(rows: impl Iterator<Item = &'a DistrictState>) -> String {
@@ -167,7 +167,7 @@ fn districts<'a>(rows: impl Iterator<Item = &'a DistrictState>) -> String {
         &[
             "district",
             "opens",
-            "closes",
+            "ends",
             "paper",
             "not begun",
             "sitting",

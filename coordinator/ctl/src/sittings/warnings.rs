@@ -13,12 +13,22 @@ pub(crate) async fn of_shared_seats(client: &Client, output: &Output) {
     }
 }
 
+/// How the electives of a list get the paper's names.
+pub(crate) fn matching_advice(exam: Option<&str>) -> String {
+    match exam {
+        Some(exam) => format!(
+            "match the electives on the exam's page in the console, or import the list again, which asks for them: parikshactl candidate import FILE --exam {exam}"
+        ),
+        None => "if they should get a section for it, spell it in their list as the paper does".into(),
+    }
+}
+
 pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
     let id = row.id;
     let replan = |flag: &str| format!("if that is a slip: parikshactl sitting replan {id} --{flag} TIME");
     match warning {
         PlanWarning::ShortWindow => format!(
-            "the exam lasts {}, but the sitting closes {} after it opens: nobody gets the full time",
+            "the exam lasts {}, but the sitting ends {} after it opens: nobody gets the full time",
             times::length(row.duration_ms.into()),
             times::length(row.closes - row.opens)
         ),
@@ -28,7 +38,7 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
             times::shown(row.closes)
         ),
         PlanWarning::NoNode { districts } => format!(
-            "no node has joined in {}, so nobody can sit there yet; invite one with parikshactl node invite",
+            "no exam server has joined in {}, so nobody can sit there yet; invite one with parikshactl node invite",
             districts.join(", ")
         ),
         PlanWarning::RepeatedQuestions(repeated) => format!("{repeated}; consider another paper"),
@@ -37,11 +47,10 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
             row.paper
         ),
         PlanWarning::UnknownElective { elective, candidates } => format!(
-            "{candidates} chose `{elective}`, which the paper lacks; if they should get a section for it, spell it in the roster as the paper does"
+            "{candidates} chose `{elective}`, which the paper lacks; {}",
+            matching_advice(row.exam.as_deref())
         ),
-        PlanWarning::OtherMaximum(other) => {
-            format!("{other}; correct their electives in the roster before they begin")
-        }
+        PlanWarning::OtherMaximum(other) => format!("{other}; correct their electives before they begin"),
         PlanWarning::OpensAtNight => format!(
             "the sitting opens at night, on {}; {}",
             times::shown(row.opens),
@@ -79,6 +88,6 @@ pub(super) fn describe(warning: &PlanWarning, row: &SittingRow) -> String {
         PlanWarning::OutdatedCards { candidates } => {
             format!("the admit cards of {candidates} have the old times; make them again")
         }
-        PlanWarning::Unknown => "the centre has a warning that needs a newer parikshactl".to_owned(),
+        PlanWarning::Unknown => "the main server has a warning that needs a newer parikshactl".to_owned(),
     }
 }

@@ -19,7 +19,7 @@ pub(crate) struct WriteOffOptions {
     /// The exam centre. Where two have one name, add the district: "Pune/Modern College"
     #[arg(long, group = "site", value_name = "NAME")]
     venue: Option<String>,
-    /// The district, if its own nodes are meant
+    /// The district, if its own exam servers are meant
     #[arg(long, group = "site", value_name = "NAME")]
     district: Option<String>,
     /// Why the answers will not come. The closing and every publication show it

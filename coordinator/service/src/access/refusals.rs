@@ -33,7 +33,7 @@ impl Service {
             | ErrorKind::Invalid
             | ErrorKind::InputHasErrors
             | ErrorKind::Full
-            | ErrorKind::NotFound => spec.method != Method::Get,
+            | ErrorKind::NotFound => spec.method != Method::Get && !self.is_dry_run(),
             ErrorKind::BadRequest
             | ErrorKind::CodeNeeded
             | ErrorKind::AwaitsApproval

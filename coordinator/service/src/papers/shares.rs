@@ -23,7 +23,9 @@ impl Handler for DealToAccounts {
             names.collect::<Result<Vec<_>, Rejection>>()
         })?;
         let key = paper_key(&service.centre, &service.cluster_key, paper)?;
-        make_check(&service.centre, &key, paper).await?;
+        if !service.is_dry_run() {
+            make_check(&service.centre, &key, paper).await?;
+        }
         let deal = ShareCommand::Deal(NewDealing {
             paper,
             holders,

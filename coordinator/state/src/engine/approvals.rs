@@ -18,6 +18,16 @@ use crate::{
     tables::registry::ApprovalRow,
 };
 
+/// An approval that has passed its checks.
+pub(super) enum Approval<'a> {
+    /// The act needs no other.
+    Alone,
+    /// The named officer makes a request.
+    First(&'a str),
+    /// The named officer approves this request.
+    Second(Box<ApprovalRow>, &'a str),
+}
+
 impl State {
     /// Takes an approval in; carries the act out when it is enough.
     pub(crate) fn decide_act(
@@ -27,11 +37,44 @@ impl State {
         at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
+        let approval = self.check_approval(act, officer, at)?;
+        let (what, subject) = (self.describe(act), act.subject());
+        match approval {
+            Approval::Alone => {
+                self.carry_out(act, &[officer.unwrap_or("ops")], at, changes)?;
+                Ok(Outcome::Decided(Decision::Done { what }))
+            }
+            Approval::Second(first, name) => {
+                self.carry_out(&first.act, &[&first.officer, name], at, changes)?;
+                self.registry.consent.approvals.remove(changes, &subject);
+                Ok(Outcome::Decided(Decision::Done { what }))
+            }
+            Approval::First(name) => {
+                for subject in self.registry.old_approvals(at) {
+                    self.registry.consent.approvals.remove(changes, &subject);
+                }
+                let row = ApprovalRow {
+                    act: act.clone(),
+                    officer: name.into(),
+                    at,
+                };
+                self.registry.consent.approvals.put(changes, subject, row);
+                let first = name.into();
+                Ok(Outcome::Decided(Decision::Waits { what, first }))
+            }
+        }
+    }
+
+    /// Which approval of the act this would be. Fails if the act is not possible, or this officer may not approve it.
+    pub(super) fn check_approval<'a>(
+        &self,
+        act: &Act,
+        officer: Option<&'a str>,
+        at: Instant,
+    ) -> Result<Approval<'a>, Rejection> {
         self.check_act(act, at)?;
-        let what = self.describe(act);
-        if !self.registry.consent.has_officers_for(act) {
-            self.carry_out(act, &[officer.unwrap_or("ops")], at, changes)?;
-            return Ok(Outcome::Decided(Decision::Done { what }));
+        if !self.takes_two(act) {
+            return Ok(Approval::Alone);
         }
         let name = officer.ok_or(Rejection::OfficerNeeded)?;
         self.registry.consent.require_active(name)?;
@@ -43,30 +86,18 @@ impl State {
                 "two other officers must reset your account".into(),
             ));
         }
-        let subject = act.subject();
-        let held = self.registry.consent.approvals.get(&subject).cloned();
-        match held.filter(|row| self.registry.consent.counts(row, at)) {
+        let consent = &self.registry.consent;
+        match consent
+            .approvals
+            .get(&act.subject())
+            .filter(|row| consent.counts(row, at))
+        {
             Some(first) if first.officer == name => Err(Rejection::SameOfficer(name.into())),
-            Some(first) => {
-                self.carry_out(&first.act, &[&first.officer, name], at, changes)?;
-                self.registry.consent.approvals.remove(changes, &subject);
-                Ok(Outcome::Decided(Decision::Done { what }))
-            }
+            Some(first) => Ok(Approval::Second(Box::new(first.clone()), name)),
             None => {
-                let old = self.registry.old_approvals(at);
-                let waiting = self.registry.consent.approvals.len() - old.len();
+                let waiting = consent.approvals.len() - self.registry.old_approvals(at).len();
                 room("approvals that wait", waiting, APPROVALS_MAX)?;
-                for subject in old {
-                    self.registry.consent.approvals.remove(changes, &subject);
-                }
-                let row = ApprovalRow {
-                    act: act.clone(),
-                    officer: name.into(),
-                    at,
-                };
-                self.registry.consent.approvals.put(changes, subject, row);
-                let first = name.into();
-                Ok(Outcome::Decided(Decision::Waits { what, first }))
+                Ok(Approval::First(name))
             }
         }
     }
@@ -130,6 +161,18 @@ impl State {
         self.check_open_dealing(act)?;
         match act {
             Act::Subject(command) => command.rules().check(self, at),
+            _ if self.removes_lone_officer(act) => Ok(()),
+            Act::Access(AccessChange::EditAccount(profile))
+                if !profile.is_officer()
+                    && self.removes_lone_officer(&Act::DismissOfficer {
+                        name: profile.name.clone(),
+                    }) =>
+            {
+                Err(Rejection::NotPossible(format!(
+                    "{} must keep the role officer; remove the account instead",
+                    profile.name
+                )))
+            }
             _ => self
                 .check_exam_act(act)
                 .and_then(|()| self.registry.check_act(act, at)),

@@ -26,17 +26,17 @@ pub(in crate::cli) struct Extend {
     /// In which sitting, if not in the one that the candidate began last.
     #[arg(long, value_name = "N")]
     sitting: Option<u32>,
-    /// How many minutes to add to what each candidate has. Given twice, it adds twice.
+    /// How many minutes to add to what each candidate has.
     #[arg(long, value_name = "N", value_parser = minutes(), required_unless_present = "minutes", conflicts_with = "minutes")]
     add: Option<u16>,
-    /// How many minutes each shall have in all, instead of --add. Who has as much gets nothing, so it is safe to repeat at any node.
+    /// How many extra minutes each shall have in all. Whoever has as many gets nothing.
     #[arg(long, value_name = "N", value_parser = minutes())]
     minutes: Option<u16>,
-    /// It is for a disability, and not for lost time: the two add up. Here --minutes includes those of the roster.
+    /// The time is for a disability, and adds to any for lost time. --minutes then includes the minutes in their registration.
     #[arg(long)]
     entitled: bool,
-    /// The reason, for the record: it is kept in the node's log and shown at the centre.
-    #[arg(long, value_name = "REASON")]
+    /// The reason, for the record: it is kept in the exam server's log and shown at the main server.
+    #[arg(long = "reason", alias = "why", value_name = "REASON")]
     why: String,
 }
 

@@ -24,8 +24,8 @@ pub(in crate::cli) struct Reopen {
     /// How many minutes the candidate has from now on, if less of their own time is left; 240 at most.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u16).range(0..=i64::from(MINUTES_MAX)))]
     minutes: u16,
-    /// The reason, for the record: it is kept in the node's log and shown at the centre.
-    #[arg(long, value_name = "REASON")]
+    /// The reason, for the record: it is kept in the exam server's log and shown at the main server.
+    #[arg(long = "reason", alias = "why", value_name = "REASON")]
     why: String,
 }
 

@@ -113,11 +113,11 @@ pub(super) fn nobody(options: &CardsOptions, tally: &Tally, people_in_files: usi
     let is_foreign = tally.not_selected == people_in_files as u64 && !options.outdated;
     if let Some(sitting) = options.sitting.filter(|_| is_foreign && !options.is_narrowed()) {
         return Some(Failure::Usage(format!(
-            "nobody of this file sits sitting {sitting}: check its districts and its batch with `parikshactl sitting list`"
+            "nobody of this file sits sitting {sitting}: check its districts and candidates with `parikshactl sitting list`"
         )));
     }
     let lacking = tally.without_code.named.iter().map(|who| {
-        format!("{who} has no access code in this file; name the file that `roster import --codes` wrote")
+        format!("{who} has no access code in this file; name the file that `candidate import --codes` wrote")
     });
     let replaced = tally
         .replaced_code
@@ -140,7 +140,7 @@ pub(super) fn nobody(options: &CardsOptions, tally: &Tally, people_in_files: usi
     }
     (!options.outdated).then(|| {
         Failure::Usage(if tally.without_sitting.numbers.is_empty() {
-            "nobody sits there; check the exam, and the names of the district and the venue".to_owned()
+            "nobody sits there; check the exam, and the names of the district and the exam centre".to_owned()
         } else {
             format!(
                 "no cards were made, because nobody has a sitting ahead of them: {}",

@@ -70,24 +70,7 @@ impl Board {
 
     /// Like [`Self::with_paper`], on a cluster with the test's own settings.
     pub(super) async fn on(cluster: Cluster, mode: Mode, paper: &str) -> Self {
-        let (mut logs, mut node_keys) = (Vec::new(), Vec::new());
-        for district in ["mumbai", "pune"] {
-            cluster
-                .post::<Value>("districts", json!({ "name": district }))
-                .await;
-            let token = cluster.node_token(&format!("{district}-1"), district).await;
-            let node = cluster.join_node(&token).await.unwrap();
-            logs.push((node.log, Watermark::default(), 0));
-            node_keys.push(node.signing);
-        }
-        let mut board = Self {
-            http: cluster.http(),
-            tokens: [("ops", cluster.context.token.clone())].into(),
-            logs: logs.into(),
-            node_keys,
-            cluster,
-            mode,
-        };
+        let mut board = Self::without_accounts(cluster, mode).await;
         for (name, role) in ACCOUNTS {
             board.add_account(name, role).await;
         }
@@ -99,6 +82,28 @@ impl Board {
                 .unwrap();
         }
         board
+    }
+
+    /// Has only the districts and their nodes.
+    pub(super) async fn without_accounts(cluster: Cluster, mode: Mode) -> Self {
+        let (mut logs, mut node_keys) = (Vec::new(), Vec::new());
+        for district in ["mumbai", "pune"] {
+            cluster
+                .post::<Value>("districts", json!({ "name": district }))
+                .await;
+            let token = cluster.node_token(&format!("{district}-1"), district).await;
+            let node = cluster.join_node(&token).await.unwrap();
+            logs.push((node.log, Watermark::default(), 0));
+            node_keys.push(node.signing);
+        }
+        Self {
+            http: cluster.http(),
+            tokens: [("ops", cluster.context.token.clone())].into(),
+            logs: logs.into(),
+            node_keys,
+            cluster,
+            mode,
+        }
     }
 
     /// Sitting 1 is open, and its paper released.
@@ -241,6 +246,20 @@ impl Board {
 
     pub(super) async fn post(&self, who: &str, path: &str, body: Value) -> Reply {
         self.send(who, path, &body.to_string()).await
+    }
+
+    /// Like [`Self::post`], after a dry run that must foretell the reply and change nothing.
+    pub(super) async fn post_foretold(&self, who: &str, path: &str, body: Value) -> Reply {
+        let own_entries = || self.audit().matches(who).count();
+        let before = own_entries();
+        let forecast = self.post(who, &format!("{path}/dry-run"), body.clone()).await;
+        assert!(forecast.is_err() || own_entries() == before);
+        let reply = self.post(who, path, body).await;
+        assert_eq!(
+            forecast.map(|forecast| forecast["effect"] == "after-approval"),
+            reply.clone().map(|reply| reply["done"] == false)
+        );
+        reply
     }
 
     /// The second officer reads and approves all that waits.

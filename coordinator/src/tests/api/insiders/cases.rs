@@ -42,7 +42,7 @@ pub(super) async fn listed(board: &Board, who: &str, query: &str) -> Value {
 
 async fn dismiss(board: &Board, who: &str, case: &str) -> Result<Value, String> {
     let body = json!({ "cases": [case], "reason": "Looked into" });
-    board.post(who, "cases/dismissals", body).await
+    board.post_foretold(who, "cases/dismissals", body).await
 }
 
 async fn plan_resit(board: &Board, candidates: Value, hours_ahead: i64) {

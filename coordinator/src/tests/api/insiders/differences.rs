@@ -18,7 +18,10 @@ async fn opened_by_shares(people: &[u32]) -> Board {
     board.enrol(people, "").await;
     board.plan("asha", "1v1", "real", -1..120).await.unwrap();
     let dealing = json!({ "holders": ["asha", "bala"], "need": 2 });
-    board.post("asha", "papers/1v1/dealing", dealing).await.unwrap();
+    board
+        .post_foretold("asha", "papers/1v1/dealing", dealing)
+        .await
+        .unwrap();
     board.approve().await;
     board
 }

@@ -252,7 +252,7 @@ async fn an_exam_adopts_a_sitting_by_batch_with_its_people() {
         .await
         .unwrap();
     board
-        .post("asha", "exams/tet/adopt", json!({ "sittings": [1] }))
+        .post_foretold("asha", "exams/tet/adopt", json!({ "sittings": [1] }))
         .await
         .unwrap();
     board.approve().await;

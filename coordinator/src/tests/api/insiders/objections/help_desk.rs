@@ -87,7 +87,7 @@ async fn the_preview_warns_where_an_answer_and_the_result_disagree_and_a_later_p
     let later = json!({ "objections_until": Board::now() + 2 * HOUR });
     refused(
         board
-            .post("asha", "exams/tet/publications/1/schedule", later)
+            .post_foretold("asha", "exams/tet/publications/1/schedule", later)
             .await,
         "takes no more objections",
     );

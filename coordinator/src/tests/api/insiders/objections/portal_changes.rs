@@ -77,7 +77,7 @@ async fn a_correction_that_is_put_off_is_an_irregularity_and_a_first_result_is_n
     let schedule = async |number: u32, hours: i64, expected: &[&str]| {
         let path = format!("exams/tet/publications/{number}/schedule");
         board
-            .post("asha", &path, json!({ "live_at": Board::now() + hours * HOUR }))
+            .post_foretold("asha", &path, json!({ "live_at": Board::now() + hours * HOUR }))
             .await
             .unwrap();
         board.see_irregularities("asha", expected).await;

@@ -1,0 +1,62 @@
+//! Dry runs of the operations that cannot be undone and have no preview of their own.
+//!
+//! A dry run is the operation's own request, sent to its path with [`SEGMENT`] added. It is no header or query parameter, because an
+//! older coordinator would ignore that and carry the operation out.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Operation, Spec,
+    operations::{
+        accounts, approvals, cases, changes, closings, halls, machines, papers, portal, results, shares,
+    },
+};
+
+/// The last segment of a dry run's path.
+pub const SEGMENT: &str = "dry-run";
+
+/// The operations that have a dry run. The first command that each proposes must decide the whole of it.
+pub const OPERATIONS: [Spec; 18] = [
+    accounts::RemoveAccount::SPEC,
+    accounts::RemoveToken::SPEC,
+    accounts::ResetAccount::SPEC,
+    approvals::ApproveRequest::SPEC,
+    cases::DismissCases::SPEC,
+    changes::PlanResit::SPEC,
+    closings::AdoptSittings::SPEC,
+    halls::ReplaceHallCode::SPEC,
+    machines::FinishCaReplacement::SPEC,
+    machines::FinishUpgrade::SPEC,
+    machines::RemoveCoordinator::SPEC,
+    machines::RemoveNode::SPEC,
+    machines::ReplaceCa::SPEC,
+    papers::ReleasePaper::SPEC,
+    papers::WithdrawPaper::SPEC,
+    portal::SchedulePublication::SPEC,
+    results::GiveOrder::SPEC,
+    shares::DealToAccounts::SPEC,
+];
+
+/// The result of a dry run that was not refused.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Forecast {
+    /// When the operation would take effect.
+    pub effect: Effect,
+    /// The act in words, if it is one that officers approve.
+    pub what: Option<String>,
+    /// The risks that the second officer would be shown.
+    pub warnings: Vec<String>,
+}
+
+/// When an operation would take effect.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Effect {
+    /// There is nothing to do.
+    #[default]
+    None,
+    /// The caller's request is enough.
+    AtOnce,
+    /// It would become a request that another officer must approve.
+    AfterApproval,
+}

@@ -1,0 +1,131 @@
+//! What `--help` shows beside each command's own text: the groups on the first screen, the examples, and which commands are older ways.
+
+#[cfg(test)]
+mod tests;
+
+use std::{fmt::Write as _, path::Path};
+
+use clap::{Command, CommandFactory};
+
+use crate::arguments::Arguments;
+
+const EXAMPLES: &str = include_str!("help/examples.txt");
+
+/// The first screen. Each row has related commands, and what they are for.
+#[rustfmt::skip]
+const GROUPS: [(&str, &[(&str, &str)]); 6] = [
+    ("For the board, from plan to result", &[
+        ("exam", "Create an exam, draw seats, close it, publish results"),
+        ("candidate", "Import applicants, make admit cards, change details"),
+        ("venue", "Import exam centres and their halls"),
+        ("paper", "Check, seal and release papers; correct a key"),
+        ("sitting", "Plan and change sittings and resits"),
+        ("approval", "Approve what another officer has asked for"),
+    ]),
+    ("For the board, on the exam day", &[
+        ("readiness, status", "See what exam centres lack, and what happens now"),
+        ("hall", "Print invigilators' codes; read the attendance"),
+        ("attempt", "Let a candidate continue after handing in by mistake"),
+        ("case, incident", "Read and decide what the halls report"),
+    ]),
+    ("For markers and the board, after the closing", &[
+        ("marks", "Mark essays; decide answers under review"),
+        ("portal, notice", "Show publications and notices to candidates"),
+        ("objection", "Read and answer candidates' objections"),
+    ]),
+    ("For engineers", &[
+        ("district, node", "Add districts and their exam servers"),
+        ("coordinator, cluster", "Manage the main server's machines and settings"),
+        ("ca, web", "Renew certificates for machines and browsers"),
+        ("log", "Import and inspect the exam servers' logs of answers"),
+        ("upgrade", "See all versions; finish an upgrade"),
+        ("clock", "Confirm the time of an installation on one PC"),
+        ("capacity", "Estimate machines, lines and cost"),
+    ]),
+    ("For auditors and observers", &[
+        ("verify, observer", "Check a publication, and sign it"),
+        ("audit, receipt", "Check who did what, and a candidate's receipt"),
+    ]),
+    ("For everybody", &[
+        ("login, logout, whoami", "Act in your own name"),
+        ("account, token", "Give people and programs access"),
+        ("completion", "Complete commands in your shell"),
+    ]),
+];
+
+const FOOTER: &str = "\
+`parikshactl exam show NAME` always says what comes next.
+`parikshactl COMMAND --help` has the flags and examples.
+For scripts: --json, --version, and `parikshactl help exit-codes`.";
+
+/// The commands that no list shows, each with the command to use instead. They work as they always did.
+const OLDER_WAYS: [(&str, &str); 25] = [
+    ("roster", "candidate"),
+    ("roster import", "candidate import"),
+    ("roster preview", "candidate import --dry-run"),
+    ("roster template", "candidate import"),
+    ("roster cards", "candidate cards"),
+    ("result", "exam results"),
+    ("result score", "exam results"),
+    ("result export", "exam results, or sitting export"),
+    ("result normalise", "exam results"),
+    ("result versions", "exam publications"),
+    ("result compare", "exam publish --dry-run"),
+    ("result analyse", "sitting analyse"),
+    ("result reconcile", "sitting reconcile"),
+    ("result review", "marks review"),
+    ("result decide", "marks decide"),
+    ("result correct-name", "exam exception add"),
+    ("officer", "account"),
+    ("officer secret", "account activate"),
+    ("officer add", "account add"),
+    ("officer remove", "account remove"),
+    ("officer list", "account list"),
+    ("paper shares", "paper deal"),
+    ("node token", "node invite"),
+    ("coordinator token", "coordinator invite"),
+    ("exam adopt", "sitting create --exam"),
+];
+
+/// The command line with all of its help.
+pub(crate) fn program() -> Command {
+    let program = mark_older_ways(Arguments::command(), "");
+    let mut screen = program.get_about().map(ToString::to_string).unwrap_or_default();
+    screen.push_str("\nUsage: parikshactl [--context FILE] [--token-file FILE] [--json] COMMAND\n");
+    for (title, rows) in GROUPS {
+        let _ = writeln!(screen, "\n{title}:");
+        for (names, purpose) in rows {
+            let _ = writeln!(screen, "  {names:<21}  {purpose}");
+        }
+    }
+    upkeep::examples::attach(program, EXAMPLES).override_help(format!("{screen}\n{FOOTER}"))
+}
+
+/// A hidden command still lists its own subcommands.
+fn mark_older_ways(parent: Command, prefix: &str) -> Command {
+    let is_listed = !parent.is_hide_set();
+    parent.mut_subcommands(|mut command| {
+        let path = format!("{prefix}{}", command.get_name());
+        if let Some((_, newer)) = OLDER_WAYS.iter().find(|(older, _)| *older == path) {
+            let advice =
+                format!("This is an older way, and it still works. The new way: parikshactl {newer}");
+            command = command.hide(is_listed).before_help(advice);
+        }
+        mark_older_ways(command, &format!("{path} "))
+    })
+}
+
+/// Prints a completion script. The generator would offer hidden commands too, so it gets a program without them.
+pub(crate) fn print_completion(shell: clap_complete::Shell) {
+    let whole = program();
+    let mut listed = Command::new("parikshactl")
+        .version(env!("CARGO_PKG_VERSION"))
+        .args(whole.get_arguments())
+        .subcommands(whole.get_subcommands().filter(|command| !command.is_hide_set()));
+    clap_complete::generate(shell, &mut listed, "parikshactl", &mut std::io::stdout());
+}
+
+/// Writes a manual page for each listed command.
+pub(crate) fn write_manual(folder: &Path) -> std::io::Result<()> {
+    clap_mangen::generate_to(program(), folder)
+}

@@ -1,0 +1,68 @@
+//! Dry runs. The operation's own handler runs until it proposes a command, and the state checks that command without applying it.
+//! So a dry run has no rules of its own, and is refused in the same words as the operation.
+
+use std::sync::{Arc, OnceLock};
+
+use cluster::raft::ProposeError;
+use ops_api::dry_run::{Effect, Forecast};
+use state::{Command, Stamped, State};
+
+use crate::{
+    Caller, Service, ServiceError,
+    approvals::{self, Declare},
+};
+
+impl Service {
+    /// Says what one of [`ops_api::dry_run::OPERATIONS`] would do. `call` must call it on the service that it is given.
+    pub async fn dry_run<T, F>(
+        &self,
+        caller: &Caller,
+        call: impl FnOnce(Self) -> F,
+    ) -> Result<Forecast, ServiceError>
+    where
+        F: Future<Output = Result<T, ServiceError>>,
+    {
+        let intercepted = Arc::new(OnceLock::new());
+        let service = Self {
+            intercepted: Some(intercepted.clone()),
+            ..self.clone()
+        };
+        let outcome = call(service).await.map(drop);
+        match intercepted.get() {
+            Some(command) => self.forecast(caller, command).await,
+            None => outcome.map(|()| Forecast::default()),
+        }
+    }
+
+    async fn forecast(&self, caller: &Caller, command: &Command) -> Result<Forecast, ServiceError> {
+        let known = command.clone().at_level(self.centre.read(State::level));
+        let stamped = Stamped {
+            at: self.now(),
+            by: caller.audit_name(),
+            command: known.ok_or(ProposeError::UpgradeNotFinished(command.spec().name))?,
+        };
+        let waits = self.centre.read(|state| state.would_await_approval(&stamped))?;
+        let mut forecast = Forecast {
+            effect: if waits {
+                Effect::AfterApproval
+            } else {
+                Effect::AtOnce
+            },
+            ..Forecast::default()
+        };
+        let act = match stamped.command {
+            Command::Decide { act, .. } => act,
+            Command::ApproveRequest { request, .. } => approvals::pending(self, &request)?.act,
+            _ => return Ok(forecast),
+        };
+        let (what, declared) = self
+            .centre
+            .read(|state| (state.describe(&act), act.declare(state, self, caller)));
+        forecast.what = Some(what);
+        forecast.warnings.extend(declared.facts.warning);
+        for warning in declared.warnings {
+            forecast.warnings.extend(warning.await?);
+        }
+        Ok(forecast)
+    }
+}

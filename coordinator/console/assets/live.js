@@ -1,4 +1,5 @@
 // Keeps the elements with `data-live` current. The server holds each request until it has new numbers, about 1.5 seconds.
+// Elements with `data-renew` cost too much for that. They are fetched again only when a request has been decided.
 import { hasUnsavedWork, loadPart } from "./forms.js";
 import { askToSignIn, noteSignedIn } from "./session.js";
 
@@ -55,8 +56,21 @@ function update(html, isSamePage) {
     outcome.dataset.load = "/requests/outcome";
     loadPart(outcome);
   }
+  if ([...document.querySelectorAll("#notes .request")].some(({ id }) => !fresh.getElementById(id))) renew();
   if (isSamePage) document.title = fresh.title;
-  for (const part of fresh.querySelectorAll("[data-live]")) {
+  patchAll(fresh.querySelectorAll("[data-live]"));
+}
+
+/** If this fails, the parts stay as they are until the page is loaded again. */
+async function renew() {
+  if (!document.querySelector("[data-renew]")) return;
+  const html = await fetch(location.href, { headers: { "Pariksha-Console": "resume" } }).then((response) => response.text()).catch(() => "");
+  patchAll(new DOMParser().parseFromString(html, "text/html").querySelectorAll("[data-renew]"));
+}
+
+/** @param {NodeListOf<Element>} parts */
+function patchAll(parts) {
+  for (const part of parts) {
     const shown = document.getElementById(part.id);
     if (shown) patch(shown, part);
   }

@@ -8,6 +8,7 @@ mod handler;
 mod inputs;
 mod lists;
 mod orders;
+mod progress;
 mod publications;
 mod recent;
 mod rules;

@@ -6,6 +6,7 @@ mod hall_attendance;
 mod hall_codes;
 mod hall_reports;
 pub(crate) mod hall_sheets;
+mod possible;
 mod shared_seats;
 pub(crate) mod sitting_detail;
 mod warnings;
@@ -140,7 +141,7 @@ impl Handler for ReplanSitting {
         let _loaded = service.centre.load(id).await?;
         if progress::any(&service, id, |attempt| attempt.started.is_some()) {
             return Err(ServiceError::conflict(format!(
-                "sitting {id} cannot be planned anew: somebody has begun it; two officers can start it late or cancel it"
+                "sitting {id} cannot be planned anew: somebody has begun it; start it late or cancel it"
             )));
         }
         let mut warnings = warnings::of(&service, new.clone(), None).await?;

@@ -1,5 +1,5 @@
 // An application site's export becomes two exams, seats and admit cards in the console. Somebody who applied for both then sits both, in a
-// district whose line is cut. Two officers close the first exam, admit a corrected name, and score.
+// district whose line is cut. Two officers close the first exam, and admit a corrected name. cycle.mjs has the plain way; this has the slips.
 // Commands only set the system up, play the district, and check what the centre has.
 //
 // PARIKSHA_APPLICATIONS   the export: 87 applicants for Paper I, 97 for Paper II and 116 for both, 60 from each district
@@ -35,20 +35,21 @@ async function thePapers(officer) {
     [common, row("Language", "", "Is a noun a word?", "नाम हा शब्द आहे का?")],
     [common, row("Science", "science", "Is water wet?", "पाणी ओले असते का?"), row("Social studies", "social", "Is Pune a city?", "पुणे शहर आहे का?")],
   ];
-  for (const [index, rows] of papers.entries()) {
-    await officer.go("Papers");
-    await officer.fill({ "File of questions": file(`paper-${index}.csv`, [header, ...rows]), Title: EXAMS[index].title });
-    await officer.press("Check the file");
-    await officer.sees("Seal the paper");
-    assert.equal(await officer.page.locator(".counts div:has(dt:text-is('marks')) dd").innerText(), "2", "everybody can reach two marks");
-    await officer.follow("Seal the paper");
-  }
+  const [first, second] = papers.map((rows, index) => file(`paper-${index}.csv`, [header, ...rows]));
+  await ctl("paper", "import", first, "--title", EXAMS[0].title);
+  await officer.go("Papers");
+  await officer.fill({ "File of questions": second, Title: EXAMS[1].title });
+  await officer.press("Check the file");
+  await officer.sees("Seal the paper");
+  assert.equal(await officer.page.locator(".counts div:has(dt:text-is('marks')) dd").innerText(), "2", "everybody can reach two marks");
+  await officer.follow("Seal the paper");
 }
 
 /** The session ends while the first form is being filled in. */
 async function theExams(officer) {
   await officer.go("Exams");
   await officer.look("exams-empty");
+  await officer.follow("New exam…");
   await officer.fill({ Title: EXAMS[0].title, "Short name": EXAMS[0].name, "The board": `State Council of Examination ${MARKUP}` });
   await officer.page.context().clearCookies();
   const dialog = officer.page.getByRole("dialog");
@@ -59,9 +60,7 @@ async function theExams(officer) {
   await dialog.getByRole("button").click();
   await officer.sees("What you typed is still here");
   await officer.follow("Create the exam");
-  await officer.press("New exam…");
-  await officer.fill({ Title: EXAMS[1].title, "Short name": EXAMS[1].name });
-  await officer.follow("Create the exam");
+  await ctl("exam", "create", EXAMS[1].name, "--title", EXAMS[1].title);
 }
 
 /** Paper II is planned at night by a slip. Its plan gives the import the names of its electives. */
@@ -80,9 +79,12 @@ async function theSittings(officer) {
   await officer.look("exam-plan");
   await officer.follow("Plan it all the same");
   await officer.follow("Shift 1");
-  await officer.press("Plan anew…");
-  await officer.fill(times(start + SECOND_OPENS * MINUTE));
-  await officer.press("Show the new plan");
+  // New times for one district take a second officer, and for the whole sitting they do not yet.
+  await officer.fill({ "Change times": true, "New opening": inIndia(start + SECOND_OPENS * MINUTE), "Some districts": true, Pune: true, Reason: "Rain" });
+  await officer.press("Show what would change");
+  await officer.sees("Ask a second officer");
+  await officer.fill({ "All districts": true });
+  await officer.press("Show what would change");
   await officer.sees("Plan it so");
   await officer.look("exam-replan");
   await officer.follow("Plan it so");
@@ -139,7 +141,9 @@ async function theSeats(officer) {
   await officer.look("draw");
   await officer.follow("Add exam centres");
   await importVenues("more-venues.csv", halls("Aurangabad", `Polytechnic ${MARKUP}`, 40));
+  await officer.follow("Exam centres", "#page");
   await importVenues("marathi-venues.csv", halls("पुणे", "Old School", 5), "Check with these meanings");
+  await officer.follow("Exam centres", "#page");
   await officer.press("Remove an exam centre…");
   await officer.fill({ "Exam centre to remove": { label: "Old School" } });
   await officer.look("venues");
@@ -236,7 +240,7 @@ async function thePapersOpen([first, second]) {
   for (const [index, { title }] of EXAMS.entries()) {
     await first.go("Exams", exactly(title), `Paper ${index + 1}v1`);
     await first.press("Release it now…");
-    await first.follow("Ask to open it now");
+    await first.follow("Ask to release it now");
     await second.approve(`${index + 1}v1`);
   }
   await first.go("Today");
@@ -329,7 +333,9 @@ async function beforeTheClosing([first, second], { candidate }) {
   await first.page.goto("/results/1/score");
   await first.sees("The exam is not closed yet");
   await first.look("results-sealed");
-  await first.follow("Close the exam…");
+  await first.follow("Back to the exam");
+  assert.doesNotMatch(await first.page.locator("#page").innerText(), /Close the exam…/u);
+  await first.page.goto("/exams/tet-1/closing");
   await first.sees("Sitting 1 still runs");
   await first.look("closing-refused");
 }
@@ -392,7 +398,7 @@ async function theClosing([first, second], { candidate }) {
   if (process.env.PARIKSHA_CONSOLE_SCREENS) writeFileSync(`${process.env.PARIKSHA_CONSOLE_SCREENS}/closing-record.pdf`, pdf);
 }
 
-async function anExceptionAndTheScores([first, second], { candidate }) {
+async function anException([first, second], { candidate }) {
   const name = `Asha Patil ${MARKUP}`;
   await first.page.goto(`/candidates/${candidate}`);
   assert.doesNotMatch(await first.page.locator("#in-tet-1").innerText(), /Correct…|Remove from/u);
@@ -406,15 +412,11 @@ async function anExceptionAndTheScores([first, second], { candidate }) {
   await second.approve(`personal details of ${candidate}`, "request-exception");
   await second.sees("Observer's file", "#edition-2");
   await second.look("exceptions");
-  await second.follow(EXAMS[0].title, "#page");
+  await second.follow(EXAMS[0].title, "#trail");
   await second.look("exam-closed");
-  await second.follow("Results of Shift 1");
-  await second.sees("Next: the exam's result");
-  await second.follow("Score", ".tabs");
-  await second.sees("count only by an exception");
-  assert.equal(await second.page.locator("[name=late]").count(), 0);
-  await second.follow("Score the sitting");
-  await second.follow("Merit list and files");
+  await second.follow("Shift 1", "#step-paper");
+  assert.deepEqual(await second.page.locator("#change .tabs label:visible").allInnerTexts(), ["Cancel the sitting"]);
+  await second.go("Exams", exactly(EXAMS[0].title), "Ranking");
   await second.sees(name);
 }
 
@@ -434,7 +436,7 @@ test("an application site's export becomes two exams, somebody sits both without
   await beforeTheClosing(officers, who);
   await anHourLater(officers);
   await theClosing(officers, who);
-  await anExceptionAndTheScores(officers, who);
+  await anException(officers, who);
 }));
 
 test("every page passes axe, shows markup as text, and fits a phone", () => {

@@ -170,6 +170,9 @@ pub struct CandidateExam {
     /// How the hall's corrections make their medium, electives or seat differ from the registration. Answer sheet and result follow the hall.
     #[serde(default)]
     pub corrected: Vec<String>,
+    /// Whether it makes sense to open the attempt again: it is handed in, its exam is not closed, and its sitting ended at most 12 hours ago.
+    #[serde(default)]
+    pub can_reopen: bool,
 }
 
 /// How far a candidate is in a sitting.

@@ -232,6 +232,40 @@ pub struct SittingDetail {
     pub revisions: Vec<RevisionRow>,
     /// The oldest comes first.
     pub notices: Vec<NoticeRow>,
+    /// What can be done with it now in at least one place, whoever asks.
+    #[serde(default)]
+    pub possible: BTreeSet<SittingAction>,
+}
+
+impl SittingDetail {
+    /// Whether the sitting's state allows this action now. It says nothing about the caller's permissions.
+    pub fn can(&self, action: SittingAction) -> bool {
+        self.possible.contains(&action)
+    }
+}
+
+/// Something that officers can do during only a part of a sitting's life. All but `replan` are kinds of [`Change`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum SittingAction {
+    /// One officer gives it another title or other times in all its districts.
+    Replan,
+    /// Move its window.
+    Move,
+    /// Start it late.
+    StartLate,
+    /// Give everybody more time.
+    MoreTime,
+    /// Send a notice.
+    Notice,
+    /// Give it another paper.
+    Paper,
+    /// Cancel it.
+    Cancel,
+    /// An action of a newer version.
+    #[serde(other)]
+    Unknown,
 }
 
 /// One approved change.

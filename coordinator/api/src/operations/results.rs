@@ -63,6 +63,10 @@ operations! {
     Get "/api/v1/exams/{exam}/summary", Records,
     SummariseExam { exam: String, publication: Option<u32> } => Summary;
 
+    /// Says how far a closed exam is on its way to certificates. Until the final result is published, it computes the result.
+    Get "/api/v1/exams/{exam}/result-progress", Records,
+    GetResultProgress { exam: String } => ResultProgress;
+
     /// Gives every registration's result, by number.
     Get "/api/v1/exams/{exam}/results", Records [Shows("results of an exam")],
     ExportExamResults { exam: String, publication: Option<u32> } => Download as [CSV];
@@ -81,6 +85,44 @@ operations! {
     /// Shows how one result came about: each question, each correction, the rule and the status.
     Get "/api/v1/exams/{exam}/results/{candidate}", Records [Shows("one result")],
     ExplainResult { exam: String, candidate: CandidateId, publication: Option<u32> } => Explanation;
+}
+
+/// Where a closed exam stands.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct ResultProgress {
+    /// What the board should do next.
+    pub step: ResultStep,
+    /// How many candidates have answers that wait for a marker or a decision. It is 0 once the final result is published.
+    pub unmarked: u64,
+    /// Whether any portal is invited.
+    pub has_portal: bool,
+    /// The exam's publications, the oldest first.
+    pub publications: Vec<super::portal::ScheduledPublication>,
+}
+
+/// The next step of a closed exam.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum ResultStep {
+    /// Answers wait for a person.
+    Mark,
+    /// No rules say who qualifies.
+    Rules,
+    /// The final result is not published.
+    Publish,
+    /// The newest publication has no time on the portals.
+    Schedule,
+    /// Objections to the newest publication have no answer.
+    Answer,
+    /// Candidates can still object to the newest publication.
+    AwaitObjections,
+    /// The final result is published, and nothing waits.
+    Done,
+    /// A step of a newer version.
+    #[serde(other)]
+    Unknown,
 }
 
 /// One version of an exam's rules.

@@ -12,7 +12,7 @@ use ops_api::{
     Call,
     operations::{
         districts::{DistrictRow, ListDistricts},
-        exams::{ExamRow, ExamStep, ListExams},
+        exams::{ExamAction, ExamRow, ExamStep, ListExams},
         registrations::{
             CheckRegistrations, EntryChecked, ImportRegistrations, RegistrationChunk, RegistrationsTaken,
             ReserveNumbers, SaveMeanings,
@@ -32,6 +32,8 @@ use crate::{form::unreadable, prelude::*};
 #[derive(Template)]
 #[template(path = "applications/page.html")]
 struct Upload {
+    /// The exam from whose page the officer came; may be empty.
+    asked: String,
     /// Each with whether it is ticked.
     exams: Vec<(ExamRow, bool)>,
     districts: Vec<DistrictRow>,
@@ -40,6 +42,7 @@ struct Upload {
 #[derive(Template)]
 #[template(path = "applications/checked.html")]
 struct Checked {
+    asked: String,
     plan: Plan,
     carried: Carried,
     /// `None` until the officer asks for it, because it uses up candidate numbers.
@@ -127,7 +130,7 @@ impl Checked {
 
 pub(crate) async fn page(cx: Context) -> Outcome {
     let (mut exams, asked) = (cx.call(ListExams {}).await?, cx.form.text("exam"));
-    exams.retain(|exam| exam.step < ExamStep::Over || exam.name == asked);
+    exams.retain(|exam| exam.can(ExamAction::Import) && (exam.step < ExamStep::Over || exam.name == asked));
     // One export is usually for all the exams that wait for theirs.
     let is_first_import = exams
         .iter()
@@ -139,6 +142,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let upload = Upload {
         exams: ticked.collect(),
         districts: cx.call(ListDistricts {}).await?,
+        asked,
     };
     Reply::page(t("applications.import_applications"), &upload)
 }
@@ -204,10 +208,11 @@ pub(crate) async fn check(cx: Context) -> Outcome {
                 .unwrap_or_else(PoisonError::into_inner),
         );
     }
-    let now = cx.now();
+    let (now, asked) = (cx.now(), form.text("exam"));
     blocking::run(move || {
         let import = steps.map(|steps| Import::of(&plan, steps, now)).transpose()?;
         Reply::fragment(&Checked {
+            asked,
             plan,
             carried,
             import,
@@ -244,8 +249,11 @@ pub(crate) async fn import(cx: Context) -> Outcome {
         Step::Registrations(exam, body) => drop(cx.call(ImportRegistrations { exam, body }).await?),
     }
     let people: u64 = cx.form.get("people")?;
+    let exam: Option<String> = cx.form.get("exam")?;
     Ok(Reply::done(
-        "/exams",
+        exam.map_or("/exams".into(), |name| {
+            format!("/exams/{}", name.percent_encoded())
+        }),
         t("roster.count_candidates_are_imported").count(people.grouped()),
     ))
 }

@@ -13,7 +13,7 @@ use ops_api::{
             GetCandidate, RemoveCandidate, RestoreCandidate,
         },
         districts::{ImportRoster, ListDistricts},
-        exams::{ExamRow, ExamStep, ListExams},
+        exams::{ExamAction, ExamRow, ExamStep, ListExams},
         overview::GetOverview,
         registrations::{CorrectRegistration, Correction},
         scores::CorrectResultNames,
@@ -65,6 +65,11 @@ struct NewCode {
 impl Candidate<'_> {
     fn is_frozen(&self, exam: &str) -> bool {
         self.exams.iter().any(|row| row.name == exam && has_closing(row))
+    }
+
+    fn needs_cards(&self, exam: &str) -> bool {
+        let mut all = self.exams.iter();
+        all.any(|row| row.name == exam && row.can(ExamAction::Cards))
     }
 
     /// After a closing, only somebody with a resit gets another seat.

@@ -63,6 +63,10 @@ fn named_venues(form: &Form) -> Vec<String> {
 }
 
 pub(crate) async fn change(cx: Context) -> Outcome {
+    // The form has this field while new times need no second officer.
+    if cx.form.has("replan") {
+        return super::sittings::plan::replan(cx).await;
+    }
     let (form, sitting) = (&cx.form, cx.form.get("sitting")?);
     let seconds = |name| form.get::<u32>(name).map(|minutes| minutes.saturating_mul(60));
     let change = match form.text("change").as_str() {
@@ -184,5 +188,7 @@ pub(crate) async fn resit(cx: Context) -> Outcome {
         sitting,
         body: body.clone(),
     };
-    approval::ask(&cx, preview, PlanResit { sitting, body }, "/sittings").await
+    let exam = super::scores::sitting(&cx).await?.exam;
+    let to = exam.map_or("/sittings".into(), |exam| format!("/exams/{exam}"));
+    approval::ask(&cx, preview, PlanResit { sitting, body }, &to).await
 }

@@ -17,13 +17,16 @@ use crate::{naming::Named, prelude::*};
 
 #[derive(Template)]
 #[template(path = "halls/choose.html")]
-struct Choose {
+struct Choose<'a> {
+    cx: &'a Context,
     districts: Vec<DistrictRow>,
 }
 
 #[derive(Template)]
 #[template(path = "halls/sheets.html")]
 struct Sheets {
+    /// The exam to go back to; may be empty.
+    exam: String,
     made: HallSheets,
 }
 
@@ -88,13 +91,14 @@ impl Totals {
 
 pub(crate) async fn choose(cx: Context) -> Outcome {
     let districts = cx.call(ListDistricts {}).await?;
-    Reply::page(t("common.print_hall_sheets"), &Choose { districts })
+    Reply::page(t("common.print_hall_sheets"), &Choose { cx: &cx, districts })
 }
 
 pub(crate) async fn sheets(cx: Context) -> Outcome {
     let (district, day) = (cx.form.get("district")?, cx.form.get("day")?);
     let made = cx.call(MakeHallSheets { district, day }).await?;
-    blocking::run(move || Reply::fragment(&Sheets { made })).await?
+    let exam = cx.form.text("exam");
+    blocking::run(move || Reply::fragment(&Sheets { exam, made })).await?
 }
 
 pub(crate) async fn page(cx: Context) -> Outcome {

@@ -30,6 +30,19 @@ struct Publications<'a> {
     portals: Vec<PortalRow>,
 }
 
+impl Publications<'_> {
+    /// The stages that can be published now: each one's value in the form, its name and what it means.
+    fn stages(&self) -> Vec<(&'static str, Text, Text)> {
+        let choice = |stage: &Stage| match stage {
+            Stage::Provisional => ("provisional", stage.name(), t("publications.provisional_means")),
+            Stage::Interim => ("interim", stage.name(), t("publications.interim_means")),
+            Stage::Final => ("final", stage.name(), t("publications.final_means")),
+            Stage::Correction => ("correction", stage.name(), t("publications.correction_means")),
+        };
+        self.exam.next_stages.iter().map(choice).collect()
+    }
+}
+
 pub(crate) async fn page(cx: Context) -> Outcome {
     let schedule = &Schedule::named(&cx).await?;
     let (exam, portals) = (&schedule.exam, schedule::portals(&cx, schedule).await?);

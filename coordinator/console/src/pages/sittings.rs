@@ -8,7 +8,7 @@ use ops_api::{
     OutstandingSite, SittingRow,
     operations::{
         approvals::ListRequests,
-        changes::SittingDetail,
+        changes::{SittingAction, SittingDetail},
         deliveries::{NewWriteOff, PreviewWriteOff, WriteOff},
         overview::{GetOverview, GetProgress, Overview, Progress},
         sittings::DistrictTerms,
@@ -65,19 +65,18 @@ impl Sitting<'_> {
         problems::contact(self.overview, Some(&site.district))
     }
 
-    /// Decides only what is offered.
-    fn can_be_planned_anew(&self) -> bool {
-        let row = &self.detail.sitting;
-        let mut papers = self.overview.papers.iter();
-        let is_approved =
-            papers.any(|paper| paper.paper == row.paper && (paper.released || paper.release_at.is_some()));
-        let is_original = row.reserve_of.is_none() && row.resit_of.is_none();
-        self.cx.may(Permission::Manage)
-            && is_original
-            && !is_approved
-            && !row.withdrawn
-            && row.changed.is_empty()
-            && row.changed_venues.is_empty()
+    /// For each kind of change: whether it is possible now, its value in the form, and its label.
+    fn changes(&self) -> [(bool, &'static str, Text); 6] {
+        use SittingAction::{Cancel, MoreTime, Move, Notice, Paper, Replan, StartLate};
+        let can = |action| self.detail.can(action);
+        [
+            (can(Move) || can(Replan), "move", t("changes.move")),
+            (can(StartLate), "start-late", t("changes.start_late")),
+            (can(MoreTime), "more-time", t("changes.more_time")),
+            (can(Notice), "notice", t("changes.send_notice")),
+            (can(Paper), "paper", t("changes.another_paper")),
+            (can(Cancel), "cancel", t("changes.cancel_sitting")),
+        ]
     }
 }
 

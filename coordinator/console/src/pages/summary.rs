@@ -154,10 +154,10 @@ pub(super) fn release(paper: &PaperRow, requests: &[PendingRequest], now: i64) -
         .find(|request| request.paper.as_ref() == Some(&paper.paper));
     let (mark, title, note) = match (paper.release_at, request) {
         _ if paper.withdrawn => ("look", t("summary.withdrawn"), t("summary.nobody_can_begin_it")),
-        _ if paper.released => ("ok", t("summary.approved"), t("summary.paper_is_open")),
+        _ if paper.released => ("ok", t("summary.released"), t("summary.paper_is_open")),
         (Some(at), _) => (
             "ok",
-            t("summary.approved"),
+            t("summary.scheduled"),
             t("summary.opens_by_itself_at").with("time", at.near(now)),
         ),
         (None, Some(request)) => (

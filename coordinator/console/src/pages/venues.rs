@@ -3,7 +3,10 @@
 use exams::Venue;
 use import::survey;
 use lists::{application_file::Known, venue_file::VenueFile};
-use ops_api::operations::venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported};
+use ops_api::operations::{
+    exams::ExamAction,
+    venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported},
+};
 
 use super::{
     columns,
@@ -123,12 +126,12 @@ pub(crate) async fn import(cx: Context) -> Outcome {
     if !done.errors.is_empty() {
         return Err(ServiceError::input(done.errors));
     }
-    // Whoever came from an exam's draw goes back to it.
-    let to = form
-        .get::<Option<String>>("exam")?
-        .map_or("/venues".into(), |exam| {
-            format!("/exams/{}/seats", exam.percent_encoded())
-        });
+    // Whoever came from an exam goes on to its draw, or back to it.
+    let to = match super::exams::asked(&cx).await? {
+        Some(exam) if exam.can(ExamAction::Draw) => format!("/exams/{}/seats", exam.name),
+        Some(exam) => format!("/exams/{}", exam.name),
+        None => "/venues".into(),
+    };
     Ok(Reply::done(
         to,
         t("venues.count_are_imported").count(file.venues.len().grouped()),

@@ -46,6 +46,7 @@ pub use self::{
     answers::{Answer, InvalidAnswer, NONE, Question},
     check::Plan,
     send::Code,
+    suggest::elective as similar_elective,
     summary::{ChangedEntry, ExamSummary, OtherName, Summary},
 };
 

@@ -15,6 +15,9 @@ use state::{Group, State, Terms};
 
 use crate::query::halls;
 
+/// This long after a sitting's end its candidates have left the hall, and only a resit helps them.
+const REOPEN_WITHIN_MS: i64 = 12 * 3_600_000;
+
 pub(super) fn of(
     state: &State,
     id: CandidateId,
@@ -113,6 +116,9 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
             .map_or("", |person| person.name)
             .to_owned(),
         status,
+        can_reopen: status == ExamStatus::HandedIn
+            && !state.is_closed(sitting.id)
+            && now.since_ms(terms.closes()) < REOPEN_WITHIN_MS,
         deadline: attempt.deadline().map(|deadline| deadline.0),
         more_time_ms: added.map(|(_, ms)| u64::from(*ms)).sum(),
         late: late.count() as u32,

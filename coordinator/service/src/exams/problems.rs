@@ -6,9 +6,10 @@ use std::{
     sync::Arc,
 };
 
-use exams::{Registration, Stay, Venue};
+use exams::{Registration, Stay, Topic, Venue};
+use lists::application_file::similar_elective;
 use ops_api::operations::exams::{
-    DrawRow, ExamDetail, ExamProblem, ExamProblemKind as Kind, ExamRow, VenueFill,
+    DrawRow, ExamDetail, ExamProblem, ExamProblemKind as Kind, ExamRow, UnmatchedChoice, VenueFill,
 };
 use protocol::{
     choices::listed,
@@ -39,6 +40,9 @@ pub(super) struct Inspector {
 /// Counts the seats of each venue and sitting.
 #[derive(Default)]
 pub(super) struct Fill(BTreeMap<(DistrictId, String, Option<SittingId>), Taken>);
+
+/// How many candidates chose each elective, or each medium.
+type Tally = BTreeMap<String, u64>;
 
 /// The number of seated candidates, and their halls.
 type Taken = (u32, BTreeSet<String>);
@@ -179,6 +183,20 @@ impl Inspector {
         found
     }
 
+    /// The chosen values that none of the exam's papers has, electives first.
+    fn unmatched(&self, state: &State, electives: &Tally, mediums: &Tally) -> Vec<UnmatchedChoice> {
+        if self.languages.is_empty() {
+            return Vec::new();
+        }
+        let sections = self.languages.keys().filter_map(|paper| state.electives(*paper));
+        let names = sections.flat_map(|offered| offered.0.keys().map(ToString::to_string));
+        let codes = self.languages.values().flat_map(|all| all.iter().cloned());
+        let mut all = lacking(Topic::Electives, electives, names.collect());
+        all.extend(lacking(Topic::Medium, mediums, codes.collect()));
+        all.truncate(PROBLEMS_MAX);
+        all
+    }
+
     fn of_seat(&self, state: &State, id: CandidateId, one: &Registration) -> Vec<(Kind, String)> {
         let mut found = Vec::new();
         if is_venue_unknown(state, one) {
@@ -256,7 +274,7 @@ impl Inspector {
         {
             let name = Language::named(&choices.medium)
                 .map_or(choices.medium.as_str(), |language| language.english_name);
-            found.push((Kind::Medium, format!("paper {paper} is not in {name}, their medium; add that language to it, or correct their medium")));
+            found.push((Kind::Medium, format!("paper {paper} is not in {name}, their medium; they get its main language, unless you give them another medium")));
         }
         if let Some(offered) = state.electives(paper) {
             let names = || listed(&offered.0.keys().cloned().collect());
@@ -264,7 +282,7 @@ impl Inspector {
                 found.push((
                     Kind::Elective,
                     format!(
-                        "paper {paper} has no elective `{unknown}`; correct theirs to one of: {}",
+                        "paper {paper} has no elective `{unknown}`; say which of these it means: {}",
                         names()
                     ),
                 ));
@@ -274,6 +292,24 @@ impl Inspector {
         }
         found
     }
+}
+
+fn lacking(topic: Topic, chosen: &Tally, offered: BTreeSet<String>) -> Vec<UnmatchedChoice> {
+    let offered = Vec::from_iter(offered);
+    let loses_questions = topic == Topic::Electives && !offered.is_empty();
+    chosen
+        .iter()
+        .filter(|(value, _)| !value.is_empty() && !offered.contains(value))
+        .take(PROBLEMS_MAX)
+        .map(|(value, candidates)| UnmatchedChoice {
+            topic,
+            value: value.clone(),
+            candidates: *candidates,
+            suggestion: similar_elective(value, &offered).filter(|_| loses_questions),
+            offered: offered.clone(),
+            loses_questions,
+        })
+        .collect()
 }
 
 fn without_sitting(state: &State, slot: Slot, one: &Registration) -> String {
@@ -297,13 +333,17 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
     let (inspector, service, exam) = (Inspector::new(service, exam).await?, service.clone(), exam.id());
     blocking::run(move || {
         let (mut fill, mut found) = (Fill::default(), BTreeMap::<_, Vec<CandidateId>>::new());
-        let (mut categories, mut mediums) = (Categories::default(), BTreeMap::<String, u64>::new());
+        let (mut categories, mut mediums, mut electives) =
+            (Categories::default(), Tally::new(), Tally::new());
         let (ids, resitting) = service
             .centre
             .read(|state| (state.candidates_in(exam, None), super::resitting(state, exam)));
         walk(&service, exam, &ids, |state, id, one| {
             categories.add(&one.details.category);
             *mediums.entry(one.choices.medium.clone()).or_default() += 1;
+            for elective in &one.choices.electives {
+                *electives.entry(elective.to_string()).or_default() += 1;
+            }
             if let Some(district) = one.district.filter(|_| one.is_seated()) {
                 fill.add(
                     district,
@@ -336,6 +376,7 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
             exam: ExamRow::default(),
             venues: fill.rows(state),
             categories: categories.counts().into_iter().collect(),
+            unmatched: inspector.unmatched(state, &electives, &mediums),
             mediums: mediums.into_iter().collect(),
             draws: state
                 .draws(exam)

@@ -20,7 +20,7 @@ use protocol::{
 };
 use state::{Act, HallRoll, State, Terms};
 
-use super::hall_reports;
+use super::{hall_reports, possible};
 use crate::{
     Caller, Handler, Service, ServiceError,
     caller::Scope,
@@ -111,6 +111,7 @@ async fn detail(
                 .collect(),
             revisions: revisions(state, original, scope),
             notices,
+            possible: possible::actions(state, original, now),
         })
     })
 }
@@ -172,6 +173,7 @@ impl Handler for GetProgress {
                 named: [].into(),
                 revisions: revisions(state, &original, &scope),
                 notices: Vec::new(),
+                possible: whole.detail.possible.clone(),
             };
             Ok(Arc::new(Progress {
                 detail,

@@ -12,11 +12,13 @@ mod instants;
 mod lock;
 mod mediums;
 mod objections;
+mod one_pc;
 mod orders;
 mod properties;
 mod publications;
 mod repeats;
 mod screening;
+mod steps;
 mod venues;
 
 use protocol::ids::{ItemNo, SittingId};

@@ -54,9 +54,9 @@ impl Replan {
 }
 
 impl State {
-    /// The sitting as it would be, or why it cannot be planned anew.
-    pub fn check_replan(&self, plan: &Replan) -> Result<Sitting, Rejection> {
-        let (id, registry) = (plan.sitting, &self.registry);
+    /// The sitting as it is, or why no new plan is possible for it.
+    pub fn check_replannable(&self, id: SittingId) -> Result<&Sitting, Rejection> {
+        let registry = &self.registry;
         let held = registry.known_sitting(id)?;
         let refused = |why: String| {
             Err(Rejection::NotPossible(format!(
@@ -73,12 +73,13 @@ impl State {
             if self.is_released(paper) || self.authorised(paper).is_some() || self.withdrawal(paper).is_some()
             {
                 return refused(format!(
-                    "the key of paper {paper} has left the main server; two officers can move or cancel it"
+                    "the key of paper {paper} has left the main server; {} can move or cancel it",
+                    self.approvers()
                 ));
             }
             if self.schedule(paper).is_some() {
                 return refused(format!(
-                    "the release of paper {paper} is scheduled; take that back first, or let two officers move the sitting"
+                    "the release of paper {paper} is scheduled; take that back first, or move the sitting"
                 ));
             }
         }
@@ -86,8 +87,14 @@ impl State {
             .all_terms(held)
             .any(|terms| terms.amendment != Amendment::NONE)
         {
-            return refused("two officers have changed it; they can move or cancel it".into());
+            return refused("an approved change stands; move or cancel it".into());
         }
+        Ok(held)
+    }
+
+    /// The sitting as it would be, or why it cannot be planned anew.
+    pub fn check_replan(&self, plan: &Replan) -> Result<Sitting, Rejection> {
+        let (held, registry) = (self.check_replannable(plan.sitting)?, &self.registry);
         text("the sitting's title", &plan.title, TITLE_BYTES_MAX)?;
         if plan.closes <= plan.opens {
             return Err(Rejection::SittingWindow);

@@ -2,7 +2,7 @@
 
 use ops_api::{
     Download,
-    operations::exams::{ExamChange, ExamRow, ListSebFiles, SebFile, UpdateExam},
+    operations::exams::{ExamAction, ExamChange, ExamRow, ListSebFiles, SebFile, UpdateExam},
 };
 
 use crate::{archive, prelude::*};

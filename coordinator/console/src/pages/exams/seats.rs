@@ -6,8 +6,8 @@ use ops_api::{
     SittingRow,
     operations::{
         exams::{
-            AllotSeats, Allotment, Draw, ExamDetail, GetExam, PreviewAllotment, SPARE_PERCENT, Unseat,
-            UnseatCandidates, VenueFill,
+            AllotSeats, Allotment, Draw, ExamAction, ExamDetail, GetExam, PreviewAllotment, SPARE_PERCENT,
+            Unseat, UnseatCandidates, VenueFill,
         },
         venues::ListVenues,
     },
@@ -34,6 +34,7 @@ struct Seats<'a> {
 #[derive(Template)]
 #[template(path = "exams/draw.html")]
 struct Preview<'a> {
+    exam: &'a str,
     allotment: &'a Allotment,
     fill: Fill<'a>,
     unseated: usize,
@@ -135,6 +136,7 @@ pub(crate) async fn draw(cx: Context) -> Outcome {
     }
     let allotment = &cx.call(PreviewAllotment { exam, body }).await?;
     Reply::fragment(&Preview {
+        exam: &row.name,
         allotment,
         fill: Fill::of(&allotment.venues, &row.sittings, None),
         unseated: allotment

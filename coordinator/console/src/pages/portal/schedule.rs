@@ -169,7 +169,7 @@ pub(crate) async fn set(cx: Context) -> Outcome {
         .await?;
     let done = t("portal.times_are_set").with("number", number);
     if set.warnings.is_empty() {
-        return Ok(Reply::done(format!("/exams/{exam}/publications"), done));
+        return Ok(Reply::done(format!("/exams/{exam}"), done));
     }
     Reply::fragment(&Doubts {
         exam,

@@ -133,7 +133,8 @@ pub(crate) async fn set(cx: Context) -> Outcome {
         exam: exam.clone(),
         body: body.clone(),
     };
-    approval::ask(&cx, preview, SetRules { exam, body }, "").await
+    let to = format!("/exams/{}", exam.percent_encoded());
+    approval::ask(&cx, preview, SetRules { exam, body }, &to).await
 }
 
 /// The fields of the pass marks are not sent if the officer chose to have none.

@@ -3,7 +3,7 @@
 use ops_api::{
     CreateSitting, PlanWarning, SittingRow,
     operations::{
-        exams::{ExamRow, ExamStep, ListExams},
+        exams::{ExamAction, ExamRow, ExamStep, ListExams},
         overview::{GetOverview, Overview},
         sittings::{PlanSitting, PreviewSitting, Replan, ReplanSitting},
     },
@@ -15,11 +15,16 @@ use crate::{pages::exams::medium, prelude::*};
 #[derive(Template)]
 #[template(path = "sittings/new.html")]
 struct New<'a> {
+    has_batches: bool,
     overview: &'a Overview,
     districts: Vec<String>,
     exams: Vec<ExamRow>,
     /// The field `who`: `exam:NAME` or `batch:NAME`. Empty where the officer must choose.
     proposed: String,
+    /// What the form is filled in with; each may be empty.
+    exam_name: String,
+    title: String,
+    paper: String,
 }
 
 #[derive(Template)]
@@ -44,6 +49,11 @@ impl New<'_> {
 pub(crate) async fn new(cx: Context) -> Outcome {
     let overview = &*cx.call(GetOverview {}).await?;
     let (mut exams, asked) = (cx.call(ListExams {}).await?, cx.form.text("exam"));
+    exams.retain(|exam| exam.can(ExamAction::Plan));
+    let title = exams.iter().find(|exam| exam.name == asked).map(|exam| {
+        let shifts = exam.sittings.iter().filter(|row| row.reserve_of.is_none());
+        t("steps.shift_number").with("number", shifts.count() + 1).into()
+    });
     // Those that are over come last.
     exams.sort_by_key(|exam| exam.step >= ExamStep::Over);
     // A board that plans batch by batch most likely means the next one.
@@ -55,7 +65,9 @@ pub(crate) async fn new(cx: Context) -> Outcome {
         .find(|batch| !planned.is_empty() && !planned.contains(batch));
     let proposed = match () {
         () if exams.iter().any(|exam| exam.name == asked) => format!("exam:{asked}"),
-        () if exams.is_empty() => format!("batch:{}", next_batch.map_or("", String::as_str)),
+        () if exams.is_empty() && cx.has_batches() => {
+            format!("batch:{}", next_batch.map_or("", String::as_str))
+        }
         () => String::new(),
     };
     let districts = overview
@@ -67,10 +79,14 @@ pub(crate) async fn new(cx: Context) -> Outcome {
     Reply::page(
         t("sittings.plan_sitting"),
         &New {
+            has_batches: cx.has_batches(),
             overview,
             districts,
             exams,
             proposed,
+            exam_name: asked,
+            title: title.unwrap_or_default(),
+            paper: cx.form.text("paper"),
         },
     )
 }
@@ -96,7 +112,12 @@ pub(crate) async fn plan(cx: Context) -> Outcome {
         exam,
     };
     if !form.has("confirmed") {
-        let warnings = in_words(&cx.call(PreviewSitting { body: body.clone() }).await?);
+        let found = cx.call(PreviewSitting { body: body.clone() }).await?;
+        let warnings = if body.exam.is_some() {
+            in_exams_words(&found)
+        } else {
+            in_words(&found)
+        };
         if !warnings.is_empty() {
             return Reply::fragment(&Doubts { warnings });
         }
@@ -119,12 +140,7 @@ pub(crate) async fn replan(cx: Context) -> Outcome {
     let body = Replan {
         title: form.edited("title"),
         opens,
-        // What the form shows holds, also where only the opening was edited.
-        closes: if opens.is_some() {
-            Some(form.time("closes")?)
-        } else {
-            closes
-        },
+        closes,
         duration_ms: form.edited("minutes").map(|_| duration_ms(form)).transpose()?,
         dry_run: !form.has("confirmed"),
     };
@@ -138,7 +154,11 @@ pub(crate) async fn replan(cx: Context) -> Outcome {
         return Ok(Reply::done("", t("sittings.it_is_planned_anew")));
     }
     Reply::fragment(&Replanned {
-        warnings: in_words(&planned.warnings),
+        warnings: if planned.sitting.exam.is_some() {
+            in_exams_words(&planned.warnings)
+        } else {
+            in_words(&planned.warnings)
+        },
         row: planned.sitting,
     })
 }
@@ -150,6 +170,33 @@ fn duration_ms(form: &Form) -> Result<u32, ServiceError> {
 /// Leaves out the warnings of a newer version.
 pub(crate) fn in_words(warnings: &[PlanWarning]) -> Vec<Text> {
     warnings.iter().filter_map(words).collect()
+}
+
+/// An exam's page asks about the electives and mediums that its paper lacks, so those need no other advice here.
+fn in_exams_words(warnings: &[PlanWarning]) -> Vec<Text> {
+    let (mut lacking, mut others) = (Vec::new(), Vec::new());
+    for warning in warnings {
+        match warning {
+            PlanWarning::UnknownElective { elective, candidates } => lacking.push(
+                t("steps.plan_lacks_elective")
+                    .with("elective", elective)
+                    .count(candidates.count.grouped()),
+            ),
+            PlanWarning::MissingMedium {
+                medium: code,
+                candidates,
+            } => lacking.push(
+                t("steps.plan_lacks_medium")
+                    .with("medium", medium(code))
+                    .count(candidates.count.grouped()),
+            ),
+            // It follows from the unknown electives, which come before it.
+            PlanWarning::OtherMaximum(_) if !lacking.is_empty() => {}
+            other => others.extend(words(other)),
+        }
+    }
+    lacking.extend((!lacking.is_empty()).then(|| t("steps.page_asks_next")));
+    [others, lacking].concat()
 }
 
 fn words(warning: &PlanWarning) -> Option<Text> {

@@ -248,14 +248,16 @@ impl Interpreter<'_> {
     }
 
     fn electives<'c>(&mut self, cell: &'c str, column: &Column, exam: usize) -> Vec<&'c str> {
-        // Under our own header stand our own names, and no paper is there to contradict them.
-        let is_literal = fold(&column.header) == "electives" && self.exams[exam].electives.is_empty();
+        // Before the paper is planned, nobody can say what it calls them, so they are matched later. Our own header has our own names.
+        let own = self.exams[exam];
+        let is_literal =
+            own.electives.is_empty() && (own.sittings.is_empty() || fold(&column.header) == "electives");
         look_up(&mut self.meant.electives[exam], cell, |value| {
             let literal = || {
                 value
                     .parse::<Elective>()
                     .ok()
-                    .filter(|_| is_literal)
+                    .filter(|_| is_literal && !value.contains(SEPARATORS))
                     .map(|name| [name].into())
             };
             self.glossary.electives(value, self.exams[exam]).or_else(literal)

@@ -78,7 +78,7 @@ pub(super) fn medium(value: &str) -> Option<String> {
 
 /// The offered elective that shares the most word stems with the value. Of equals, the one whose stem comes first: `Social Science` is
 /// `social`. Where nothing is offered yet, the value itself.
-pub(super) fn elective(value: &str, offered: &[String]) -> Option<String> {
+pub fn elective(value: &str, offered: &[String]) -> Option<String> {
     if offered.is_empty() {
         return value.parse::<Elective>().ok().map(|name| name.to_string());
     }

@@ -117,3 +117,16 @@ impl Board {
         ["objections", "unanswered"].map(|name| rows[number - 1][name].as_u64().unwrap())
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_exams_next_step_is_to_await_objections_and_to_answer_them() {
+    let board = Board::with_provisional_key(super::board::PAPER).await;
+    board
+        .agree("rules", json!({ "pass": "60%", "rounding": "exact" }))
+        .await;
+    let next = async || board.get("asha", "exams/tet/result-progress").await.unwrap()["step"].clone();
+    assert_eq!(next().await, "await-objections");
+    board.import(vec![board.sealed(2, &[objection(1, "")])]).await;
+    assert_eq!(next().await, "answer");
+    board.stop().await;
+}

@@ -73,6 +73,23 @@ impl Registry {
     }
 }
 
+impl Terms<'_> {
+    /// Whether a change of this kind is possible at the site with any values. The values in `change` are ignored.
+    pub fn allows(&self, change: &Change, now: Instant) -> bool {
+        let mut longest = self.amendment.clone();
+        match change {
+            Change::StartLate(_) => longest.time.late_ms = BOARD_TIME_MS_MAX,
+            Change::MoreTime(_) => longest.time.more_ms = BOARD_TIME_MS_MAX,
+            Change::Move(_) | Change::Paper(_) | Change::Cancel | Change::Notice(_) => {}
+        }
+        let after = Terms {
+            amendment: &longest,
+            ..*self
+        };
+        refusal(change, self, &after, now).is_none()
+    }
+}
+
 /// Why a change is not possible at a site, to follow "sitting 1".
 pub(super) fn refusal(
     change: &Change,

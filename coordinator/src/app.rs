@@ -4,7 +4,9 @@
 //! Down: the shutdown token ends all tasks; the endpoint is closed last, so that others hear of it.
 
 mod backup_watch;
+mod boot_time;
 mod clock_watch;
+mod lan_certificates;
 mod leader_tasks;
 mod maintenance;
 mod session_store;
@@ -82,6 +84,7 @@ pub async fn start(
     let cluster_key = ClusterKey::read(&settings.cluster_key_file)?;
     // From here on nothing asks the machine's clock but this one.
     let clock = CentreClock::new(CoordinatorId(id), clock);
+    boot_time::restore(&clock, data);
     // First: a full disk must not keep anything from being opened.
     let disk = Disk::open(data, settings.disk.reserve());
     let tasks = Tasks::new(shutdown);
@@ -192,6 +195,13 @@ async fn start_maintenance(core: &Core, data: &Path, tasks: &Tasks) {
         certificates: core.certificates.clone(),
     };
     Box::pin(maintenance.bootstrap(&tasks.shutdown_token())).await;
+    let watch = Box::pin(boot_time::Watch::start(
+        core.clock.clone(),
+        core.centre.clone(),
+        data,
+    ))
+    .await;
+    tasks.spawn("boot-time", watch.run(tasks.child_token()));
     tasks.spawn("own-duties", maintenance.run(tasks.child_token()));
 }
 
@@ -240,7 +250,8 @@ fn serve(
     let service = Service::start(deps, tasks);
     let router = ops_http::router(&service, Duration::from_millis(settings.ops.read_timeout_ms));
     tasks.spawn("ops", listener.serve(router, tasks.child_token()));
-    console::start(&service, &settings.console, &settings.ops, page, tasks);
+    let pages = lan_certificates::console_settings(&settings.console, &data.join(IDENTITY_DIRECTORY));
+    console::start(&service, &pages, &settings.ops, page, tasks);
     tasks.spawn(
         "backup-watch",
         backup_watch::run(centre.clone(), data.to_owned(), tasks.child_token()),
@@ -316,11 +327,15 @@ async fn listener(settings: &CoordinatorSettings, identity: &Path) -> Result<(Li
 fn hosts(data: &Path, addresses: &[&str]) -> Vec<String> {
     let path = data.join(IDENTITY_DIRECTORY).join(HTTPS_CERTIFICATE_FILE);
     let read = std::fs::read_to_string(&path).map(|pem| link::https_names(&pem));
-    let given = match read {
+    let mut given = match read {
         Ok(Ok(names)) => names,
         // The listener has read it already, and said so if it could not.
         Ok(Err(_)) | Err(_) => Vec::new(),
     };
+    if authority::https_names(&given, addresses).len() > link::HTTPS_NAMES_MAX {
+        // Each change of address adds a name, so the latest ones make room.
+        given.truncate(link::HTTPS_NAMES_MAX - addresses.len());
+    }
     authority::https_names(&given, addresses)
 }
 

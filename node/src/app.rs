@@ -12,6 +12,7 @@ mod introduction;
 mod log_lifecycle;
 mod maintenance;
 mod network;
+mod readmission;
 mod storage;
 #[cfg(test)]
 mod tests;
@@ -131,6 +132,9 @@ impl App {
         let metrics = Metrics::new("pariksha_node");
         let http = HttpServer::bind(&settings.http, &data.identity()).await?;
         let time = DistrictTime::open(&data.district_time(), clock)?;
+        if settings.one_pc {
+            time.set_one_pc();
+        }
         let endpoint = bind_link(&settings.link, &own.identity, &time)?;
         let closing = CancellationToken::new();
         let storage = Storage::open(data, settings, &own, time, &tasks, closing.clone())?;

@@ -100,6 +100,16 @@ impl DistrictTime {
         })
     }
 
+    /// Notes that the coordinator runs on this machine. While it is the only one, its time is always taken, because a person may correct it.
+    pub fn set_one_pc(&self) {
+        self.lock().core.is_one_pc = true;
+    }
+
+    /// Whether the coordinator runs on this machine.
+    pub fn is_one_pc(&self) -> bool {
+        self.lock().core.is_one_pc
+    }
+
     /// Starts the task that writes the floor.
     pub fn start(&self, tasks: &Tasks) {
         let (time, shutdown) = (self.clone(), tasks.shutdown_token());
@@ -214,6 +224,10 @@ impl DistrictTime {
 
     /// Takes a measurement of a coordinator's clock in.
     pub fn observe(&self, sample: ClockSample, from: CoordinatorId) {
+        // A coordinator says this while its own time is unconfirmed.
+        if sample.theirs == Instant(-1) {
+            return;
+        }
         let now_ms = sample.heard_ms;
         let mut judged = self.lock();
         let verdict = judged.core.observe(sample, from);

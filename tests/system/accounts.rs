@@ -379,7 +379,8 @@ fn check_posts(posts: &BTreeMap<Role, Vec<&str>>) -> Result<()> {
             "InvitePortal",
             "RemovePortal",
             "ImportLog",
-            "FinishLogImport"
+            "FinishLogImport",
+            "ConfirmTime"
         ]
     );
     Ok(())

@@ -8,6 +8,7 @@ use crate::{
     BadRequest, CreateSitting, ScheduleRequest,
     operations::{
         changes::{Change, ChangeRequest, ResitRequest},
+        one_pc::NewTime,
         portal::NewTiming,
         sittings::Replan,
     },
@@ -47,6 +48,13 @@ impl ResitRequest {
 impl ScheduleRequest {
     pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
         check("at", self.at)
+    }
+}
+
+impl NewTime {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        // Here zero would set the time to 1970.
+        check("at", self.at.map(|ms| if ms == 0 { 1 } else { ms }))
     }
 }
 

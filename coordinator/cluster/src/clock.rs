@@ -13,6 +13,20 @@ use serde::{Deserialize, Serialize};
 
 use rules::Rules;
 
+/// How far a time may be off that a person has read from a watch and typed.
+pub const WATCH_ERROR_MS: i64 = 120_000;
+
+/// Whether anybody vouches for the time. It is always confirmed, except after a boot of an installation on one PC.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Confidence {
+    /// A person, the network or the operators vouch for it.
+    Confirmed,
+    /// It is the machine's clock, because nothing is planned that a wrong time could harm.
+    Assumed,
+    /// A person must confirm it. Until then nodes are told no time, and no paper is released by its schedule.
+    Unconfirmed,
+}
+
 /// What one coordinator says of its clocks. Sent between coordinators.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClockReading {
@@ -54,6 +68,48 @@ impl CentreClock {
                 machine,
                 rules: Mutex::new(rules),
             }),
+        }
+    }
+
+    /// Whether anybody vouches for the time.
+    pub fn confidence(&self) -> Confidence {
+        self.lock().confidence
+    }
+
+    /// Goes on from a time that was saved before this start.
+    pub fn resume(&self, at: Instant, confidence: Confidence) {
+        self.lock().set(self.monotonic_ms(), at, confidence);
+    }
+
+    /// Confirms that the time is this far ahead of the machine's clock.
+    pub fn confirm(&self, offset_ms: i64) {
+        let (now_ms, wall) = self.machine();
+        self.lock()
+            .set(now_ms, wall.plus_ms(offset_ms), Confidence::Confirmed);
+    }
+
+    /// Takes the machine's clock, unless the time was confirmed meanwhile.
+    pub fn assume_machine(&self) {
+        let mut rules = self.lock();
+        if rules.confidence != Confidence::Confirmed {
+            let (now_ms, wall) = self.machine();
+            rules.set(now_ms, wall, Confidence::Assumed);
+        }
+    }
+
+    /// Stops relying on an assumed time.
+    pub fn require_confirmation(&self) {
+        let mut rules = self.lock();
+        if rules.confidence == Confidence::Assumed {
+            rules.confidence = Confidence::Unconfirmed;
+        }
+    }
+
+    /// The time for sessions and authenticator codes. An unconfirmed time may be days behind, and nobody could sign in to confirm it.
+    pub fn for_sign_in(&self) -> Instant {
+        match self.confidence() {
+            Confidence::Unconfirmed => self.reading().wall,
+            Confidence::Confirmed | Confidence::Assumed => self.reading().time,
         }
     }
 
@@ -112,6 +168,10 @@ impl Clock for CentreClock {
 
     fn wall_ms(&self) -> i64 {
         self.reading().time.0
+    }
+
+    fn uptime(&self) -> Option<daemon::clock::Uptime> {
+        self.inner.machine.uptime()
     }
 }
 

@@ -4,9 +4,25 @@ use std::{collections::HashMap, fmt, sync::LazyLock};
 
 use papers::plural;
 
-static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| {
+static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| parse(include_str!("../texts/en.toml")));
+
+/// What replaces some of them while one officer approves alone.
+static ALONE: LazyLock<HashMap<String, String>> =
+    LazyLock::new(|| parse(include_str!("../texts/alone.toml")));
+
+tokio::task_local! {
+    /// Set for each request, like a language.
+    pub(crate) static IS_ALONE: bool;
+}
+
+/// Whether one officer approves alone in the installation that serves this request.
+pub(crate) fn is_alone() -> bool {
+    IS_ALONE.try_with(|is_alone| *is_alone).unwrap_or_default()
+}
+
+fn parse(file: &str) -> HashMap<String, String> {
     let pages: HashMap<String, HashMap<String, String>> =
-        toml::from_str(include_str!("../texts/en.toml")).expect("a test reads the texts");
+        toml::from_str(file).expect("a test reads the texts");
     pages
         .into_iter()
         .flat_map(|(page, texts)| {
@@ -15,7 +31,7 @@ static TEXTS: LazyLock<HashMap<String, String>> = LazyLock::new(|| {
                 .map(move |(key, text)| (format!("{page}.{key}"), text))
         })
         .collect()
-});
+}
 
 /// A text with the values of its placeholders.
 #[derive(Clone)]
@@ -62,7 +78,10 @@ impl Text {
 
 impl fmt::Display for Text {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let pattern = TEXTS.get(self.key).map_or(self.key, String::as_str);
+        let replaced = ALONE.get(self.key).filter(|_| is_alone());
+        let pattern = replaced
+            .or_else(|| TEXTS.get(self.key))
+            .map_or(self.key, String::as_str);
         // One pass, so that braces in a value stay as they are.
         pattern
             .split(['{', '}'])
@@ -107,6 +126,26 @@ mod tests {
             .collect();
         let defined: BTreeSet<_> = TEXTS.keys().map(String::as_str).collect();
         assert_eq!(&used ^ &defined, BTreeSet::new());
+    }
+
+    #[test]
+    fn an_officer_who_approves_alone_reads_of_no_second() {
+        // These are shown only with two officers, such as beside a request that waits.
+        let unseen = "closings.second_officer closings.second_officer_approves layout.waits_for_second_officer steps.second_officer_must one_pc.back_up_on_pc";
+        let speaks_of_two = |key: &&String| {
+            let text = ALONE.get(*key).unwrap_or(&TEXTS[*key]).to_lowercase();
+            ["two officers", "second officer", "both officers", "ask to "]
+                .iter()
+                .any(|words| text.contains(words))
+        };
+        let left: Vec<_> = TEXTS
+            .keys()
+            .filter(speaks_of_two)
+            .filter(|key| !is_among(key, unseen))
+            .collect();
+        assert!(left.is_empty(), "give these a text in alone.toml: {left:#?}");
+        let unused: Vec<_> = ALONE.keys().filter(|key| !TEXTS.contains_key(*key)).collect();
+        assert!(unused.is_empty(), "{unused:?}");
     }
 
     #[test]

@@ -4,6 +4,7 @@
 
 pub(crate) mod accounts;
 pub(crate) mod audit;
+mod first_account;
 mod fresh_code;
 mod guesses;
 mod idle;
@@ -178,7 +179,9 @@ impl Service {
                     .remedy(Remedy::SignIn)
             };
             let account =
-                account_secrets::account_of(&self.cluster_key, state, token, self.now()).ok_or_else(ended)?;
+                account_secrets::account_of(&self.cluster_key, state, token, self.clock.for_sign_in())
+                    .filter(|account| !sign_in::lacks_authenticator(state, account))
+                    .ok_or_else(ended)?;
             return Ok(Some(Caller::Person(account.profile.clone())));
         }
         Ok(if !is_token(token, &cluster.ops_token_hash) {
@@ -229,7 +232,7 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
         .remedy(Remedy::SignIn),
         Caller::Person(Profile { name, roles, .. }) | Caller::Program(Profile { name, roles, .. }) => {
             ServiceError::forbidden(format!(
-                "this needs the role {needed}, and {name} has {}; two officers can change that",
+                "this needs the role {needed}, and {name} has {}; ask an officer for it",
                 Role::list(roles)
             ))
         }

@@ -36,7 +36,11 @@ pub(crate) async fn request_all_because(
 ) -> Result<bool, ServiceError> {
     let (by, own) = (
         caller.audit_name(),
-        why.filter(|_| service.centre.read(state::State::has_officers)),
+        why.filter(|_| {
+            service
+                .centre
+                .read(|state| state.needs_countersignature(&caller.audit_name()))
+        }),
     );
     let now = service.now();
     let reason = |command| {

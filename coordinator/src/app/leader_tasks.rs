@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use cluster::{
-    clock::CentreClock,
+    clock::{CentreClock, Confidence},
     keys::{
         cluster_key::ClusterKey,
         paper_key::{make_check, paper_key},
@@ -95,6 +95,9 @@ impl LeaderTasks {
     }
 
     async fn release_due(&self) {
+        if self.clock.confidence() != Confidence::Confirmed {
+            return;
+        }
         let now = self.now();
         for paper in self.centre.read(|state| state.due_releases(now)) {
             let key = match paper_key(&self.centre, &self.cluster_key, paper) {

@@ -16,8 +16,9 @@ use cluster::{
 use daemon::CancellationToken;
 use ops_api::context_file::ContextFile;
 use protocol::{feed::CoordinatorEntry, wire::join::Newcomer};
-use state::{Command, LEVEL, State};
+use state::{Command, LEVEL, State, bounds::HOST_NAMES_MAX};
 
+use super::lan_certificates;
 use crate::data_dir::{founding_file, lost_file};
 
 /// How often it looks: nothing here is urgent, and a look is cheap.
@@ -47,6 +48,7 @@ impl Maintenance {
             if has_founded || has_buried {
                 self.announce().await;
             }
+            self.tend_lan_certificates().await;
             anyhow::Ok(())
         };
         let outcome = stop
@@ -81,10 +83,19 @@ impl Maintenance {
                 );
             }
             self.announce().await;
+            self.tend_lan_certificates().await;
             if let Err(error) = self.update_context() {
                 tracing::warn!(%error, "ops.json could not be brought up to date");
             }
             tokio::time::sleep(EVERY).await;
+        }
+    }
+
+    async fn tend_lan_certificates(&self) {
+        let tended =
+            lan_certificates::tend(&self.centre, &self.cluster_key, &self.certificates, &self.own_url);
+        if let Err(error) = tended.await {
+            tracing::warn!(%error, "the console has no certificate for its address yet");
         }
     }
 
@@ -106,6 +117,10 @@ impl Maintenance {
             self.insist("init", command).await;
         }
         self.insist("init", Command::FinishUpgrade { level: LEVEL }).await;
+        if founding_file::is_one_pc(&self.data) && !self.centre.read(State::is_one_pc) {
+            let command = state::SubjectCommand::OnePc(state::one_pc::OnePcCommand::Found);
+            self.insist("init", Command::Subject(command)).await;
+        }
         founding_file::remove(&self.data).context("founding.bin cannot be removed")?;
         Ok(true)
     }
@@ -176,7 +191,10 @@ impl Maintenance {
             let held = state.hosts(Newcomer::Coordinator(id)).unwrap_or_default();
             let missing = self.hosts.iter().filter(|name| !held.contains(name));
             if is_registered && state.level() > 0 {
-                missing.cloned().collect()
+                missing
+                    .take(HOST_NAMES_MAX.saturating_sub(held.len()))
+                    .cloned()
+                    .collect()
             } else {
                 Vec::new()
             }

@@ -9,6 +9,17 @@ use store::whole_file;
 
 const FOUNDING_FILE: &str = "founding.bin";
 
+/// An empty file beside it, if the cluster is founded on one PC.
+const ONE_PC_MARK: &str = "founding-one-pc";
+
+pub(crate) fn mark_one_pc(data: &Path) -> io::Result<()> {
+    whole_file::create(&data.join(ONE_PC_MARK), b"")
+}
+
+pub(crate) fn is_one_pc(data: &Path) -> bool {
+    data.join(ONE_PC_MARK).exists()
+}
+
 pub(crate) fn write(data: &Path, command: &Command) -> io::Result<()> {
     let bytes = codec::encode(command).map_err(io::Error::other)?;
     whole_file::create(&data.join(FOUNDING_FILE), &bytes)
@@ -23,5 +34,8 @@ pub(crate) fn read(data: &Path) -> io::Result<Option<Command>> {
 }
 
 pub(crate) fn remove(data: &Path) -> io::Result<()> {
+    if is_one_pc(data) {
+        std::fs::remove_file(data.join(ONE_PC_MARK))?;
+    }
     std::fs::remove_file(data.join(FOUNDING_FILE))
 }

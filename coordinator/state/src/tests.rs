@@ -36,6 +36,7 @@ mod golden;
 mod left;
 mod lost;
 mod marks;
+mod one_pc;
 mod paging;
 mod publications;
 mod reconciliation;

@@ -67,6 +67,9 @@ pub struct Diagnostics {
     pub web: web_certificate::WebCertificateStatus,
     /// Why it is not to be restarted.
     pub hindrances: Vec<RestartBlocker>,
+    /// Whether the whole installation is this one PC.
+    #[serde(default)]
+    pub is_only_pc: bool,
 }
 
 impl Diagnostics {
@@ -109,6 +112,7 @@ impl Diagnostics {
                 .collect(),
             web: deps.web.as_ref().map(WebCertificate::status).unwrap_or_default(),
             hindrances,
+            is_only_pc: deps.time.is_one_pc() && catalogue.directory.nodes.len() <= 1,
         }
     }
 }

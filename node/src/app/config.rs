@@ -17,6 +17,8 @@ const FLAGS: [&str; 2] = ["PARIKSHA_NODE_DATA", "PARIKSHA_NODE_CONFIG"];
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct NodeSettings {
+    /// Set by `pariksha serve`: the coordinator runs on this machine. The node always takes its time, and a drill needs no second node.
+    pub one_pc: bool,
     /// What is logged, and how.
     pub log: daemon::LogSettings,
     /// The candidates' listeners.
@@ -49,6 +51,7 @@ const LOG_CACHE_BYTES: u64 = 8 * 1024 * 1024;
 impl Default for NodeSettings {
     fn default() -> Self {
         Self {
+            one_pc: false,
             log: daemon::LogSettings::default(),
             http: crate::http::Settings::default(),
             names: crate::dns::Settings::default(),

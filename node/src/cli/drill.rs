@@ -53,6 +53,8 @@ struct Run<'a> {
     drill: Drill,
     class: Class,
     nodes: Vec<NodeEntry>,
+    /// An installation on one PC is not asked for what takes two nodes.
+    is_only_pc: bool,
     steps: Vec<Step>,
 }
 
@@ -81,6 +83,7 @@ pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
         drill,
         class: Class::of(&drill, &nodes)?,
         nodes,
+        is_only_pc: diagnostics.is_only_pc,
         steps: Vec::new(),
     };
     run.all(&absent);
@@ -114,6 +117,24 @@ impl Run<'_> {
         if !self.step("Candidates sign in and begin", |run| run.class.begin()) {
             return;
         }
+        if !self.is_only_pc {
+            self.try_copies(absent);
+        }
+        self.step("The exam goes on without the line", Self::without_the_line);
+        self.step("The main server gets them when it is back", |run| {
+            run.go_to(DrillStage::Sitting)?;
+            run.class.await_delivery()
+        });
+        if !self.is_only_pc {
+            self.try_failover();
+        }
+        self.step("All hand in; the main server has every answer", |run| {
+            run.class.await_delivery()?;
+            run.class.hand_in()
+        });
+    }
+
+    fn try_copies(&mut self, absent: &[String]) {
         self.step("Each answer is on two disks", |run| {
             ensure!(absent.is_empty(), "{}", absent.join("; "));
             ensure!(run.nodes.len() > 1, "there is no second exam server here");
@@ -124,11 +145,9 @@ impl Run<'_> {
             );
             Ok(format!("{all} answers"))
         });
-        self.step("The exam goes on without the line", Self::without_the_line);
-        self.step("The main server gets them when it is back", |run| {
-            run.go_to(DrillStage::Sitting)?;
-            run.class.await_delivery()
-        });
+    }
+
+    fn try_failover(&mut self) {
         let stopped = "The exam goes on without this exam server";
         let not_tried = match Package::NODE.may_be_changed("drill") {
             _ if self.nodes.len() < 2 => Some("no other exam server takes part".to_owned()),
@@ -145,10 +164,6 @@ impl Run<'_> {
             self.step(stopped, Self::without_this_node);
             self.step("This exam server comes back", Self::back_again);
         }
-        self.step("All hand in; the main server has every answer", |run| {
-            run.class.await_delivery()?;
-            run.class.hand_in()
-        });
     }
 
     fn outcome(&self) -> DrillOutcome {

@@ -39,6 +39,8 @@ pub struct TimeCore {
     confirmed: Option<By>,
     last: Instant,
     known: usize,
+    /// Whether the coordinator runs on this machine. This node's clock is then no second witness.
+    pub(super) is_one_pc: bool,
     coordinators: Witnesses<CoordinatorId>,
     peers: Witnesses<NodeId>,
 }
@@ -117,6 +119,7 @@ impl TimeCore {
             confirmed: None,
             last: floor.map_or(estimate.at(monotonic_ms), |floor| floor.at),
             known: 1,
+            is_one_pc: false,
             coordinators: Witnesses::default(),
             peers: Witnesses::default(),
         }
@@ -144,6 +147,7 @@ impl TimeCore {
             };
             *self = Self {
                 known: self.known,
+                is_one_pc: self.is_one_pc,
                 ..Self::new(monotonic_ms, wall_ms, Some(floor))
             };
         }
@@ -231,6 +235,7 @@ impl TimeCore {
                 Verdict::Believed => aside,
                 moved => moved,
             },
+            None if self.is_one_pc && self.known == 1 => self.follow(word, now_ms),
             None if self.is_firm() && word.agrees_with(&self.anchor, now_ms) => {
                 self.refine(word, now_ms);
                 Verdict::Believed

@@ -181,6 +181,9 @@ fn clock_reason(time: &DistrictTime) -> Option<String> {
     if time.is_measured() {
         return None;
     }
+    if time.is_one_pc() && time.is_in_question() {
+        return Some("this PC was off, and no exam begins until the time is confirmed in the console".into());
+    }
     let mut doubts = time.doubts().into_iter();
     let is_contradicted = doubts.any(|doubt| matches!(doubt, Doubt::Coordinator { .. }));
     let why = if is_contradicted {

@@ -126,7 +126,7 @@ impl Alarm {
             Kind::NobodyBegan { .. } | Kind::CutBeforeStart { .. } | Kind::CutWhileSitting { .. } | Kind::NoAnswers { .. } | Kind::NodeSilent { .. } => ". Telephone the hall",
             Kind::DistrictNotKnown | Kind::NodeNotReady { .. } => ". Telephone the district",
             Kind::NoNode { .. } => ". Install exam servers for the district or their exam centres, or seat them elsewhere",
-            Kind::PaperNotReleased { .. } => ". Have two officers release it",
+            Kind::PaperNotReleased { .. } => ". Release it, or schedule its release",
             Kind::Unreplicated { .. } => ". Have the district check both",
             Kind::SittingNotDelivered { .. } => ". Mend the line, or send the district a bundle. The main server cannot see an import: this alarm stays until the district is heard or the sitting ends",
             Kind::AnswersOutstanding { .. } => super::venues::VenueCause::AnswersOutstanding.remedy(),

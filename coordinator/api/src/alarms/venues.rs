@@ -108,7 +108,7 @@ impl VenueCause {
             Self::NotDelivered => ". Mend the line, or send a bundle",
             Self::NotHeard => ". If only the line is down, the exam goes on. Telephone the district",
             Self::AnswersOutstanding => {
-                ". Telephone the district: give those exam servers a line, or carry their logs, and wipe no disk. If a disk is lost, two officers can write it off"
+                ". Telephone the district: give those exam servers a line, or carry their logs, and wipe no disk. If a disk is lost, write it off"
             }
             Self::JoinedLate => ". Ask the district who joined it, and remove it if nobody knows",
             Self::CannotBegin

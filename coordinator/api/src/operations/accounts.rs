@@ -125,7 +125,7 @@ pub struct NewPassword {
 pub struct SignedIn {
     /// Null while an officer's code is missing.
     pub session: Option<Session>,
-    /// During an activation, the `otpauth` address for the officer's authenticator app.
+    /// For an officer who has yet to set up an authenticator app, its `otpauth` address.
     pub totp_uri: Option<Secret>,
 }
 

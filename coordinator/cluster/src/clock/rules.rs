@@ -6,7 +6,7 @@ use protocol::{
     witness::Witnesses,
 };
 
-use super::{ClockDoubt, ClockReading};
+use super::{ClockDoubt, ClockReading, Confidence};
 
 /// A correction back by more than this is set; a smaller one lets time stand still until it is caught up.
 const STEP_MS: i64 = 5_000;
@@ -15,6 +15,7 @@ const STEP_MS: i64 = 5_000;
 #[derive(Debug)]
 pub(super) struct Rules {
     own: CoordinatorId,
+    pub(super) confidence: Confidence,
     held: ClockEstimate,
     last: Instant,
     walls: Witnesses<CoordinatorId>,
@@ -25,11 +26,17 @@ impl Rules {
     pub(super) fn new(own: CoordinatorId, monotonic_ms: u64, wall: Instant) -> Self {
         Self {
             own,
+            confidence: Confidence::Confirmed,
             held: exact(monotonic_ms, wall),
             last: wall,
             walls: Witnesses::default(),
             times: Witnesses::default(),
         }
+    }
+
+    /// Sets the time, also backwards.
+    pub(super) fn set(&mut self, monotonic_ms: u64, at: Instant, confidence: Confidence) {
+        (self.held, self.last, self.confidence) = (exact(monotonic_ms, at), at, confidence);
     }
 
     /// The time now. It follows what the machine's clock shows as long as that agrees with what was carried on, and never
@@ -75,6 +82,9 @@ impl Rules {
     }
 
     pub(super) fn doubts(&self, now_ms: u64) -> Vec<ClockDoubt> {
+        if self.confidence != Confidence::Confirmed {
+            return Vec::new();
+        }
         let contradicting = self.times.contradicting(&self.held, now_ms);
         let doubted = self.walls.contradicting(&self.held, now_ms).into_iter();
         doubted

@@ -24,6 +24,10 @@ use super::{
     Gateway, ServeError, access, heads::Heads, log_ends::LogEndsWatch, metrics::Counted,
     pool::POOLED_BYTES_MAX,
 };
+use crate::clock::Confidence;
+
+/// Answers a report while the time is unconfirmed. A node ignores it; one of 0.5.0 sets it aside, as earlier than the time that it kept.
+const NO_TIME: Instant = Instant(-1);
 
 /// Answers that wait to be sent; each batch and report gives one.
 const ANSWERS_MAX: usize = 64;
@@ -176,6 +180,7 @@ impl Gateway {
 
     /// Takes a report down if it is the node's own word, and tells it the time.
     fn check_report(&self, node: NodeId, report: &Report, ends: &mut LogEndsWatch) -> Option<CheckedReport> {
+        let is_unconfirmed = self.inner.clock.confidence() == Confidence::Unconfirmed;
         let now = self.now();
         let said = &report.checkpoint.checkpoint;
         let key = access::signing_key_of(&self.inner.centre, node)?;
@@ -193,7 +198,7 @@ impl Gateway {
         }
         let time = Down::Time {
             asked_ms: report.asked_ms,
-            now,
+            now: if is_unconfirmed { NO_TIME } else { now },
         };
         Some(CheckedReport {
             is_verified: is_genuine && !is_repeated,

@@ -56,6 +56,8 @@ impl OwnCertificates {
             .doubts()
             .iter()
             .any(|doubt| doubt.coordinator == centre.id());
+        // On one PC a person has said what time it is, and a new address needs its certificate whatever the machine's clock shows.
+        let is_doubted = is_doubted && !(centre.read(state::State::is_one_pc) && centre.members().len() == 1);
         // After a start the state passes through what was true earlier.
         if is_doubted || held.authorities().are_later_than(&theirs) {
             return Ok(());

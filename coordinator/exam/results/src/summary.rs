@@ -225,7 +225,7 @@ fn other_warnings(table: &Table, results: &Results, rules: &Rules) -> Vec<String
     let removed: Vec<_> = removed.map(|(entry, _)| entry.candidate).collect();
     if !removed.is_empty() {
         found.push(format!(
-            "{} sat the exam but had been taken out of it, and {} disqualified unless two officers reinstate them",
+            "{} sat the exam but had been taken out of it, and {} disqualified unless an order reinstates them",
             some_of(removed.iter()),
             plural::form(removed.len(), "is", "are")
         ));

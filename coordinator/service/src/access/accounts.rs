@@ -104,13 +104,15 @@ impl Handler for GetInvitation {
             .zip(invitation_expires(&account))
             .filter(|(_, expires)| service.now() < *expires);
         let Some((invitation, expires)) = open else {
-            let message =
-                format!("{name} has no open invitation; for a new one, two officers reset the account");
+            let message = format!("{name} has no open invitation; for a new one, reset the account");
             return Err(ServiceError::conflict(message).remedy(Remedy::ResetAccount));
         };
         let is_theirs = |holder: Option<&str>| match holder {
             Some(_) => holder == caller.officer(),
-            None if invitation.officers.is_empty() => caller.profile().is_none(),
+            None if invitation.officers.is_empty() => {
+                caller.profile().is_none()
+                    || (caller.officer().is_some() && service.centre.read(State::approves_alone))
+            }
             None => invitation
                 .officers
                 .iter()
@@ -203,7 +205,7 @@ pub(crate) fn shown(state: &State, profile: &Profile) -> api::Profile {
     }
 }
 
-fn stored(service: &Service, profile: api::Profile) -> Result<Profile, ServiceError> {
+pub(super) fn stored(service: &Service, profile: api::Profile) -> Result<Profile, ServiceError> {
     let districts = districts::find_all(service, &profile.districts)?;
     let profile = Profile {
         name: profile.name.trim().into(),

@@ -28,7 +28,7 @@ impl Service {
     /// What a browser holds for a session that is used now. Other tokens stay as they are, and so do all while an earlier coordinator
     /// may have to read them.
     pub fn browser_token(&self, token: &str) -> String {
-        let stamped = secrets::stamp(&self.cluster_key, token, self.now());
+        let stamped = secrets::stamp(&self.cluster_key, token, self.clock.for_sign_in());
         stamped
             .filter(|_| self.centre.read(State::keeps_access_records))
             .unwrap_or_else(|| token.to_owned())
@@ -41,9 +41,10 @@ impl Service {
             .read(|state| secrets::unstamp(&self.cluster_key, state, held));
         let idle_ms = opened
             .as_ref()
-            .map(|(_, acted)| self.now().0.saturating_sub(acted.0));
+            .map(|(_, acted)| self.clock.for_sign_in().0.saturating_sub(acted.0));
         let token = opened.map_or_else(|| held.to_owned(), |(token, _)| token);
-        let is_due = idle_ms.is_none_or(|ms| (RESTAMP_AFTER_MS..IDLE_MS).contains(&ms));
+        // A stamp from the future was made under a wrong clock.
+        let is_due = idle_ms.is_none_or(|ms| ms < -IDLE_MS || (RESTAMP_AFTER_MS..IDLE_MS).contains(&ms));
         BrowserSession {
             is_idle: idle_ms.is_some_and(|ms| ms >= IDLE_MS),
             renewed: is_due

@@ -33,10 +33,13 @@ impl Handler for SignIn {
                 let step = check_both(&service, &caller, &account, password, (secret, &code.0)).await?;
                 (account, Some(step))
             }
-            (found, ..) => (
-                check_password(&service, &caller, name, found, password).await?,
-                None,
-            ),
+            (found, _, code) => {
+                let account = check_password(&service, &caller, name, found, password.clone()).await?;
+                if service.centre.read(|state| lacks_authenticator(state, &account)) {
+                    return enrol(&service, &caller, &account, password, code).await;
+                }
+                (account, None)
+            }
         };
         if has_majority {
             record_sign_in(&service, &account, totp_step).await?;
@@ -64,26 +67,7 @@ impl Handler for ActivateAccount {
             refused("the name or the invitation is wrong, or it was used or is older than 7 days; an officer needs both of its parts")
         })?;
         service.release_guess(&caller, &guess).await;
-        let (mut wrapped_totp, mut totp_step) = (None, None);
-        if account.profile.is_officer() {
-            let secret = secrets::new_totp_secret(&service.cluster_key, &account, &form.password.0);
-            let Some(code) = form.code else {
-                let uri = secrets::totp(secret, &account.profile.name).and_then(|totp| totp.to_url());
-                return Ok(SignedIn {
-                    session: None,
-                    totp_uri: Some(Secret(uri.map_err(ServiceError::fault)?)),
-                });
-            };
-            let wrapped = service
-                .cluster_key
-                .wrap(cluster_key::Secret::Totp(account.number), &secret);
-            wrapped_totp = Some(wrapped.map_err(ServiceError::fault)?);
-            totp_step = Some(check_code(&service, &account, secret, &code.0)?);
-        }
-        let account = set_credentials(&service, &account, form.password, wrapped_totp).await?;
-        record_sign_in(&service, &account, totp_step).await?;
-        service.note_own_place(&caller, &account).await;
-        Ok(session(&service, &account))
+        enrol(&service, &caller, &account, form.password, form.code).await
     }
 }
 
@@ -106,6 +90,49 @@ impl Handler for SignOut {
             .await?;
         next_generation(&service, &account).await.map(drop)
     }
+}
+
+/// Whether this officer approved alone until a second one came. Their sessions are void, and they set up an app at the next sign-in.
+pub(super) fn lacks_authenticator(state: &State, account: &Account) -> bool {
+    state.is_one_pc()
+        && account
+            .credentials
+            .as_ref()
+            .is_some_and(|held| held.wrapped_totp.is_none())
+        && state.needs_authenticator(&account.profile)
+}
+
+/// Sets the password and signs the person in. Somebody who needs an app first gets its address, and comes again with a code.
+async fn enrol(
+    service: &Service,
+    caller: &Caller,
+    account: &Account,
+    password: Secret,
+    code: Option<Secret>,
+) -> Result<SignedIn, ServiceError> {
+    let (mut wrapped_totp, mut totp_step) = (None, None);
+    if service
+        .centre
+        .read(|state| state.needs_authenticator(&account.profile))
+    {
+        let secret = secrets::new_totp_secret(&service.cluster_key, account, &password.0);
+        let Some(code) = code else {
+            let uri = secrets::totp(secret, &account.profile.name).and_then(|totp| totp.to_url());
+            return Ok(SignedIn {
+                session: None,
+                totp_uri: Some(Secret(uri.map_err(ServiceError::fault)?)),
+            });
+        };
+        let wrapped = service
+            .cluster_key
+            .wrap(cluster_key::Secret::Totp(account.number), &secret);
+        wrapped_totp = Some(wrapped.map_err(ServiceError::fault)?);
+        totp_step = Some(check_code(service, account, secret, &code.0)?);
+    }
+    let account = set_credentials(service, account, password, wrapped_totp).await?;
+    record_sign_in(service, &account, totp_step).await?;
+    service.note_own_place(caller, &account).await;
+    Ok(session(service, &account))
 }
 
 fn own_name(caller: &Caller) -> Result<&str, ServiceError> {
@@ -253,7 +280,10 @@ pub(super) fn check_code(
     code: &str,
 ) -> Result<u64, ServiceError> {
     let totp = secrets::totp(secret, &account.profile.name).map_err(ServiceError::fault)?;
-    match totp.check(&code.replace(' ', ""), service.now().0.unsigned_abs() / 1000) {
+    match totp.check(
+        &code.replace(' ', ""),
+        service.clock.for_sign_in().0.unsigned_abs() / 1000,
+    ) {
         Some(step) if step > account.totp_step => Ok(step),
         Some(_) => Err(used_code()),
         None => Err(refused(
@@ -274,21 +304,25 @@ fn is_invited(service: &Service, account: &Account, typed: &str) -> bool {
     }
 }
 
-async fn set_credentials(
-    service: &Service,
-    account: &Account,
-    password: Secret,
-    wrapped_totp: Option<Vec<u8>>,
-) -> Result<Account, ServiceError> {
+pub(super) async fn hash_password(service: &Service, password: Secret) -> Result<String, ServiceError> {
     // An earlier coordinator compares what is typed as it is.
     let password = if service.centre.read(State::keeps_access_records) {
         secrets::normalise(&password.0)
     } else {
         password.0
     };
-    let password_hash = hashing(service, move || secrets::hash_password(&password))
+    hashing(service, move || secrets::hash_password(&password))
         .await?
-        .map_err(ServiceError::fault)?;
+        .map_err(ServiceError::fault)
+}
+
+async fn set_credentials(
+    service: &Service,
+    account: &Account,
+    password: Secret,
+    wrapped_totp: Option<Vec<u8>>,
+) -> Result<Account, ServiceError> {
+    let password_hash = hash_password(service, password).await?;
     let credentials = Credentials {
         password_hash,
         wrapped_totp,
@@ -353,8 +387,8 @@ async fn hashing<T: Send + 'static>(
     .await
 }
 
-fn session(service: &Service, account: &Account) -> SignedIn {
-    let expires = service.now().plus_ms(SESSION_MS);
+pub(super) fn session(service: &Service, account: &Account) -> SignedIn {
+    let expires = service.clock.for_sign_in().plus_ms(SESSION_MS);
     let session = Session {
         token: Secret(secrets::session(&service.cluster_key, account, expires)),
         expires: expires.0,

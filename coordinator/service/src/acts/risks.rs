@@ -13,7 +13,7 @@ pub(super) fn of_access(state: &State, change: &AccessChange) -> Option<String> 
         .filter(|one| one.profile.is_officer() && one.credentials.is_some())
         .collect();
     match change {
-        _ if officers.len() > 2 => None,
+        _ if officers.len() > 2 || state.approves_alone() => None,
         AccessChange::SetStrict(true) => Some("only two officers can sign in. If one loses their phone, nothing can be approved ever again; add a third".into()),
         AccessChange::ResetAccount(name) if officers.iter().any(|one| one.profile.name == *name) => Some(format!(
             "no third officer can sign in, so one officer gets the whole invitation and could act as {name}; activate the account together, at once"

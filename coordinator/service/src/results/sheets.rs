@@ -80,7 +80,8 @@ impl Sheets {
         });
         let Some(last) = signed.last() else {
             return Err(ServiceError::conflict(format!(
-                "exam {name} has no result until two officers have closed it"
+                "exam {name} has no result until {} have closed it",
+                service.centre.read(State::approvers)
             )));
         };
         service.result_caches.sheets.get(last.root, || {

@@ -55,7 +55,9 @@ pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Al
         alarms.push(Alarm::new(kind, Place::CENTRE));
     }
     let voters = members.iter().filter(|member| member.role == MemberRole::Voter);
-    alarms.extend(too_few(voters.count()));
+    // One PC is meant to be one machine. With a second, either's loss stops both, which is worth the alarm.
+    let voters = voters.count();
+    alarms.extend(too_few(voters).filter(|_| voters > 1 || !service.centre.read(State::is_one_pc)));
     let silent = members
         .into_iter()
         .filter(|member| !answered.contains(&member.id));

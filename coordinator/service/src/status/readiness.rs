@@ -158,7 +158,9 @@ fn missing(state: &State, site: &SiteStatus, said: &Preparations, now: Instant) 
         .collect();
     match (&site.nodes[..], site.invited.len()) {
         ([], 0) => found.push((Gap::NoNode, "the district has no exam server of its own".into())),
-        ([only], 0) => found.push((Gap::OneNode, format!("there is only {}", only.name))),
+        ([only], 0) if !state.has_one_disk() => {
+            found.push((Gap::OneNode, format!("there is only {}", only.name)))
+        }
         _ => {}
     }
     for node in &site.nodes {
@@ -168,7 +170,15 @@ fn missing(state: &State, site: &SiteStatus, said: &Preparations, now: Instant) 
         let gaps = of_node(state, site, node, said, now).into_iter().chain(faults);
         found.extend(gaps.map(|(gap, what)| (gap, format!("{} {what}", node.name))));
     }
-    found.extend(drill(site, said, addresses(state, site), now).map(|why| (Gap::Drill, why)));
+    // A drill tries the line and the other node. One PC has neither, so there it counts only if it has failed.
+    let has_failed = |node| {
+        said.of_node(node)
+            .and_then(|one| one.drill.as_ref())
+            .is_some_and(|last| last.failed.is_some())
+    };
+    if !state.has_one_disk() || site.nodes.iter().any(has_failed) {
+        found.extend(drill(site, said, addresses(state, site), now).map(|why| (Gap::Drill, why)));
+    }
     if state.are_hall_sheets_void(site.site) {
         found.push((
             Gap::HallSheets,

@@ -43,6 +43,7 @@ impl State {
         };
         self.ledger.prefetched.clear();
         if let Ok(outcome) = &outcome {
+            self.begin_rule_of_two_if_due(&mut changes);
             self.record_watched(watch, stamped, outcome, &mut changes);
             let asked_by = draft.as_ref().and_then(|draft| draft.asked_by.as_deref());
             self.record_differences(before, (stamped, asked_by), &mut changes);

@@ -27,7 +27,10 @@ pub enum Needs {
 impl State {
     /// Who must agree if `by` gives this command now. Fails if an exam allows it to nobody.
     pub fn approval_needed(&self, command: &Command, by: &str, at: Instant) -> Result<Needs, Rejection> {
-        if let Some(why) = self.exam_rule(command, by)?.filter(|_| self.has_officers()) {
+        if let Some(why) = self
+            .exam_rule(command, by)?
+            .filter(|_| self.needs_countersignature(by))
+        {
             return Ok(Needs::Countersignature(why));
         }
         Ok(match command {

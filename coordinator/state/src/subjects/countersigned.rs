@@ -87,10 +87,10 @@ impl State {
                 ))
             }),
             Command::CorrectKey { paper, .. } => self.exam_of_paper(*paper).map_or(Ok(None), |exam| {
-                refused(format!("paper {paper} belongs to exam {exam}, so two officers correct its key"))
+                refused(format!("paper {paper} belongs to exam {exam}, so {} correct its key", self.approvers()))
             }),
             Command::Reopen { order, .. } if self.closing_of(order.attempt.sitting).is_some() => refused(format!(
-                "sitting {} is closed, and its answer key is open; two officers can plan a resit on another paper",
+                "sitting {} is closed, and its answer key is open; plan a resit on another paper",
                 order.attempt.sitting
             )),
             Command::Subject(SubjectCommand::Exam(command)) => self.check_not_frozen(command).map(|()| None),
@@ -106,8 +106,7 @@ impl State {
         self.check_key_is_open(sitting)?;
         if policy == LatePolicy::CountLate && self.closing_of(sitting).is_some() {
             return Err(Rejection::NotPossible(
-                "in an exam, late answers count only for named candidates, by an exception of two officers"
-                    .into(),
+                "in an exam, late answers count only for named candidates, by an exception".into(),
             ));
         }
         Ok(())
@@ -125,7 +124,8 @@ impl State {
         let exam = name.map(ExamId::of);
         if let Some(name) = name.filter(|name| self.editions(ExamId::of(name)).next().is_some()) {
             return Err(Rejection::NotPossible(format!(
-                "exam {name} is closed; two officers can plan a resit in it"
+                "exam {name} is closed; {} can plan a resit in it",
+                self.approvers()
             )));
         }
         let mut why = None;

@@ -58,9 +58,9 @@ tables! {
 }
 
 impl State {
-    /// Whether there is anybody who could be a second officer. Without officers, the operators' token does everything alone.
+    /// Whether there are officers, and the rule of two applies to them. Otherwise the operators' token does everything alone.
     pub fn has_officers(&self) -> bool {
-        self.registry.consent.active().next().is_some()
+        !self.approves_alone() && self.registry.consent.active().next().is_some()
     }
 
     /// Since when a paper's answer key has been open.
@@ -138,7 +138,8 @@ impl State {
         let exam = self.exam_of_paper(paper)?;
         if self.sittings_sealing(paper).next().is_some() {
             return Some(format!(
-                "the answer key of paper {paper} stays sealed until two officers have closed exam {exam}; scoring, marking and key corrections begin then"
+                "the answer key of paper {paper} stays sealed until {} have closed exam {exam}; scoring, marking and key corrections begin then",
+                self.approvers()
             ));
         }
         let unused = || format!("nobody sat paper {paper} in exam {exam}, so its answer key stays sealed");

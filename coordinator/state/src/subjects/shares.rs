@@ -147,11 +147,9 @@ impl State {
         };
         let mut sittings = self.sittings().filter(|one| one.paper == paper);
         match sittings.find_map(|one| one.exam_name()) {
-            Some(exam) if self.registry.consent.has_officers_for(act) => {
-                Err(Rejection::NotPossible(format!(
-                    "paper {paper} belongs to exam {exam}, so no officer may get all its shares; name an account for each share"
-                )))
-            }
+            Some(exam) if self.takes_two(act) => Err(Rejection::NotPossible(format!(
+                "paper {paper} belongs to exam {exam}, so no officer may get all its shares; name an account for each share"
+            ))),
             Some(_) | None => Ok(()),
         }
     }
@@ -250,7 +248,7 @@ impl State {
             found.ok_or_else(|| Rejection::NotFound(format!("{account} holds no share of paper {paper}")))?;
         if dealing.holders[place].is_forfeited {
             return Err(Rejection::NotPossible(format!(
-                "the account of {account} was reset after the dealing, so its share is given out no more; two officers can deal again"
+                "the account of {account} was reset after the dealing, so its share is given out no more; deal again"
             )));
         }
         Ok((dealing, place))

@@ -49,7 +49,7 @@ pub(super) fn findings(
         findings.extend(block_on(local_network::finding(&settings.names, &nodes))?);
     }
     findings.extend(of_others);
-    if diagnostics.others.is_empty() {
+    if diagnostics.others.is_empty() && !diagnostics.is_only_pc {
         let message = "There is no second exam server here, so each answer is on one disk at first. On the second machine:";
         findings.push(Finding::warning(
             "other node",

@@ -23,6 +23,8 @@ pub struct Report {
     pub title: String,
     /// The board's name.
     pub board: String,
+    /// Who approved the closing. It says so if one officer could approve alone.
+    pub closed_by: String,
     /// The publication's number.
     pub number: u32,
     /// What it declares.
@@ -117,6 +119,11 @@ impl Report {
             exam: manifest.exam.clone(),
             title: manifest.title.clone(),
             board: manifest.board.clone(),
+            closed_by: manifest
+                .editions
+                .first()
+                .map(|one| one.by.clone())
+                .unwrap_or_default(),
             number: manifest.heading.number,
             stage: manifest.heading.stage,
             note: manifest.heading.note.clone(),

@@ -440,7 +440,7 @@ fn next_edition(state: &State, exam: ExamId, (by, at): (&str, Instant), heads: H
     Edition {
         number: state.editions(exam).count() as u32 + 1,
         at,
-        by: by.into(),
+        by: state.signed_by(exam, by),
         sittings: BTreeSet::new(),
         exception: None,
         heads,

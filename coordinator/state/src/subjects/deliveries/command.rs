@@ -136,7 +136,9 @@ impl Rules for DeliveryCommand {
             }
             Self::ConfirmCarried(id, node, until) => state.confirm((*id, *node), *until, changes),
             Self::WriteOff(id, site, reason) => {
-                let (value, by) = (reason.clone(), by.to_owned());
+                let exam = state.sitting(*id).and_then(protocol::sitting::Sitting::exam);
+                let by = exam.map_or_else(|| by.to_owned(), |exam| state.signed_by(exam, by));
+                let value = reason.clone();
                 let write_offs = &mut state.subjects.deliveries.write_offs;
                 write_offs.put(changes, (*id, *site), Approved { value, by, at });
             }

@@ -100,7 +100,7 @@ impl State {
             .find(|one| !is_allowed(one))
         {
             Some((id, _)) => Err(Rejection::NotPossible(format!(
-                "exam {} is closed, so the registration of candidate {id} stays as it is; two officers can admit another name or category as an exception",
+                "exam {} is closed, so the registration of candidate {id} stays as it is; an exception can admit another name or category",
                 self.exam_name(exam)
             ))),
             None => Ok(()),

@@ -150,6 +150,7 @@ impl Rules for ResultCommand {
         }
         match self {
             Self::SetRules(exam, rules) => {
+                let by = &state.signed_by(*exam, by);
                 let key = (*exam, Offset(state.rules_of(*exam).count() as u32 + 1));
                 state
                     .subjects
@@ -158,6 +159,7 @@ impl Rules for ResultCommand {
                     .put(changes, key, approved(rules, by, at));
             }
             Self::Order(exam, order) | Self::OrderWithCases(exam, order, _) => {
+                let by = &state.signed_by(*exam, by);
                 let key = (*exam, Offset(state.orders_of(*exam).count() as u32 + 1));
                 state
                     .subjects
@@ -185,6 +187,7 @@ impl Rules for ResultCommand {
                 tables.drafts.put(changes, *exam, after.with(part));
             }
             Self::Publish(exam, new) | Self::TakeBack(exam, new) => {
+                let by = &state.signed_by(*exam, by);
                 let tables = &mut state.subjects.publications;
                 tables
                     .published

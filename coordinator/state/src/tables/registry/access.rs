@@ -190,6 +190,19 @@ impl Access {
         self.update(name, changes, |account| account.generation += 1)
     }
 
+    /// Ends the officers' open invitations when the rule of two begins. One person knew the whole of each, and could become two officers.
+    pub(crate) fn void_officers_invitations(&mut self, changes: &mut Changes) {
+        let invited = self
+            .accounts
+            .values()
+            .filter(|one| one.profile.is_officer() && one.invitation.is_some());
+        let invited: Vec<Account> = invited.cloned().collect();
+        for mut account in invited {
+            account.reset(None);
+            self.accounts.put(changes, Number(account.number), account);
+        }
+    }
+
     /// Takes the role from a dismissed officer's account, and closes it if that was the only one.
     pub(super) fn dismiss(&mut self, name: &str, changes: &mut Changes) {
         // Below level 7 an officer has no account.

@@ -270,7 +270,7 @@ impl Registry {
             {
                 return Err(Rejection::TwoOfficersStay(name.clone()));
             }
-            // Or the operators' token could remove the only officer, and then add two of its own.
+            // This is the rule below level 10: see `State::removes_lone_officer`.
             Act::DismissOfficer { name }
                 if self.consent.active().count() == 1
                     && self

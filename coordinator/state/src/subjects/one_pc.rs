@@ -1,0 +1,290 @@
+//! An installation that was founded on one PC, where one officer may approve alone (`docs/decisions/0056`).
+//!
+//! Only the founding enters that mode. It ends for good as soon as two officers can approve.
+
+use numbered::numbered;
+use protocol::{exam::ExamId, time::Instant};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        act::{AccessChange, Act, Profile},
+        actor::Actor,
+        command::{
+            Audit::Audited,
+            CommandSpec, Credentials,
+            Retry::{AtMostOnce, Idempotent},
+        },
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording::time,
+    },
+    rules::Rules,
+    state::State,
+    storage::{any_table::tables, table::Table},
+};
+
+tables! {
+    pub(crate) struct OnePc {
+        /// Empty in a cluster that was not founded on one PC.
+        mode: Table<(), Mode> = Table::new(235_u8),
+        /// Has a row once the cluster key was downloaded. It is true once somebody has said that the copy is safe.
+        key: Table<(), bool> = Table::new(236_u8),
+        /// When a backup was last downloaded.
+        backup: Table<(), Instant> = Table::new(237_u8),
+    }
+}
+
+#[numbered]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+enum Mode {
+    OneOfficer = 0,
+    /// Holds the number of exams that existed when the rule of two began.
+    TwoOfficers(u32) = 1,
+}
+
+/// What only an installation on one PC does.
+#[numbered]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OnePcCommand {
+    /// Enters the mode. The founder proposes it before it registers itself, and it is refused from then on.
+    Found = 0,
+    /// Makes the only officer's account, already activated. The proposer has checked the link.
+    MakeFirstAccount(Profile, Credentials) = 1,
+    /// Records that the cluster key is being downloaded.
+    FetchKey = 2,
+    /// Records that the downloaded key is kept away from the PC.
+    ConfirmKeySaved = 3,
+    /// Records that a backup is being downloaded.
+    FetchBackup = 4,
+    /// Records that a person has said what time it is.
+    ConfirmTime(Instant) = 5,
+}
+
+impl State {
+    /// Whether the cluster was founded on one PC. That stays true when it grows.
+    pub fn is_one_pc(&self) -> bool {
+        self.subjects.one_pc.mode.contains(&())
+    }
+
+    /// Whether the cluster was founded on one PC, and no other node has joined it.
+    pub fn has_one_disk(&self) -> bool {
+        let mut joined = self.nodes().filter(|(_, row)| row.contact.is_some());
+        self.is_one_pc() && joined.nth(1).is_none()
+    }
+
+    /// Whether one officer, or the operators' token, does what takes two officers elsewhere.
+    pub fn approves_alone(&self) -> bool {
+        self.subjects.one_pc.mode.get(&()) == Some(&Mode::OneOfficer)
+    }
+
+    /// Who approves acts, for a message that says what can be done.
+    pub fn approvers(&self) -> &'static str {
+        if self.approves_alone() {
+            "you"
+        } else {
+            "two officers"
+        }
+    }
+
+    /// Whether the link that makes the first account works. It works again after the only officer was removed.
+    pub fn awaits_first_account(&self) -> bool {
+        self.approves_alone() && self.registry.consent.active().next().is_none()
+    }
+
+    /// Whether the account needs an authenticator app. The only officer does not, but the one who would be the second does.
+    pub fn needs_authenticator(&self, profile: &Profile) -> bool {
+        profile.is_officer() && (!self.approves_alone() || self.registry.other_officers(&profile.name) > 0)
+    }
+
+    /// Whether somebody has said that a copy of the cluster key is kept away from the PC.
+    pub fn is_key_saved(&self) -> bool {
+        self.subjects.one_pc.key.get(&()) == Some(&true)
+    }
+
+    /// When a backup was last downloaded.
+    pub fn backup_downloaded(&self) -> Option<Instant> {
+        self.subjects.one_pc.backup.get(&()).copied()
+    }
+
+    /// Whether `by` needs the officers' approval for what an exam has countersigned. A marker does, even under one officer.
+    pub fn needs_countersignature(&self, by: &str) -> bool {
+        self.has_officers()
+            || (self.approves_alone() && matches!(Actor::parse(by), Some(Actor::User(_) | Actor::Token(_))))
+    }
+
+    /// Whether an act waits for a second officer.
+    pub(crate) fn takes_two(&self, act: &Act) -> bool {
+        !self.approves_alone()
+            && !self.removes_lone_officer(act)
+            && self.registry.consent.has_officers_for(act)
+    }
+
+    /// Whether an act removes an officer before there are two. No act leads from two officers back to one, so this never ends the rule of two.
+    pub fn removes_lone_officer(&self, act: &Act) -> bool {
+        let consent = &self.registry.consent;
+        let (Act::Access(AccessChange::RemoveAccount(name)) | Act::DismissOfficer { name }) = act else {
+            return false;
+        };
+        self.level() >= 10
+            && consent.require_active(name).is_ok()
+            && (self.approves_alone() || consent.active().count() == 1)
+    }
+
+    /// The approvers as an exam's signed files name them. Outsiders must see that one person could have decided everything.
+    pub(crate) fn signed_by(&self, exam: ExamId, by: &str) -> String {
+        match self.subjects.one_pc.mode.get(&()) {
+            Some(Mode::OneOfficer) => format!("{by} (one officer, approving alone)"),
+            Some(Mode::TwoOfficers(before)) if self.exam(exam).is_some_and(|one| one.serial <= *before) => {
+                format!("{by} (exam begun under one officer, approving alone)")
+            }
+            Some(Mode::TwoOfficers(_)) | None => by.to_owned(),
+        }
+    }
+
+    /// Runs after every command, so that no way of gaining an officer can miss it. An invitation alone does not count: if nobody
+    /// took it up, nothing could ever be approved again.
+    pub(crate) fn begin_rule_of_two_if_due(&mut self, changes: &mut Changes) {
+        if self.approves_alone() && self.registry.other_officers("") >= 2 {
+            let mode = Mode::TwoOfficers(self.exams().len() as u32);
+            self.subjects.one_pc.mode.put(changes, (), mode);
+            self.registry.access.void_officers_invitations(changes);
+        }
+    }
+
+    fn is_being_founded(&self) -> bool {
+        self.coordinators().next().is_none()
+            && self.officers().next().is_none()
+            && self.districts().next().is_none()
+    }
+}
+
+fn add_account(profile: &Profile) -> Act {
+    Act::Access(AccessChange::AddAccount(profile.clone()))
+}
+
+impl Rules for OnePcCommand {
+    fn spec(&self) -> CommandSpec {
+        let (name, retry) = match self {
+            Self::Found => ("found on one PC", Idempotent),
+            Self::MakeFirstAccount(..) => ("make first account", AtMostOnce),
+            Self::FetchKey => ("download key", AtMostOnce),
+            Self::ConfirmKeySaved => ("confirm copy of key", Idempotent),
+            Self::FetchBackup => ("download backup", AtMostOnce),
+            Self::ConfirmTime(_) => ("confirm time", AtMostOnce),
+        };
+        CommandSpec::new(name, 10, retry, Audited)
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        false
+    }
+
+    fn check(&self, state: &State, at: Instant) -> Result<(), Rejection> {
+        let why = match self {
+            Self::Found if state.is_being_founded() => return Ok(()),
+            Self::Found => "only a new installation can have one officer who approves alone",
+            _ if !state.is_one_pc() => "this is only for an installation that `pariksha serve` founded",
+            Self::MakeFirstAccount(profile, _) if state.awaits_first_account() => {
+                return state.registry.check_act(&add_account(profile), at);
+            }
+            Self::MakeFirstAccount(..) => "the first account exists already; sign in",
+            Self::FetchKey | Self::FetchBackup if !state.approves_alone() => {
+                "a backup and the key together open every paper, so with two officers neither is given out; make backups on the PC itself"
+            }
+            Self::ConfirmKeySaved if !state.subjects.one_pc.key.contains(&()) => "download the key first",
+            Self::FetchKey | Self::FetchBackup | Self::ConfirmKeySaved | Self::ConfirmTime(_) => {
+                return Ok(());
+            }
+        };
+        Err(Rejection::NotPossible(why.into()))
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        _: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        let is_saved = state.is_key_saved();
+        let (tables, registry) = (&mut state.subjects.one_pc, &mut state.registry);
+        match self {
+            Self::Found => tables.mode.put(changes, (), Mode::OneOfficer),
+            Self::MakeFirstAccount(profile, credentials) => {
+                registry.carry_out(&add_account(profile), &[], at, changes)?;
+                registry
+                    .access
+                    .set_credentials(&profile.name, 0, credentials, changes)?;
+            }
+            Self::FetchKey => tables.key.put(changes, (), is_saved),
+            Self::ConfirmKeySaved => tables.key.put(changes, (), true),
+            Self::FetchBackup => tables.backup.put(changes, (), at),
+            Self::ConfirmTime(_) => {}
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, _: &State) -> String {
+        match self {
+            Self::Found => "one officer approves alone".into(),
+            Self::MakeFirstAccount(profile, _) => profile.name.clone(),
+            Self::FetchKey | Self::ConfirmKeySaved => "the main server's key".into(),
+            Self::FetchBackup => "the whole installation".into(),
+            Self::ConfirmTime(at) => time(*at),
+        }
+    }
+}
+
+/// These commands run on a cluster that is being founded.
+#[cfg(test)]
+pub(crate) fn golden() -> crate::tests::Golden {
+    use OnePcCommand as C;
+    let profile = Profile {
+        name: "a".into(),
+        roles: [protocol::role::Role::Officer].into(),
+        ..Profile::default()
+    };
+    let credentials = Credentials {
+        password_hash: "p".into(),
+        wrapped_totp: None,
+    };
+    let commands = [
+        (
+            "12 00",
+            C::Found,
+            "level 10|found on one PC|one officer approves alone||",
+        ),
+        (
+            "12 01 0161 00 0104 00 0170 00",
+            C::MakeFirstAccount(profile, credentials),
+            "level 10|make first account|a||",
+        ),
+        (
+            "12 02",
+            C::FetchKey,
+            "level 10|download key|the main server's key||",
+        ),
+        (
+            "12 03",
+            C::ConfirmKeySaved,
+            "level 10|confirm copy of key|the main server's key||",
+        ),
+        (
+            "12 04",
+            C::FetchBackup,
+            "level 10|download backup|the whole installation||",
+        ),
+        (
+            "12 05 02",
+            C::ConfirmTime(Instant(1)),
+            "level 10|confirm time|1970-01-01 05:30:00 IST||",
+        ),
+    ];
+    crate::tests::Golden {
+        commands: commands
+            .map(|(bytes, command, entry)| (bytes, crate::SubjectCommand::OnePc(command), entry))
+            .into(),
+        rows: &["eb, 01 00", "ec, 01 01", "ed, 01 c8"],
+    }
+}

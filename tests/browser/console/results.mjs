@@ -185,8 +185,8 @@ async function theResit(officers, exam) {
   await first.fill({ "Candidate numbers": people.map(({ number }) => number).join(" "), Paper: paper.id, ...times, Reason: "No power" });
   await first.press("Show what would change");
   await decide(officers, exam, { words: [String(people[0].number)] });
-  await first.page.goto(`/exams/${exam.name}/cards`);
-  await first.follow("(resit)", "#page");
+  await first.page.goto(`/exams/${exam.name}`);
+  await first.follow("Admit cards for Morning (resit)…", "#page");
   await first.fill({ "Files of access codes": path(`${exam.name}-codes.csv`) });
   await first.press("Show the cards");
   await first.sees("Cards 1 to 3 of 3");

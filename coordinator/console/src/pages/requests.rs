@@ -109,14 +109,13 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
         // That page says by itself how far the closing is.
         ActKind::Closing => return Ok(Reply::done(in_exam("/closing"), "")),
         ActKind::Exception => in_exam("/exceptions"),
-        ActKind::Release | ActKind::Schedule if asked.exam.is_some() => in_exam(""),
+        ActKind::Release | ActKind::Schedule | ActKind::Resit if asked.exam.is_some() => in_exam(""),
         ActKind::Marking => in_exam("/marking"),
         ActKind::Order => in_exam("/orders"),
         ActKind::Publication => in_exam("/publications"),
         ActKind::NodeRemoval => "/machines".into(),
         ActKind::Dismissal if asked.exam.is_some() => in_exam("/cases"),
         ActKind::Dismissal => "/cases".into(),
-        ActKind::Resit if asked.exam.is_some() => in_exam(""),
         ActKind::Resit => "/sittings".into(),
         ActKind::Change => asked.preview.map_or("/sittings".into(), |preview| {
             format!("/sittings/{}", preview.sitting)

@@ -54,7 +54,7 @@ struct Score<'a> {
 
 #[derive(Template)]
 #[template(path = "scores/reviews.html")]
-struct Reviews<'a> {
+struct Undecided<'a> {
     cx: &'a Context,
     sitting: SittingRow,
     reviews: Vec<ReviewRow>,
@@ -179,7 +179,7 @@ pub(crate) async fn content(cx: Context) -> Outcome {
         }
         "reviews" => {
             let reviews = undecided(cx, id).await?;
-            Reply::fragment(&Reviews { cx, sitting, reviews })
+            Reply::fragment(&Undecided { cx, sitting, reviews })
         }
         "analysis" => analysis(cx, id).await,
         "merit" => match moved_to_exam(cx, &sitting, "merit") {

@@ -1,9 +1,9 @@
-//! The end of the README's tour: the sign-ins that `cargo run` prints open a result, a certificate and a key on the sample's portal.
-//! The sample's school has its own nodes.
+//! The sample of `cargo run` over several starts: its exams, its printed sign-ins, its portal and its school.
+//! `tests/browser/console/tour.mjs` follows the README's tour through it.
 
 use std::{collections::BTreeMap, fs, time::Duration};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use local::{plan::NodePlan, teacher::Client};
 use serde_json::{Value, json};
 use tests::{
@@ -31,14 +31,15 @@ async fn read(url: &str, sign_in: &str) -> Result<Value> {
     Ok(request.send().await?.error_for_status()?.json().await?)
 }
 
-/// Waits for the line that ends the work in the background. That work has time limits of its own.
-async fn last_word(cluster: &Cluster) -> Result<String> {
+/// Waits for the line that ends the work in the background, and fails if that work did. It has time limits of its own.
+pub(crate) async fn wait_for_the_sample(cluster: &Cluster) -> Result<()> {
     loop {
         let words = fs::read_to_string(cluster.path("system.log"))?;
         let is_last =
-            |line: &&str| line.starts_with("The sample's exams are") || line.starts_with("The portal lacks");
+            |line: &&str| line.starts_with("The sample's exams are") || line.starts_with("The sample is not");
         if let Some(line) = words.lines().rfind(is_last) {
-            return Ok(line.to_owned());
+            ensure!(line.contains("sign-ins work now"), "{line}");
+            return Ok(());
         }
         cluster.process_ids().await?;
         tokio::time::sleep(Duration::from_millis(250)).await;
@@ -48,14 +49,22 @@ async fn last_word(cluster: &Cluster) -> Result<String> {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_tour_ends_at_a_portal_with_a_published_sample_even_after_an_interrupted_start() -> Result<()> {
     let mut cluster = Cluster::whole().sample_with_portal().start().await?;
-    until("the first of the portal's exams is planned", async || {
+    until("the first exam of the background is planned", async || {
         let sittings = cluster.ctl(&["sitting", "list"]).await?.to_string();
-        sittings.find("spring").context("not yet")
+        sittings.find("essay").context("not yet")
     })
     .await?;
+    let newcomer = sign_in_of(&cluster, "access-codes.csv", "200001")?;
+    for officer in ["controller.token", "secretary.token"] {
+        let token = cluster.path(officer).display().to_string();
+        let cancel = ["sitting", "change", "1", "--cancel", "--reason=Flood", "--yes"];
+        cluster
+            .ctl(&[&cancel[..], &["--token-file", &token]].concat())
+            .await?;
+    }
     cluster.restart_elsewhere().await?;
-    let said = last_word(&cluster).await?;
-    assert!(said.contains("sign-ins work now"), "{said}");
+    wait_for_the_sample(&cluster).await?;
+    there_is_an_exam_at_each_stage(&cluster, &newcomer).await?;
 
     let (url, sign_ins) = printed(&cluster)?;
     let me = format!("{url}/api/v1/me");
@@ -94,35 +103,64 @@ async fn the_tour_ends_at_a_portal_with_a_published_sample_even_after_an_interru
     the_school_has_its_own_nodes(&cluster).await
 }
 
-async fn the_school_has_its_own_nodes(cluster: &Cluster) -> Result<()> {
-    let mut codes = csv::Reader::from_path(cluster.path("exam-codes.csv"))?;
+#[tokio::test(flavor = "multi_thread")]
+async fn a_system_with_the_sample_by_batch_keeps_it() -> Result<()> {
+    let mut cluster = Cluster::whole().sample().start().await?;
+    let before = cluster.ctl(&["sitting", "list"]).await?;
+    assert_eq!(before[0]["batch"], "today");
+    cluster.restart_elsewhere().await?;
+    assert_eq!(cluster.ctl(&["sitting", "list"]).await?, before);
+    Ok(())
+}
+
+fn sign_in_of(cluster: &Cluster, file: &str, number: &str) -> Result<SignIn> {
+    let mut codes = csv::Reader::from_path(cluster.path(file))?;
     let rows: Vec<BTreeMap<String, String>> = codes.deserialize().collect::<Result<_, _>>()?;
     let row = rows
         .iter()
-        .find(|row| row["number"] == "800013")
-        .context("Pune's first applicant")?;
-    let sign_in = SignIn {
-        candidate: row["number"].parse()?,
+        .find(|row| row["number"] == number)
+        .with_context(|| format!("{file} lacks {number}"))?;
+    Ok(SignIn {
+        candidate: number.parse()?,
         code: row["access_code"].clone(),
         district: "pune".into(),
+    })
+}
+
+fn url(node: &NodePlan) -> String {
+    format!("http://localhost:{}", node.plain.port())
+}
+
+/// The running exam was cancelled before the last start, so another has taken its place, with the same sign-ins.
+async fn there_is_an_exam_at_each_stage(cluster: &Cluster, newcomer: &SignIn) -> Result<()> {
+    let sittings: Vec<Value> = serde_json::from_value(cluster.ctl(&["sitting", "list"]).await?)?;
+    assert!(sittings.iter().all(|row| row["exam"].is_string()), "{sittings:?}");
+    let sitting_at = async |name: &str, step: &str| {
+        let exam = cluster.ctl(&["exam", "show", name]).await?;
+        ensure!(exam["step"] == step, "{exam}");
+        Ok(exam["sittings"][0]["id"].to_string())
     };
-    let url = |node: &NodePlan| format!("http://localhost:{}", node.plain.port());
+    sitting_at("winter", "allot").await?;
+    let running = sitting_at("aptitude-2", "running").await?.parse()?;
+    crowd::wait_until_startable(cluster, std::slice::from_ref(newcomer), running).await?;
+    let marking = cluster
+        .ctl(&["marks", "status", &sitting_at("essay", "closed").await?])
+        .await?;
+    assert!(marking[0]["agreed"] == 47 && marking[0]["once"] == 3, "{marking}");
+    Ok(())
+}
+
+async fn the_school_has_its_own_nodes(cluster: &Cluster) -> Result<()> {
+    cluster.ctl(&["exam", "allot", "winter"]).await?;
+    let sign_in = sign_in_of(cluster, "exam-codes.csv", "800013")?;
     for node in cluster.plan.venue_nodes() {
-        assert_eq!(
-            crowd::signed_in_at(&url(&node), &sign_in)
-                .await?
-                .sittings()
-                .await?
-                .len(),
-            2
-        );
+        let client = crowd::signed_in_at(&url(&node), &sign_in).await?;
+        until("the school has next week's sitting", async || {
+            ensure!(client.sittings().await?.len() == 1, "not yet");
+            Ok(())
+        })
+        .await?;
     }
-    assert!(
-        crowd::client(vec![url(&cluster.nodes_of("pune")[0])], &sign_in)?
-            .sign_in()
-            .await
-            .is_err()
-    );
     assert!(cluster.local(&["wan", "cut", "school"]).await?.status.success());
     Ok(())
 }

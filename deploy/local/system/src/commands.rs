@@ -108,10 +108,10 @@ fn set_wan(system: &System, district: &str, line: Line) -> anyhow::Result<Answer
 
 fn set_peers(system: &System, district: &str, line: Line) -> anyhow::Result<Answer> {
     let Some(conditions) = system.lines.set_peers(district, line) else {
-        bail!("there is no district {district} with several nodes; there is: mumbai");
+        bail!("there is no district {district} with several exam servers; there is: mumbai");
     };
     Ok(Answer::Done(format!(
-        "the link between the nodes of {district} is {conditions}"
+        "the link between the exam servers of {district} is {conditions}"
     )))
 }
 
@@ -122,7 +122,9 @@ async fn wipe(system: &mut System, name: &str) -> anyhow::Result<Answer> {
         .into_iter()
         .find(|coordinator| coordinator.name == name)
     else {
-        bail!("only a coordinator can be wiped here (coordinator-1 to coordinator-3), not {name}");
+        bail!(
+            "only a machine of the main server can be wiped here (coordinator-1 to coordinator-3), not {name}"
+        );
     };
     let id = setup::coordinator_id(system, &coordinator).await?;
     system.processes.stop(name).await?;

@@ -11,7 +11,7 @@ use anyhow::{Context, bail};
 use serde_json::Value;
 use tokio::process::Command;
 
-use crate::role::Role;
+use crate::role::{Role, own_program};
 
 /// The exit code by which `parikshactl` says that it reached nobody.
 const NOT_REACHABLE: i32 = 3;
@@ -30,7 +30,9 @@ impl Ctl {
 
     /// Runs a command once, without waiting for a centre that does not answer.
     pub(crate) async fn ask_now(&self, arguments: &[&str]) -> anyhow::Result<Value> {
-        self.ask_once(arguments).await?.context("no coordinator answers")
+        self.ask_once(arguments)
+            .await?
+            .context("no machine of the main server answers")
     }
 
     /// Runs a command once; nothing when it reached nobody.
@@ -62,7 +64,7 @@ impl Ctl {
 }
 
 async fn role_output(role: Role, arguments: &[OsString]) -> anyhow::Result<Output> {
-    let mut command = Command::new(std::env::current_exe()?);
+    let mut command = Command::new(own_program());
     command
         .arg(role.argument())
         .args(arguments)

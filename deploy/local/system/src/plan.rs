@@ -311,12 +311,12 @@ impl Plan {
         self.data.join("cluster.key")
     }
 
-    /// The sign-ins of the sample roster.
+    /// The sign-ins of the sample's candidates who can sit today.
     pub fn codes(&self) -> PathBuf {
         self.data.join("access-codes.csv")
     }
 
-    /// The sign-ins of the sample's published exams. A system has a portal if it has this file.
+    /// The sign-ins of the sample's closed exams. A system has a portal if it has this file.
     pub fn portal_codes(&self) -> PathBuf {
         self.data.join("portal-codes.csv")
     }
@@ -324,6 +324,11 @@ impl Plan {
     /// An empty file. A system has the nodes of [`VENUE`] if it has this.
     pub fn venue_mark(&self) -> PathBuf {
         self.data.join("venue.sample")
+    }
+
+    /// An empty file. A system that has it has the sample of exams. Without it, any sample is the older one by batch.
+    pub fn exams_mark(&self) -> PathBuf {
+        self.data.join("exams.sample")
     }
 
     /// Where a process writes its log.

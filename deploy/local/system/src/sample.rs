@@ -1,4 +1,4 @@
-//! What an empty system is filled with so that it can be tried: a roster of candidates named after places of their
+//! What an empty system is filled with so that it can be tried: candidates named after places of their
 //! district, and a paper of thirty items written for this purpose.
 
 pub(crate) mod essays;
@@ -6,17 +6,32 @@ pub(crate) mod published;
 
 use std::{fmt::Write, ops::RangeInclusive};
 
-use protocol::ids::{CandidateId, ItemNo};
+use protocol::{
+    ids::{CandidateId, ItemNo},
+    roster::access_code,
+};
 
 use crate::plan::DISTRICTS;
 
 /// The sample paper, in the columns that `parikshactl paper import` takes.
 pub const PAPER: &str = include_str!("../../sample/paper.csv");
 
-/// The title under which the sample paper is published.
+/// The flags of `sitting create` for an exam that is sat at once.
+pub(crate) const SITTING_NOW: [&str; 4] = [
+    "--title=Main sitting",
+    "--opens=now",
+    "--closes=+2h",
+    "--duration=60m",
+];
+
+/// The line that stands above [`applicants`].
+pub(crate) const APPLICANTS_HEADER: &str =
+    "number,application,name,district,venue,hall,seat,extra_minutes_per_hour,access_code\n";
+
+/// The first paper's title in the sample by batch.
 pub(crate) const PAPER_TITLE: &str = "Sample paper";
 
-/// Candidates in each district when nobody asks for more.
+/// Candidates of the sample by batch in each district when nobody asks for more.
 pub(crate) const CANDIDATES_PER_DISTRICT: usize = 40;
 
 /// The batch of the sitting that is under way, and how many of each district are in other batches.
@@ -81,6 +96,35 @@ const PLACES: [&[&str]; 5] = [
     ],
 ];
 
+/// CSV lines for the running exam's applicants at these places in each district's list, with seats and new access codes.
+/// Every tenth has 20 minutes an hour of extra time.
+pub(crate) fn applicants(places: RangeInclusive<usize>) -> String {
+    let mut csv = String::new();
+    for (place, (district, _)) in DISTRICTS.iter().enumerate() {
+        for index in places.clone() {
+            let (number, name) = (candidate_number(place, index), name(place, index));
+            let (hall, seat) = hall_and_seat(index - 1);
+            let extra = if index % 10 == 0 { 20 } else { 0 };
+            let code = access_code(rand::random());
+            // Writing to a string cannot fail.
+            let _ = writeln!(
+                csv,
+                "{number},TAT{number},{name},{district},Model College,{hall},{seat},{extra},{code}"
+            );
+        }
+    }
+    csv
+}
+
+/// Halls fill one after the other, row by row. `place` counts from 0.
+fn hall_and_seat(place: usize) -> (String, String) {
+    let (row, number) = (place / SEATS_PER_ROW, place % SEATS_PER_ROW + 1);
+    (
+        format!("Hall {}", row / ROWS.len() + 1),
+        format!("{}{number}", ROWS[row % ROWS.len()]),
+    )
+}
+
 /// A roster of `per_district` candidates in each district, as the CSV that `parikshactl roster import` takes.
 /// Every tenth candidate has 20 minutes an hour of extra time.
 pub fn roster(per_district: usize) -> String {
@@ -116,7 +160,7 @@ pub(crate) fn roster_of(places: RangeInclusive<usize>, batch: fn(usize) -> &'sta
     csv
 }
 
-/// The sample's own roster: with batches, halls and seats.
+/// The roster of the sample by batch, with halls and seats.
 pub(crate) fn seated_roster(places: RangeInclusive<usize>) -> String {
     let cells = std::iter::once("centre,hall,seat".to_owned()).chain(places.clone().map(seat).cycle());
     let roster = roster_of(places, batch);
@@ -131,13 +175,9 @@ pub(crate) fn seated_roster(places: RangeInclusive<usize>) -> String {
 fn seat(index: usize) -> String {
     let is_first = index <= CANDIDATES_PER_DISTRICT - IN_OTHER_BATCHES;
     let place = index - 1 - if is_first { 0 } else { IN_OTHER_BATCHES };
-    let (row, number) = (place / SEATS_PER_ROW, place % SEATS_PER_ROW + 1);
-    let hall = if batch(index) == TODAY {
-        format!("Hall {}", row / ROWS.len() + 1)
-    } else {
-        "Library".to_owned()
-    };
-    format!("Model College,{hall},{}{number}", ROWS[row % ROWS.len()])
+    let (hall, seat) = hall_and_seat(place);
+    let hall = if batch(index) == TODAY { &hall } else { "Library" };
+    format!("Model College,{hall},{seat}")
 }
 
 /// The number of a district's candidate, both counted from the plan's order; `index` from 1.

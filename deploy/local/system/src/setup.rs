@@ -32,7 +32,7 @@ pub async fn cluster(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<
     }
     if !system.plan.ops_context().exists() {
         if !has_identity(&coordinators[0]) {
-            say("making the cluster's certificate authority and first coordinator");
+            say("making the certificate authority and the main server's first machine");
             init(system, &coordinators[0]).await?;
         }
         write_context(system, &coordinators[0])?;
@@ -43,7 +43,7 @@ pub async fn cluster(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<
             join_coordinator(system, coordinator).await?;
         }
     }
-    say("waiting for the coordinators to agree on a leader");
+    say("waiting for the main server's machines to agree on a leader");
     wait_for_voters(system, coordinators.len()).await?;
     nodes(system, say).await
 }
@@ -54,7 +54,7 @@ fn has_identity(coordinator: &CoordinatorPlan) -> bool {
 
 /// Has a program make its data directory, which is put in its place once it is whole: what an interrupted start has left
 /// is made anew. A directory that was prepared, on another disk perhaps, is filled where it is.
-async fn make(role: Role, data: &Path, command: &str, flags: Vec<OsString>) -> anyhow::Result<()> {
+pub(crate) async fn make(role: Role, data: &Path, command: &str, flags: Vec<OsString>) -> anyhow::Result<()> {
     let run = |place: &Path| {
         let arguments = [command.into(), "--data".into(), place.into()];
         run_role(role, arguments.into_iter().chain(flags).collect())
@@ -150,7 +150,7 @@ async fn forget(system: &mut System, coordinator: &CoordinatorPlan) -> anyhow::R
             .err();
         tokio::time::sleep(READY_PAUSE).await;
     }
-    Err(refused.unwrap_or_else(|| anyhow!("the centre does not forget {}", coordinator.name)))
+    Err(refused.unwrap_or_else(|| anyhow!("the main server does not forget {}", coordinator.name)))
 }
 
 /// A coordinator other than this one, to join from.
@@ -163,7 +163,7 @@ fn leader_link(system: &System, but: &CoordinatorPlan) -> anyhow::Result<String>
     others
         .map(|other| other.link.to_string())
         .next()
-        .context("there is no other coordinator to join from")
+        .context("the main server has no other machine to join from")
 }
 
 /// The Raft id under which the centre knows a coordinator; waits until it is registered.
@@ -174,7 +174,7 @@ pub async fn coordinator_id(system: &mut System, coordinator: &CoordinatorPlan) 
         }
         tokio::time::sleep(READY_PAUSE).await;
     }
-    bail!("the centre knows no coordinator at {}", coordinator.link)
+    bail!("the main server has no machine at {}", coordinator.link)
 }
 
 /// Waits until a newcomer votes, and gives its id. Until then the centre cannot lose another coordinator.
@@ -198,7 +198,7 @@ pub(crate) async fn wait_for_vote(
         tokio::time::sleep(READY_PAUSE).await;
     }
     bail!(
-        "{} has joined but does not vote; see the coordinators' log files",
+        "{} has joined but does not vote; see the files coordinator-*.log",
         coordinator.name
     )
 }
@@ -226,7 +226,7 @@ async fn wait_for_voters(system: &mut System, count: usize) -> anyhow::Result<()
         tokio::time::sleep(READY_PAUSE).await;
     }
     bail!(
-        "the coordinators did not all come up; see their log files in {}",
+        "the main server's machines did not all come up; see their log files in {}",
         system.plan.data.display()
     )
 }
@@ -338,7 +338,7 @@ pub async fn portal(system: &mut System, say: &dyn Fn(&str)) -> anyhow::Result<(
 }
 
 /// A node that lost its disk joins under a new name: the centre still has what the former one sent.
-fn free_name(listed: &Value, name: &str) -> String {
+pub(crate) fn free_name(listed: &Value, name: &str) -> String {
     let is_taken = |name: &str| {
         let mut nodes = listed.as_array().into_iter().flatten();
         nodes.any(|node| node["name"] == name)

@@ -1,4 +1,4 @@
-//! The sample candidates' sign-ins, as the import of their roster wrote them. Read for the welcome, for simulated teachers, and
+//! The sample candidates' sign-ins, from their list of applicants or their file of access codes. Read for the welcome, for simulated teachers, and
 //! to see how many there are.
 
 use std::path::Path;

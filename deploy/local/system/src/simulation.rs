@@ -78,7 +78,7 @@ pub(crate) fn start_background(plan: &Plan, tasks: &Tasks) -> anyhow::Result<()>
     Ok(())
 }
 
-/// Lets all candidates of the sample's essay paper sit it at once.
+/// Lets the essay batch of the sample by batch sit its paper at once.
 pub(crate) async fn write_essays(plan: &Plan) -> anyhow::Result<()> {
     let mut hall = Hall::open(plan, sample::ESSAY)?;
     let teachers = (0..)
@@ -86,7 +86,7 @@ pub(crate) async fn write_essays(plan: &Plan) -> anyhow::Result<()> {
         .map(async |(seed, mut client)| {
             if let Some(started) = start_when_possible(&mut client).await? {
                 client
-                    .save_with_retry(&essays::answers(seed, started.next_seq), RETRY_LIMIT)
+                    .save_with_retry(&scripted::numbered(essays::answers(seed), &started), RETRY_LIMIT)
                     .await?;
                 client
                     .submit_with_retry(&submission_id(&mut StdRng::from_os_rng()), RETRY_LIMIT)
@@ -145,7 +145,7 @@ async fn show_progress(total: u64, counts: &Counts, stop: &CancellationToken) {
             ));
             if without_exam > 0 {
                 let _ = stdout::line(format_args!(
-                    "{without_exam} found no exam to sit: everybody has sat, or the sitting is over"
+                    "{without_exam} found no exam to sit: everybody has sat, or the sitting has ended"
                 ));
             }
             return;

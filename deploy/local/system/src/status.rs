@@ -47,7 +47,7 @@ pub async fn show(plan: &Plan, as_json: bool) -> anyhow::Result<()> {
     writeln!(text, "{}", node_table(&plan, &processes, &wan, &nodes))?;
     match centre {
         Ok(centre) => writeln!(text, "{}", district_table(&centre))?,
-        Err(error) => writeln!(text, "the centre does not answer: {error:#}")?,
+        Err(error) => writeln!(text, "the main server does not answer: {error:#}")?,
     }
     let coordinators = processes
         .iter()
@@ -97,12 +97,12 @@ fn node_table(
     nodes: &[(String, Value)],
 ) -> Table {
     let mut table = table(&[
-        "node",
+        "exam server",
         "process",
         "line",
         "signed in",
         "open",
-        "submitted",
+        "handed in",
         "acknowledged",
         "delivered",
         "lag s",
@@ -141,11 +141,11 @@ fn wan_words(node: &Value) -> String {
 
 fn district_table(centre: &Value) -> Table {
     let mut table = table(&[
-        "district (at the centre)",
+        "district (at the main server)",
         "registered",
         "signed in",
         "open",
-        "submitted",
+        "handed in",
         "acknowledged",
         "delivered",
         "lag s",

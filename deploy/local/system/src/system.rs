@@ -118,7 +118,7 @@ impl System {
             tokio::time::sleep(ASK_PAUSE).await;
         }
         bail!(
-            "no coordinator answered `{}`; see the coordinators' log files",
+            "the main server did not answer `{}`; see the files coordinator-*.log",
             arguments.join(" ")
         )
     }

@@ -12,23 +12,15 @@ use crate::{
 };
 
 /// Commands to try, and what they show.
-const TO_TRY: [(&str, &str); 10] = [
+const TO_TRY: [(&str, &str); 8] = [
     ("console", "new links that sign the sample's officers in"),
-    ("status", "districts, nodes, coordinators, lines, portal"),
+    ("status", "districts, exam servers, main server, lines, portal"),
     ("wan cut mumbai", "candidates of Mumbai must notice nothing"),
-    (
-        "wan heal mumbai",
-        "what was given meanwhile arrives at the centre",
-    ),
+    ("wan heal mumbai", "their answers arrive at the main server"),
     ("kill mumbai-1", "its candidates go on at mumbai-2"),
     ("start mumbai-1", "it comes back with all that it had"),
-    ("ctl status", "the centre's own view"),
-    ("ctl result score 1", "score the sample sitting"),
-    ("ctl result export 1 --format csv", "the results"),
-    (
-        "ctl result reconcile 1",
-        "registered = absent + started; acknowledged = committed = scored",
-    ),
+    ("ctl exam list", "where each exam stands"),
+    ("ctl --help", "all that the board can do on the command line"),
 ];
 
 /// The words after a start, with the sittings as the centre lists them.
@@ -39,7 +31,7 @@ pub(crate) fn words(plan: &Plan, staff: &str, sittings: &Value, now_ms: i64) -> 
         if node.line == VENUE.line {
             write!(
                 text,
-                "   {} in {}, for next week's exams",
+                "   {} in {}, for next week's exam",
                 VENUE.name, VENUE.district
             )?;
         }
@@ -107,7 +99,10 @@ fn portal(plan: &Plan) -> anyhow::Result<String> {
         plan.portal().url()
     )?;
     writeln!(text, "  {:<26}  candidate number  access code", "to see")?;
-    for exam in &published::EXAMS {
+    for (exam, to_see) in published::EXAMS
+        .iter()
+        .zip(["a result and a certificate", "a key to object to"])
+    {
         if let Some(one) = sign_ins
             .iter()
             .find(|one| one.candidate == exam.first_candidate())
@@ -115,7 +110,7 @@ fn portal(plan: &Plan) -> anyhow::Result<String> {
             writeln!(
                 text,
                 "  {:<26}  {:<16}  {}",
-                exam.to_see,
+                to_see,
                 one.candidate.to_string(),
                 one.access_code
             )?;
@@ -124,7 +119,7 @@ fn portal(plan: &Plan) -> anyhow::Result<String> {
     if published::unfinished(plan).exists() {
         writeln!(
             text,
-            "\nTheir exams are being sat and published now. These sign-ins work in about half a minute: a line here will say so."
+            "\nThe sample's earlier exams are being sat, marked and published now. That takes about a minute: a line here will say so."
         )?;
     }
     Ok(text)
@@ -144,14 +139,14 @@ pub(crate) fn hall(plan: &Plan, sheets: &Value) -> Option<String> {
     ))
 }
 
-/// The paper of the first sitting, where that is over and no other is open.
+/// The paper of the first sitting, if that is by batch and has ended, and no other is open. An exam's paper cannot be planned again.
 fn paper_of_the_past(sittings: &Value, now_ms: i64) -> Option<&str> {
     let sittings = sittings.as_array()?;
     let is_past = |time: &Value| time.as_i64().is_some_and(|time| time <= now_ms);
     let is_open = |sitting: &Value| is_past(&sitting["opens"]) && !is_past(&sitting["closes"]);
-    sittings
-        .first()
-        .filter(|first| is_past(&first["closes"]) && !sittings.iter().any(is_open))?["paper"]
+    sittings.first().filter(|first| {
+        first["exam"].is_null() && is_past(&first["closes"]) && !sittings.iter().any(is_open)
+    })?["paper"]
         .as_str()
 }
 
@@ -170,10 +165,15 @@ mod tests {
         assert!(!before.contains("sitting create"), "{before}");
         let after = words(&plan, "", &sittings, 2_000).unwrap();
         assert!(after.contains("sitting create --paper 1v1"), "{after}");
-        assert!(
-            !words(&plan, "", &json!([]), 2_000)
-                .unwrap()
-                .contains("sitting create")
-        );
+        for others in [
+            json!([]),
+            json!([{ "paper": "1v1", "exam": "aptitude", "closes": 1_000 }]),
+        ] {
+            assert!(
+                !words(&plan, "", &others, 2_000)
+                    .unwrap()
+                    .contains("sitting create")
+            );
+        }
     }
 }

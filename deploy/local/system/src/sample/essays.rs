@@ -1,4 +1,4 @@
-//! The sample's finished sitting. Simulated teachers of unequal skill sit it, so that there are essays to mark and results to read.
+//! The sample's essay paper. Simulated teachers of unequal skill sit it, so that there are essays to mark and results to read.
 
 use protocol::{
     ids::{ItemNo, OptionId},
@@ -6,9 +6,10 @@ use protocol::{
 };
 use rand::{Rng, SeedableRng, rngs::StdRng};
 
-use crate::teacher::Given;
-
 pub(crate) const PAPER: &str = include_str!("../../../sample/essay-paper.csv");
+
+/// The question that people mark.
+pub(crate) const ESSAY: ItemNo = ItemNo(11);
 
 /// The right option of each question. The paper's key for question 5 is wrong on purpose, for the item analysis to find.
 const RIGHT: [u8; 10] = [2, 1, 4, 3, 2, 2, 3, 1, 4, 2];
@@ -27,7 +28,7 @@ const SENTENCES: [&str; 9] = [
 ];
 
 /// All answers of one teacher, the same at every start.
-pub(crate) fn answers(seed: u32, first_seq: u32) -> Vec<Given> {
+pub(crate) fn answers(seed: u32) -> Vec<(ItemNo, Response)> {
     let mut random = StdRng::seed_from_u64(seed.into());
     let skill: f64 = random.random_range(0.1..1.0);
     let essay: Vec<_> = SENTENCES[..1]
@@ -44,14 +45,13 @@ pub(crate) fn answers(seed: u32, first_seq: u32) -> Vec<Given> {
         }))
     });
     let responses = choices.into_iter().chain([Response::Text(essay.join(" "))]);
-    (1..)
-        .zip(first_seq..)
-        .zip(responses)
-        .map(|((item, seq), response)| Given {
-            item: ItemNo(item),
-            seq,
-            response: Some(response),
-            marked: false,
-        })
-        .collect()
+    (1..).map(ItemNo).zip(responses).collect()
+}
+
+/// What a simulated marker thinks an essay is worth: a mark for each sentence, which makes 1 to 9 of the 10 marks.
+pub(crate) fn worth(essay: &str) -> usize {
+    SENTENCES
+        .iter()
+        .filter(|sentence| essay.contains(**sentence))
+        .count()
 }

@@ -1,4 +1,4 @@
-//! The two exams that the portal shows: who sat them, and what they answered. One has a final result, the other takes objections.
+//! The sample's closed exams: who sat them, and what they answered. One waits for its marks, and the portal shows the other two.
 //!
 //! They have different candidates, because the centre lets nobody sit two exams within the same hours.
 
@@ -10,14 +10,19 @@ use protocol::{
     roster::access_code,
 };
 
+use super::essays;
 use crate::plan::{DISTRICTS, Plan};
 
 /// One of those exams.
 pub(crate) struct Exam {
     pub(crate) name: &'static str,
     pub(crate) title: &'static str,
-    /// What its first candidate finds on the portal.
-    pub(crate) to_see: &'static str,
+    /// Gives its paper as CSV.
+    pub(crate) paper: fn() -> String,
+    /// Gives the answers of each candidate, in the order of their numbers.
+    pub(crate) answers: fn() -> Vec<Vec<(ItemNo, Response)>>,
+    /// The paper's languages, which the candidates take in turn.
+    mediums: &'static [&'static str],
     /// Its candidates have the numbers that follow.
     numbers_after: u32,
 }
@@ -26,19 +31,33 @@ pub(crate) struct Exam {
 pub(crate) const EXAMS: [Exam; 2] = [
     Exam {
         name: "spring",
-        title: "Sample TET, spring",
-        to_see: "a result and a certificate",
+        title: "Teacher Eligibility Test, spring",
+        paper,
+        answers: || KNOWN.map(answers).into(),
+        mediums: &["en", "mr", "hi"],
         numbers_after: 810_000,
     },
     Exam {
         name: "autumn",
-        title: "Sample TET, autumn",
-        to_see: "a key to object to",
+        title: "Teacher Eligibility Test, autumn",
+        paper,
+        answers: || KNOWN.map(answers).into(),
+        mediums: &["en", "mr", "hi"],
         numbers_after: 820_000,
     },
 ];
 
-/// 18 of the paper's 30 marks.
+/// The exam that is left to the newcomer to mark and publish. The item analysis needs this many candidates to find its wrong key.
+pub(crate) const ESSAY: Exam = Exam {
+    name: "essay",
+    title: "Head Teachers' Essay Exam",
+    paper: || essays::PAPER.to_owned(),
+    answers: || (0..50).map(essays::answers).collect(),
+    mediums: &["en"],
+    numbers_after: 830_000,
+};
+
+/// This makes 18 of the sample paper's 30 marks.
 pub(crate) const RULES: &str = "pass = \"60%\"\nrounding = \"exact\"\n";
 
 /// Its key is wrong on purpose: it names the Krishna, and the Godavari is right.
@@ -69,10 +88,19 @@ impl Exam {
         CandidateId(self.numbers_after + 1)
     }
 
-    /// Each candidate, with how many questions they know.
-    pub(crate) fn candidates(&self) -> impl Iterator<Item = (CandidateId, u16)> + use<> {
-        (self.first_candidate().0..).map(CandidateId).zip(KNOWN)
+    fn candidates(&self) -> impl Iterator<Item = CandidateId> + use<> {
+        (self.first_candidate().0..)
+            .map(CandidateId)
+            .take((self.answers)().len())
     }
+}
+
+/// The closed exams of this system. The sample by batch has a sitting for its essays instead of an exam.
+pub(crate) fn closed_exams(plan: &Plan) -> Vec<&'static Exam> {
+    EXAMS
+        .iter()
+        .chain(plan.exams_mark().exists().then_some(&ESSAY))
+        .collect()
 }
 
 /// The file that is there until both exams are on the portal.
@@ -81,36 +109,36 @@ pub(crate) fn unfinished(plan: &Plan) -> PathBuf {
 }
 
 /// The sample paper with the wrong key.
-pub(crate) fn paper() -> String {
+fn paper() -> String {
     let row = |key| format!("\n{DISPUTED},Aptitude,choice,1,0.25,{key},");
     super::PAPER.replacen(&row(RIGHT_OPTION.0), &row("A"), 1)
 }
 
 /// The list for `roster import`, with new access codes.
-pub(crate) fn applicants() -> String {
+pub(crate) fn applicants(exams: &[&Exam]) -> String {
     let mut csv = String::from("number,application,name,district,exam,medium,category,access_code\n");
-    let all = EXAMS
+    let all = exams
         .iter()
-        .flat_map(|exam| exam.candidates().map(|(number, _)| (exam.name, number)));
+        .flat_map(|exam| exam.candidates().map(move |number| (exam, number)));
     for (index, (exam, number)) in all.enumerate() {
         let place = PLACES[index % PLACES.len()];
-        let (name, district) = (super::name(place, 75 + index / PLACES.len()), DISTRICTS[place].0);
+        let (name, district) = (super::name(place, 21 + index / PLACES.len()), DISTRICTS[place].0);
         let (medium, category) = (
-            ["en", "mr", "hi"][index % 3],
+            exam.mediums[index % exam.mediums.len()],
             ["OPEN", "OBC", "SC", "ST"][index % 4],
         );
-        let code = access_code(rand::random());
+        let (exam, code) = (exam.name, access_code(rand::random()));
         // Writing to a string cannot fail.
         let _ = writeln!(
             csv,
-            "{number},TET{number},{name},{district},{exam},{medium},{category},{code}"
+            "{number},A{number},{name},{district},{exam},{medium},{category},{code}"
         );
     }
     csv
 }
 
 /// Right answers to the first `known` questions. Of the rest, every other one is wrong and the others are left out.
-pub(crate) fn answers(known: u16) -> Vec<(ItemNo, Response)> {
+fn answers(known: u16) -> Vec<(ItemNo, Response)> {
     let rows = csv::Reader::from_reader(super::PAPER.as_bytes()).into_deserialize::<Row>();
     let answered = rows
         .flatten()

@@ -1,5 +1,7 @@
-//! Takes the portal's two exams from their lists to their publications, while the system is already in use. Each step first asks the
+//! Takes the sample's closed exams from their lists to their marks or publications, while the system is already in use. Each step first asks the
 //! centre whether it was done, so the next start goes on where one was interrupted.
+
+mod marking;
 
 use std::{fs, path::PathBuf, time::Duration};
 
@@ -13,7 +15,10 @@ use crate::{
     ctl::Ctl,
     officers,
     plan::Plan,
-    sample::published::{self, DISPUTED, EXAMS, Exam, RIGHT_OPTION},
+    sample::{
+        self,
+        published::{self, DISPUTED, ESSAY, EXAMS, Exam, RIGHT_OPTION},
+    },
     sign_ins::{self, SignIn},
     simulation::scripted,
     teacher::Client,
@@ -50,7 +55,11 @@ struct Board {
 /// Gives the system a portal, and writes the list with its sign-ins, so that the welcome can print them.
 pub(super) fn prepare(plan: &Plan) -> Result<()> {
     fs::write(published::unfinished(plan), "")?;
-    fs::write(plan.portal_codes(), published::applicants()).context("the portal's sign-ins cannot be written")
+    fs::write(
+        plan.portal_codes(),
+        published::applicants(&published::closed_exams(plan)),
+    )
+    .context("the portal's sign-ins cannot be written")
 }
 
 /// Does what is left in the background, and says when that is over.
@@ -64,7 +73,7 @@ pub(crate) fn start(plan: &Plan, tasks: &Tasks) {
             Some(Ok(())) => "The sample's exams are published: the portal's sign-ins work now.".to_owned(),
             // Ctrl-C also ends the command that was running.
             Some(Err(error)) if !stop.is_cancelled() => {
-                format!("The portal lacks a part of the sample, and the next start tries again: {error:#}")
+                format!("The sample is not complete, and the next start tries again: {error:#}")
             }
             Some(Err(_)) | None => return,
         };
@@ -80,6 +89,10 @@ async fn run(plan: Plan) -> Result<()> {
     };
     board.register().await?;
     board.appoint_deputies().await?;
+    if board.plan.exams_mark().exists() {
+        let sitting = board.hold(&ESSAY).await?;
+        marking::mark_most(&board.plan, sitting).await?;
+    }
     for exam in &EXAMS {
         board.hold(exam).await?;
         board
@@ -155,83 +168,62 @@ impl Board {
 
     async fn register(&self) -> Result<()> {
         let mut is_registered = true;
-        for Exam { name, title, .. } in &EXAMS {
+        let list = self.plan.portal_codes().to_string_lossy().into_owned();
+        let mut import = vec!["roster", "import", &list];
+        for &Exam { name, title, .. } in published::closed_exams(&self.plan) {
+            import.extend(["--exam", name]);
             let known = self.find("exam", "name", name).await?;
             if known.is_none() {
-                self.ask(&[
-                    "exam",
-                    "create",
-                    name,
-                    "--title",
-                    title,
-                    "--board",
-                    super::exams::BOARD,
-                ])
-                .await?;
+                self.ask(&["exam", "create", name, "--title", title, "--board", super::BOARD])
+                    .await?;
             }
             is_registered &= known.is_some_and(|row| row["registered"] != 0);
         }
         if !is_registered {
-            let list = self.plan.portal_codes();
-            self.ask(&[
-                "roster",
-                "import",
-                &list.to_string_lossy(),
-                "--exam",
-                EXAMS[0].name,
-                "--exam",
-                EXAMS[1].name,
-            ])
-            .await?;
+            self.ask(&import).await?;
         }
         Ok(())
     }
 
     /// The row of the exam's paper.
     async fn paper(&self, exam: &Exam) -> Result<Value> {
-        if let Some(row) = self.find("paper", "title", exam.title).await? {
+        // An earlier version may have begun the exam under another title, which its paper then has too.
+        let known = self.find("exam", "name", exam.name).await?.unwrap_or_default();
+        let title = known["title"].as_str().unwrap_or(exam.title);
+        if let Some(row) = self.find("paper", "title", title).await? {
             return Ok(row);
         }
-        let file = self.write("disputed-paper.csv", &published::paper())?;
-        self.ask(&["paper", "import", &file, "--title", exam.title]).await
+        let file = self.write(&format!("{}-paper.csv", exam.name), &(exam.paper)())?;
+        self.ask(&["paper", "import", &file, "--title", title]).await
     }
 
-    /// From the paper to the closing.
-    async fn hold(&self, exam: &Exam) -> Result<()> {
+    /// Takes an exam from its paper to its closing, and gives its sitting.
+    async fn hold(&self, exam: &Exam) -> Result<SittingId> {
         let paper = self.paper(exam).await?;
         let name = paper["paper"].as_str().context("a paper has no name")?;
-        let sitting = if let Some(row) = self.find("sitting", "exam", exam.name).await? {
+        let row = if let Some(row) = self.find("sitting", "exam", exam.name).await? {
             row
         } else {
-            let create = [
-                "sitting", "create", "--exam", exam.name, "--paper", name, "--title", "Morning",
-            ];
-            self.ask(
-                &[
-                    &create[..],
-                    &["--opens", "now", "--closes", "+2h", "--duration", "60m"],
-                ]
-                .concat(),
-            )
-            .await?
+            let create = ["sitting", "create", "--exam", exam.name, "--paper", name];
+            self.ask(&[&create[..], &sample::SITTING_NOW].concat()).await?
         };
-        if sitting["is_closed"] == true {
-            return Ok(());
+        let sitting: SittingId = serde_json::from_value(row["id"].clone())?;
+        if row["is_closed"] == true {
+            return Ok(sitting);
         }
         if paper["released"] != true {
             officers::both(&self.plan, &["paper", "release", name]).await?;
         }
-        let sitting: SittingId = serde_json::from_value(sitting["id"].clone())?;
-        let teachers = exam.candidates().zip(self.sign_ins_of(exam));
-        let teachers = teachers
-            .map(|((_, known), who)| scripted::sit(&self.plan, who, sitting, published::answers(known)));
+        let teachers = (exam.answers)().into_iter().zip(self.sign_ins_of(exam));
+        let teachers = teachers.map(|(answers, who)| scripted::sit(&self.plan, who, sitting, answers));
         futures::future::try_join_all(teachers).await?;
         if rows(&self.ask(&["exam", "rules", exam.name]).await?).is_empty() {
             let rules = self.write("sample-rules.toml", published::RULES)?;
             officers::both(&self.plan, &["exam", "rules", exam.name, &rules]).await?;
         }
         self.wait_for_hand_ins(sitting).await?;
-        self.deputies(&["exam", "close", exam.name]).await
+        self.deputies(&["exam", "close", exam.name]).await?;
+        Ok(sitting)
     }
 
     fn sign_ins_of(&self, exam: &Exam) -> impl Iterator<Item = &SignIn> {

@@ -19,7 +19,7 @@ pub(super) struct Hall {
 impl Hall {
     pub(super) fn open(plan: &Plan, batch: &str) -> anyhow::Result<Self> {
         let mut all = in_turn(&sign_ins::read(&plan.codes())?);
-        // An older sample has no batches, and its sitting is for all.
+        // Only the sample by batch has candidates of several sittings in this file.
         if all.iter().all(|one| !one.batch.is_empty()) {
             all.retain(|one| one.batch == batch);
         }

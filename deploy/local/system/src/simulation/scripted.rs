@@ -44,13 +44,7 @@ pub(crate) async fn sit(
         }
         pause *= 2;
     };
-    let given = |(seq, (item, response))| Given {
-        item,
-        seq,
-        response: Some(response),
-        marked: false,
-    };
-    let given: Vec<Given> = (started.next_seq..).zip(answers).map(given).collect();
+    let given = numbered(answers, &started);
     let saved = client.save_with_retry(&given, RETRY_LIMIT).await?;
     ensure!(
         saved.refused.is_empty(),
@@ -63,6 +57,17 @@ pub(crate) async fn sit(
     Ok(())
 }
 
+/// Gives the answers the next sequence numbers of the attempt.
+pub(super) fn numbered(answers: Vec<(ItemNo, Response)>, started: &Started) -> Vec<Given> {
+    let given = |(seq, (item, response))| Given {
+        item,
+        seq,
+        response: Some(response),
+        marked: false,
+    };
+    (started.next_seq..).zip(answers).map(given).collect()
+}
+
 async fn start(
     plan: &Plan,
     who: &SignIn,
@@ -73,7 +78,7 @@ async fn start(
     let view = sittings
         .iter()
         .find(|view| view.id == sitting)
-        .context("the node lacks the sitting")?;
+        .context("the exam server lacks the sitting")?;
     if ["submitted", "closed"].contains(&view.state.as_str()) {
         return Ok(None);
     }
@@ -92,7 +97,7 @@ async fn unlock(plan: &Plan, who: &SignIn) -> anyhow::Result<()> {
         .nodes()
         .into_iter()
         .find(|node| node.district == who.district);
-    let data = node.context("the district has no node")?.data;
+    let data = node.context("the district has no exam server")?.data;
     let command = ["attempt", "unlock", &who.candidate.to_string(), "--data"].map(OsString::from);
     run_role(Role::Node, command.into_iter().chain([data.into()]).collect()).await
 }

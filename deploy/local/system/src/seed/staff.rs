@@ -1,0 +1,48 @@
+//! The sample's accounts: an engineer, an office in each district, and two officers.
+
+use super::rows;
+use crate::{officers, plan::DISTRICTS, system::System};
+
+/// The officers come last: from then on, everything takes two of them.
+pub(super) async fn add(system: &mut System) -> anyhow::Result<()> {
+    let mut people = vec![("Duty engineer".to_owned(), vec!["engineer"])];
+    for (district, _) in DISTRICTS {
+        let name = district[..1].to_uppercase() + &district[1..];
+        system.ask(&["district", "rename", district, &name]).await?;
+        people.push((
+            format!("{name} office"),
+            vec!["district", "--districts", district],
+        ));
+    }
+    people.extend(officers::NAMES.map(|name| (name.to_owned(), vec!["officer"])));
+    let accounts = system.ask(&["account", "list"]).await?;
+    for (name, roles) in people
+        .iter()
+        .filter(|(name, _)| rows(&accounts).iter().all(|row| row["name"] != **name))
+    {
+        system
+            .ask(
+                &[
+                    &["account", "add", name, "--phone", "00000 00000", "--roles"],
+                    &roles[..],
+                ]
+                .concat(),
+            )
+            .await?;
+    }
+    for name in officers::NAMES {
+        if !rows(&accounts)
+            .iter()
+            .any(|row| row["name"] == name && row["active"] == true)
+        {
+            let invitation = system.ask(&["account", "invitation", name]).await?;
+            officers::activate(
+                &system.plan,
+                name,
+                invitation["code"].as_str().unwrap_or_default(),
+            )
+            .await?;
+        }
+    }
+    Ok(())
+}

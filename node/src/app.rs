@@ -131,10 +131,7 @@ impl App {
         let tasks = Tasks::new(shutdown);
         let metrics = Metrics::new("pariksha_node");
         let http = HttpServer::bind(&settings.http, &data.identity()).await?;
-        let time = DistrictTime::open(&data.district_time(), clock)?;
-        if settings.one_pc {
-            time.set_one_pc();
-        }
+        let time = open_time(data, settings, clock)?;
         let endpoint = bind_link(&settings.link, &own.identity, &time)?;
         let closing = CancellationToken::new();
         let storage = Storage::open(data, settings, &own, time, &tasks, closing.clone())?;
@@ -247,6 +244,18 @@ impl App {
         self.endpoint.shutdown().await;
         outcome
     }
+}
+
+fn open_time(
+    data: &DataDirectory,
+    settings: &NodeSettings,
+    clock: Arc<dyn Clock>,
+) -> Result<DistrictTime, crate::clock::TimeError> {
+    let time = DistrictTime::open(&data.district_time(), clock)?;
+    if settings.one_pc {
+        time.set_one_pc();
+    }
+    Ok(time)
 }
 
 /// The link judges certificates by district time: this machine's clock may be wrong.

@@ -13,6 +13,7 @@ pub mod forms;
 mod hall;
 pub mod handlers;
 mod headers;
+mod landing;
 pub mod limiter;
 pub mod listener;
 mod look_again;
@@ -55,6 +56,8 @@ pub struct Settings {
     pub key_file: Option<PathBuf>,
     /// Where plain HTTP is served, for this machine only; refused for any other address than loopback.
     pub plain_address: Option<SocketAddr>,
+    /// A further address, usually port 80, at which plain HTTP leads to HTTPS. The HTTPS port always does that.
+    pub landing_address: Option<SocketAddr>,
     /// Connections at once; the first request of a further one is answered with 503 and told where else to go.
     pub connections_max: usize,
     /// Requests that are worked on at once; further ones are answered with 503 and told where else to go.
@@ -89,6 +92,7 @@ impl Default for Settings {
             certificate_file: None,
             key_file: None,
             plain_address: None,
+            landing_address: None,
             connections_max: 16_384,
             requests_max: 2_048,
             body_bytes_max: 128 * 1024,

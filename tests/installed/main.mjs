@@ -6,7 +6,8 @@ import { notTyped } from "./guide.mjs";
 import * as https from "./https.mjs";
 import { theImage } from "./image.mjs";
 import * as install from "./install.mjs";
-import { begin, neverFired } from "./outside.mjs";
+import * as onePc from "./one-pc.mjs";
+import { begin, neverFired, theNetwork } from "./outside.mjs";
 import * as portal from "./portal.mjs";
 import * as recover from "./recover.mjs";
 import * as upgrade from "./upgrade.mjs";
@@ -17,7 +18,11 @@ function allWasTried() {
 }
 
 const installation = [
-  begin, install.theCentre, install.aDistrict, install.anOfficeWithoutUdp, install.anOfficeWhereAllIsWrong, install.monitoring, install.enrol,
+  theNetwork, begin, install.theCentre, install.aDistrict, install.anOfficeWithoutUdp, install.anOfficeWhereAllIsWrong, install.monitoring, install.enrol,
+];
+const college = [
+  onePc.onePcIsInstalled, onePc.onePcGetsAnotherAddress, onePc.onePcReboots, onePc.onePcGetsASecond, onePc.onePcGetsASecondOfficer, onePc.onePcIsLost,
+  onePc.aNodeBesideACoordinator,
 ];
 const life = [
   install.unitsAreHardened, install.capacity, install.drills,
@@ -26,12 +31,13 @@ const life = [
   recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre,
   recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost, recover.aDiskIsCopied,
   portal.portalWithHttps, portal.portalShowsAResult, portal.portalBehindNginx, portal.portalWithoutALine, portal.portalAlarms, portal.portalIsLost,
-  upgrade.fromReleasedPackages, upgrade.fromAnInstallationByHand, theImage, allWasTried,
+  upgrade.fromReleasedPackages, upgrade.fromAnInstallationByHand, theImage, ...college, allWasTried,
 ];
 
 const chosen = new RegExp(process.env.PARIKSHA_STEPS ?? "", "u");
 let failed = 0;
-for (const step of [...installation, ...life.filter(({ name }) => chosen.test(name))]) {
+const [needed, further] = process.argv.includes("--one-pc") ? [[theNetwork, ...college], []] : [installation, life];
+for (const step of [...needed, ...further.filter(({ name }) => chosen.test(name))]) {
   const began = performance.now();
   try {
     const { skipped } = await step() ?? {};
@@ -39,7 +45,7 @@ for (const step of [...installation, ...life.filter(({ name }) => chosen.test(na
   } catch (error) {
     failed++;
     console.log(`FAILED ${step.name}: ${error.stack}`);
-    if (installation.includes(step)) break;
+    if (needed.includes(step)) break;
   }
 }
 process.exit(failed > 0 ? 1 : 0);

@@ -7,11 +7,14 @@ import { WORK, eventually, serve, sh } from "./shell.mjs";
 
 export const DNS_API = `http://${OUTSIDE}:8055`;
 
-export async function begin() {
+export async function theNetwork() {
   await sh(`mkdir -p /run/netns; mount -t tmpfs tmpfs /run/netns
     ip link set lo up; ip link add lan type bridge; ip address add ${OUTSIDE}/24 dev lan; ip link set lan up
-    touch ${WORK}/resolv.conf; mount --bind ${WORK}/resolv.conf /etc/resolv.conf
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=acme -addext subjectAltName=IP:${OUTSIDE} \
+    touch ${WORK}/resolv.conf; mount --bind ${WORK}/resolv.conf /etc/resolv.conf`);
+}
+
+export async function begin() {
+  await sh(`openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=acme -addext subjectAltName=IP:${OUTSIDE} \
       -keyout ${WORK}/acme.key -out ${WORK}/acme.crt`);
   hallAsks([OUTSIDE]);
   serve(`exec pebble-challtestsrv -dns01 ${OUTSIDE}:53 -management ${OUTSIDE}:8055 -http01 '' -https01 '' -tlsalpn01 '' -defaultIPv4 '' -defaultIPv6 ''`);

@@ -14,7 +14,7 @@ const RELEASES = JSON.parse(readFileSync("tests/fixtures/releases.json", "utf8")
 const [PACKAGED, BY_HAND] = [RELEASES.format_2, RELEASES.format_1].map((release) => `../shared/released/${release}/pariksha.zst`);
 
 const OLD = "0.1.0";
-const NEW = await sh(`dpkg-deb --field ${WORK}/this/parikshactl_*.deb Version`);
+const NEW = await sh(`dpkg-deb --field ${WORK}/this/pariksha-node_*.deb Version`);
 
 const CENTRE = ["centre-a", "centre-b", "centre-c"];
 const DISTRICTS = { Nashik: ["nashik-1", "nashik-2"], Thane: ["thane-1", "thane-2"] };

@@ -17,7 +17,7 @@ use std::{
 use anyhow::{Context, bail};
 use local::{
     control::{self, Answer, Command as Control},
-    plan::{NodePlan, Plan},
+    plan::{NodePlan, Plan, Topology},
     process::ProcessState,
     relay::Line,
     teacher::Client,
@@ -93,6 +93,22 @@ impl Cluster {
             directory: None,
             _ports: None,
         })
+    }
+
+    /// The installation that `pariksha serve` runs in `data`. It takes only `ctl`, and its plan has no nodes.
+    pub fn served_in(data: &Path) -> Self {
+        let topology = Topology {
+            coordinators: 1,
+            districts: Vec::new(),
+        };
+        Self {
+            child: None,
+            program: pariksha().clone(),
+            plan: Plan::of_directory(data, 0).with(topology),
+            settings: Vec::new(),
+            directory: None,
+            _ports: None,
+        }
     }
 
     /// Stops the whole cluster and starts it again on the same directory.

@@ -23,7 +23,7 @@ mod throttle;
 mod web;
 mod whereabouts;
 
-use std::{sync::Arc, time::Duration};
+use std::{net::SocketAddr, sync::Arc, time::Duration};
 
 use daemon::{CancellationToken, Clock, Metrics, rate_limiter::RateLimiter};
 use futures::{FutureExt, future::BoxFuture};
@@ -221,7 +221,13 @@ impl Gateway {
         let version = connection.protocol_version();
         self.forget_later_reports(node, version);
         for (open, stream) in opened {
-            streams.spawn(self.clone().serve_opened(node, version, open, stream));
+            streams.spawn(self.clone().serve_opened(
+                node,
+                version,
+                connection.remote_address(),
+                open,
+                stream,
+            ));
         }
         let mut looks = tokio::time::interval(STILL_MEMBER_EVERY);
         let mut traffic = connection.progress().traffic();
@@ -241,7 +247,7 @@ impl Gateway {
                 }
                 stream = connection.accept_stream() => match stream {
                     Ok(stream) if streams.len() < self.inner.settings.streams_max => {
-                        streams.spawn(self.clone().serve_stream(node, version, stream));
+                        streams.spawn(self.clone().serve_stream(node, version, connection.remote_address(), stream));
                     }
                     Ok(_refused_by_dropping) => {
                         tracing::warn!(%node, "a node has too many streams open; one is refused");
@@ -270,14 +276,21 @@ impl Gateway {
     }
 
     /// `version` is that of the protocol on the node's link.
-    async fn serve_stream(self, node: NodeId, version: u16, mut stream: FramedStream) {
+    async fn serve_stream(self, node: NodeId, version: u16, remote: SocketAddr, mut stream: FramedStream) {
         match self.first_message(&mut stream).await {
-            Ok(open) => self.serve_opened(node, version, open, stream).await,
+            Ok(open) => self.serve_opened(node, version, remote, open, stream).await,
             Err(error) => tracing::debug!(%node, %error, "a node's stream ended"),
         }
     }
 
-    async fn serve_opened(self, node: NodeId, version: u16, open: Open, stream: FramedStream) {
+    async fn serve_opened(
+        self,
+        node: NodeId,
+        version: u16,
+        remote: SocketAddr,
+        open: Open,
+        stream: FramedStream,
+    ) {
         let served = match open {
             Open::Ship => self.ship(node, version, stream).await,
             Open::Feed { after } => self.feed(node, after, version, stream).await,
@@ -291,7 +304,7 @@ impl Gateway {
             Open::Whereabouts { candidate, code_hash } => {
                 self.whereabouts(node, (candidate, code_hash), stream).await
             }
-            Open::Move(place) => self.move_node(node, *place, stream).await,
+            Open::Move(place) => self.move_node(node, remote, *place, stream).await,
             Open::Certificates(used) => self.note_certificates(node, used, stream).await,
             Open::WebRequest(request) => self.note_web_request(node, request, stream).await,
             Open::LostChange(change) => self.note_lost_change(node, *change, stream).await,

@@ -5,5 +5,6 @@ pub mod authority;
 pub mod backup_file;
 pub mod cluster_key;
 pub mod evidence;
+pub mod lan_authority;
 pub mod own_certificates;
 pub mod paper_key;

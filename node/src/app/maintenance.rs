@@ -11,6 +11,7 @@ use tokio::sync::mpsc;
 use super::{
     erasure::Erasure,
     network::{self, Network},
+    readmission,
 };
 use crate::{
     admin::DiagnosticsDeps,
@@ -74,6 +75,9 @@ impl Maintenance<'_> {
             };
             WebCertificate::start(deps, uplink.clone(), tasks)
         });
+        if settings.one_pc {
+            readmission::start(feed.clone(), attempts.clone(), tasks);
+        }
         dns::start(&settings.names, table.own(), feed.clone(), tasks);
         let drills = Drills::start(
             data.drill(),

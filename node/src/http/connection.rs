@@ -23,6 +23,7 @@ use super::{
     Settings,
     backend::Backend,
     extract::PeerAddress,
+    landing,
     routes::Routes,
     stream::{Activity, Watched},
 };
@@ -153,21 +154,27 @@ impl ConnectionContext {
     ) -> Option<Box<TlsStream<TcpStream>>> {
         let limit = Duration::from_secs(self.settings.handshake_seconds);
         let handshake = async {
-            stream.readable().await?;
+            // TLS begins with the byte 22, and plain HTTP with the name of a method.
+            let mut first = [0];
+            stream.peek(&mut first).await?;
+            if first[0].is_ascii_uppercase() {
+                Box::pin(landing::serve(&self.backend, stream)).await;
+                return Ok(None);
+            }
             let _place = self.handshakes.acquire().await.map_err(io::Error::other)?;
             let _counted = self.backend.metrics().handshake();
             // Boxed once more, so that who waits for a place does not take the space.
             let accepted = Box::pin(acceptor.accept(stream));
             tokio::time::timeout(limit / PLACE_PART, accepted)
                 .await?
-                .map(Box::new)
+                .map(|stream| Some(Box::new(stream)))
         };
         let ended = tokio::select! {
             ended = tokio::time::timeout(limit, handshake) => ended,
             () = self.shutdown.cancelled() => return None,
         };
         match ended {
-            Ok(Ok(stream)) => return Some(stream),
+            Ok(Ok(stream)) => return stream,
             Ok(Err(error)) => tracing::debug!(%address, %error, "a TLS handshake failed"),
             Err(_) => tracing::debug!(%address, "a TLS handshake took too long"),
         }

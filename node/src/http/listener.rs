@@ -62,6 +62,7 @@ pub enum BindError {
 pub struct HttpServer {
     https: Option<(TcpListener, InUse)>,
     plain: Option<TcpListener>,
+    landing: Option<TcpListener>,
     settings: Settings,
 }
 
@@ -74,8 +75,16 @@ impl HttpServer {
         let address = settings.https_address;
         let https = link::socket::listen(address).map_err(|source| BindError::Address { address, source })?;
         let plain = Self::bind_plain(settings).await?;
+        // The exam does not depend on it.
+        let landing = settings.landing_address.and_then(|address| {
+            let bound = link::socket::listen(address);
+            bound
+                .inspect_err(|error| tracing::warn!(%error, %address, "candidates must type https://"))
+                .ok()
+        });
         Ok(Self {
             https: Some((https, tls)),
+            landing,
             ..plain
         })
     }
@@ -89,6 +98,7 @@ impl HttpServer {
         };
         Ok(Self {
             https: None,
+            landing: None,
             plain,
             settings: settings.clone(),
         })
@@ -131,6 +141,9 @@ impl HttpServer {
         };
         Arc::clone(backend.limiter()).start_eviction(tasks);
         if let Some((listener, tls)) = self.https {
+            if let Some(landing) = self.landing {
+                tasks.spawn("http-landing", door.clone().serve(landing, Some(tls.clone())));
+            }
             let (door, drained) = (door.clone(), Arc::clone(&drained));
             tasks.spawn("http-tls", async move {
                 door.serve(listener, Some(tls)).await;

@@ -3,6 +3,7 @@
 
 use std::{
     fs,
+    net::IpAddr,
     path::PathBuf,
     sync::{Arc, Mutex, PoisonError},
     time::Duration,
@@ -29,6 +30,9 @@ const POLL_EVERY: Duration = Duration::from_secs(2);
 
 /// How long the centre may take to note a request, and when it is asked again.
 const TELL_WITHIN: Duration = Duration::from_secs(10);
+
+/// The LAN CA renews a certificate when it is asked, so a link that lasts for months asks again so often.
+const ASK_AGAIN_AFTER: Duration = Duration::from_hours(24);
 
 /// What it works with.
 pub struct Deps {
@@ -70,6 +74,12 @@ struct ServedCertificate {
     chain: String,
     /// When the newest certificate for this node's name ends, whether or not it is shown.
     newest_ends: Option<Instant>,
+}
+
+/// The IP address in a URL, or `None` if the URL has a name instead.
+pub fn address_in(url: &str) -> Option<IpAddr> {
+    let url = reqwest::Url::parse(url).ok()?;
+    url.host_str()?.trim_matches(['[', ']']).parse().ok()
 }
 
 impl WebCertificate {
@@ -141,7 +151,12 @@ impl WebCertificate {
                 return Ok(());
             };
             let (trusted, ends) = self.usable(&newest, &key)?;
-            if has_ended || may_change() {
+            // After a move no browser can use the certificate for the former address, so nothing is gained by keeping it.
+            let has_moved = !chain.is_empty()
+                && self
+                    .address()
+                    .is_some_and(|address| !web::is_for(chain, &address));
+            if has_ended || has_moved || may_change() {
                 self.deps.served.prefer(Some(trusted));
                 tracing::info!("browsers see the certificate that they trust from now on");
                 (status.ends, *chain) = (Some(ends), newest);
@@ -205,13 +220,23 @@ impl WebCertificate {
         web::name_in(&catalogue.node(self.deps.table.own())?.candidate_url)
     }
 
-    /// Asks on each new link and for each new name: the centre may have been put back from a copy.
+    /// The IP address by which candidates reach this node, where it has no name.
+    fn address(&self) -> Option<String> {
+        let catalogue = self.deps.feed.catalogue();
+        address_in(&catalogue.node(self.deps.table.own())?.candidate_url).map(|address| address.to_string())
+    }
+
+    /// Asks on each new link and for each new name or address: the centre may have been put back from a copy.
     async fn request_loop(self, uplink: Uplink) {
         loop {
             let connection = uplink.connection().await;
             let mut noted = None;
-            while connection.close_reason().is_none() {
-                let name = self.name().filter(|_| connection.protocol_version() >= WEB_SINCE);
+            let again = tokio::time::Instant::now() + ASK_AGAIN_AFTER;
+            while connection.close_reason().is_none() && tokio::time::Instant::now() < again {
+                let name = self
+                    .name()
+                    .or_else(|| self.address())
+                    .filter(|_| connection.protocol_version() >= WEB_SINCE);
                 if let Some(name) = name.filter(|name| Some(name) != noted.as_ref()) {
                     match connection
                         .progress()
@@ -230,10 +255,17 @@ impl WebCertificate {
     async fn ask(&self, connection: &Connection, name: String) -> Option<bool> {
         let path = self.deps.own_key.clone();
         let key = PrivateKey::from_pem(&disk_work(move || fs::read_to_string(path)).await.ok()?).ok()?;
-        let request = web::Request::make(&key, &name).ok()?;
+        let is_address = name.parse::<IpAddr>().is_ok();
+        let request = if is_address {
+            key.signing_request().ok()?
+        } else {
+            web::Request::make(&key, &name).ok()?
+        };
         let mut stream = connection.open().await.ok()?;
         stream.send_message(&Open::WebRequest(request)).await.ok()?;
         stream.finish().ok()?;
-        stream.recv_message().await.ok()?
+        let is_noted: bool = stream.recv_message().await.ok()??;
+        // A request for an address is never noted: the centre answers it at once, or has no CA for it.
+        Some(is_noted || is_address)
     }
 }

@@ -278,6 +278,11 @@ impl Machine {
 
     /// Starts `as-node` or `as-coordinator` on the machine's data, in the place of what ran.
     pub(super) async fn start(&mut self, role: &str) -> anyhow::Result<()> {
+        self.launch(&format!("{role} run")).await
+    }
+
+    /// Starts any command that stays, in the place of what ran.
+    pub(super) async fn launch(&mut self, words: &str) -> anyhow::Result<()> {
         if let Some(mut service) = self.service.take() {
             let pid = service.id().and_then(|id| Pid::from_raw(id.try_into().ok()?));
             kill_process(pid.context("it runs")?, Signal::TERM)?;
@@ -287,12 +292,7 @@ impl Machine {
             .create(true)
             .append(true)
             .open(self.data.with_extension("log"))?;
-        self.service = Some(
-            self.program(&format!("{role} run"))
-                .stdout(log.try_clone()?)
-                .stderr(log)
-                .spawn()?,
-        );
+        self.service = Some(self.program(words).stdout(log.try_clone()?).stderr(log).spawn()?);
         Ok(())
     }
 

@@ -4,7 +4,7 @@
 //! The certificates are made before the token is used up, so that a request with a bad name does not cost the token;
 //! they are handed out only after the state has accepted it.
 
-use std::time::Duration;
+use std::{net::SocketAddr, time::Duration};
 
 use base64::Engine;
 use link::{FramedStream, Guest, GuestPurpose, PeerName, Validity};
@@ -32,7 +32,7 @@ impl Gateway {
             return;
         };
         let answered = match guest.purpose() {
-            GuestPurpose::Join => self.answer_newcomer(stream).await,
+            GuestPurpose::Join => self.answer_newcomer(remote, stream).await,
             GuestPurpose::Probe => self.answer_probe(stream).await.map(|()| None),
             GuestPurpose::Renewal => self.answer_member(stream).await,
         };
@@ -46,10 +46,14 @@ impl Gateway {
     }
 
     /// Answers one request; gives back why it was refused, if it was.
-    async fn answer_newcomer(&self, mut stream: FramedStream) -> Result<Option<String>, ServeError> {
+    async fn answer_newcomer(
+        &self,
+        remote: SocketAddr,
+        mut stream: FramedStream,
+    ) -> Result<Option<String>, ServeError> {
         let request: JoinRequest = stream.recv_message().await?.ok_or(ServeError::Nothing)?;
         let newcomer = request.newcomer;
-        let (answer, refused) = match self.join(request).await {
+        let (answer, refused) = match self.join(remote, request).await {
             Ok(joined) => {
                 tracing::info!(?newcomer, name = joined.name, "a machine has joined");
                 (JoinAnswer::Joined(Box::new(joined)), None)
@@ -73,10 +77,11 @@ impl Gateway {
         })
     }
 
-    async fn join(&self, request: JoinRequest) -> Result<Joined, String> {
+    async fn join(&self, remote: SocketAddr, request: JoinRequest) -> Result<Joined, String> {
         let certificates = self.certificates(&request)?;
         self.learn_coordinators_hosts().await;
         let signing_key = request.signing_key;
+        let local = place::local_node(request.newcomer, remote, &request.link_address);
         let command = Command::AdmitSharingPrivate {
             newcomer: request.newcomer,
             secret_hash: JoinToken::secret_hash(&request.secret),
@@ -86,7 +91,7 @@ impl Gateway {
             at: self.now(),
             https_names: request.https_names,
         };
-        let outcome = self.inner.centre.propose("newcomer", command).await;
+        let outcome = self.propose_claim("newcomer", command, local).await;
         match outcome.map_err(|error| place::refusal(request.newcomer, &error))? {
             Outcome::Joined {
                 newcomer,

@@ -1,6 +1,8 @@
 //! A node is reached elsewhere: its office moved, or its network got other numbers. It says so itself, and gets an HTTPS certificate for
 //! its new names. Whether they may be its own is decided in the registry, as when it joined.
 
+use std::net::SocketAddr;
+
 use link::{FramedStream, Validity};
 use protocol::{
     ids::NodeId,
@@ -9,7 +11,7 @@ use protocol::{
         join::Newcomer,
     },
 };
-use state::{Command, Rejection};
+use state::{Command, Outcome, Rejection, SubjectCommand, lan::LanCommand};
 
 use super::{Gateway, ServeError};
 use crate::{keys::authority, raft::ProposeError};
@@ -34,19 +36,58 @@ pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
     }
 }
 
+/// The node, if it runs on this machine: it dials from the address that it claims, and that address is this machine's. Loopback proves
+/// nothing, because relays and tunnels arrive from there.
+pub(super) fn local_node(machine: Newcomer, remote: SocketAddr, link_address: &str) -> Option<NodeId> {
+    let Newcomer::Node(node) = machine else {
+        return None;
+    };
+    let is_local = !remote.ip().is_loopback()
+        && link_address
+            .parse::<SocketAddr>()
+            .is_ok_and(|claimed| claimed.ip() == remote.ip())
+        && link::socket::source_address(remote).is_ok_and(|own| own == remote.ip());
+    is_local.then_some(node)
+}
+
 impl Gateway {
+    /// Proposes a join or a move. A `local` node that is refused for this coordinator's own host is allowed to share it. The state checks
+    /// the invitation before the hosts, so a stranger never gets that far.
+    pub(super) async fn propose_claim(
+        &self,
+        by: &str,
+        claim: Command,
+        local: Option<NodeId>,
+    ) -> Result<Outcome, ProposeError> {
+        let centre = &self.inner.centre;
+        match (centre.propose(by, claim.clone()).await, local) {
+            (Err(ProposeError::Rejected(Rejection::HostOfCoordinator { coordinator, .. })), Some(node))
+                if coordinator == centre.id() =>
+            {
+                let share = SubjectCommand::Lan(LanCommand::ShareMachine(node, coordinator));
+                centre.propose("coordinator", Command::Subject(share)).await?;
+                centre.propose(by, claim).await
+            }
+            (outcome, _) => outcome,
+        }
+    }
+
     pub(super) async fn move_node(
         &self,
         node: NodeId,
+        remote: SocketAddr,
         place: NewPlace,
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
-        let answer = self.moved(node, place).await.unwrap_or_else(MoveAnswer::Refused);
+        let answer = self
+            .moved(node, remote, place)
+            .await
+            .unwrap_or_else(MoveAnswer::Refused);
         self.send(&mut stream, &answer).await?;
         Ok(stream.finish()?)
     }
 
-    async fn moved(&self, node: NodeId, place: NewPlace) -> Result<MoveAnswer, String> {
+    async fn moved(&self, node: NodeId, remote: SocketAddr, place: NewPlace) -> Result<MoveAnswer, String> {
         let inner = &self.inner;
         let ca = authority::of_cluster(&inner.centre, &inner.cluster_key)?;
         let validity = Validity::leaf(authority::system_time(self.now()));
@@ -55,13 +96,14 @@ impl Gateway {
             .https_csr
             .map(|request| ca.issue_https(&place.https_names, &request, validity));
         let https_certificate = issued.transpose().map_err(|error| error.to_string())?;
+        let local = local_node(Newcomer::Node(node), remote, &place.link_address);
         let command = Command::MoveSharingPrivate {
             node,
             link_address: place.link_address,
             public_url: place.public_url,
             https_names: place.https_names,
         };
-        let moved = inner.centre.propose("node", command).await;
+        let moved = self.propose_claim("node", command, local).await;
         moved.map_err(|error| refusal(Newcomer::Node(node), &error))?;
         tracing::info!(%node, "a node is reached elsewhere");
         Ok(MoveAnswer::Moved {

@@ -1,11 +1,15 @@
 //! A node asks for a certificate that browsers trust. Its request is noted only for the name under which it is registered: whoever obtains
-//! the certificate asks for what the request says.
+//! the certificate asks for what the request says. A node at a private address gets one of the LAN CA at once, where there is that CA.
 
 use link::{FramedStream, web};
 use protocol::ids::NodeId;
 use state::Command;
 
 use super::{Gateway, ServeError};
+use crate::keys::{
+    authority,
+    lan_authority::{self, LeafRequest},
+};
 
 impl Gateway {
     pub(super) async fn note_web_request(
@@ -15,6 +19,11 @@ impl Gateway {
         mut stream: FramedStream,
     ) -> Result<(), ServeError> {
         let centre = &self.inner.centre;
+        if let Err(error) = self.issue_for_address(node, &request).await {
+            // Without an answer the node asks again.
+            tracing::warn!(%node, %error, "a node got no certificate for its address yet");
+            return Ok(());
+        }
         let (name, held) = centre.read(|state| {
             let contact = state.member(node).and_then(|row| row.contact.as_ref());
             let held = state.web(node).map(|row| row.request.clone());
@@ -35,5 +44,30 @@ impl Gateway {
         };
         self.send(&mut stream, &is_noted).await?;
         Ok(stream.finish()?)
+    }
+
+    async fn issue_for_address(&self, node: NodeId, signing_request: &str) -> anyhow::Result<()> {
+        let inner = &self.inner;
+        let found = inner.centre.read(|state| {
+            let ca = state.lan_authority()?.clone();
+            let address = lan_authority::address_in(&state.member(node)?.contact.as_ref()?.candidate_url)?;
+            Some((ca, address, state.web(node).cloned().unwrap_or_default().chain))
+        });
+        let Some((ca, address, held)) = found else {
+            return Ok(());
+        };
+        let request = LeafRequest {
+            address,
+            signing_request,
+            held: &held,
+        };
+        let now = authority::system_time(self.now());
+        if let Some(chain) = lan_authority::issue_if_due(&ca, &inner.cluster_key, &request, now)? {
+            inner
+                .centre
+                .propose("coordinator", Command::SetWebCertificate { node, chain })
+                .await?;
+        }
+        Ok(())
     }
 }

@@ -1,9 +1,10 @@
 //! Coordinators and nodes, and the files that travel where there is no line.
 
 use ops_api::{
-    CoordinatorRow, DistrictName, DistrictStatus, MakeNodeToken, NodeStatus, UpgradeState, Wan,
+    CoordinatorRow, DistrictName, DistrictStatus, Download, MakeNodeToken, NodeStatus, UpgradeState, Wan,
     operations::{
         districts::{AddDistrict, GetBundle},
+        lan::{GetLan, Lan},
         logs::{ExportEnds, FinishLogImport, ImportLog},
         machines::{InviteNode, ListCoordinators, RemoveNode},
         overview::{GetOverview, GetVersions, Overview},
@@ -22,6 +23,7 @@ struct Machines<'a> {
     overview: &'a Overview,
     /// `None` for those who see only their own districts.
     upgrade: Option<std::sync::Arc<UpgradeState>>,
+    lan: Lan,
     heard: usize,
     nodes: usize,
 }
@@ -86,10 +88,21 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             cx: &cx,
             overview,
             upgrade: cx.call_if_allowed(GetVersions {}).await,
+            lan: cx.call(GetLan {}).await?,
             heard,
             nodes,
         },
     )
+}
+
+pub(crate) async fn certificate(cx: Context) -> Outcome {
+    let certificate = cx.call(GetLan {}).await?.certificate;
+    let certificate = certificate.ok_or_else(|| ServiceError::not_found(t("machines.no_certificate")))?;
+    let file = Download::new(
+        "application/x-x509-ca-cert",
+        std::iter::once(Ok(certificate.into())),
+    );
+    Ok(Reply::File("pariksha.crt".to_owned(), file))
 }
 
 pub(crate) async fn add_district(cx: Context) -> Outcome {

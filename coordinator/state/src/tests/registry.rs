@@ -408,6 +408,37 @@ fn districts_share_private_addresses_and_nothing_else() {
 }
 
 #[test]
+fn only_the_node_on_a_coordinators_machine_shares_its_address() {
+    let mut world = World::ready();
+    let (own, other) = (NodeId(1), NodeId(2));
+    let is_refused =
+        |world: &mut World, command| matches!(world.refused(command), Rejection::HostOfCoordinator { .. });
+    world.apply(coordinator(1, "10.0.0.1:7400"));
+    world.apply(coordinator(2, "10.0.0.2:7400"));
+    let coordinator_id = CoordinatorId(1);
+    world.apply(Command::NoteHosts {
+        coordinator: coordinator_id,
+        names: vec!["10.0.0.1".into()],
+    });
+    let joining = admit_sharing(Newcomer::Node(own), b"Mumbai", "10.0.0.1");
+    assert!(is_refused(&mut world, joining.clone()));
+    world.apply(Command::FinishUpgrade { level: 10 });
+    let share = crate::lan::LanCommand::ShareMachine(own, coordinator_id);
+    world.apply(Command::Subject(crate::SubjectCommand::Lan(share)));
+    world.apply(joining);
+    assert!(is_refused(&mut world, move_sharing(own, "10.0.0.2")));
+    let second = admit_sharing(Newcomer::Node(other), b"Pune", "10.0.0.1");
+    assert!(is_refused(&mut world, second.clone()));
+
+    // The router gives the PC another address, and the former one to another PC.
+    world.apply(coordinator(1, "10.0.0.9:7400"));
+    world.apply(move_sharing(own, "10.0.0.9"));
+    world.apply(second);
+    assert!(is_refused(&mut world, move_sharing(other, "10.0.0.9")));
+    replay::stands_after_a_restart(&world);
+}
+
+#[test]
 fn a_coordinator_cannot_take_a_nodes_private_address() {
     let mut world = World::ready();
     world.apply(admit_sharing(Newcomer::Node(NodeId(1)), b"Mumbai", "10.0.0.7"));

@@ -14,18 +14,18 @@ use crate::{
     commands,
     conditions::{DELAY_MS_MAX, parse_rate},
     control::{self, Answer, Command as Control},
-    invocation::DATA_DEFAULT,
+    invocation::{DATA_DEFAULT, packaged_data},
     officers,
     plan::{COORDINATORS, DISTRICTS, PORT_BASE, PORT_BASE_MAX, Plan, Topology},
     ports,
     relay::Line,
     role::{Role, take_data},
-    seed, setup, simulation, status,
+    seed, serve, setup, simulation, status,
     system::System,
     welcome,
 };
 
-/// Pariksha on one machine: three coordinators, six nodes in five districts, a portal, a WAN that can be cut.
+/// Pariksha on one machine: a main server, exam servers in five districts, a portal, and lines that can be cut.
 ///
 /// Without a command it starts the whole system and stays until Ctrl-C. The other commands act on the running system
 /// from another terminal.
@@ -37,14 +37,10 @@ use crate::{
                   pariksha as-node status --data data/local/mumbai-1"
 )]
 struct Arguments {
-    /// Where the system's data stays; a second start goes on with it.
-    #[arg(
-        long,
-        global = true,
-        env = "PARIKSHA_LOCAL_DATA",
-        default_value = DATA_DEFAULT
-    )]
-    data: PathBuf,
+    /// Where the system's data stays; a second start goes on with it [default: data/local; for `serve`, data/serve; with the
+    /// Debian package, /var/lib/pariksha for `setup` and `ctl`]
+    #[arg(long, global = true, env = "PARIKSHA_LOCAL_DATA")]
+    data: Option<PathBuf>,
     #[command(flatten)]
     up: Up,
     #[command(subcommand)]
@@ -59,12 +55,12 @@ struct Up {
     /// Let this many simulated teachers sit the sample exam, so that something can be watched.
     #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=5000))]
     candidates: u32,
-    /// Start without the sample roster, papers, sittings, officers and portal.
+    /// Start without the sample's exams, officers and portal.
     #[arg(long)]
     empty: bool,
-    /// For tests: a new sample has no portal, and no published exams.
-    #[arg(long, hide = true)]
-    no_portal: bool,
+    /// For tests: a new system gets the sample of 0.5.0, with sittings by batch, and without its portal.
+    #[arg(long, hide = true, alias = "no-portal")]
+    sample_by_batch: bool,
     /// For tests: only so many coordinators. Must be given again at each start.
     #[arg(long, hide = true, requires = "empty", value_parser = clap::value_parser!(u16).range(1..=i64::from(COORDINATORS)))]
     coordinators: Option<u16>,
@@ -75,36 +71,40 @@ struct Up {
 
 #[derive(Debug, Subcommand)]
 enum Verb {
+    /// Hold real exams from this PC: a main server and an exam server at its address in the network, without a sample.
+    Serve(serve::Options),
+    /// The same as a service that starts with this PC. It needs the Debian package pariksha.
+    Setup(serve::Options),
     /// Start the system (the same as no command).
     Up,
-    /// Spoil or heal the line between a district and the centre: `wan cut mumbai`, `wan loss mumbai 30`, `wan rate mumbai 64kbit`.
+    /// Spoil or heal the line between a district and the main server: `wan cut mumbai`, `wan loss mumbai 30`, `wan rate mumbai 64kbit`.
     Wan(LineArguments),
-    /// Spoil or heal the link between the nodes of a district: `peer cut mumbai`.
+    /// Spoil or heal the link between the exam servers of a district: `peer cut mumbai`.
     Peer(LineArguments),
-    /// kill -9 a node, a coordinator or the portal, as a power cut would.
+    /// kill -9 an exam server, a machine of the main server or the portal, as a power cut would.
     Kill {
         /// E.g. `mumbai-1`, `coordinator-2` or `portal`.
         name: String,
     },
-    /// Start a killed node, coordinator or portal again.
+    /// Start again what was killed.
     Start {
         /// E.g. `mumbai-1`.
         name: String,
     },
-    /// Let a coordinator lose its disk and join again under a new id.
+    /// Let a machine of the main server lose its disk and join again under a new id.
     Wipe {
         /// E.g. `coordinator-2`.
         name: String,
     },
-    /// Print new links that sign the sample's officers in to the console.
+    /// Print new links that sign the sample's officers in to the console, and the codes of their authenticator apps.
     Console,
-    /// Show districts, nodes, coordinators, lines and the portal.
+    /// Show districts, exam servers, the main server, lines and the portal.
     Status {
         /// Print JSON instead of tables.
         #[arg(long)]
         json: bool,
     },
-    /// Run parikshactl against this system: `ctl result export 1 --format csv`.
+    /// Run parikshactl against this system: `ctl exam list`.
     #[command(disable_help_flag = true)]
     Ctl {
         /// What parikshactl takes; `ctl --help` shows it.
@@ -115,10 +115,10 @@ enum Verb {
 
 #[derive(Debug, clap::Args)]
 struct LineArguments {
-    /// `deaf`: the district (of a peer link: its first node) hears nothing; `mute`: it is not heard. `loss`, `delay` and `rate`
+    /// `deaf`: the district (of a peer link: its first exam server) hears nothing; `mute`: it is not heard. `loss`, `delay` and `rate`
     /// combine, and end a cut; `heal` ends them all.
     action: Action,
-    /// Which district, or `school` for the exam centre that has its own nodes; `all` for the WAN of every one.
+    /// Which district, or `school` for the exam centre that has its own exam servers; `all` for the WAN of every one.
     district: String,
     /// Each way: with `loss` in percent, with `delay` in milliseconds, with `rate` like `64kbit` or `2mbit`.
     #[arg(required_if_eq_any([("action", "loss"), ("action", "delay"), ("action", "rate")]))]
@@ -136,12 +136,25 @@ enum Action {
     Rate,
 }
 
+impl Arguments {
+    fn data(&self) -> PathBuf {
+        let usual = match self.command {
+            Some(Verb::Serve(_)) => Some(serve::DATA_DEFAULT.into()),
+            Some(Verb::Setup(_)) => packaged_data(),
+            // What the demonstration tells people to type must never reach real exams.
+            Some(Verb::Ctl { .. }) if !Path::new(DATA_DEFAULT).exists() => packaged_data(),
+            _ => None,
+        };
+        self.data.clone().or(usual).unwrap_or_else(|| DATA_DEFAULT.into())
+    }
+}
+
 impl Up {
-    fn extent(&self) -> seed::Extent {
-        if self.no_portal {
-            seed::Extent::WithoutPortal
+    fn sample(&self) -> seed::Sample {
+        if self.sample_by_batch {
+            seed::Sample::ByBatch
         } else {
-            seed::Extent::Whole
+            seed::Sample::Exams
         }
     }
 
@@ -191,12 +204,13 @@ pub type RunCtl = fn(Vec<OsString>, &dyn Fn()) -> u8;
 /// Runs the program.
 pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     let parsed = Arguments::parse_from(arguments);
+    let data = parsed.data();
     if let Some(Verb::Ctl { mut arguments }) = parsed.command {
-        let data = take_data(&mut arguments).unwrap_or(parsed.data);
+        let data = take_data(&mut arguments).unwrap_or(data);
         return ctl(&data, arguments, run_ctl);
     }
     // A running system says itself on which ports it is.
-    let plan = Plan::of_directory(&parsed.data, PORT_BASE);
+    let plan = Plan::of_directory(&data, PORT_BASE);
     let runtime = match tokio::runtime::Builder::new_multi_thread()
         .worker_threads(2)
         .enable_all()
@@ -207,6 +221,9 @@ pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     };
     let result = runtime.block_on(async {
         match parsed.command {
+            Some(Verb::Serve(options)) => Box::pin(serve::run(&data, &options)).await,
+            Some(Verb::Setup(options)) => Box::pin(serve::setup(&data, &options)).await,
+            _ if serve::owns(&data) => Err(serve::refusal_of_demonstration(&data)),
             None | Some(Verb::Up) => up(plan.with(parsed.up.topology()), &parsed.up).await,
             Some(Verb::Status { json }) => status::show(&plan, json).await,
             Some(verb) => command(&plan, verb).await,
@@ -221,7 +238,11 @@ fn ctl(data: &Path, arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     let arguments =
         std::iter::once("parikshactl".into()).chain(Role::Ctl.with_data(Some(data.to_owned()), arguments));
     ExitCode::from(run_ctl(arguments.collect(), &|| {
-        if !Plan::of_directory(data, PORT_BASE).control_socket().exists() {
+        if serve::owns(data) || packaged_data().as_deref() == Some(data) {
+            if let Some(advice) = serve::advice_for_ctl(data) {
+                daemon::telemetry::say(format_args!("pariksha: {advice}"));
+            }
+        } else if !Plan::of_directory(data, PORT_BASE).control_socket().exists() {
             daemon::telemetry::say(format_args!("pariksha: {}", control::none_runs(data)));
         }
     }))
@@ -251,7 +272,7 @@ async fn command(plan: &Plan, verb: Verb) -> anyhow::Result<()> {
                 officers::links(&plan).await? + &officers::codes(&plan)?,
             )?);
         }
-        Verb::Up | Verb::Status { .. } | Verb::Ctl { .. } => {
+        Verb::Serve(_) | Verb::Setup(_) | Verb::Up | Verb::Status { .. } | Verb::Ctl { .. } => {
             bail!("this is not a command to a running system")
         }
     };
@@ -301,15 +322,16 @@ async fn start(system: &mut System, options: &Up) -> anyhow::Result<()> {
         }
     };
     setup::cluster(system, &say).await?;
-    if !options.empty && seed::with_sample(system, options.extent(), &say).await? && options.candidates == 0 {
+    let teachers = options.candidates as usize;
+    if !options.empty && seed::with_sample(system, options.sample(), teachers, &say).await? && teachers == 0 {
         simulation::start_background(&system.plan, &system.tasks)?;
     }
-    if options.candidates > 0 {
-        seed::with_candidates(system, options.candidates as usize, &say).await?;
+    if teachers > 0 {
+        seed::with_candidates(system, teachers, &say).await?;
     }
     setup::venue(system, &say).await?;
     setup::portal(system, &say).await?;
-    say("waiting for every node to be ready");
+    say("waiting for every exam server to be ready");
     system.wait_until_ready().await?;
     let sittings = system.ask(&["sitting", "list"]).await?;
     // Strict mode refuses this, and the welcome then names no hall.

@@ -1,13 +1,33 @@
 //! What people type to call this program where it stands. Messages that name a command take it from here, so that it works
 //! in a checkout, where cargo starts the program, and where it is installed.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+use upkeep::Package;
 
 /// Where the system's data stays when nobody says where.
 pub(crate) const DATA_DEFAULT: &str = "data/local";
 
+pub(crate) const PACKAGE: Package = Package {
+    name: "pariksha",
+    data: "/var/lib/pariksha",
+};
+
+/// The service's data directory, if this program is the package's.
+pub(crate) fn packaged_data() -> Option<PathBuf> {
+    let program = std::env::current_exe().ok()?;
+    (program == Path::new("/usr/bin/pariksha")).then(|| PACKAGE.data.into())
+}
+
 /// The line to type for a command to the system in `data`; an empty command starts it.
 pub(crate) fn to_type(data: &Path, command: &str) -> String {
+    if packaged_data().as_deref() == Some(data) {
+        // There the service runs `serve`, and `setup` starts the service.
+        return format!(
+            "sudo pariksha {}",
+            if command == "serve" { "setup" } else { command }
+        );
+    }
     let name = "pariksha";
     // Cargo says to what it runs which package that is.
     if std::env::var_os("CARGO_PKG_NAME").is_some_and(|package| package == name) {

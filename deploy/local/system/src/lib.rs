@@ -7,6 +7,8 @@
 //! makes the cluster, [`seed`] brings the [`sample`] into an empty one, [`system`] owns it all, [`control`] takes
 //! [`commands`] from other terminals, `invocation` knows what people type here, [`teacher`] is a candidate's client (used by
 //! the simulation here and by the whole-system tests).
+//!
+//! `serve` is no demonstration: it runs a real installation on one PC, with the same children.
 
 pub mod cli;
 pub mod commands;
@@ -24,6 +26,7 @@ pub mod relay;
 pub mod role;
 pub mod sample;
 pub mod seed;
+mod serve;
 pub mod setup;
 mod sign_ins;
 pub mod simulation;

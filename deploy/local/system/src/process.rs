@@ -12,7 +12,7 @@ use std::{
 use anyhow::{Context, bail};
 use tokio::process::{Child, Command};
 
-use crate::role::{PIPE_VARIABLE, Role};
+use crate::role::{PIPE_VARIABLE, Role, own_program};
 
 /// How long a child may take to stop when asked, before it is killed.
 const STOP_GRACE: Duration = Duration::from_secs(15);
@@ -59,10 +59,11 @@ impl Processes {
             bail!("{} runs already", job.name);
         }
         let log = log_file(&job.log)?;
-        let child = Command::new(std::env::current_exe().context("this program cannot find its own file")?)
+        let child = Command::new(own_program())
             .arg(job.role.argument())
             .args(&job.arguments)
             .env(PIPE_VARIABLE, "1")
+            .env_remove("NOTIFY_SOCKET")
             // Nodes reach the centre by the relays alone, unless told otherwise: else no line could be cut.
             .env(FOLLOWS, std::env::var_os(FOLLOWS).unwrap_or_else(|| "false".into()))
 .envs(job.settings.clone())
@@ -104,6 +105,8 @@ impl Processes {
         let Some(mut child) = self.running.remove(name) else {
             return Ok(());
         };
+        // Waiting would close the pipe, which the child takes for a second signal and ends without its shutdown.
+        let _pipe = child.stdin.take();
         terminate(&child);
         if tokio::time::timeout(STOP_GRACE, child.wait()).await.is_err() {
             child

@@ -90,6 +90,12 @@ impl Role {
     }
 }
 
+/// This program's file. After an upgrade or a new build has replaced it, children still get the version that runs.
+pub(crate) fn own_program() -> PathBuf {
+    let file = std::env::current_exe().ok().filter(|file| file.exists());
+    file.unwrap_or_else(|| "/proc/self/exe".into())
+}
+
 /// Takes `--data DIR` or `--data=DIR` out of a command line.
 pub(crate) fn take_data(arguments: &mut Vec<OsString>) -> Option<PathBuf> {
     let flags = &arguments[..end_of_flags(arguments)];

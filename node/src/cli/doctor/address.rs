@@ -5,7 +5,10 @@ use std::net::{IpAddr, SocketAddr};
 use protocol::feed::NodeEntry;
 use upkeep::{Finding, machine};
 
-use crate::{admin::Diagnostics, app::config::NodeSettings, cli::link_host, peers::occupant::Occupant};
+use crate::{
+    admin::Diagnostics, app::config::NodeSettings, cli::link_host, identity::web_certificate::address_in,
+    peers::occupant::Occupant,
+};
 
 const SUBJECT: &str = "address";
 
@@ -69,12 +72,6 @@ async fn elsewhere(lost: IpAddr, diagnostics: &Diagnostics, own: &NodeEntry) -> 
         message,
         move_command(diagnostics, &own.candidate_url).await,
     )
-}
-
-/// `None` if the URL has a name instead.
-pub(super) fn address_in(url: &str) -> Option<IpAddr> {
-    let url = reqwest::Url::parse(url).ok()?;
-    url.host_str()?.trim_matches(['[', ']']).parse().ok()
 }
 
 /// The address in a URL, if it has one and that is not this machine's.

@@ -36,7 +36,7 @@ pub(super) async fn finding(names: &Settings, nodes: &[&NodeEntry]) -> Option<Fi
 /// Where the node's URL leads a browser.
 async fn addresses_in_the_hall(names: &Settings, node: &NodeEntry) -> Vec<IpAddr> {
     let Some(name) = link::web::name_in(&node.candidate_url) else {
-        return Vec::from_iter(super::address::address_in(&node.candidate_url));
+        return Vec::from_iter(crate::identity::web_certificate::address_in(&node.candidate_url));
     };
     let mut found = Vec::new();
     if !names.answer {

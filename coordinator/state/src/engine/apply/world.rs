@@ -44,7 +44,7 @@ impl State {
             } => registry.make_join(newcomer, *secret_hash, *expires, changes),
             Command::UseJoin { .. } | Command::Admit { .. } | Command::AdmitSharingPrivate { .. } => {
                 let shown = Shown::of(command).ok_or(Rejection::Misrouted)?;
-                registry.use_join(&shown, changes)
+                self.registry.use_join(&shown, &self.shared_machines(), changes)
             }
             Command::NoteHosts { coordinator, names } => registry.note_hosts(*coordinator, names, changes),
             Command::TakeBack { entry } => self.take_back_node(entry, "", changes),
@@ -60,7 +60,8 @@ impl State {
             }
             Command::MoveNode { node, .. } | Command::MoveSharingPrivate { node, .. } => {
                 let moved = Moved::of(command).ok_or(Rejection::Misrouted)?;
-                registry.move_node(*node, &moved, changes)
+                self.registry
+                    .move_node(*node, &moved, &self.shared_machines(), changes)
             }
             Command::NoteWebRequest { node, request } => registry.note_web_request(*node, request, changes),
             Command::SetWebCertificate { node, chain } => registry.set_web_certificate(*node, chain, changes),

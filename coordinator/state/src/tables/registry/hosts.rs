@@ -3,7 +3,7 @@
 //! Within a site, a new machine may take over an old one's names. Called when a machine joins or moves.
 //!
 //! A private address means something only inside its office, so nodes of different sites may have the same one. A coordinator's
-//! address is its own even when it is private: every district dials it.
+//! address is its own even when it is private: every district dials it. Only a node on that coordinator's own machine may share it.
 //!
 //! Loopback is every machine's own. So certificates for it are always fine, and addresses on it are another machine's only
 //! where the port is the same: a whole system on one computer tells its machines apart by their ports.
@@ -38,6 +38,9 @@ pub(crate) enum PrivateAddresses {
     Exclusive,
     Shared,
 }
+
+/// The nodes that run on a coordinator's own machine. There are none before level 10.
+pub(crate) type SharedMachines = [(NodeId, CoordinatorId)];
 
 /// A host, however it was written.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -247,6 +250,7 @@ impl Registry {
         newcomer: Newcomer,
         claimed: &ClaimedAddresses<'_>,
         private: PrivateAddresses,
+        shared: &SharedMachines,
     ) -> Result<(), Rejection> {
         count_within("names in one certificate", claimed.names.len(), HOST_NAMES_MAX)?;
         for name in claimed.names {
@@ -256,8 +260,17 @@ impl Registry {
         let taken = |(_, place): &(&str, Place), owned: &[Place]| owned.iter().any(|own| place.is_also(own));
         for (id, row) in self.coordinators.iter().filter(|(_, row)| !row.removed) {
             let owner = Newcomer::Coordinator(*id);
-            let owned = self.places_of(owner, &row.entry.link_address, self.url_of(owner));
+            let mut owned = self.places_of(owner, &row.entry.link_address, self.url_of(owner));
+            if shared.iter().any(|(_, coordinator)| coordinator == id) {
+                // Such a PC has its address from a router, which gives the former ones to other PCs.
+                let present = Place::linked(&row.entry.link_address)
+                    .ok()
+                    .map(|place| place.host);
+                owned.retain(|place| !place.host.is_private() || Some(&place.host) == present.as_ref());
+            }
+            let is_beside = matches!(newcomer, Newcomer::Node(node) if shared.contains(&(node, *id)));
             if owner != newcomer
+                && !is_beside
                 && let Some((host, _)) = claimed.iter().find(|place| taken(place, &owned))
             {
                 return Err(Rejection::HostOfCoordinator {

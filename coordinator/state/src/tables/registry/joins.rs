@@ -11,7 +11,10 @@ use protocol::{
     wire::join::Newcomer,
 };
 
-use super::{HostsRow, JoinRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::ClaimedAddresses};
+use super::{
+    HostsRow, JoinRow, NodeContact, NodeRow, PrivateAddresses, Registry,
+    hosts::{ClaimedAddresses, SharedMachines},
+};
 use crate::model::{
     bounds::{ADDRESS_BYTES_MAX, COORDINATORS_MAX, NAME_BYTES_MAX, SITE_NODES_MAX, count_within, room, text},
     command::{Command, NewNewcomer},
@@ -190,6 +193,7 @@ impl Registry {
     pub(crate) fn use_join(
         &mut self,
         shown: &Shown<'_>,
+        shared: &SharedMachines,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         text("the link address", shown.link_address, ADDRESS_BYTES_MAX)?;
@@ -210,7 +214,7 @@ impl Registry {
                 public_url: shown.public_url,
                 names,
             };
-            self.check_hosts(shown.newcomer, &claimed, shown.private)?;
+            self.check_hosts(shown.newcomer, &claimed, shown.private, shared)?;
         }
         let used = JoinRow {
             used_by: Some(shown.signing_key),

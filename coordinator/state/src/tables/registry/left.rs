@@ -11,7 +11,8 @@ use protocol::{
 use serde::{Deserialize, Serialize};
 
 use super::{
-    Cluster, DistrictRow, HostsRow, NodeContact, NodeRow, PrivateAddresses, Registry, hosts::ClaimedAddresses,
+    Cluster, DistrictRow, HostsRow, NodeContact, NodeRow, PrivateAddresses, Registry,
+    hosts::{ClaimedAddresses, SharedMachines},
 };
 use crate::{
     model::{
@@ -169,6 +170,7 @@ impl Registry {
         &mut self,
         id: NodeId,
         moved: &Moved<'_>,
+        shared: &SharedMachines,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         text("the link address", moved.link_address, ADDRESS_BYTES_MAX)?;
@@ -182,7 +184,7 @@ impl Registry {
             public_url: moved.public_url,
             names: moved.https_names,
         };
-        self.check_hosts(machine, &claimed, moved.private)?;
+        self.check_hosts(machine, &claimed, moved.private, shared)?;
         let hosts = HostsRow {
             names: moved.https_names.to_vec(),
         };

@@ -1,0 +1,241 @@
+//! The LAN CA, which signs browsers' certificates for nodes and consoles that have only a private address. People install it on their
+//! own devices, so its constraints allow no host name, no public address, and no use but HTTPS. No link trusts it.
+
+use std::{net::IpAddr, time::SystemTime};
+
+use anyhow::{Result, ensure};
+use aws_lc_rs::digest::{SHA1_FOR_LEGACY_USE_ONLY, SHA256, digest};
+use ipnet::IpNet;
+use link::Validity;
+use rcgen::{
+    BasicConstraints, CertificateParams, CertificateSigningRequestParams, CidrSubnet, DistinguishedName,
+    DnType, ExtendedKeyUsagePurpose, GeneralSubtree, IsCa, Issuer, KeyPair, KeyUsagePurpose, NameConstraints,
+    PublicKeyData, SanType, SerialNumber,
+};
+use rustls_pki_types::{CertificateDer, pem::PemObject};
+use state::lan::LanAuthority;
+use webpki::EndEntityCert;
+
+use super::{
+    authority,
+    cluster_key::{ClusterKey, Secret},
+};
+
+const NETWORKS: [&str; 5] = [
+    "10.0.0.0/8",
+    "172.16.0.0/12",
+    "192.168.0.0/16",
+    "127.0.0.0/8",
+    "fc00::/7",
+];
+
+/// A kind of name without a permitted subtree would be unrestricted. RFC 6761 reserves this domain, so it permits no real name.
+const NO_DOMAIN: &str = "invalid";
+
+/// What decides whether a machine gets a new certificate, and which.
+pub struct LeafRequest<'a> {
+    /// The address under which the machine is registered. Names in the signing request are ignored.
+    pub address: IpAddr,
+    /// The signing request, PEM.
+    pub signing_request: &'a str,
+    /// The chain that the machine has now, or an empty text.
+    pub held: &'a str,
+}
+
+/// The host of a URL, if it is an address that the CA may sign for.
+pub fn address_in(url: &str) -> Option<IpAddr> {
+    let address: IpAddr = authority::host_of(url)?.parse().ok()?;
+    networks()
+        .any(|network| network.contains(&address))
+        .then_some(address)
+}
+
+/// Makes the CA of the installation with this name.
+pub fn generate(name: &str, cluster_key: &ClusterKey, now: SystemTime) -> Result<LanAuthority> {
+    // A common name has 64 characters at most. The suffix keeps two installations of one name apart in a browser's list.
+    let subject = format!("Pariksha {name:.40} {}", hex::encode(rand::random::<[u8; 3]>()));
+    let mut params = params(subject, Validity::authority(now));
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
+    let subnets =
+        networks().map(|network| CidrSubnet::from_addr_prefix(network.addr(), network.prefix_len()));
+    let names = [
+        GeneralSubtree::DnsName(NO_DOMAIN.into()),
+        GeneralSubtree::Rfc822Name(NO_DOMAIN.into()),
+    ];
+    params.name_constraints = Some(NameConstraints {
+        permitted_subtrees: subnets.map(GeneralSubtree::IpAddress).chain(names).collect(),
+        excluded_subtrees: Vec::new(),
+    });
+    let key = KeyPair::generate()?;
+    Ok(LanAuthority {
+        certificate: params.self_signed(&key)?.pem(),
+        wrapped_key: cluster_key.wrap(Secret::LanCa, key.serialize_pem().as_bytes())?,
+    })
+}
+
+/// A new chain that ends with the CA's own certificate, or `None` while the held one fits and is not due for renewal.
+pub fn issue_if_due(
+    ca: &LanAuthority,
+    cluster_key: &ClusterKey,
+    request: &LeafRequest<'_>,
+    now: SystemTime,
+) -> Result<Option<String>> {
+    let LeafRequest {
+        address,
+        signing_request,
+        held,
+    } = *request;
+    ensure!(
+        signing_request.len() <= link::SIGNING_REQUEST_BYTES_MAX,
+        "the signing request is too long"
+    );
+    let key = CertificateSigningRequestParams::from_pem(signing_request)?.public_key;
+    let fits = held.ends_with(&ca.certificate)
+        && public_key_of(held) == Some(key.subject_public_key_info())
+        && link::web::is_for(held, &address.to_string())
+        && link::validity_of(held)
+            .is_ok_and(|validity| validity.contains(now) && !validity.needs_renewal(now));
+    if fits {
+        return Ok(None);
+    }
+    let leaf = sign(ca, cluster_key, SanType::IpAddress(address), &key, now)?;
+    Ok(Some(leaf + &ca.certificate))
+}
+
+/// The SHA-256 and the SHA-1 fingerprint of a certificate, in groups that people can compare.
+pub fn fingerprints(certificate: &str) -> Option<(String, String)> {
+    let der = CertificateDer::from_pem_slice(certificate.as_bytes()).ok()?;
+    let grouped = |algorithm| {
+        let groups: Vec<_> = digest(algorithm, &der)
+            .as_ref()
+            .chunks(4)
+            .map(hex::encode_upper)
+            .collect();
+        groups.join(" ")
+    };
+    Some((grouped(&SHA256), grouped(&SHA1_FOR_LEGACY_USE_ONLY)))
+}
+
+fn networks() -> impl Iterator<Item = IpNet> {
+    NETWORKS.iter().filter_map(|network| network.parse().ok())
+}
+
+fn public_key_of(chain: &str) -> Option<Vec<u8>> {
+    let der = CertificateDer::from_pem_slice(chain.as_bytes()).ok()?;
+    Some(
+        EndEntityCert::try_from(&der)
+            .ok()?
+            .subject_public_key_info()
+            .to_vec(),
+    )
+}
+
+fn sign(
+    ca: &LanAuthority,
+    cluster_key: &ClusterKey,
+    name: SanType,
+    key: &impl PublicKeyData,
+    now: SystemTime,
+) -> Result<String> {
+    let ca_key = String::from_utf8(cluster_key.unwrap(Secret::LanCa, &ca.wrapped_key)?)?;
+    let issuer = Issuer::from_ca_cert_pem(&ca.certificate, KeyPair::from_pem(&ca_key)?)?;
+    // With its space, no verifier takes the common name for a host name, which the constraints would refuse.
+    let mut params = params("Pariksha server".to_owned(), Validity::leaf(now));
+    params.subject_alt_names = vec![name];
+    params.is_ca = IsCa::ExplicitNoCa;
+    params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    params.use_authority_key_identifier_extension = true;
+    Ok(params.signed_by(key, &issuer)?.pem())
+}
+
+fn params(subject: String, validity: Validity) -> CertificateParams {
+    let mut params = CertificateParams::default();
+    params.distinguished_name = DistinguishedName::new();
+    params.distinguished_name.push(DnType::CommonName, subject);
+    let at = |time: SystemTime| {
+        rcgen::date_time_ymd(1970, 1, 1) + time.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default()
+    };
+    (params.not_before, params.not_after) = (at(validity.not_before), at(validity.not_after));
+    params.serial_number = Some(SerialNumber::from_slice(&rand::random::<[u8; 16]>()));
+    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+    params
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use link::PrivateKey;
+    use rustls_pki_types::UnixTime;
+
+    use super::*;
+
+    const SINCE_1970: Duration = Duration::from_hours(500_000);
+
+    fn authority() -> (LanAuthority, ClusterKey, SystemTime) {
+        let folder = tempfile::tempdir().unwrap();
+        let key = ClusterKey::read_or_create(&folder.path().join("key"), [1; 32]).unwrap();
+        let now = SystemTime::UNIX_EPOCH + SINCE_1970;
+        (generate("Modern College", &key, now).unwrap(), key, now)
+    }
+
+    #[test]
+    fn even_its_own_key_cannot_vouch_for_a_name_or_a_public_address() {
+        let (ca, key, now) = authority();
+        let root = CertificateDer::from_pem_slice(ca.certificate.as_bytes()).unwrap();
+        let anchors = [webpki::anchor_from_trusted_cert(&root).unwrap()];
+        let verified = |host: &str| {
+            let name = host
+                .parse()
+                .map_or_else(|_| SanType::DnsName(host.try_into().unwrap()), SanType::IpAddress);
+            let leaf = sign(&ca, &key, name, &KeyPair::generate().unwrap(), now).unwrap();
+            let der = CertificateDer::from_pem_slice(leaf.as_bytes()).unwrap();
+            let (at, usage) = (
+                UnixTime::since_unix_epoch(SINCE_1970),
+                webpki::KeyUsage::server_auth(),
+            );
+            let leaf = EndEntityCert::try_from(&der).unwrap();
+            leaf.verify_for_usage(
+                webpki::ALL_VERIFICATION_ALGS,
+                &anchors,
+                &[],
+                at,
+                usage,
+                None,
+                None,
+            )
+            .map(drop)
+        };
+        for host in ["10.1.2.3", "172.31.0.9", "192.168.1.20", "127.0.0.2", "fd00::2"] {
+            assert_eq!(verified(host), Ok(()), "{host}");
+        }
+        for host in ["bank.example", "203.0.113.9", "172.32.0.1", "2001:db8::1"] {
+            assert_eq!(
+                verified(host),
+                Err(webpki::Error::NameConstraintViolation),
+                "{host}"
+            );
+            assert_eq!(address_in(&format!("https://{host}:8443")), None);
+        }
+    }
+
+    #[test]
+    fn a_certificate_is_replaced_only_for_another_address_or_key_or_by_age() {
+        let (ca, key, now) = authority();
+        let issued = |address: &str, own: &PrivateKey, held: &str, days: u64| {
+            let request = LeafRequest {
+                address: address.parse().unwrap(),
+                signing_request: &own.signing_request().unwrap(),
+                held,
+            };
+            issue_if_due(&ca, &key, &request, now + Duration::from_hours(24 * days)).unwrap()
+        };
+        let (own, other) = (PrivateKey::generate().unwrap(), PrivateKey::generate().unwrap());
+        let held = issued("10.0.0.1", &own, "", 0).unwrap();
+        assert_eq!(issued("10.0.0.1", &own, &held, 100), None);
+        assert!(issued("10.0.0.1", &own, &held, 140).is_some());
+        assert!(issued("10.0.0.2", &own, &held, 0).is_some());
+        assert!(issued("10.0.0.1", &other, &held, 0).is_some());
+    }
+}

@@ -1,0 +1,67 @@
+//! Makes the LAN CA of an installation that began on one PC, and keeps this coordinator's console supplied with a certificate of it.
+
+use std::{fs, path::Path};
+
+use anyhow::Result;
+use cluster::{
+    keys::{
+        authority,
+        cluster_key::ClusterKey,
+        lan_authority::{self, LeafRequest},
+        own_certificates::{HTTPS_KEY_FILE, OwnCertificates},
+    },
+    raft::Centre,
+};
+use console::ConsoleSettings;
+use daemon::Clock;
+use link::PrivateKey;
+use protocol::time::Instant;
+use state::{Command, State, SubjectCommand, lan::LanCommand};
+use store::whole_file;
+
+/// The console's chain, in the identity's directory. It is stored so that a restart does not make browsers warn anew.
+const CONSOLE_FILE: &str = "console.crt";
+
+/// Makes what is missing or due. In any other installation it does nothing.
+pub(super) async fn tend(
+    centre: &Centre,
+    cluster_key: &ClusterKey,
+    own: &OwnCertificates,
+    url: &str,
+) -> Result<()> {
+    if !centre.read(State::is_one_pc) {
+        return Ok(());
+    }
+    let now = authority::system_time(Instant(own.clock.wall_ms()));
+    let stored = || centre.read(|state| state.lan_authority().cloned());
+    if stored().is_none() && centre.is_leader() {
+        let name = authority::cluster(centre).map_err(anyhow::Error::msg)?.name;
+        let command = LanCommand::SetAuthority(lan_authority::generate(&name, cluster_key, now)?);
+        centre
+            .propose("coordinator", Command::Subject(SubjectCommand::Lan(command)))
+            .await?;
+    }
+    let (Some(ca), Some(address)) = (stored(), lan_authority::address_in(url)) else {
+        return Ok(());
+    };
+    let file = own.directory.join(CONSOLE_FILE);
+    let key = PrivateKey::from_pem(&fs::read_to_string(own.directory.join(HTTPS_KEY_FILE))?)?;
+    let request = LeafRequest {
+        address,
+        signing_request: &key.signing_request()?,
+        held: &fs::read_to_string(&file).unwrap_or_default(),
+    };
+    if let Some(chain) = lan_authority::issue_if_due(&ca, cluster_key, &request, now)? {
+        whole_file::replace(&file, chain.as_bytes())?;
+    }
+    Ok(())
+}
+
+/// The console's settings with that certificate, unless they name one of their own.
+pub(super) fn console_settings(configured: &ConsoleSettings, identity: &Path) -> ConsoleSettings {
+    let (mut settings, file) = (configured.clone(), identity.join(CONSOLE_FILE));
+    if settings.certificate_file.as_os_str().is_empty() && file.exists() {
+        (settings.certificate_file, settings.key_file) = (file, identity.join(HTTPS_KEY_FILE));
+    }
+    settings
+}

@@ -1,0 +1,95 @@
+//! `pariksha serve`: a real installation on one PC. It runs the ordinary coordinator and node as children on this PC's address, and
+//! does for them what an engineer would do by hand. It serves nothing itself, and holds no exam data.
+//!
+//! `folder` has the data directory, `network` chooses address and ports, `children` keeps the two programs running, `enrolment`
+//! registers the node, and `greeting` prints where to go. `package` does the same through the Debian package's service.
+
+mod children;
+mod client;
+mod enrolment;
+mod folder;
+mod greeting;
+mod network;
+mod options;
+mod package;
+
+use std::{convert::Infallible, net::IpAddr, path::Path, time::Duration};
+
+use anyhow::Result;
+use daemon::{CancellationToken, Hangup, LivenessProbe, Service, Signals, stdout, telemetry::say};
+use tokio::time::sleep;
+
+use self::{children::Children, folder::Folder};
+pub(crate) use self::{
+    folder::{advice_for_ctl, owns, refusal_of_demonstration},
+    options::Options,
+    package::setup,
+};
+
+/// Where the data stays when nobody says where, and the program is not the package's.
+pub(crate) const DATA_DEFAULT: &str = "data/serve";
+
+const ENROL_AGAIN: Duration = Duration::from_secs(10);
+
+/// Runs until SIGTERM or Ctrl-C.
+pub(crate) async fn run(data: &Path, options: &Options) -> Result<()> {
+    let stop = CancellationToken::new();
+    // A terminal that is closed by mistake must not end an exam.
+    let _signals = Signals::install(stop.clone(), Hangup::IsIgnored)?;
+    let service = Service::begin();
+    let Some(opened) = stop.run_until_cancelled(Folder::open(data, options)).await else {
+        return Ok(());
+    };
+    let (mut folder, _lock) = opened?;
+    // Said at once, because the boot must not wait for a router.
+    service.ready(LivenessProbe::default());
+    while !stop.is_cancelled() {
+        let mut children = Children::default();
+        let served = Box::pin(until_the_address_changes(&mut folder, &mut children));
+        let ended = stop.run_until_cancelled(served).await;
+        children.stop().await;
+        ended.transpose()?;
+    }
+    Ok(())
+}
+
+async fn until_the_address_changes(folder: &mut Folder, children: &mut Children) -> Result<()> {
+    let address = network::wait_for_address(folder.place).await;
+    folder.move_to(address)?;
+    folder.place.wait_for_free_ports().await?;
+    say(format_args!("Starting at {address} …"));
+    let next: IpAddr = tokio::select! {
+        Err(error) = children.supervise(folder) => return Err(error),
+        Err(error) = announce(folder) => return Err(error),
+        next = network::next_address(folder.place) => next,
+    };
+    say(format_args!(
+        "This PC has the address {next} now, so the servers start again."
+    ));
+    Ok(())
+}
+
+/// Once the node has joined, no failure here stops it: candidates may be sitting.
+async fn announce(folder: &Folder) -> Result<Infallible> {
+    loop {
+        let greeted = async {
+            let former = enrolment::enrol(folder).await?;
+            greeting::text(
+                folder,
+                former.as_deref(),
+                "Ctrl-C stops it, and the same command continues.",
+            )
+            .await
+        };
+        match greeted.await {
+            Ok(text) => {
+                // Nobody may be reading any more.
+                let _ = stdout::line(text);
+                return std::future::pending().await;
+            }
+            Err(error) if folder.has_node() => say(format_args!("Not ready yet: {error:#}")),
+            Err(error) => return Err(error),
+        }
+        sleep(ENROL_AGAIN).await;
+    }
+}

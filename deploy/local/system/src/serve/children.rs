@@ -1,0 +1,102 @@
+//! Keeps the coordinator and the node running. Either is started again when it ends, and the other goes on meanwhile.
+
+use std::{convert::Infallible, fs, io, path::Path, time::Duration};
+
+use anyhow::Result;
+use daemon::telemetry::say;
+use tokio::time::sleep;
+
+use super::folder::Folder;
+use crate::{
+    process::{Job, ProcessState, Processes},
+    role::Role,
+};
+
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+const RESTART_AFTER: Duration = Duration::from_secs(2);
+
+/// A longer log file is moved to `NAME.old.log`, in place of the one before.
+const LOG_BYTES_MAX: u64 = 16 << 20;
+
+#[derive(Default)]
+pub(super) struct Children(Processes);
+
+impl Children {
+    /// Starts the coordinator, and the node once it has joined. Fails only if one cannot be started for the first time.
+    pub(super) async fn supervise(&mut self, folder: &Folder) -> Result<Infallible> {
+        folder.configure_coordinator()?;
+        self.0.start(job(folder, "coordinator", Role::Coordinator))?;
+        loop {
+            if self.0.life("node") == ProcessState::Stopped && folder.has_node() {
+                folder.configure_node()?;
+                self.0.start(job(folder, "node", Role::Node))?;
+            }
+            for (name, title) in [("node", "exam server"), ("coordinator", "main server")] {
+                let log = folder.path.join(name).with_extension("log");
+                if let ProcessState::Ended(how) = self.0.life(name) {
+                    let text = fs::read_to_string(&log).unwrap_or_default();
+                    let last = text.lines().last().unwrap_or_default();
+                    say(format_args!(
+                        "The {title} has ended ({how}), and starts again. {} ends with: {last}",
+                        log.display()
+                    ));
+                    sleep(RESTART_AFTER).await;
+                    if let Err(error) = self.0.start_again(name) {
+                        say(format_args!("{error:#}"));
+                    }
+                }
+                // The next look tries again.
+                let _ = rotate(&log);
+            }
+            sleep(LOOK_EVERY).await;
+        }
+    }
+
+    /// Stops the node first, so that it can still deliver.
+    pub(super) async fn stop(&mut self) {
+        for name in ["node", "coordinator"] {
+            if let Err(error) = self.0.stop(name).await {
+                say(format_args!("{error:#}"));
+            }
+        }
+    }
+}
+
+fn job(folder: &Folder, name: &str, role: Role) -> Job {
+    let data = folder.path.join(name);
+    Job {
+        name: name.to_owned(),
+        role,
+        log: data.with_extension("log"),
+        arguments: vec!["run".into(), "--data".into(), data.into()],
+        // No relay stands between, so the node also dials coordinators that join later.
+        settings: vec![("PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY", "true".to_owned())],
+    }
+}
+
+/// The child appends to the open file, so it is copied and truncated rather than renamed.
+fn rotate(log: &Path) -> io::Result<()> {
+    if fs::metadata(log)?.len() > LOG_BYTES_MAX {
+        let copied = fs::copy(log, log.with_extension("old.log"));
+        fs::File::create(log)?;
+        copied?;
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_log_beyond_its_bound_is_set_aside() {
+        let folder = tempfile::tempdir().unwrap();
+        let log = folder.path().join("node.log");
+        for (before, after) in [(LOG_BYTES_MAX, LOG_BYTES_MAX), (LOG_BYTES_MAX + 1, 0)] {
+            fs::File::create(&log).unwrap().set_len(before).unwrap();
+            rotate(&log).unwrap();
+            assert_eq!(fs::metadata(&log).unwrap().len(), after);
+        }
+        assert!(folder.path().join("node.old.log").exists());
+    }
+}

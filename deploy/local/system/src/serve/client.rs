@@ -1,0 +1,94 @@
+//! Asks this PC's coordinator at its ops API, and this PC's node at its operator port.
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, bail};
+use reqwest::{Certificate, Method, RequestBuilder};
+use serde_json::Value;
+use tokio::time::{Instant, sleep};
+
+use super::{folder::Folder, network::Place};
+
+const ANSWER_MAX: Duration = Duration::from_secs(40);
+
+/// How long a program may take to start, and how often it is asked meanwhile.
+const START_MAX: Duration = Duration::from_mins(2);
+const ASK_EVERY: Duration = Duration::from_millis(250);
+
+pub(super) struct Client {
+    http: reqwest::Client,
+    token: String,
+    place: Place,
+}
+
+impl Client {
+    pub(super) fn new(folder: &Folder) -> Result<Self> {
+        let context: Value = serde_json::from_str(&folder.context()?).context("ops.json is not JSON")?;
+        Ok(Self {
+            http: trusting(text(&context, "ca")?)?,
+            token: text(&context, "token")?.to_owned(),
+            place: folder.place,
+        })
+    }
+
+    pub(super) async fn get(&self, path: &str) -> Result<Value> {
+        answer(self.request(Method::GET, path)).await
+    }
+
+    pub(super) async fn post(&self, path: &str, body: Value) -> Result<Value> {
+        answer(self.request(Method::POST, path).json(&body)).await
+    }
+
+    pub(super) async fn delete(&self, path: &str) -> Result<Value> {
+        answer(self.request(Method::DELETE, path)).await
+    }
+
+    pub(super) async fn node_status(&self) -> Result<Value> {
+        let request = self.http.get(format!("http://{}/status", self.place.operator()));
+        answer(request)
+            .await
+            .context("the exam server does not answer; see node.log")
+    }
+
+    fn request(&self, method: Method, path: &str) -> RequestBuilder {
+        let url = format!("{}/api/v1/{path}", self.place.url(self.place.ports.ops));
+        self.http.request(method, url).bearer_auth(&self.token)
+    }
+}
+
+/// An HTTP client that trusts only the CAs of this PEM text.
+pub(super) fn trusting(authorities: &str) -> Result<reqwest::Client> {
+    let roots = Certificate::from_pem_bundle(authorities.as_bytes())?;
+    Ok(reqwest::Client::builder()
+        .no_proxy()
+        .tls_certs_only(roots)
+        .timeout(ANSWER_MAX)
+        .build()?)
+}
+
+/// Tries until a program that is starting has had its time, and then gives the last error.
+pub(super) async fn with_retry<T>(attempt: impl AsyncFn() -> Result<T>) -> Result<T> {
+    let end = Instant::now() + START_MAX;
+    loop {
+        match attempt().await {
+            Err(_) if Instant::now() < end => sleep(ASK_EVERY).await,
+            outcome => return outcome,
+        }
+    }
+}
+
+pub(super) fn text<'a>(value: &'a Value, field: &str) -> Result<&'a str> {
+    value[field]
+        .as_str()
+        .with_context(|| format!("the main server did not name the {field}"))
+}
+
+async fn answer(request: RequestBuilder) -> Result<Value> {
+    let response = request.send().await?;
+    let status = response.status();
+    let body: Value = serde_json::from_slice(&response.bytes().await?).unwrap_or_default();
+    if !status.is_success() {
+        bail!("{}", body["detail"].as_str().unwrap_or(status.as_str()));
+    }
+    Ok(body)
+}

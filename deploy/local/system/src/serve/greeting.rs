@@ -1,0 +1,71 @@
+//! What `serve` and `setup` print once the installation answers.
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use serde_json::Value;
+use upkeep::{Verdict, machine};
+
+use super::{
+    client::{self, Client, trusting, with_retry},
+    folder::Folder,
+};
+use crate::invocation::to_type;
+
+/// A public address never gets a certificate of the LAN CA, and neither does a server that was given its own.
+const CERTIFICATES_WITHIN: Duration = Duration::from_secs(30);
+
+/// `former` is the address that candidates typed before this start, if it was another.
+pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str) -> Result<String> {
+    let (client, address) = (Client::new(folder)?, folder.typed_address()?);
+    let lan = client.get("lan").await?;
+    ensure!(
+        lan["address"] == address,
+        "the exam server is not registered at {address} yet"
+    );
+    client.node_status().await?;
+    // Whoever accepted the warning of an earlier certificate would be warned again a moment later.
+    let _ = tokio::time::timeout(CERTIFICATES_WITHIN, wait_for_certificates(folder, &lan)).await;
+    let installation = client.get("installation").await?;
+    let console = folder.place.url(folder.place.ports.console);
+    let mut lines = vec![
+        format!("\n{} runs on this PC.\n", client::text(&installation, "name")?),
+        format!("  Console:          {console}"),
+    ];
+    // In strict mode the operators' token may not ask, and there are accounts then.
+    if let Some(path) = client.get("one-pc/first-link").await.unwrap_or_default()["path"].as_str() {
+        lines.push(format!("  First account:    {console}{path}"));
+    }
+    lines.extend([
+        format!("  Candidates type:  {address}"),
+        format!("  Command line:     {}\n", to_type(&folder.path, "ctl status")),
+        "A browser warns at its first visit: press Advanced, and go on. The certificate that ends the warning has the fingerprint".to_owned(),
+        format!("  {}\n", client::text(&lan, "fingerprint")?),
+    ]);
+    if let Some(former) = former {
+        lines.push(format!(
+            "THE ADDRESS HAS CHANGED from {former} to {address}. Tell the candidates, or print new slips in the console.\nTheir numbers \
+             and access codes stay the same. To avoid this, give this PC a fixed address in the router.\n"
+        ));
+    }
+    if folder.place.address.is_loopback() {
+        lines.push("Only this PC reaches that address. For an exam, start with --address and the PC's address in the network.\n".to_owned());
+    }
+    if installation["time_unconfirmed"] == true {
+        lines.push("CONFIRM THE TIME in the console. This PC has started without network time, so planned sittings wait for you.\n".to_owned());
+    }
+    let faults = machine::storage(&folder.path)
+        .into_iter()
+        .filter(|finding| finding.verdict == Verdict::Fault);
+    lines.extend(faults.map(|fault| format!("WARNING: {}\n", fault.said)));
+    lines.push(format!("Ready. {last_words}"));
+    Ok(lines.join("\n"))
+}
+
+async fn wait_for_certificates(folder: &Folder, lan: &Value) -> Result<()> {
+    let (browser, place) = (trusting(client::text(lan, "certificate")?)?, folder.place);
+    for port in [place.ports.exam, place.ports.console] {
+        with_retry(async || Ok(browser.head(place.url(port)).send().await?)).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,42 @@
+//! `pariksha setup`: founds the installation of the Debian package, and lets the package's service run `serve` on it.
+
+use std::path::Path;
+
+use anyhow::{Context, Result, ensure};
+use daemon::{stdout, telemetry::say};
+use upkeep::package::give_to_user;
+
+use super::{client::with_retry, folder::Folder, greeting, options::Options};
+use crate::invocation::{PACKAGE, packaged_data};
+
+/// While the service runs, this only prints its addresses again.
+pub(crate) async fn setup(data: &Path, options: &Options) -> Result<()> {
+    ensure!(
+        packaged_data().as_deref() == Some(data),
+        "`setup` starts the service of the Debian package pariksha, on {}. Otherwise use `serve`",
+        PACKAGE.data
+    );
+    ensure!(
+        rustix::process::geteuid().is_root(),
+        "this needs root: sudo pariksha setup"
+    );
+    if PACKAGE.systemctl("is-active").is_ok() {
+        ensure!(
+            options.address.is_none() && options.port.is_none() && options.restore.is_none(),
+            "nothing was changed, because Pariksha runs. When nobody sits, stop it first: sudo systemctl stop pariksha"
+        );
+    } else {
+        let opened = Folder::open(data, options).await.map(drop);
+        // Also after a refusal: the service must be able to read whatever root has written.
+        let given = give_to_user(data);
+        opened.and(given)?;
+        say(format_args!("The service starts …"));
+    }
+    PACKAGE.systemctl("enable")?;
+    PACKAGE.systemctl("start")?;
+    let last_words = "It starts with this PC. `sudo pariksha setup` shows this again.";
+    let text = with_retry(async || greeting::text(&Folder::read(data)?, None, last_words).await).await;
+    Ok(stdout::line(text.context(
+        "it is not ready; see why with: sudo journalctl -u pariksha -n 20",
+    )?)?)
+}

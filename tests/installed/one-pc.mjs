@@ -83,7 +83,7 @@ export async function onePcIsInstalled() {
   assert.match(said, /Candidates type: +10\.77\.0\.101$/mu);
   await inBrowser(null, async (page) => {
     await page.goto(`http://${pc.address}/`);
-    college.certificate = await page.evaluate(async () => (await fetch(document.querySelector("details a").href)).text());
+    college.certificate = await page.locator("details a").evaluate(async (link) => (await fetch(link.href)).text());
     await assert.rejects(page.goto(await page.locator("#continue").getAttribute("href")), /ERR_CERT_AUTHORITY_INVALID/u);
   });
   await inBrowser(college.certificate, async (page) => {

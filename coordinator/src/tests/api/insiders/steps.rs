@@ -119,7 +119,7 @@ async fn only_what_the_paper_lacks_is_replaced_and_only_by_what_it_has() {
     let rows = (1..=600).map(|number| format!("A{number},Teacher {number},pune,Urdu,Art"));
     let list = format!(
         "application,name,district,medium,subject\n{}",
-        Vec::from_iter(rows).join("\n")
+        rows.collect::<Vec<_>>().join("\n")
     );
     board.import_applicants(&list, &[]).await;
     board.plan("asha", "1v1", "Shift 1", 30..90).await.unwrap();

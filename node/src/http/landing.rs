@@ -147,8 +147,8 @@ mod tests {
 
     #[test]
     fn it_speaks_every_language_of_the_exam_page() {
-        for language in page::LANGUAGES.iter().copied() {
-            assert_eq!(language_of(&get(&format!("/?{language}"))), language);
+        for language in page::LANGUAGES {
+            assert_eq!(language_of(&get(&format!("/?{language}"))), *language);
         }
         assert_eq!(language_of(&get("/?unknown")), "mr");
     }

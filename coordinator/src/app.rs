@@ -73,10 +73,8 @@ pub async fn start(
     let identity_directory = data.join(IDENTITY_DIRECTORY);
     let identity = Identity::load(&identity_directory)?;
     let PeerName::Coordinator(id) = identity.name() else {
-        anyhow::bail!(
-            "{} is an exam server's identity; give a data directory of the main server",
-            identity_directory.display()
-        );
+        let path = identity_directory.display();
+        anyhow::bail!("{path} is an exam server's identity; give a data directory of the main server");
     };
     // Now, because a start can take minutes.
     let protected = ProtectedFiles::of(&[identity_directory.clone(), data.join(config::CONFIG_FILE)])?;
@@ -96,8 +94,7 @@ pub async fn start(
         .address
         .parse()
         .with_context(|| format!("link.address `{}` is not an ip:port", settings.link.address))?;
-    let judge = clock.clone();
-    let times = TimeSource::by(move || vec![authority::system_time(Instant(judge.wall_ms()))]);
+    let times = time_source(clock.clone());
     let endpoint = Endpoint::bind_by(address, &identity, Guests::Welcome, times, settings.link.limits())?;
     let link_address = endpoint.local_addr()?;
     answer_tcp(settings, &endpoint, link_address, &tasks);
@@ -144,6 +141,11 @@ pub async fn start(
         ops_address,
         gateway,
     })
+}
+
+/// The link judges certificates by the coordinator's time.
+fn time_source(clock: CentreClock) -> TimeSource {
+    TimeSource::by(move || vec![authority::system_time(Instant(clock.wall_ms()))])
 }
 
 /// A port that cannot be had keeps nobody from starting: most nodes come by UDP.

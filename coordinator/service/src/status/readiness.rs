@@ -159,7 +159,7 @@ fn missing(state: &State, site: &SiteStatus, said: &Preparations, now: Instant) 
     match (&site.nodes[..], site.invited.len()) {
         ([], 0) => found.push((Gap::NoNode, "the district has no exam server of its own".into())),
         ([only], 0) if !state.has_one_disk() => {
-            found.push((Gap::OneNode, format!("there is only {}", only.name)))
+            found.push((Gap::OneNode, format!("there is only {}", only.name)));
         }
         _ => {}
     }

@@ -94,7 +94,7 @@ fn no_cluster_that_has_run_or_has_officers_enters_the_mode() {
     let mut grown = alone();
     grown.apply(invite("Bala"));
     activate(&mut grown, "Bala");
-    for mut world in [upgraded, board, grown] {
+    for world in [&mut upgraded, &mut board, &mut grown] {
         world.refused(own(OnePcCommand::Found));
         world.refused(Command::Decide {
             act: Act::Subject(SubjectCommand::OnePc(OnePcCommand::Found)),

@@ -216,7 +216,10 @@ async fn centre_learns_of_the_import(cluster: &Cluster) -> anyhow::Result<()> {
             .await
             .map_err(|error| error.to_string())?;
         let alarms = status["alarms"].to_string();
-        let is_told = alarms.matches("answers file imported at this node").count() == 1;
+        let is_told = alarms
+            .matches("answers file imported at this exam server")
+            .count()
+            == 1;
         is_told.then_some(()).ok_or(alarms)
     })
     .await

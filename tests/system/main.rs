@@ -30,6 +30,7 @@ mod marks;
 mod needs;
 mod no_line;
 mod offices;
+mod one_officer;
 mod portal;
 mod qti;
 mod release;

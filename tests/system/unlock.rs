@@ -185,7 +185,7 @@ async fn centre_learns_who_opened_it(cluster: &Cluster) -> anyhow::Result<()> {
             .await
             .map_err(|error| error.to_string())?;
         let alarms = status["alarms"].to_string();
-        if alarms.contains("paper 1v1 was opened at this node by the shares of officers 1, 3") {
+        if alarms.contains("paper 1v1 was released at this exam server by the shares of officers 1, 3") {
             Ok(())
         } else {
             Err(alarms)

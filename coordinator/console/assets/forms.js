@@ -5,6 +5,8 @@
 //   data-when="NAME A B"        a fieldset that counts only while the field NAME has the value A or B.
 //   name="step"                 several such fields are sent one after another, with a progress bar. The last goes with the field "last".
 //   data-file="BASE64"          a link to these bytes, which stay in the browser. With data-gzip they are unpacked first.
+//   data-attachment             a link to a file of the server. It has no `download` attribute, because Chromium cancels such a download
+//                               where somebody has gone past its warning about the certificate, as on one PC.
 //   data-keep                   a secret that is shown only once. Nothing takes it off the page.
 //   data-print                  a button that prints. With "now", the page is printed as soon as the button arrives.
 //   data-load="ADDRESS"         a part of the page that loads later.

@@ -116,6 +116,11 @@ mod tests {
     }
 
     #[test]
+    fn no_link_to_a_file_of_the_server_has_the_attribute_that_fails_behind_a_certificate_warning() {
+        assert!(!sources("templates".as_ref()).contains(" download>"));
+    }
+
+    #[test]
     fn the_file_has_exactly_the_texts_that_are_used() {
         let all = sources("src".as_ref()) + &sources("templates".as_ref());
         let calls = all

@@ -147,7 +147,7 @@ mod tests {
                 assert_eq!(
                     alarm.map(|alarm| alarm.to_string()),
                     used.alarm(Instant(0), remedy)
-                        .map(|text| format!("coordinator 1: {text}"))
+                        .map(|text| format!("machine 1 of the main server: {text}"))
                 );
             }
         }

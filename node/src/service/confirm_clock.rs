@@ -39,7 +39,7 @@ impl ConfirmedClock {
     pub fn consequence(&self) -> String {
         let minutes = self.moved_ms.max(0) / 60_000;
         let off = format!(
-            "By this clock the node was off for {} h {} min",
+            "By this clock the exam server was off for {} h {} min",
             minutes / 60,
             minutes % 60
         );
@@ -85,7 +85,7 @@ impl Service {
             .map_err(|behind| Error::ClockIsBehind(behind.certain))?;
         tracing::warn!(%now, "a person has confirmed this machine's clock");
         let note = format!(
-            "a person compared this machine's clock with a watch and confirmed it, because neither the centre nor another node could be asked. {}",
+            "a person compared this machine's clock with a watch and confirmed it, because neither the main server nor another exam server could be asked. {}",
             effect.consequence()
         );
         if let Err(error) = self.deps.attempts.note_incident(&note, rand::random()).await {

@@ -324,7 +324,7 @@ async fn note(service: &Service, form: &ExtendForm, answer: &ExtendReply) {
     };
     let plural = if count == 1 { "" } else { "s" };
     let note = format!(
-        "{what} at this node, for {count} candidate{plural}, because: {why}; their numbers: {}",
+        "{what} at this exam server, for {count} candidate{plural}, because: {why}; their numbers: {}",
         candidates.join(", ")
     );
     if let Err(error) = service.deps.attempts.note_incident(&note, rand::random()).await {

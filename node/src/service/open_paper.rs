@@ -48,7 +48,8 @@ impl Service {
             })?;
         let already = matches!(unlocking, Unlocking::Already);
         if !already {
-            let note = format!("paper {paper} was opened at this node by the shares of officers {numbers}");
+            let note =
+                format!("paper {paper} was released at this exam server by the shares of officers {numbers}");
             tracing::warn!(%paper, officers = %numbers, "a paper was opened by officers' shares");
             self.note_for_node(caller, &note).await;
             if let Err(error) = self.deps.attempts.note_incident(&note, rand::random()).await {

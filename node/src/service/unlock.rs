@@ -129,7 +129,7 @@ async fn note(attempts: &Attempts, answer: &UnlockReply, id: u64) {
     let (candidate, sittings) = (answer.candidate, sittings.join(", "));
     tracing::warn!(%candidate, %sittings, "an exam was unlocked for another device");
     let note = format!(
-        "the exam of candidate {candidate} (sitting {sittings}) was unlocked at this node for another device"
+        "the exam of candidate {candidate} (sitting {sittings}) was unlocked at this exam server for another device"
     );
     if let Err(error) = attempts.note_incident(&note, id).await {
         tracing::error!(%candidate, %error, "the unlocking of an exam could not be noted in the log");

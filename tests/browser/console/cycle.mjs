@@ -91,7 +91,7 @@ class Officer extends Desk {
 
 /** Opens each page that the exam's page links to, beside the officer's way. None may be an error. Gives the labels of its buttons. */
 async function everyOffer({ page }) {
-  const addresses = await page.locator("#page a:not([download])").evaluateAll((all) => all.map(({ href }) => href));
+  const addresses = await page.locator("#page a:not([data-attachment])").evaluateAll((all) => all.map(({ href }) => href));
   const tab = await page.context().newPage();
   for (const address of new Set(addresses)) {
     assert.ok((await tab.goto(address)).ok(), address);

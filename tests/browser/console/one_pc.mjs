@@ -134,7 +134,7 @@ async function preparesAnother(teacher) {
 }
 
 async function afterRenumbering(device) {
-  const teacher = await Desk.open(device);
+  const teacher = await Teacher.open(device);
   await teacher.fill({ Name: TEACHER, Password: PASSWORD });
   await teacher.follow("Sign in");
   await teacher.sees(`The address has changed to ${ADDRESS}`);

@@ -351,7 +351,7 @@ async function theCentreHasEachRecordOnce(tablet, device) {
   const counts = {};
   for (const { act } of entries.filter((entry) => entry.act !== "silence")) counts[act] = (counts[act] ?? 0) + 1;
   assert.deepEqual(counts, { present: 59, absent: 2, "code-given": 1, "code-used": 1, unlocked: 3, corrected: 1, "more-time": 11, incident: 12, "crossed-out": 1, "answers-file": 1, "handed-in": 1, reopened: 1 });
-  for (const text of ["signed in to the hall", "hall reported ready", "photos imported", "bundle imported", "opened at this node", "telephone code"]) {
+  for (const text of ["signed in to the hall", "hall reported ready", "photos imported", "bundle imported", "released at this exam server", "telephone code"]) {
     assert.equal(events.filter((row) => row.includes(text) && row.includes("by Meera Kale")).length, 1, text);
   }
   const { districts: [{ submitted, absent, differences }] } = await ctl("result", "reconcile", SITTING);

@@ -95,7 +95,7 @@ impl<'a> Builder<'a> {
         }
         let program = self.program.unwrap_or_else(|| pariksha().clone());
         let leases: Box<dyn Iterator<Item = ports::PortLease> + Send> = if self.has_released_data {
-            Box::new(ports::released().into_iter())
+            Box::new(std::iter::once(ports::released().await))
         } else {
             Box::new(ports::leases().take(PORT_RANGES_MAX))
         };

@@ -1,6 +1,9 @@
 //! Ranges of ports for clusters that run side by side, in one process or in several.
 
-use std::net::{Ipv4Addr, TcpListener};
+use std::{
+    net::{Ipv4Addr, TcpListener},
+    time::Duration,
+};
 
 use local::plan::PORTS;
 
@@ -20,9 +23,14 @@ pub(crate) struct PortLease {
 /// The range that the data of released versions keeps. No other cluster gets it.
 const RELEASED: u16 = 24_000;
 
-/// The range for a released version's data, unless another test has it.
-pub(super) fn released() -> Option<PortLease> {
-    lease(RELEASED)
+/// Waits until no other test has the range for a released version's data.
+pub(super) async fn released() -> PortLease {
+    loop {
+        if let Some(lease) = lease(RELEASED) {
+            return lease;
+        }
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
 }
 
 fn lease(first: u16) -> Option<PortLease> {

@@ -40,7 +40,7 @@ pub(super) fn faults(pages: &Pages<'_>) -> Vec<String> {
             match verdict {
                 Err(why) => faults.push(format!("{path}: `{code}`: {why}")),
                 Ok(Listing::Hidden) if !may_be_hidden => {
-                    faults.push(format!("{path}: `{code}` is an older way, which the help hides"))
+                    faults.push(format!("{path}: `{code}` is an older way, which the help hides"));
                 }
                 Ok(_) => {}
             }

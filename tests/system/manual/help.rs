@@ -102,7 +102,7 @@ impl Help {
             } else if heading == "Examples" {
                 help.examples.push(line[2..].to_owned());
             } else if let Some(entry) = help.entries.last_mut().filter(|_| line.starts_with("        ")) {
-                entry.text = format!("{} {trimmed}", entry.text).trim().to_owned();
+                entry.text = format!("{} {trimmed}", entry.text).trim().into();
             } else {
                 let (name, text) = trimmed.split_once("  ").unwrap_or((trimmed, ""));
                 let [heading, name, text] = [heading, name, text.trim()].map(str::to_owned);

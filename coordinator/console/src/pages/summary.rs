@@ -45,6 +45,7 @@ impl<'a> Summary<'a> {
                     .all(|terms| terms.reserve.is_none()));
         let (phase, is_now) = match () {
             () if row.cancelled => (t("common.cancelled"), false),
+            () if is_off && row.is_closed => (t("summary.over"), false),
             () if is_off => (t("common.paper_withdrawn"), false),
             () if now < row.opens => (
                 t("summary.starts_in_length").with("length", (row.opens - now).length()),

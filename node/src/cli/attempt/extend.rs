@@ -87,7 +87,7 @@ fn describe(one: &ExtendedAttempt) -> anyhow::Result<String> {
     };
     let parts = one.gain.map(|gain| format!("; {}", gain.time));
     Ok(format!(
-        "candidate {} ({}, roll {}), sitting {}: {added}{} minutes more than planned{}, until {}{}",
+        "candidate {} ({}, admit card {}), sitting {}: {added}{} minutes more than planned{}, until {}{}",
         one.candidate,
         one.name,
         one.roll,

@@ -53,7 +53,7 @@ fn print_result(answer: &UnlockReply) -> anyhow::Result<()> {
     } = answer;
     for one in unlocked {
         stdout::line(format_args!(
-            "candidate {candidate} ({name}, roll {roll}), sitting {} \"{}\": another device may go on, once, until {}",
+            "candidate {candidate} ({name}, admit card {roll}), sitting {} \"{}\": another device may go on, once, until {}",
             one.sitting,
             one.title,
             clock(one.until)?

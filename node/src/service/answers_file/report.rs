@@ -152,7 +152,7 @@ impl Imported {
 
     /// The incident's words.
     pub(super) fn note_text(&self) -> String {
-        format!("answers file imported at this node: {self}")
+        format!("answers file imported at this exam server: {self}")
     }
 }
 

@@ -122,9 +122,7 @@ impl Campaign {
         let named = |id: &u64| {
             let alarms = self.cluster.centre(*id).disk_alarms();
             let names = |one: &String| {
-                !self.said.contains(one)
-                    && one.contains(&format!("machine {victim} "))
-                    && one.contains(what)
+                !self.said.contains(one) && one.contains(&format!("machine {victim} ")) && one.contains(what)
             };
             alarms.iter().any(|alarm| names(&alarm.to_string()))
         };

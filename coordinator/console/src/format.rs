@@ -97,6 +97,14 @@ impl Millis for u32 {}
 impl Millis for u64 {}
 
 pub(crate) trait Words: AsRef<str> {
+    /// The label of a changed field. Its name is stored and signed, so it keeps the code's word.
+    fn field_label(&self) -> String {
+        match self.as_ref() {
+            "venue" | "centre" => t("candidates.exam_centre").into(),
+            _ => self.capitalised(),
+        }
+    }
+
     /// The service words its messages as clauses.
     fn capitalised(&self) -> String {
         let mut signs = self.as_ref().chars();

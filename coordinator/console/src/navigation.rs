@@ -59,6 +59,15 @@ impl Position {
             (None, None) => None,
         };
         let mut position = found.unwrap_or_else(|| Self::under_entry(cx, section_of(&parts)));
+        if let ["exams", exam, "objections", round, about, ..] = parts[..] {
+            let all = format!("/exams/{exam}/objections");
+            let questions = (
+                format!("{all}/{round}/questions"),
+                t("objections.to_questions").into(),
+            );
+            position.trail.push((all, t("objections.objections").into()));
+            position.trail.extend((about == "questions").then_some(questions));
+        }
         position.trail.retain(|(above, _)| above != address.path());
         position
     }

@@ -135,7 +135,7 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
     if detail.exam.step >= ExamStep::Over {
         detail.problems.clear();
     }
-    if detail.exam.step >= ExamStep::Over || !detail.exam.can(ExamAction::Import) {
+    if detail.exam.step >= ExamStep::Running || !detail.exam.can(ExamAction::Import) {
         detail.unmatched.clear();
     }
     possible::refine(service, &mut detail).await;

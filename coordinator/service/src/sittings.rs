@@ -114,6 +114,9 @@ impl Handler for PlanSitting {
 impl Handler for PreviewSitting {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let plan = new_sitting(&service, &self.body)?;
+        let (worker, new, now) = (service.clone(), plan.clone(), service.now());
+        crate::blocking::run(move || worker.centre.read(|state| state.preview_exam_plan(&new, now)))
+            .await??;
         let reserve = self.body.reserve.as_deref().map(paper_ref).transpose()?;
         warnings::of(&service, plan.numbered(SittingId(0)), reserve).await
     }

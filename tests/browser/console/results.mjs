@@ -113,7 +113,7 @@ async function theRules(officers, exam, words) {
   const tick = (within, label) => within.getByLabel(label, { exact: true }).check();
   await first.page.goto(`/exams/${exam.name}/rules`);
   await first.fill({ "Pass mark, in per cent": pass, [ROUNDINGS[rounding]]: true, "Tie-break 1": "section", "Section of tie-break 1": section, "Tie-break 2": "older" });
-  await tick(first.page.getByRole("group", { name: "Categories that need it" }), "OPEN");
+  await tick(first.page.getByRole("group", { name: "Tick each category" }), "OPEN");
   for (const [index, rule] of relaxed.entries()) {
     const row = first.page.locator(`#relaxed-${index + 1}`);
     if (index > 0) await first.press(`Lower pass mark ${index + 1}`);

@@ -29,7 +29,7 @@ operations! {
     UpdateExam { exam: String } with ExamChange => ExamDetail;
 
     /// Replaces electives and mediums that the exam's papers lack, in all its registrations. Later imports remember the electives.
-    /// If it breaks off, ask again for what is still unmatched.
+    /// If it breaks off, ask again for what is still unmatched. It is refused once the exam has begun.
     Post "/api/v1/exams/{exam}/matches", Manage,
     MatchChoices { exam: String } with Vec<ChoiceMatch> => Matched;
 
@@ -250,11 +250,14 @@ pub struct ExamDetail {
     pub categories: Vec<(String, u64)>,
     /// The same by the code of the medium.
     pub mediums: Vec<(String, u64)>,
+    /// The first 50 electives that its candidates chose, in alphabetical order.
+    #[serde(default)]
+    pub chosen_electives: Electives,
     /// The draws so far, the oldest first.
     pub draws: Vec<DrawRow>,
     /// What somebody should mend before the day.
     pub problems: Vec<ExamProblem>,
-    /// The first 50 electives and mediums that candidates chose and none of its papers has. Empty until it has a sitting.
+    /// The first 50 electives and mediums that candidates chose and none of its papers has. Empty until it has a sitting, and once it has begun.
     #[serde(default)]
     pub unmatched: Vec<UnmatchedChoice>,
 }

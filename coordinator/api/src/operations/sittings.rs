@@ -14,7 +14,7 @@ operations! {
     Post "/api/v1/sittings", Manage,
     PlanSitting {} with CreateSitting => PlannedSitting;
 
-    /// Gives the warnings that a plan would get. Changes nothing.
+    /// Gives the warnings that a plan would get. Changes nothing. An exam's sitting is refused here too if its times or seats clash.
     Post "/api/v1/sittings/preview", Manage,
     PreviewSitting {} with CreateSitting => Vec<PlanWarning>;
 
@@ -177,6 +177,24 @@ pub struct DistrictTerms {
     pub cancelled: Option<String>,
     /// How many notices were sent.
     pub notices: usize,
+}
+
+impl SittingRow {
+    /// When it ends in the place that ends last, with the extra time that the board has given to everybody there.
+    pub fn ends(&self) -> i64 {
+        let changed = self.changed.iter().chain(&self.changed_venues);
+        changed
+            .filter(|terms| terms.cancelled.is_none())
+            .map(|terms| terms.closes + i64::from(terms.more_time_ms))
+            .fold(self.closes, i64::max)
+    }
+
+    /// How long an attempt lasts, with the extra time that all districts were given.
+    pub fn extended_duration_ms(&self) -> u32 {
+        let least = self.changed.iter().map(|terms| terms.more_time_ms).min();
+        let common = least.filter(|_| self.changed.len() == self.districts.len());
+        self.duration_ms.saturating_add(common.unwrap_or_default())
+    }
 }
 
 impl DistrictTerms {

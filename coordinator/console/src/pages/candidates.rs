@@ -67,6 +67,17 @@ impl Candidate<'_> {
         self.exams.iter().any(|row| row.name == exam && has_closing(row))
     }
 
+    fn has_begun(&self, exam: &str) -> bool {
+        let mut all = self.record.exams.iter();
+        all.any(|one| one.exam.as_deref() == Some(exam) && one.deadline.is_some())
+    }
+
+    /// A start may not have arrived yet, or may be in the archive.
+    fn may_have_begun(&self, exam: &str) -> bool {
+        let mut all = self.record.exams.iter();
+        all.any(|one| one.exam.as_deref() == Some(exam) && one.opens <= self.cx.now())
+    }
+
     fn needs_cards(&self, exam: &str) -> bool {
         let mut all = self.exams.iter();
         all.any(|row| row.name == exam && row.can(ExamAction::Cards))

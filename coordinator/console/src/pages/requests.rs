@@ -1,10 +1,11 @@
 //! The second officer reads a request, and approves or rejects it.
 
 use ops_api::{
-    ActKind, SharesMade,
+    ActKind, SharesMade, SittingRow,
     operations::{
         approvals::{ConfirmRequest, GetRequest, ListRequests, PendingRequest, Reason, RejectRequest},
         audit::ListAudit,
+        sittings::ListSittings,
     },
 };
 use protocol::audit::{AuditEntry, AuditOutcome};
@@ -28,6 +29,8 @@ struct Decision<'a> {
     cx: &'a Context,
     request: PendingRequest,
     shown: Option<Shown>,
+    /// The sittings of the paper that would be released.
+    sittings: Vec<SittingRow>,
     /// Why it cannot be carried out any more.
     obstacle: Option<String>,
 }
@@ -76,12 +79,19 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         None => None,
     };
     let obstacle = failure.or_else(|| Some(shown.as_ref()?.preview.obstacle()?.sentence()));
+    let mut sittings = Vec::new();
+    if matches!(request.kind, ActKind::Release | ActKind::Schedule) {
+        sittings = cx.call_if_allowed(ListSittings {}).await.unwrap_or_default();
+        sittings.retain(|row| !row.cancelled && request.paper.as_ref() == Some(&row.paper));
+        sittings.sort_by_key(|row| row.opens);
+    }
     Reply::page(
         request.what.capitalised(),
         &Decision {
             cx: &cx,
             request,
             shown,
+            sittings,
             obstacle,
         },
     )

@@ -3,7 +3,7 @@
 
 use exams::{Meaning, Patch, Topic, fold};
 use ops_api::operations::{
-    exams::{ChoiceMatch, MatchChoices, Matched, UnmatchedChoice},
+    exams::{ChoiceMatch, ExamStep, MatchChoices, Matched, UnmatchedChoice},
     registrations::{CHUNK_MAX, SaveMeanings},
 };
 use protocol::choices::{Choices, Elective, Electives, listed};
@@ -15,7 +15,14 @@ use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 impl Handler for MatchChoices {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (exam, matches) = (lookup::exam(&service, &self.exam)?, self.body);
-        check(&matches, &detail(&service, exam.clone()).await?.unmatched)?;
+        let found = detail(&service, exam.clone()).await?;
+        // A node without a line may have starts that nobody here knows of.
+        if found.exam.step >= ExamStep::Running {
+            return Err(ServiceError::conflict(
+                "the exam has begun, so nothing is matched for everybody any more; change the details of single candidates",
+            ));
+        }
+        check(&matches, &found.unmatched)?;
         let body = service.centre.read(|state| meanings(state, &exam.name, &matches));
         SaveMeanings { body }.run(service.clone(), caller.clone()).await?;
         let (exam, mut changed) = (exam.id(), 0);
@@ -25,7 +32,14 @@ impl Handler for MatchChoices {
             let (worker, ids, matches) = (service.clone(), ids.to_vec(), matches.clone());
             let entries = blocking::run(move || {
                 let mut entries = Vec::new();
-                super::walk(&worker, exam, &ids, |_, id, one| {
+                super::walk(&worker, exam, &ids, |state, id, one| {
+                    // Officers' shares let people begin without a release.
+                    if state
+                        .sitting_of(exam, one)
+                        .is_some_and(|own| state.has_begun(own, id))
+                    {
+                        return;
+                    }
                     entries.extend(patch(&one.choices, &matches).map(|patch| Entry {
                         id,
                         code_hash: None,

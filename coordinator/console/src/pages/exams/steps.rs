@@ -94,6 +94,12 @@ impl Steps<'_> {
             ExamStep::Allot if !self.has_venues => Step::Seats
                 .says(t("steps.seats_need_centres"))
                 .link(format!("/venues?exam={name}"), t("seats.import_exam_centres")),
+            ExamStep::Ready if self.outdated_cards() > 0 => Step::Cards
+                .says(t("steps.count_cards_outdated").count(self.outdated_cards().grouped()))
+                .link(
+                    format!("/exams/{name}/cards?outdated=true"),
+                    t("steps.print_cards_again"),
+                ),
             ExamStep::Running if exam.can(ExamAction::Close) => Step::Closing
                 .says(t("steps.all_have_handed_in"))
                 .link(format!("/exams/{name}/closing"), t("exams.close_exam")),
@@ -141,9 +147,17 @@ impl Steps<'_> {
         };
         match (step == self.next.step, is_done) {
             (true, _) => "open",
+            (false, _) if step == Step::Cards && self.outdated_cards() > 0 => "look",
             (false, true) => "ok",
             (false, false) => "later",
         }
+    }
+
+    /// How many printed cards must be printed again.
+    fn outdated_cards(&self) -> usize {
+        let mut all = self.detail.problems.iter();
+        all.find(|one| one.kind == ExamProblemKind::Card && self.exam.can(ExamAction::Cards))
+            .map_or(0, |one| one.candidates.count)
     }
 
     fn offers(&self, action: ExamAction) -> bool {

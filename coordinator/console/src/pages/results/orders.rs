@@ -38,6 +38,10 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         })
         .await?;
     orders.reverse();
+    let mut prefill = Prefill::of(&cx).await?;
+    if prefill.numbers.is_empty() {
+        prefill.numbers = cx.form.text("candidate");
+    }
     let title = t("results.orders_of_title").with("title", &exam.title);
     Reply::page(
         title,
@@ -45,7 +49,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             cx: &cx,
             exam,
             orders,
-            prefill: Prefill::of(&cx).await?,
+            prefill,
         },
     )
 }
@@ -68,8 +72,9 @@ async fn read(form: &Form) -> Result<NewOrder, ServiceError> {
     };
     let typed = form.text("candidates").replace([',', ';'], " ");
     let candidates = typed.split_whitespace().map(|word| {
-        word.parse()
-            .map_err(|_| ServiceError::bad_request(t("changes.word_is_not_candidate").with("word", word)))
+        word.parse().map_err(|_| {
+            ServiceError::bad_request(t("results.order_needs_candidate_number").with("word", word))
+        })
     });
     let mut order = NewOrder {
         kind,

@@ -64,7 +64,9 @@ async fn applicants_paper_and_venues_come_in_any_order() {
                 'a' if is_paper_first => board.import_applicants(APPLICANTS, &MEANS).await,
                 'a' => {
                     board.import_applicants(APPLICANTS, &[]).await;
-                    assert_eq!(board.tet_detail().await["unmatched"], json!([]));
+                    let detail = board.tet_detail().await;
+                    assert_eq!(detail["unmatched"], json!([]));
+                    assert!(detail["chosen_electives"][0].is_string());
                 }
                 'p' => drop(board.plan("asha", "1v1", "Shift 1", 30..90).await.unwrap()),
                 _ => {
@@ -133,6 +135,55 @@ async fn only_what_the_paper_lacks_is_replaced_and_only_by_what_it_has() {
     assert_eq!(board.tet_detail().await["unmatched"][0]["loses_questions"], false);
     assert_eq!(board.accept_suggestions().await, 600);
     assert_eq!(board.chosen(), ["en"; 600]);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn matching_spares_whoever_has_begun_and_ends_when_the_exam_begins() {
+    let board = Board::with_paper(Mode::Exam, ESSAY).await;
+    let list = "application,name,district,medium\nA1,Asha Patil,mumbai,Urdu\nA2,Ravi Kale,mumbai,Urdu\nA3,Sana Shaikh,mumbai,Hindi\n";
+    board.import_applicants(list, &[]).await;
+    board.plan("asha", "1v1", "Shift 1", -1..90).await.unwrap();
+    let to_english = async |value: &str| {
+        let body = json!([{ "topic": "medium", "value": value, "means": "en" }]);
+        board.post("asha", "exams/tet/matches", body).await
+    };
+    // A node can open a sealed paper with shares.
+    board.write_essay(100_001).await;
+    assert_eq!(to_english("ur").await.unwrap()["changed"], 1);
+    board.release("1v1").await;
+    assert_eq!(board.tet_detail().await["unmatched"], json!([]));
+    refused(to_english("hi").await, "the exam has begun");
+    assert_eq!(board.chosen(), ["ur", "en", "hi"]);
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_preview_of_a_plan_refuses_a_clash_and_names_the_other_exam() {
+    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    board.enrol(&[1], "").await;
+    board.plan("asha", "1v1", "Shift 1", 30..90).await.unwrap();
+    board.send("setter", "papers?title=Next", ESSAY).await.unwrap();
+    let exam = json!({ "name": "next", "title": "Next" });
+    board.post("asha", "exams", exam).await.unwrap();
+    let entries =
+        json!({ "entries": [{ "number": 1, "patch": { "name": "Teacher 1", "preferences": [1] } }] });
+    board
+        .post("asha", "exams/next/registrations", entries)
+        .await
+        .unwrap();
+    for path in ["sittings/preview", "sittings"] {
+        let [clashing, later] = [20..80, 200..260].map(|minutes| {
+            let mut plan = Board::plan_body(Mode::Exam, "2v1", "Shift 1", minutes);
+            plan["exam"] = "next".into();
+            plan
+        });
+        refused(
+            board.post("asha", path, clashing).await,
+            "Shift 1 (exam tet) opens",
+        );
+        board.post("asha", path, later).await.unwrap();
+    }
     board.stop().await;
 }
 

@@ -142,8 +142,12 @@ impl State {
         };
         let mut both = [(shift.sitting, own), (sitting, other)];
         both.sort_by_key(|(_, stay)| stay.from);
-        let [first, second] =
-            both.map(|(id, _)| self.sitting(id).map_or_else(|| "the new sitting".into(), named));
+        let with_exam = |sitting| match self.sitting(sitting).map(|one| (named(one), one.exam_name())) {
+            Some((name, Some(exam))) => format!("{name} (exam {exam})"),
+            Some((name, None)) => name,
+            None => "the new sitting".into(),
+        };
+        let [first, second] = both.map(|(id, _)| with_exam(id));
         Err(Rejection::NotPossible(format!(
             "with any extra time, {who} may write in {first} until {}, but {second} opens at {}; leave more time between the two",
             time(both[0].1.until),
@@ -206,6 +210,11 @@ impl State {
                 .collect();
             self.check_clashes(&timetable, exam, &all)
         })
+    }
+
+    /// Refuses a new sitting of an exam for its times or seats, as planning it would. Does nothing for a sitting by batch.
+    pub fn preview_exam_plan(&self, new: &NewSitting, now: Instant) -> Result<(), Rejection> {
+        self.check_exam_plan(new, now).map(drop)
     }
 
     /// Checks a new sitting of an exam. Where it is the second, those who have a seat in the first, or may have sat it, stay there.

@@ -7,7 +7,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use export::cards::{Addresses, CardRun, Codes, LeftOut, ReadyCard, Tally};
 use import::mapping::ColumnMapping;
 use ops_api::{
-    SittingRow,
+    InputError, SittingRow,
     operations::{
         cards::{CardSelection, PlanCards, VenueCards},
         districts::ListDistricts,
@@ -224,14 +224,26 @@ async fn codes(cx: &Context) -> Result<Codes, ServiceError> {
         for (name, bytes) in files {
             codes
                 .add(&bytes, &districts, &ColumnMapping::default())
-                .map_err(|errors| ServiceError {
-                    errors,
-                    ..ServiceError::bad_request(t("cards.is_no_codes_file").with("file", name))
-                })?;
+                .map_err(|errors| no_codes_file(&name, errors))?;
         }
         Ok(codes)
     })
     .await?
+}
+
+/// This page does not ask what columns mean, so the importer's advice to name them is dropped.
+fn no_codes_file(name: &str, mut errors: Vec<InputError>) -> ServiceError {
+    for error in &mut errors {
+        if let Some(flag) = error.problem.find("--column \"") {
+            let end = error.problem[..flag].rfind("; ").unwrap_or(0);
+            error.problem.truncate(end);
+        }
+    }
+    errors.retain(|error| !error.problem.is_empty());
+    ServiceError {
+        errors,
+        ..ServiceError::bad_request(t("cards.is_no_codes_file").with("file", name))
+    }
 }
 
 fn left_out(tally: &Tally, is_wanted: impl Fn(&CandidateId) -> bool) -> Vec<(Text, String)> {
@@ -255,4 +267,25 @@ fn left_out(tally: &Tally, is_wanted: impl Fn(&CandidateId) -> bool) -> Vec<(Tex
         (count > 0).then(|| (why.count(count.grouped()), named.collect::<Vec<_>>().join(", ")))
     };
     reasons.into_iter().filter_map(in_words).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_file_is_answered_with_the_file_that_is_wanted() {
+        let advises = |errors: &[InputError]| errors.iter().any(|one| one.problem.contains("--column"));
+        let errors = Codes::default()
+            .add(b"x,y,z\n1,2,3\n", &[], &ColumnMapping::default())
+            .unwrap_err();
+        assert!(advises(&errors));
+        let refusal = no_codes_file("venues.csv", errors);
+        assert!(!advises(&refusal.errors));
+        assert!(
+            refusal
+                .message
+                .contains(&t("roster.download_access_codes").to_string())
+        );
+    }
 }

@@ -22,7 +22,7 @@ use ops_api::{
     operations::{
         accounts::{AccountRow, ListAccounts},
         approvals::ListRequests,
-        exams::ExamRow,
+        exams::{ExamRow, GetExam},
         papers::{
             DealShares, GetRepeats, ImportPaper, ListPapers, ReleasePaper, ScheduleRelease,
             UnscheduleRelease, WithdrawPaper,
@@ -32,7 +32,10 @@ use ops_api::{
     },
     paper_file,
 };
-use protocol::{choices::Electives, language::Language};
+use protocol::{
+    choices::{Electives, listed},
+    language::Language,
+};
 
 use self::settle::Settle;
 use super::{
@@ -74,6 +77,8 @@ pub(super) struct Findings {
     /// Whether it can be sealed.
     pub(super) is_whole: bool,
     pub(super) electives: Electives,
+    /// The warning that the exam's applicants chose electives which the paper lacks.
+    lacking: Option<Text>,
 }
 
 #[derive(Template)]
@@ -231,7 +236,25 @@ pub(crate) async fn upload(cx: Context) -> Outcome {
         let paper = cx.call(upload.request(&cx.form)?).await?.row.paper;
         return Ok(sealed(&cx, &paper));
     }
-    Reply::fragment(&upload.check(&cx.form).await?)
+    let (mut findings, exam) = (upload.check(&cx.form).await?, cx.form.text("exam"));
+    if findings.is_whole
+        && !exam.is_empty()
+        && let Some(detail) = cx.call_if_allowed(GetExam { exam }).await
+    {
+        findings.lacking = lacking_electives(&detail.chosen_electives, &findings.electives);
+    }
+    Reply::fragment(&findings)
+}
+
+fn lacking_electives(chosen: &Electives, offered: &Electives) -> Option<Text> {
+    let text = if offered.is_empty() {
+        t("papers.has_no_electives")
+    } else {
+        t("papers.lacks_electives")
+            .with("offered", listed(offered))
+            .with("lacking", listed(&(chosen - offered)))
+    };
+    (!chosen.is_subset(offered)).then(|| text.with("chosen", listed(chosen)))
 }
 
 /// A paper joins an exam through a sitting, so an officer who came from an exam goes on to plan one.
@@ -305,6 +328,7 @@ fn check(
         html,
         is_whole,
         electives,
+        lacking: None,
     })
 }
 
@@ -413,4 +437,33 @@ pub(crate) async fn own_share(cx: Context) -> Outcome {
     let paper = cx.form.text("paper");
     let own = cx.call(FetchShare { paper }).await?;
     Reply::fragment(&Share { own })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_check_names_the_electives_that_a_paper_lacks() {
+        let set = |names: &str| -> Electives {
+            names
+                .split_whitespace()
+                .map(|name| name.parse().unwrap())
+                .collect()
+        };
+        let shown = |chosen, offered| {
+            let findings = Findings {
+                lacking: lacking_electives(&set(chosen), &set(offered)),
+                ..Findings::default()
+            };
+            findings.render().unwrap()
+        };
+        assert!(
+            shown("art law", "art music")
+                .contains("chose: law. They chose art, law. The paper has art, music.")
+        );
+        assert!(shown("art law", "").contains("no electives, but the applicants chose art, law."));
+        assert_eq!(shown("art", "art law").trim(), "");
+        assert_eq!(shown("", "").trim(), "");
+    }
 }

@@ -24,12 +24,17 @@ pub struct NamesFile {
     pub namesakes: Vec<String>,
     /// The headers of the columns that are not read.
     pub skipped: Vec<String>,
+    /// The lines below the list that are left out, such as `Class Teacher`.
+    pub footer: Vec<String>,
+    /// The people who lack a roll number although most have one. They may be no candidates.
+    pub without_roll: Vec<String>,
 }
 
 impl NamesFile {
     /// Reads a text or a workbook. `offered` are the paper's electives; without any, a column of subjects is ignored.
     pub fn read(bytes: &[u8], district: DistrictId, offered: &Electives) -> Result<Self, Vec<InputError>> {
-        let list = names::read(bytes).map_err(input_errors)?;
+        let mut list = names::read(bytes).map_err(input_errors)?;
+        let footer = take_footer(&mut list.rows);
         if list.rows.is_empty() {
             return Err(fault("", "the list has no name; write one on each line".into()));
         }
@@ -43,6 +48,8 @@ impl NamesFile {
         }
         let mut file = Self {
             skipped: list.skipped,
+            footer,
+            without_roll: without_roll(&list.rows),
             ..Self::default()
         };
         let (mut errors, mut first_lines) = (Vec::new(), BTreeMap::new());
@@ -75,6 +82,44 @@ impl NamesFile {
         }
         if errors.is_empty() { Ok(file) } else { Err(errors) }
     }
+}
+
+fn has_roll(cells: &names::Cells) -> bool {
+    cells
+        .iter()
+        .any(|(column, cell)| *column == "roll" && !cell.is_empty())
+}
+
+/// The names on the rows without a roll number, unless at least half of the rows are like that.
+fn without_roll(rows: &[(u64, names::Cells)]) -> Vec<String> {
+    let lacking = rows.iter().filter(|(_, cells)| !has_roll(cells));
+    let names = lacking.map(|(_, cells)| {
+        let parts = cells
+            .iter()
+            .filter(|(column, cell)| column.ends_with("name") && !cell.is_empty());
+        parts.map(|(_, cell)| cell.as_str()).collect::<Vec<_>>().join(" ")
+    });
+    let names: Vec<String> = names.collect();
+    if names.len() * 2 < rows.len() {
+        names
+    } else {
+        Vec::new()
+    }
+}
+
+/// Removes the last rows if a blank line sets them apart and they alone lack a roll number. Returns their names.
+fn take_footer(rows: &mut Vec<(u64, names::Cells)>) -> Vec<String> {
+    let names = without_roll(rows);
+    let (above, below) = rows.split_at(rows.len() - names.len());
+    let is_apart = above
+        .last()
+        .zip(below.first())
+        .is_some_and(|(last, next)| next.0 > last.0 + 1);
+    if !is_apart || below.iter().any(|(_, cells)| has_roll(cells)) {
+        return Vec::new();
+    }
+    rows.truncate(rows.len() - names.len());
+    names
 }
 
 fn person(cells: &names::Cells, offered: &Electives) -> Result<Patch, Vec<InputError>> {
@@ -142,6 +187,29 @@ mod tests {
             Err(errors) => format!("{errors:?}"),
         });
         assert_eq!(found, cases.map(|(_, expected)| expected));
+    }
+
+    #[test]
+    fn a_footer_is_left_out_and_any_other_line_without_a_roll_number_is_named() {
+        for (text, expected) in [
+            (
+                "Roll No,Name\n1,Asha\n2,Ravi\n,\n,Class Teacher",
+                (2, "Class Teacher", ""),
+            ),
+            ("1 Asha\n2 Ravi\n\nClass Teacher", (2, "Class Teacher", "")),
+            ("1 Asha\n2 Ravi\nUma", (3, "", "Uma")),
+            ("1 Asha\nUma\n\n2 Ravi", (3, "", "Uma")),
+            ("Asha\nRavi\n\nUma", (3, "", "")),
+            ("1 Asha\n\nRavi\nUma", (3, "", "")),
+        ] {
+            let file = read(text).unwrap();
+            let (footer, named) = (file.footer.concat(), file.without_roll.concat());
+            assert_eq!(
+                (file.people.len(), footer.as_str(), named.as_str()),
+                expected,
+                "{text}"
+            );
+        }
     }
 
     #[test]

@@ -378,6 +378,11 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
             categories: categories.counts().into_iter().collect(),
             unmatched: inspector.unmatched(state, &electives, &mediums),
             mediums: mediums.into_iter().collect(),
+            chosen_electives: electives
+                .keys()
+                .filter_map(|name| name.parse().ok())
+                .take(PROBLEMS_MAX)
+                .collect(),
             draws: state
                 .draws(exam)
                 .map(|draw| DrawRow {

@@ -210,6 +210,26 @@ impl Card {
         self.doubt.options.is_empty() && own.any(|line| line.role == Role::Unclear)
     }
 
+    /// The marks that the setter gave it as an essay.
+    fn decided_marks(&self) -> Option<String> {
+        let mut decisions = self.doubt.lines.iter().flat_map(|line| &line.decisions);
+        decisions.find_map(|decision| match decision {
+            Decision::Essay(marks) => Some(marks.to_string()),
+            _ => None,
+        })
+    }
+
+    fn proposed_marks(&self) -> String {
+        self.decided_marks()
+            .or_else(|| self.doubt.marks.clone())
+            .unwrap_or_default()
+    }
+
+    /// Options without a key may be the parts of an essay.
+    fn may_be_essay(&self) -> bool {
+        self.doubt.options.is_empty() || self.doubt.key.is_none()
+    }
+
     fn is_key(&self, key: &str) -> bool {
         self.doubt.key.as_deref() == Some(key)
     }
@@ -259,6 +279,7 @@ fn words(decision: &Decision) -> String {
             t("settle.key_is").with("key", letter.map_or('?', |(_, letter)| letter))
         }
         Decision::Answer(answer) => t("settle.key_is").with("key", answer),
+        Decision::Essay(marks) => t("settle.essay_of_count").count(marks),
         other => return other.to_string(),
     };
     text.into()

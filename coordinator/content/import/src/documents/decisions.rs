@@ -3,6 +3,7 @@
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
+use qti::marks::Marks;
 use serde::{Deserialize, Serialize};
 
 use crate::fault::excerpt;
@@ -67,6 +68,8 @@ pub enum Decision {
     Right(u8),
     /// The line's question has no options, and this is its key: a number, `true` or `false`.
     Answer(String),
+    /// The line's question is an essay, which people mark out of these marks. It has neither options nor a key.
+    Essay(Marks),
 }
 
 /// What a line was read as.
@@ -138,6 +141,12 @@ pub enum DecisionsError {
         "`{0}` is no decision; the key of a question without options is a number such as -3.5, true or false"
     )]
     Decision(String),
+    /// The marks of a [`Decision::Essay`] are missing or out of bounds.
+    #[error(
+        "an essay needs its marks; give a number above 0 and up to {}, such as 5 or 2.5",
+        qti::marks::MARKS_MAX
+    )]
+    EssayMarks,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -189,7 +198,7 @@ impl Decision {
         match self {
             Self::NoPassage => Subject::Passage,
             Self::LeaveOutQuestion => Subject::Question,
-            Self::Right(_) | Self::Answer(_) => Subject::Key,
+            Self::Right(_) | Self::Answer(_) | Self::Essay(_) => Subject::Key,
             _ => Subject::Line,
         }
     }
@@ -284,6 +293,11 @@ impl FromStr for Decision {
                 let answer = crate::digits::plain(answer.trim()).to_lowercase();
                 is_answer(&answer).then_some(Self::Answer(answer))
             }
+            Some(("essay", marks)) => {
+                let marks = crate::digits::plain(marks.trim()).parse::<Marks>().ok();
+                let marks = marks.filter(|marks| *marks > Marks::ZERO);
+                Some(Self::Essay(marks.ok_or(DecisionsError::EssayMarks)?))
+            }
             _ => WORDS
                 .into_iter()
                 .find(|(word, _)| *word == text)
@@ -298,6 +312,7 @@ impl fmt::Display for Decision {
         match self {
             Self::Right(place) => write!(f, "right:{place}"),
             Self::Answer(answer) => write!(f, "answer:{answer}"),
+            Self::Essay(marks) => write!(f, "essay:{marks}"),
             _ => f.write_str(
                 WORDS
                     .iter()

@@ -56,6 +56,8 @@ pub struct Doubt {
     pub options: Vec<String>,
     /// The key as it was read: `B`, `true` or `18`.
     pub key: Option<String>,
+    /// The marks that its file states, if it states any.
+    pub marks: Option<String>,
     /// Its lines in all languages, with those around them that belong to no other question.
     pub lines: Vec<SourceLine>,
 }
@@ -270,6 +272,7 @@ impl Sources<'_> {
             doubt.place.clone_from(&origin.place.within);
             doubt.line = origin.starts.first().map(|at| self.line(*at).id);
             (doubt.options, doubt.key) = (origin.options.clone(), origin.key.clone());
+            doubt.marks.clone_from(&origin.marks);
             doubts.push((doubt, shown));
         }
         doubts.extend(
@@ -290,6 +293,7 @@ impl Doubt {
             item: None,
             options: Vec::new(),
             key: None,
+            marks: None,
             lines: Vec::new(),
         }
     }

@@ -9,6 +9,7 @@ use protocol::paper::Text;
 pub(super) use self::row::Version;
 use self::row::{Group, Member, Row, described};
 use super::{
+    key::Answer,
     key_list::KeyList,
     kinds::Heading,
     note::{Note, Place},
@@ -44,6 +45,8 @@ pub(crate) struct Origin {
     /// As they were read in the main language.
     pub(crate) options: Vec<String>,
     pub(crate) key: Option<String>,
+    /// The marks that its file states.
+    pub(crate) marks: Option<String>,
     pub(crate) is_left_out: bool,
 }
 
@@ -157,7 +160,9 @@ fn origin(row: &Row<'_>, group: &Group<'_>, options: &Options) -> Origin {
         key: row
             .key(options)
             .ok()
+            .filter(|key| !matches!(key, Answer::Essay(_)))
             .map(|key| key.to_string().replace("option ", "")),
+        marks: row.members[0].question.marks.clone(),
         is_left_out: row.members.iter().any(|member| member.question.is_left_out),
     }
 }

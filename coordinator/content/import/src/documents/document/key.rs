@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, fmt};
 
-use qti::number::Number;
+use qti::{marks::Marks, number::Number};
 
 use super::{
     kinds::lone_name,
@@ -17,7 +17,7 @@ use crate::{
     fault::excerpt,
 };
 
-pub(super) const NO_OPTIONS: &str = "it has no options; write them below it as (a), (b) and so on, and the key below them. Without options the key is a number, `True` or `False`";
+pub(super) const NO_OPTIONS: &str = "it has no options; write them below it as (a), (b) and so on, and the key below them. Without options the key is a number, `True` or `False`. If it is an essay, say so in the console";
 /// The ways in which people mark the right option.
 pub(super) const EMPHASES: [Style; 5] = [
     Style::BOLD,
@@ -37,6 +37,8 @@ pub(super) enum Answer {
     Option(usize),
     Truth(bool),
     Number(Number),
+    /// People mark it out of these marks. Only a decision makes an essay.
+    Essay(Marks),
 }
 
 impl Answer {
@@ -63,6 +65,7 @@ impl fmt::Display for Answer {
             Self::Option(place) => f.write_str(&option_name(*place)),
             Self::Truth(truth) => truth.fmt(f),
             Self::Number(number) => number.fmt(f),
+            Self::Essay(marks) => write!(f, "an essay out of {marks}"),
         }
     }
 }

@@ -175,7 +175,7 @@ impl Question {
         }
     }
 
-    fn doubts_about_text(&self, split: &Split) -> impl Iterator<Item = String> {
+    fn doubts_about_text(&self, split: &Split, key: &Answer) -> impl Iterator<Item = String> {
         let own = || split.stem.iter().filter_map(Block::as_line);
         // Neither options nor a key show where such a question ends.
         let is_open_ended = split.options.is_empty() && self.key_lines == 0 && split.stem.len() > 1;
@@ -189,7 +189,8 @@ impl Question {
             )
         });
         let unread = own().find_map(|line| unread_marks(&line.text));
-        let marks = unread.filter(|_| self.marks.is_none()).map(|text| {
+        let has_marks = self.marks.is_some() || matches!(key, Answer::Essay(_));
+        let marks = unread.filter(|_| !has_marks).map(|text| {
             format!(
                 "`{}` is not read as marks, so it brings 1; for another worth, write it like `[2 marks]` or `[0.5 marks]`",
                 excerpt(text)
@@ -239,7 +240,7 @@ impl Question {
         if formatted.map(Answer::Option).as_ref() == Some(key) {
             warnings.push("only the right option has bold, italic or underlined words, and candidates see them; check that they do not give it away".to_owned());
         }
-        warnings.extend(self.doubts_about_text(split));
+        warnings.extend(self.doubts_about_text(split, key));
         let stem = styles(&split.stem);
         if stem
             .iter()

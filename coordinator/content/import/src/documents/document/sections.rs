@@ -108,7 +108,11 @@ impl Section {
             .name
             .split([' ', '(', '['])
             .any(|word| after_word(word, words::MARKS).is_some());
-        if names_marks && self.questions.iter().all(|question| question.marks.is_none()) {
+        let is_essay = |question: &Question| matches!(question.decided, Some(Ok(Answer::Essay(_))));
+        if names_marks
+            && !self.questions.iter().all(is_essay)
+            && self.questions.iter().all(|question| question.marks.is_none())
+        {
             self.questions[0].warnings.push("marks in a heading are not applied, so each question here brings 1; for more, end its text with `[2 marks]`".to_owned());
         }
     }

@@ -246,6 +246,12 @@ impl Row<'_> {
                 .question
                 .texts(&key, is_decided, options, &mut warnings)
                 .map_err(|why| member.note(why))?;
+            if matches!(key, Answer::Essay(_)) && !texts.options.is_empty() {
+                return Err(member.note(format!(
+                    "it is an essay, but has options in `{}`; label its parts in another way",
+                    member.version.name
+                )));
+            }
             warnings.dedup();
             notes.extend(warnings.into_iter().map(|text| member.note(text)));
             // As in tables, what everybody reads in one language stands in each.
@@ -270,8 +276,11 @@ impl Row<'_> {
         draft.files.sort_by(|one, other| one.name.cmp(&other.name));
         draft.files.dedup_by(|one, other| one.name == other.name);
         draft.files.shrink_to_fit();
+        draft.marks = match key {
+            Answer::Essay(marks) => marks,
+            _ => first.question.marks().map_err(|why| first.note(why))?,
+        };
         draft.interaction = interaction(key, choices);
-        draft.marks = first.question.marks().map_err(|why| first.note(why))?;
         draft.category = Some(first.heading.name.clone()).filter(|name| !name.is_empty());
         draft.elective.clone_from(&first.heading.elective);
         Ok(draft)
@@ -292,6 +301,7 @@ fn interaction(key: Answer, choices: Vec<Passages>) -> Interaction {
             };
             Interaction::Choice(choices.into_iter().enumerate().map(option).collect())
         }
+        Answer::Essay(_) => Interaction::ExtendedText,
         Answer::Truth(is_true) => Interaction::TrueFalse {
             is_true,
             feedback: [None, None],

@@ -28,6 +28,7 @@ fn decided_key(decisions: &[Decision], split: &Split) -> Option<Result<Answer, S
                 .map(Answer::Option),
         ),
         Decision::Answer(answer) => Some(Answer::typed(answer)),
+        Decision::Essay(marks) => Some(Some(Answer::Essay(*marks))),
         _ => None,
     });
     let is_marked = lines(&split.stem).iter().any(|line| line.is_right)
@@ -115,7 +116,7 @@ impl Reader<'_> {
         let loss = lines(&body).iter().find_map(|line| line.loss.clone());
         let split = if decisions
             .iter()
-            .any(|decision| matches!(decision, Decision::Answer(_)))
+            .any(|decision| matches!(decision, Decision::Answer(_) | Decision::Essay(_)))
         {
             Ok(Split::without_options(body))
         } else {

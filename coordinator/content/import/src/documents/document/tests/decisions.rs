@@ -151,3 +151,31 @@ fn saved_decisions_keep_their_lines_across_versions() {
     let review = look("a.docx", &docx(FLAWED), &Decisions::default());
     assert_eq!(review.doubts[0].lines[1].id.to_string(), "68e88946d54b14f0");
 }
+
+#[test]
+fn only_a_decision_makes_an_essay_and_it_gives_the_marks() {
+    let files = zip(&[
+        ("a-en.docx", docx("Q1. Explain inertia. (5 marks)")),
+        ("a-mr.docx", docx("प्र. १ जडत्व स्पष्ट करा. (5 marks)")),
+    ]);
+    let before = &look("a.zip", &files, &Decisions::default()).doubts[0];
+    assert_eq!(
+        (before.status, before.marks.as_deref()),
+        (Status::Refused, Some("5"))
+    );
+    let decisions = decide("a.zip", &files, "essay:२.५@Q1.");
+    let after = &look("a.zip", &files, &decisions).doubts[0];
+    assert_eq!((after.status, after.key.as_deref()), (Status::Settled, None));
+    let read = import_decided("a.zip", &files, &decisions).unwrap();
+    let summary = crate::summary::Summary::of(&read, "T", crate::format::Format::Package);
+    assert_eq!(
+        (summary.marked_by_hand, read.paper.items[0].marks.as_str()),
+        (1, "2.5")
+    );
+    for marks in ["", "0", "-1", "five", "1001"] {
+        assert_eq!(
+            format!("essay:{marks}").parse::<Decision>(),
+            Err(DecisionsError::EssayMarks)
+        );
+    }
+}

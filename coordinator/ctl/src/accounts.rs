@@ -315,7 +315,7 @@ fn invitation(part: &InvitationPart) -> String {
         )
     });
     format!(
-        "Tell this invitation to {name}, and to nobody else: {code}\n{}Before {}, they run: parikshactl account activate \"{name}\"",
+        "Tell this invitation to {name}, and to nobody else: {code}\n{}Before {}, they type it under \"I have an invitation\" on the console's sign-in page.\nOr they run: parikshactl account activate \"{name}\"",
         other.unwrap_or_default(),
         times::shown(part.expires)
     )

@@ -9,7 +9,11 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use cluster::{
-    keys::{authority, backup_file, cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY},
+    keys::{
+        authority, backup_file,
+        cluster_key::{ClusterKey, ClusterKeyError},
+        own_certificates::IDENTITY_DIRECTORY,
+    },
     raft::{self, RaftSettings, Restored},
 };
 use daemon::{Clock, SystemClock, stdout};
@@ -26,8 +30,6 @@ use super::{
     setup::{self, Reached},
 };
 use crate::data_dir::BACKUP_MARK;
-
-const NOT_IN_IT: &str = "It holds neither the main server's key nor ops.json. Without the key it cannot be opened: keep both in a safe, apart from it.";
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Backup {
@@ -103,14 +105,34 @@ pub(super) fn backup(Backup { run, out }: &Backup) -> Result<()> {
     whole_file::replace(&run.data.join(BACKUP_MARK), b"")?;
     let size = fs::metadata(&out)?.len().div_ceil(1024);
     Ok(stdout::line(format_args!(
-        "{} is written ({size} KiB), and was restored as a check: {}.\n{NOT_IN_IT}",
+        "{} is written ({size} KiB), and was restored as a check: {}.\n{}",
         out.display(),
-        held.holds
+        held.holds,
+        what_else_to_keep(&held, &key)
     ))?)
 }
 
+/// Whether the operators' token is derived from the key, as on one PC. A restore then needs no `ops.json`.
+fn key_gives_token(held: &Restored, key: &ClusterKey) -> bool {
+    token_hash(&key.one_pc_ops_token()) == held.cluster.ops_token_hash
+}
+
+fn what_else_to_keep(held: &Restored, key: &ClusterKey) -> &'static str {
+    if key_gives_token(held, key) {
+        "It does not hold the main server's key, and cannot be opened without it. Keep the key in a safe, apart from it."
+    } else {
+        "It holds neither the main server's key nor ops.json. Without the key it cannot be opened: keep both in a safe, apart from it."
+    }
+}
+
 pub(super) fn restore(flags: &Restore) -> Result<()> {
-    let key = ClusterKey::read(&flags.cluster_key)?;
+    let key = match ClusterKey::read(&flags.cluster_key) {
+        Err(ClusterKeyError::Malformed(_)) if ClusterKey::read(&flags.file).is_ok() => bail!(
+            "the two files are swapped: {} is the main server's key, so give it after --cluster-key",
+            flags.file.display()
+        ),
+        read => read?,
+    };
     if flags.check {
         // Not /tmp, which may lie in memory.
         let folder = std::env::var_os("TMPDIR").map_or("/var/tmp".into(), PathBuf::from);
@@ -120,8 +142,9 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
             &folder.join(format!("pariksha-check-{}", std::process::id())),
         )?;
         return Ok(stdout::line(format_args!(
-            "It is whole. {}\n{NOT_IN_IT}",
-            describe(&held)?
+            "It is whole. {}\n{}",
+            describe(&held)?,
+            what_else_to_keep(&held, &key)
         ))?);
     }
     let place = if let Some(data) = flags.data.clone() {
@@ -228,7 +251,7 @@ fn make_centre(flags: &Restore, place: &Place, key: &ClusterKey) -> Result<Resto
         context.write(&place.data)?;
         // parikshactl takes the one in its folder first. On a stick that cannot be written, it stays as it is.
         let _ = context.write_to(carried);
-    } else if token_hash(&key.one_pc_ops_token()) == held.cluster.ops_token_hash {
+    } else if key_gives_token(&held, key) {
         let context = ContextFile {
             urls: vec![place.ops_url()],
             ca: held.cluster.ca_certificate.clone(),

@@ -1,6 +1,6 @@
 // One person holds a test on a PC that runs `pariksha serve`, from the first account to the results' workbook. The script gives no command.
-// It counts that person's actions as cycle.mjs does, and checks the words of each page. Its argument is `first`, or `renumbered` for the
-// start after the PC has got another address.
+// It counts that person's actions as cycle.mjs does, and checks the words of each page. Its argument is `first`, `renumbered` for the
+// start after the PC has got another address, or `restored` for a new PC that has its backup.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
@@ -133,10 +133,15 @@ async function preparesAnother(teacher) {
   writeFileSync(path("slips.json"), JSON.stringify(await slipsOf(teacher)));
 }
 
-async function afterRenumbering(device) {
+async function signsIn(device) {
   const teacher = await Teacher.open(device);
   await teacher.fill({ Name: TEACHER, Password: PASSWORD });
   await teacher.follow("Sign in");
+  return teacher;
+}
+
+async function afterRenumbering(device) {
+  const teacher = await signsIn(device);
   await teacher.sees(`The address has changed to ${ADDRESS}`);
   await teacher.look("new-address");
   await teacher.follow("Print new slips…");
@@ -153,11 +158,43 @@ async function afterRenumbering(device) {
   await teacher.follow("Close the exam…");
   await teacher.follow("Close it and show the results");
   await teacher.sees("2 of 3");
+  await leavesOneOpen(teacher, device);
+}
+
+async function leavesOneOpen(teacher, device) {
+  await teacher.go("Exams", "New exam…");
+  await teacher.fill({ Title: "Rivers", "Or type": NAMES.slice(0, 3).join("\n"), "File of": PAPER, Start: inIndia(Date.now()) });
+  await checkAndSettle(teacher);
+  await teacher.follow(CREATE);
+  const [slip] = await slipsOf(teacher);
+  const person = await sitsDown(device, slip);
+  await answers(person);
+  await eventually(async () => {
+    await teacher.page.goto("/exams/rivers/closing");
+    await teacher.page.locator("[data-load]").waitFor({ state: "detached" });
+    const text = await teacher.page.locator("#page").innerText();
+    for (const words of ["1 candidate has begun and not handed in", `Still sitting: ${slip.candidate}`, "Hand in for them…"]) assert.ok(text.includes(words), text);
+    assert.doesNotMatch(text, /still delivering|could affect/u);
+  });
+  await teacher.look("class-still-sitting");
+  await handsIn(person);
+}
+
+async function afterRestoring(device) {
+  const teacher = await signsIn(device);
+  await teacher.page.goto("/exams/rivers/closing");
+  for (const words of ["disk may hold more answers", "2 candidates have no answers here"]) await teacher.sees(words);
+  assert.doesNotMatch(await teacher.page.locator("#page").innerText(), /still delivering|still runs/u);
+  await teacher.look("class-old-disk");
+  await teacher.follow("Close it and show the results");
+  await teacher.sees("2 of 3");
+  await teacher.page.goto("/sittings/3");
+  await teacher.sees("Write off answers that will never come");
 }
 
 test(`one person holds a test from one PC: ${process.argv[2]}`, () => withDevices(async ({ device }) => {
   // As if the lab's computers had installed the certificate, which offices/serve.rs checks.
   const pastWarning = (options) => device({ ...options, ignoreHTTPSErrors: true });
-  await { first: firstStart, renumbered: afterRenumbering }[process.argv[2]](pastWarning);
+  await { first: firstStart, renumbered: afterRenumbering, restored: afterRestoring }[process.argv[2]](pastWarning);
   assert.deepEqual([[...retired], [...findings].filter(([, found]) => found.length > 0)], [[], []]);
 }));

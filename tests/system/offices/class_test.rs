@@ -5,7 +5,10 @@ use std::{fs, process::Stdio};
 use anyhow::{Context, Result, ensure};
 use tests::binary::workspace;
 
-use super::{lab::Lab, serve::serve};
+use super::{
+    lab::Lab,
+    serve::{cut_power, serve},
+};
 use crate::browser::{self, console::write_class_paper};
 
 /// Runs one part of `one_pc.mjs`. It knows only what `serve` has printed.
@@ -44,5 +47,31 @@ async fn browser_holds_a_test_from_one_pc() -> Result<()> {
     in_browser(&lab, &serve(&mut pc, "--name Modern").await?, "first").await?;
 
     pc.renumber("lab", "192.168.1.31/24").await?;
-    in_browser(&lab, &serve(&mut pc, "--name Modern").await?, "renumbered").await
+    in_browser(&lab, &serve(&mut pc, "--name Modern").await?, "renumbered").await?;
+
+    let (old, backup) = (
+        pc.data.display().to_string(),
+        lab.folder.path().join("college.backup"),
+    );
+    let backup = backup.display();
+    pc.says(
+        &format!("as-coordinator backup {backup} --data {old}/coordinator"),
+        &["exit 0"],
+    )
+    .await?;
+    cut_power(&mut pc).await?;
+    let mut new = lab.in_office("new", "lab", "192.168.1.40/24").await?;
+    let printed = serve(
+        &mut new,
+        &format!("--restore {backup} --cluster-key {old}/cluster.key"),
+    )
+    .await?;
+    in_browser(&lab, &printed, "restored").await?;
+    let add = format!(
+        "--data {} ctl account add Ravi --roles officer",
+        new.data.display()
+    );
+    let said = new.give(&add).await?;
+    ensure!(said.contains("I have an invitation"), "{said}");
+    Ok(())
 }

@@ -261,7 +261,7 @@ async fn a_new_pc_takes_the_backup(lab: &Lab, mut lost: Machine) -> Result<Machi
     let backup = backup.display();
     lost.says(
         &format!("as-coordinator backup {backup} --data {old}/coordinator"),
-        &["exit 0"],
+        &["Keep the key in a safe", "exit 0"],
     )
     .await?;
     cut_power(&mut lost).await?;
@@ -278,6 +278,12 @@ async fn a_new_pc_takes_the_backup(lab: &Lab, mut lost: Machine) -> Result<Machi
         &["exit 1"],
     )
     .await?;
+    let swapped = format!(
+        "serve --data {} --restore {old}/cluster.key --cluster-key {backup}",
+        pc.data.display()
+    );
+    pc.says(&swapped, &["the two files are swapped", "exit 1"])
+        .await?;
     let said = serve(&mut pc, &format!("{restore}/cluster.key")).await?;
     ensure!(
         said.contains("Modern runs") && said.contains("from 192.168.1.31 to 192.168.1.40"),
@@ -286,6 +292,25 @@ async fn a_new_pc_takes_the_backup(lab: &Lab, mut lost: Machine) -> Result<Machi
     let nodes = ctl(&pc, "node list").await?;
     ensure!(nodes[0]["name"] == "pc-1" && nodes[1].is_null(), "{nodes}");
     Ok(pc)
+}
+
+/// Readiness asks a pair for the drill that one PC is spared, and each PC has its answers on both disks.
+async fn they_are_a_pair(pc: &Machine, second: &Machine) -> Result<()> {
+    let data = pc.data.display();
+    pc.says(
+        &format!("as-node status --json --data {data}/node"),
+        &[r#""durability":"district""#],
+    )
+    .await?;
+    pc.says(
+        &format!("--data {data} ctl readiness"),
+        &["0 of 1", "no drill was held"],
+    )
+    .await?;
+    second
+        .says("as-node status --json", &[r#""durability":"district""#])
+        .await?;
+    Ok(())
 }
 
 /// The second PC gets the address that the first one once had.
@@ -298,6 +323,10 @@ async fn it_grows(lab: &Lab, pc: &Machine, browser: &reqwest::Client) -> Result<
                 .to_owned(),
         )
     };
+    let alone = pc
+        .says(&format!("--data {} ctl readiness", pc.data.display()), &[" of 1"])
+        .await?;
+    ensure!(!alone.contains("drill"), "{alone}");
     let mut second = lab.in_office("second", "lab", "192.168.1.20/24").await?;
     lab.sh("ip neighbour flush dev lab").await?;
     let join = format!(
@@ -312,8 +341,7 @@ async fn it_grows(lab: &Lab, pc: &Machine, browser: &reqwest::Client) -> Result<
         .says(&format!("{join} https://192.168.1.20"), &["exit 0"])
         .await?;
     second.start("as-node").await?;
-    let status = format!("as-node status --json --data {}/node", pc.data.display());
-    pc.says(&status, &[r#""durability":"district""#]).await?;
+    they_are_a_pair(pc, &second).await?;
     until("the second PC is trusted", async || {
         get(browser, "https://192.168.1.20").await
     })

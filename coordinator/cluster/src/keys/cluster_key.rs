@@ -86,6 +86,7 @@ impl ClusterKey {
     pub fn read(path: &Path) -> Result<Self, ClusterKeyError> {
         let text = std::fs::read_to_string(path).map_err(|source| match source.kind() {
             io::ErrorKind::NotFound => ClusterKeyError::Missing(path.to_owned()),
+            io::ErrorKind::InvalidData => ClusterKeyError::Malformed(path.to_owned()),
             _ => ClusterKeyError::File {
                 path: path.to_owned(),
                 source,

@@ -41,6 +41,9 @@ struct Preview<'a> {
     differences: String,
     /// How many have not begun a class test that all others have handed in.
     absentees: Option<u64>,
+    /// Who has begun and not handed in.
+    open: ops_api::NamedCandidates,
+    lacks_old_disk: bool,
 }
 
 /// The page that the observer takes away on paper.
@@ -102,10 +105,13 @@ pub(crate) async fn preview(cx: Context) -> Outcome {
     let differences = found.differences.count.to_string();
     let absentees =
         class_test::finished_paper(&exam, &found).map(|_| found.registered.saturating_sub(found.attempts));
-    // A node confirms a sitting only once nobody can begin it. Ending the test waits for that, so there is nothing to warn of yet.
-    if absentees.is_some() && found.nodes.iter().all(|node| node.undelivered == 0) {
-        found.nodes.clear();
+    if exam.has_slips() {
+        class_test::omit_healthy_nodes(&mut found);
     }
+    let (open, lacks_old_disk) = (
+        found.open.clone(),
+        exam.has_slips() && class_test::lacks_old_disk(&found),
+    );
     let shown = approval::show(&cx, &exam.name, found).await?;
     Reply::fragment(&Preview {
         cx: &cx,
@@ -113,6 +119,8 @@ pub(crate) async fn preview(cx: Context) -> Outcome {
         shown,
         differences,
         absentees,
+        open,
+        lacks_old_disk,
     })
 }
 

@@ -54,8 +54,8 @@ impl<'a> Summary<'a> {
             () if counts.expected > 0 && counts.handed_in == counts.expected => {
                 (t("summary.all_have_handed_in"), false)
             }
-            () if now < row.closes => (
-                t("summary.closes_in_length").with("length", (row.closes - now).length()),
+            () if now < row.ends() => (
+                t("summary.closes_in_length").with("length", (row.ends() - now).length()),
                 true,
             ),
             () if counts.sitting > 0 => (

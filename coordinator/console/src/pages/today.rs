@@ -88,7 +88,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         .iter()
         .filter(|row| {
             row.reserve_of.is_none()
-                && (now < row.closes + i64::from(row.duration_ms) || row.closes.day() == today)
+                && (now < row.ends() + i64::from(row.duration_ms) || row.ends().day() == today)
         })
         .collect();
     rows.sort_by_key(|row| row.opens);

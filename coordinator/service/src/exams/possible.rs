@@ -55,7 +55,7 @@ pub(super) async fn refine(service: &Service, detail: &mut ExamDetail) {
     let unclosed: BTreeSet<_> = service
         .centre
         .read(|state| state.unclosed_sittings(exam).map(|one| one.id).collect());
-    if conditions::require_over(service, exam, unclosed).await.is_ok() {
+    if let Ok(None) = conditions::running_sitting(service, exam, unclosed).await {
         row.possible.insert(ExamAction::Close);
     } else {
         row.possible.remove(&ExamAction::Close);

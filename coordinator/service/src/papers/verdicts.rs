@@ -227,39 +227,42 @@ pub(crate) fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Op
         }
         let mut pieces = candidates.chunks(CANDIDATES_AT_ONCE);
         pieces.any(|piece| {
-            service
-                .centre
-                .read(|state| piece.iter().any(|id| can_answer(state, sitting, *id, now)))
+            service.centre.read(|state| {
+                piece
+                    .iter()
+                    .any(|id| Some(now) < answers_until(state, sitting, *id))
+            })
         })
     })
 }
 
+/// Until when a candidate can answer, unless they have handed in or have no part in the sitting.
+///
 /// Somebody who has not begun as far as the centre knows may sit in a district without a line, and there on a paper that was replaced.
-fn can_answer(state: &State, sitting: &Sitting, candidate: CandidateId, now: Instant) -> bool {
+pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: CandidateId) -> Option<Instant> {
     let own = state.milestones(AttemptKey {
         sitting: sitting.id,
         candidate,
     });
     if own.started.and(own.handed_in).is_some() {
-        return false;
+        return None;
     }
-    let Some(person) = state.entrant(sitting.exam(), candidate) else {
-        return false;
-    };
+    let person = state.entrant(sitting.exam(), candidate)?;
     let terms = state.terms_for(sitting, candidate, person.district);
     match own.deadline {
-        _ if terms.is_cancelled() => false,
+        _ if terms.is_cancelled() => None,
         // The node may have given the board's time by a telephone code.
-        Some(deadline) => now < deadline.max(terms.ends()),
+        Some(deadline) => Some(deadline.max(terms.ends())),
         None => {
-            terms.includes(candidate, person.group)
+            let may_sit = terms.includes(candidate, person.group)
                 && !terms.is_withdrawn
                 && !person.is_removed
-                && state.begun_on_any_paper(terms.original, candidate).is_none()
-                && now
-                    < terms
-                        .amendment
-                        .deadline(sitting, terms.closes(), person.extra_permille)
+                && state.begun_on_any_paper(terms.original, candidate).is_none();
+            may_sit.then(|| {
+                terms
+                    .amendment
+                    .deadline(sitting, terms.closes(), person.extra_permille)
+            })
         }
     }
 }

@@ -6,6 +6,7 @@ mod cases;
 mod differences;
 mod door;
 mod editions;
+mod endings;
 mod further_editions;
 mod hall;
 mod instants;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ops_api::{
-    WithdrawRequest,
+    OutstandingNode, WithdrawRequest,
     operations::{
         closings::{CloseExam, ClosingPreview, Confirmation, PreviewClosing},
         exams::{ExamRow, ExamStep},
@@ -23,9 +23,38 @@ pub(super) fn finished_paper<'a>(exam: &'a ExamRow, found: &ClosingPreview) -> O
     let [sitting] = exam.sittings.as_slice() else {
         return None;
     };
-    let is_known = found.nodes.iter().all(|node| node.is_heard);
+    let is_known = awaited(found).all(|node| node.is_heard || node.is_removed);
     let has_finished = is_known && found.refusal.is_some() && found.attempts > 0 && found.open.count == 0;
     (exam.has_slips() && has_finished && !sitting.withdrawn && !sitting.is_closed).then_some(&sitting.paper)
+}
+
+fn awaited(found: &ClosingPreview) -> impl Iterator<Item = &OutstandingNode> {
+    found.outstanding.iter().flat_map(|site| &site.nodes)
+}
+
+/// Whether a PC that served the test was replaced before it had delivered, as by a restore. Waiting does not bring its answers.
+pub(super) fn lacks_old_disk(found: &ClosingPreview) -> bool {
+    let mut waiting = found.outstanding.iter().filter(|site| site.written_off.is_none());
+    waiting.any(|site| site.nodes.iter().any(|node| node.is_removed))
+}
+
+/// A node confirms a sitting only once it is over. Until then, a node that is heard and has no backlog is nothing to warn of.
+pub(super) fn omit_healthy_nodes(found: &mut ClosingPreview) {
+    if found.refusal.is_none()
+        || found
+            .nodes
+            .iter()
+            .any(|node| node.is_heard && node.undelivered > 0)
+    {
+        return;
+    }
+    for site in &mut found.outstanding {
+        site.nodes.retain(|node| !node.is_heard);
+    }
+    found.outstanding.retain(|site| !site.nodes.is_empty());
+    if found.outstanding.is_empty() {
+        found.nodes.retain(|node| !node.is_heard);
+    }
 }
 
 /// Withdraws the paper, so that no absentee can begin. An officer who approves alone closes in the same step, unless something new turned up.
@@ -52,7 +81,7 @@ pub(crate) async fn end_early(cx: Context) -> Outcome {
         return Ok(Reply::done(format!("/exams/{}", exam.name), ""));
     }
     let found = preview().await?;
-    if found.refusal.is_some() || !found.outstanding.is_empty() {
+    if found.refusal.is_some() || awaited(&found).any(|node| !node.is_removed) {
         return Ok(Reply::done("", t("slips.look_again")));
     }
     let request = CloseExam {

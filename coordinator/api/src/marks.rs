@@ -13,6 +13,9 @@ pub struct MarkingRow {
     pub max: String,
     /// How far two markers may differ.
     pub tolerance: String,
+    /// Whether one mark is enough, as in an exam that was begun under one officer. A marked response then counts under `agreed`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub one_marker: bool,
     /// How many responses there are to mark.
     pub scripts: u32,
     /// Of these, those that nobody has marked.

@@ -170,9 +170,16 @@ fn of_countersigned<'a>(state: &State, service: &'a Service, command: &'a Comman
                 Ok(ActPreview::Marks(marks))
             })
         }
-        Command::WithdrawMarks { sitting, .. } | Command::SetTolerance { sitting, .. } => {
-            about_sitting(ActKind::Marking, state, *sitting)
-        }
+        Command::WithdrawMarks { sitting, .. } => about_sitting(ActKind::Marking, state, *sitting),
+        Command::SetTolerance {
+            sitting,
+            item,
+            tolerance,
+        } => about_sitting(ActKind::Marking, state, *sitting).with(|request| {
+            let marks = tolerance.replace('/', " out of ");
+            request.what =
+                format!("letting the markers of question {item} in sitting {sitting} differ by {marks}");
+        }),
         Command::DecideReview { attempt, .. } => about_sitting(ActKind::Marking, state, attempt.sitting),
         Command::Subject(SubjectCommand::Locks(LockCommand::Require(exam, _))) => {
             about_exam(ActKind::Unlock, state, *exam)

@@ -98,6 +98,7 @@ fn marking_row(
         item,
         max: rules.max.to_string(),
         tolerance: rules.tolerance.shown(rules.max).unwrap_or_default().to_string(),
+        one_marker: rules.one_marker,
         scripts: scripts.len() as u32,
         new: 0,
         once: 0,
@@ -200,6 +201,7 @@ fn is_open_to(held: Option<&ScriptMarks>, marker: &str, role: MarkerRole, rules:
     match (role, held) {
         (MarkerRole::Marker, None) => true,
         (MarkerRole::Moderator, None) => false,
+        (_, Some(held)) if rules.is_decided_by_another(held, marker) => false,
         (MarkerRole::Marker, Some(held)) => {
             let markers = held.markers();
             let is_own = markers.iter().any(|given| given.marker == marker);

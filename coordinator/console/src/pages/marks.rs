@@ -25,6 +25,8 @@ struct Progress<'a> {
     cx: &'a Context,
     sitting: SittingId,
     late: bool,
+    /// In an exam, a new tolerance is a request that officers approve.
+    is_in_exam: bool,
     rows: Vec<MarkingRow>,
 }
 
@@ -103,6 +105,7 @@ pub(crate) async fn progress(cx: Context) -> Outcome {
         cx: &cx,
         sitting,
         late,
+        is_in_exam: scores::sitting(&cx).await?.exam.is_some(),
         rows: cx
             .call(GetMarkingStatus {
                 sitting,

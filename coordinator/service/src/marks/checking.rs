@@ -154,6 +154,12 @@ impl Import {
         if let Some(own) = own.filter(|own| self.repeats(own, mark)) {
             return Ok((own.marks.clone(), None));
         }
+        if self.rules.is_decided_by_another(held, &self.marker) {
+            let problem = format!(
+                "somebody else has marked script {script}, and in this exam one mark is enough; leave it out, or have them change their mark"
+            );
+            return Err(fault(line.number, "script", problem));
+        }
         held.admits(script, &self.marker, self.role)
             .map_err(|rejection| fault(line.number, "script", rejection.to_string()))?;
         let stored = stored(

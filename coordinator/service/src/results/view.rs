@@ -143,7 +143,10 @@ impl View {
             Status::Absent => entry.removed.then(|| "taken out of the exam".into()),
             Status::Cancelled => self.inputs.decisions.why_cancelled(entry).map(str::to_owned),
             Status::NotReceived => Some("their exam centre's answers have not all arrived".into()),
-            Status::Pending => Some("waits for a decision".into()),
+            Status::Pending if row.score.as_ref().is_some_and(|score| score.undecided > 0) => {
+                Some("an answer waits for marking or review".into())
+            }
+            Status::Pending => Some("the rules must say how their paper counts".into()),
             Status::Qualified | Status::NotQualified | Status::Scored => {
                 let is_incomplete = self.inputs.decisions.incomplete.contains(&entry.candidate);
                 let incomplete = is_incomplete.then(|| "their last answers may not have arrived".to_owned());

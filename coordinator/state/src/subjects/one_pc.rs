@@ -3,7 +3,7 @@
 //! Only the founding enters that mode. It ends for good as soon as two officers can approve.
 
 use numbered::numbered;
-use protocol::{exam::ExamId, time::Instant};
+use protocol::{exam::ExamId, ids::SittingId, sitting::Sitting, time::Instant};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -133,12 +133,26 @@ impl State {
 
     /// The approvers as an exam's signed files name them. Outsiders must see that one person could have decided everything.
     pub(crate) fn signed_by(&self, exam: ExamId, by: &str) -> String {
+        if self.approves_alone() {
+            format!("{by} (one officer, approving alone)")
+        } else if self.was_begun_alone(exam) {
+            format!("{by} (exam begun under one officer, approving alone)")
+        } else {
+            by.to_owned()
+        }
+    }
+
+    /// Whether one person's mark decides an essay. It is fixed when the exam is created, so a second officer changes no result.
+    pub fn has_one_marker(&self, sitting: SittingId) -> bool {
+        let exam = self.sitting(sitting).and_then(Sitting::exam);
+        exam.is_some_and(|exam| self.was_begun_alone(exam))
+    }
+
+    fn was_begun_alone(&self, exam: ExamId) -> bool {
         match self.subjects.one_pc.mode.get(&()) {
-            Some(Mode::OneOfficer) => format!("{by} (one officer, approving alone)"),
-            Some(Mode::TwoOfficers(before)) if self.exam(exam).is_some_and(|one| one.serial <= *before) => {
-                format!("{by} (exam begun under one officer, approving alone)")
-            }
-            Some(Mode::TwoOfficers(_)) | None => by.to_owned(),
+            Some(Mode::OneOfficer) => true,
+            Some(Mode::TwoOfficers(before)) => self.exam(exam).is_some_and(|one| one.serial <= *before),
+            None => false,
         }
     }
 

@@ -1,7 +1,10 @@
 //! What decides an exam's marks: people's marking, the answers under review, the item analysis and the key's correction. All of them
 //! read the answer sheets, so nobody scores first. Their content loads after the page, for each sitting apart.
 
-use ops_api::{SittingRow, operations::exams::ExamRow};
+use ops_api::{
+    SittingRow,
+    operations::{exams::ExamRow, results::GetResultProgress},
+};
 use protocol::language::Language;
 
 use crate::{
@@ -15,6 +18,7 @@ struct ExamMarking<'a> {
     cx: &'a Context,
     exam: &'a ExamRow,
     sittings: &'a [SittingRow],
+    offers_workbook: bool,
 }
 
 #[derive(Template)]
@@ -59,7 +63,23 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let (cx, exam) = (&cx, &exams::named(&cx).await?);
     let sittings = &counted(exam, cx.now());
     let title = format!("{}: {}", t("common.marking"), exam.title);
-    Reply::page(title, &ExamMarking { cx, exam, sittings })
+    // A class test ends with its workbook. A board's exam has more steps, and its result takes too long to compute for this page.
+    let offers_workbook = exam.has_slips() && !sittings.is_empty() && is_marked(cx, exam).await;
+    Reply::page(
+        title,
+        &ExamMarking {
+            cx,
+            exam,
+            sittings,
+            offers_workbook,
+        },
+    )
+}
+
+async fn is_marked(cx: &Context, exam: &ExamRow) -> bool {
+    let exam = exam.name.clone();
+    let progress = cx.call_if_allowed(GetResultProgress { exam }).await;
+    progress.is_some_and(|one| one.unmarked == 0)
 }
 
 pub(crate) async fn analysis(cx: Context) -> Outcome {

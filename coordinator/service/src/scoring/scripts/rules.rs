@@ -19,6 +19,8 @@ pub(crate) struct ByHand {
     /// How far two markers may differ, out of the worth for which that was said.
     pub(crate) tolerance: Mark,
     pub(crate) worths: WorthHistory,
+    /// Whether the first marker's mark decides a script.
+    pub(crate) one_marker: bool,
 }
 
 /// All versions of a sitting's answer key, copied out of the state so that they are opened without holding it.
@@ -38,6 +40,7 @@ impl ByHand {
                 out_of: max,
             },
             worths,
+            one_marker: state.has_one_marker(sitting),
         };
         let out_of = |_| Some(rules.first_worth(state, sitting, item));
         let stored = state.tolerance(sitting, item);
@@ -82,7 +85,20 @@ impl ByHand {
             tracing::error!("a mark in the state cannot be read");
             return Marking::Differs;
         }
-        manual::marking(&markers.unwrap_or_default(), moderator, self.tolerance, self.max)
+        let markers = markers.unwrap_or_default();
+        match manual::marking(&markers, moderator, self.tolerance, self.max) {
+            Marking::Once if self.one_marker => {
+                let only = markers.iter().find_map(|mark| mark.scored(self.max));
+                only.map_or(Marking::Once, Marking::Agreed)
+            }
+            marking => marking,
+        }
+    }
+
+    /// Whether another person's mark has decided a script that takes one marker. A second mark would unsettle its result.
+    /// The state does not check this, so two marks that are given at the same moment are both kept, and compared as usual.
+    pub(crate) fn is_decided_by_another(&self, held: &ScriptMarks, marker: &str) -> bool {
+        self.one_marker && matches!(held.markers().as_slice(), [only] if only.marker != marker)
     }
 }
 

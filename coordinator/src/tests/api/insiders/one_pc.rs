@@ -1,12 +1,13 @@
 //! An installation on one PC: what its only officer can do, and what a second officer ends.
 
 use cluster::keys::{backup_file, cluster_key::ClusterKey};
+use protocol::ids::{ItemNo, SittingId};
 use reqwest::Method;
 use results::verify::{self, Evidence};
 use serde_json::{Value, json};
 use totp_rs::Totp;
 
-use super::board::{Board, Mode, PAPER, RIGHT, refused};
+use super::board::{Board, ESSAY, Mode, PAPER, RIGHT, refused};
 use crate::{data_dir::founding_file, harness::Cluster};
 
 const PASSWORD: &str = "four unrelated words here";
@@ -14,6 +15,14 @@ const PASSWORD: &str = "four unrelated words here";
 impl Board {
     /// Asha has made her account by the link. The console is at the returned address.
     async fn alone() -> (Self, String) {
+        let (board, console) = Self::alone_with(PAPER).await;
+        board.enrol(&[1], "real").await;
+        board.plan("asha", "1v1", "real", -1..120).await.unwrap();
+        (board, console)
+    }
+
+    /// The exam has neither candidates nor a sitting yet.
+    async fn alone_with(paper: &str) -> (Self, String) {
         let console = std::net::TcpListener::bind("127.0.0.1:0")
             .unwrap()
             .local_addr()
@@ -33,13 +42,11 @@ impl Board {
         let signed_in = make(code, "asha").await.unwrap();
         refused(make(code, "mallory").await, "used already");
         board.keep_session("asha", &signed_in);
-        board.send("asha", "papers?title=TET", PAPER).await.unwrap();
+        board.send("asha", "papers?title=TET", paper).await.unwrap();
         board
             .post("asha", "exams", json!({ "name": "tet", "title": "TET" }))
             .await
             .unwrap();
-        board.enrol(&[1], "real").await;
-        board.plan("asha", "1v1", "real", -1..120).await.unwrap();
         (board, format!("https://{console}"))
     }
 
@@ -67,7 +74,7 @@ impl Board {
         self.keep_session(name, &signed_in);
     }
 
-    async fn speaks_of_two(&self, console: &str, path: &str) -> bool {
+    async fn console_page(&self, console: &str, path: &str) -> String {
         // The console changes to the LAN CA's certificate a moment after the founding. Other tests check that.
         let browser = reqwest::Client::builder()
             .no_proxy()
@@ -79,7 +86,11 @@ impl Board {
             .await
             .unwrap();
         assert_eq!((response.status().as_u16(), response.url().path()), (200, path));
-        let page = response.text().await.unwrap().to_lowercase();
+        response.text().await.unwrap()
+    }
+
+    async fn speaks_of_two(&self, console: &str, path: &str) -> bool {
+        let page = self.console_page(console, path).await.to_lowercase();
         ["two officers", "second officer", "both officers", "six digits"]
             .iter()
             .any(|words| page.contains(words))
@@ -234,4 +245,96 @@ async fn the_founding_file_does_not_bring_a_cluster_that_has_run_into_the_mode()
     assert!(!running.centre().read(state::State::is_one_pc));
     shutdown.cancel();
     assert!(running.join().await.is_clean());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn one_mark_finishes_an_essay_of_a_class_test_and_a_second_officer_changes_nothing() {
+    let (mut board, console) = Board::alone_with(ESSAY).await;
+    let names = json!([{ "name": "Ravi", "preferences": [1] }]);
+    let ids = board.post("asha", "exams/tet/names", names).await.unwrap();
+    board.plan("asha", "1v1", "real", -1..120).await.unwrap();
+    board.send("asha", "papers/1v1/release", "").await.unwrap();
+    board.write_essay(ids[0].as_u64().unwrap() as u32).await;
+    board.post("asha", "exams/tet/closing", json!({})).await.unwrap();
+    board.signed().await;
+    let shows = async |path, words: &str| board.console_page(&console, path).await.contains(words);
+    assert!(shows("/exams/tet/ranking", "waits for marking").await);
+    assert!(!shows("/exams/tet/marking", "Download the workbook").await);
+    for marks in [4, 7] {
+        board.mark("asha", "asha", marks).await.unwrap();
+        let rows = board.get("asha", "exams/tet/ranking").await.unwrap();
+        assert_eq!(rows[0]["status"], "scored");
+        assert!(shows("/exams/tet/ranking", &format!("{marks} of 10")).await);
+    }
+    assert!(shows("/exams/tet/marking", "Download the workbook").await);
+    assert!(shows("/marking/1/progress", "One mark is enough").await);
+    assert!(!shows("/marking/1/progress", "markers").await);
+    let stage = json!({ "stage": "provisional" });
+    board.post("asha", "exams/tet/publications", stage).await.unwrap();
+    let before = board.get("asha", "exams/tet/results").await.unwrap();
+
+    let bala = json!({ "name": "bala", "roles": ["officer"] });
+    board.post("asha", "accounts", bala).await.unwrap();
+    let form = board.activation("asha", "bala").await;
+    board.with_new_app("bala", "activate", form).await;
+    assert_eq!(
+        board.get("bala", "sittings/1/marks").await.unwrap()[0]["agreed"],
+        1
+    );
+    let next = board.get("bala", "sittings/1/scripts/1/next?marker=bala").await;
+    assert_eq!(next.unwrap(), json!([]));
+    let script = board.read(|state| state.marked_scripts(SittingId(1), ItemNo(1)).next().unwrap().0);
+    let file = format!("sitting,item,script,marks\n1,1,{script},3\n");
+    refused(
+        board.send("bala", "marks?marker=bala", &file).await,
+        "one mark is enough",
+    );
+    assert_eq!(board.get("bala", "exams/tet/results").await.unwrap(), before);
+    board.tokens.insert("auditor", board.tokens["bala"].clone());
+    let report = verify::audit_set(&board.audit_set(1).await, &Evidence::default()).unwrap();
+    assert!(report.faults.is_empty(), "{report:?}");
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_board_needs_two_marks_and_is_told_how_to_settle_a_difference_without_a_moderator() {
+    let console = std::net::TcpListener::bind("127.0.0.1:0")
+        .unwrap()
+        .local_addr()
+        .unwrap();
+    let cluster = Cluster::start_with(&[], |settings| settings.console.address = console.to_string());
+    let board = Board::on(cluster.await, Mode::Exam, ESSAY).await;
+    board.enrol(&[1], "real").await;
+    board.plan("asha", "1v1", "real", -1..120).await.unwrap();
+    board.release("1v1").await;
+    board.write_essay(1).await;
+    board.close().await;
+    let status = async || board.get("asha", "exams/tet/ranking").await.unwrap()[0]["status"].clone();
+    for (officer, marks) in [("asha", 3), ("bala", 4)] {
+        board.mark(officer, officer, marks).await.unwrap();
+        assert_eq!(status().await, "pending");
+    }
+    let page = board
+        .console_page(&format!("https://{console}"), "/marking/1/progress")
+        .await;
+    for words in [
+        "Two markers mark",
+        "add a marker under People",
+        "Ask a second officer",
+    ] {
+        assert!(page.contains(words), "{page}");
+    }
+    let tolerance = json!({ "item": 1, "tolerance": "1" });
+    refused(
+        board.post("asha", "sittings/1/tolerance", tolerance).await,
+        "awaits-approval",
+    );
+    assert_eq!(
+        board.get("bala", "approvals").await.unwrap()[0]["what"],
+        "letting the markers of question 1 in sitting 1 differ by 1 out of 10"
+    );
+    board.approve().await;
+    assert_eq!(status().await, "scored");
+    assert!(board.audit().contains("sitting 1, question 1: 1/10"));
+    board.stop().await;
 }

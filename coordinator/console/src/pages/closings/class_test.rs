@@ -24,7 +24,8 @@ pub(super) fn finished_paper<'a>(exam: &'a ExamRow, found: &ClosingPreview) -> O
         return None;
     };
     let is_known = awaited(found).all(|node| node.is_heard || node.is_removed);
-    let has_finished = is_known && found.refusal.is_some() && found.attempts > 0 && found.open.count == 0;
+    let may_be_sat = found.attempts > 0 || lacks_old_disk(found);
+    let has_finished = is_known && found.refusal.is_some() && may_be_sat && found.open.count == 0;
     (exam.has_slips() && has_finished && !sitting.withdrawn && !sitting.is_closed).then_some(&sitting.paper)
 }
 

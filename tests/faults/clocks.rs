@@ -303,7 +303,7 @@ async fn clock_alarms(cluster: &Cluster) -> Result<Vec<String>, String> {
     let alarms = status["alarms"].as_array().ok_or("no alarms in the status")?;
     let texts = alarms.iter().filter_map(|alarm| alarm.as_str());
     Ok(texts
-        .filter(|text| text.contains("the clock of the main server's machine"))
+        .filter(|text| text.contains("the clock of") && text.contains("main server"))
         .map(str::to_owned)
         .collect())
 }

@@ -146,7 +146,7 @@ export async function aSlowLineAtTheCentre() {
   try {
     await board.ctl("paper import long --title Long");
     await fires("ParikshaCoordinatorLags");
-    assert.match((await desk().try("sudo parikshactl status")).all, /coordinator \d lags \d+ s/u);
+    assert.match((await desk().try("sudo parikshactl status")).all, /machine \d of the main server lags \d+ s/u);
   } finally {
     await sh(`tc qdisc delete dev ${id} root`);
   }

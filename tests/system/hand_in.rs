@@ -192,8 +192,8 @@ impl Hall {
             })
         };
         ensure!(told.len() == 2, "{report}");
-        ensure!(is_told(one, "item 4, 7 after handing in"), "{report}");
-        ensure!(is_told(other, "item 4 otherwise on a device"), "{report}");
+        ensure!(is_told(one, "question 4, 7 after handing in"), "{report}");
+        ensure!(is_told(other, "question 4 otherwise on a device"), "{report}");
         Ok(())
     }
 }

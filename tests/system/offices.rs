@@ -353,7 +353,7 @@ async fn private_addresses_are_shared_once_the_upgrade_is_finished() -> anyhow::
     nashik
         .says(
             &centre.join(&nashik, old, url).await?,
-            &["belongs to exam server pune-1", "exit 1"],
+            &["belongs to node pune-1", "exit 1"],
         )
         .await?;
     let join = centre.join(&nashik, new, url).await?;

@@ -102,7 +102,7 @@ export async function prepare() {
 
 /** Films the QR code of a real admit card from the console, askew, for Chromium's fake camera. */
 export async function filmCard(officer, { name }) {
-  await officer.go("Candidates", "Print admit cards…");
+  await officer.go("Batches", "Print admit cards…");
   await officer.fill({ Sitting: String(SITTING), "Files of access codes": path("halls.csv") });
   await officer.press("Show the cards");
   const jpeg = await officer.page.locator(":has(img.qr)", { hasText: name }).last().locator("img.qr").evaluate(async (image) => {

@@ -75,7 +75,7 @@ async fn both_officers_see_the_mediums_of_a_correction_and_a_later_one_keeps_the
     let board = closed().await;
     let file = "item,dropped,key,mediums\n1,yes,,ur kn\n2,,B,\n2,,A,ur\n";
     let shown = preview(&board, file).await;
-    let places = ["item 2, except in Urdu", "item 1, only in Kannada, Urdu"];
+    let places = ["question 2, except in Urdu", "question 1, only in Kannada, Urdu"];
     assert_eq!(column(&shown["changes"], "what"), places);
     assert_eq!(column(&shown["sittings"][0]["candidates"], "to"), ["2", "1", "2"]);
     assert!(

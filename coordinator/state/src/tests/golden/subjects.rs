@@ -75,17 +75,14 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Deliveries(_)) {
             crate::subjects::deliveries::prepare_golden(&mut state);
         }
-        if matches!(golden.commands[0].1, SubjectCommand::OnePc(_)) {
-            state = State::new();
-            must_apply(&mut state, crate::tests::init("c"));
-            must_apply(&mut state, Command::FinishUpgrade { level: 10 });
-        }
         if matches!(golden.commands[0].1, SubjectCommand::Slips(_)) {
             state = with_an_exam();
             must_apply(&mut state, Command::FinishUpgrade { level: 10 });
         }
+        let mut founding = matches!(golden.commands[0].1, SubjectCommand::OnePc(_)).then(being_founded);
+        let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {
-            let entry = apply(&mut state, command);
+            let entry = apply(state, command);
             wrong.extend((entry != expected).then(|| format!("`{entry}` is not `{expected}`")));
         }
         let held: Vec<_> = state.rows().collect();
@@ -95,6 +92,13 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+fn being_founded() -> State {
+    let mut state = State::new();
+    must_apply(&mut state, crate::tests::init("c"));
+    must_apply(&mut state, Command::FinishUpgrade { level: 10 });
+    state
 }
 
 /// The state after all older commands, with a sitting of the exam `g` on a sealed paper.

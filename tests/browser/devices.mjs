@@ -111,7 +111,7 @@ test("a device that comes back after the exam was handed in elsewhere names what
     await telling(old.page, async () => {
       await old.until("receipt");
       await old.page.getByText("Questions 2, 3: these answers").waitFor();
-      await isListed(sitting, who.candidate, [`item ${onBoth} otherwise on an earlier device`, `item ${onOld} after handing in`]);
+      await isListed(sitting, who.candidate, [`question ${onBoth} otherwise on an earlier device`, `question ${onOld} after handing in`]);
       await fileHas(old, [onBoth, onOld]);
       await leavesOnceReported(old, [onBoth, onOld]);
     });

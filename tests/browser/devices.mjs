@@ -143,7 +143,7 @@ const isListed = (sitting, candidate, words) => eventually(`the centre lists ${w
 async function fileHas(person, items) {
   const [file] = await Promise.all([person.page.waitForEvent("download"), person.press("[data-do=save-answers]")]);
   const said = await importAnswers(NODE, await file.path());
-  for (const item of items) assert.match(said, new RegExp(`refused: .*\\(items? ${item}\\)`, "u"));
+  for (const item of items) assert.match(said, new RegExp(`refused: .*\\(questions? ${item}\\)`, "u"));
 }
 
 /** Answers that do not count outlast "This is not me" and "Sign out". Once the invigilator knows they go, and the paper too. */

@@ -65,7 +65,8 @@ impl State {
         }
     }
 
-    /// Which approval of the act this would be. Fails if the act is not possible, or this officer may not approve it.
+    /// Returns whether this would be the only, the first or the second approval.
+    /// Fails if the act is not possible, or this officer may not approve it.
     pub(super) fn check_approval<'a>(
         &self,
         act: &Act,

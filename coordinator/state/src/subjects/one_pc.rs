@@ -78,7 +78,7 @@ impl State {
         self.subjects.one_pc.mode.get(&()) == Some(&Mode::OneOfficer)
     }
 
-    /// Who approves acts, for a message that says what can be done.
+    /// Returns "you" or "two officers", as the subject of a message about approving an act.
     pub fn approvers(&self) -> &'static str {
         if self.approves_alone() {
             "you"

@@ -1,74 +1,116 @@
 //! Certificates. Whether one stands is what the newest live final result declares, proved against that publication's signed root.
 
+use exams::Stage;
 use portal_format::certificate::CertificateId;
+use protocol::time::Instant;
 use qrcode::{Color, EcLevel, QrCode};
 use results::{Status, candidate_file::CandidateFile};
 
-use super::{Snapshot, heading, signed_in::SignedIn};
+use super::{
+    Snapshot, heading,
+    signed_in::{Declaration, SignedIn},
+};
 use crate::{
-    api::{CertificateCheck, CertificateStatus, MyCertificate, Refusal},
+    api::{
+        CertificateCheck, CertificateStatus, EarlierCertificate, MyCertificate, Particulars, Refusal,
+        SignedList,
+    },
     error::Error,
     library::{Exam, Live},
 };
 
+/// A certificate as one publication has it.
+struct Version<'a> {
+    live: Live<'a>,
+    status: CertificateStatus,
+    particulars: Particulars,
+}
+
+impl Version<'_> {
+    fn stands(&self) -> bool {
+        self.status == CertificateStatus::Stands
+    }
+
+    fn since(&self) -> Instant {
+        self.live.timing.live_at
+    }
+}
+
 impl Snapshot {
     /// `None` for a wrong number or check code.
     pub(crate) fn check(&self, id: &CertificateId) -> Result<Option<CertificateCheck>, Error> {
-        let exam = self.catalogue.exams.get(&id.exam);
-        let newest = exam.and_then(|exam| exam.live(self.now).find(|one| one.stage().is_final()));
-        let Some((exam, live)) = exam.zip(newest) else {
+        let Some(exam) = self.catalogue.exams.get(&id.exam) else {
             return Ok(None);
         };
-        let Some(proved) = self.holder(live, id)? else {
+        let versions = self.versions(exam, id)?;
+        let Some(newest) = versions.first() else {
             return Ok(None);
         };
-        if self.has_lost_after(exam, live.number()) {
+        let final_result = exam.live(self.now).find(|one| one.stage() == Stage::Final);
+        if self.has_lost_after(exam, final_result.map_or(0, |one| one.number())) {
             return Err(Error::Content("file"));
         }
-        let mut former_names = self.names_before(exam, live.number(), id)?;
-        former_names.retain(|name| *name != proved.identity.name);
-        let status = status_of(proved.leaf.status);
-        let declared = proved.leaf.result.filter(|_| status == CertificateStatus::Stands);
+        let Particulars {
+            person, board, title, ..
+        } = &newest.particulars;
+        let current = newest.stands().then_some(&newest.particulars);
+        let lists = versions.iter().map(|one| SignedList {
+            stage: one.live.stage(),
+            live_at: one.since(),
+            root: one.live.file.root,
+        });
         Ok(Some(CertificateCheck {
-            status,
-            name: proved.identity.name,
-            former_names,
-            mothers_name: proved.identity.mothers_name,
-            board: proved.manifest.board,
-            title: proved.manifest.title,
-            marks: declared.map(|one| one.equated.unwrap_or(one.marks)),
-            publication: heading(live),
-            root: proved.root,
+            status: newest.status,
+            name: person.name.clone(),
+            former_names: former_names(&versions, &person.name),
+            mothers_name: person.mothers_name.clone(),
+            board: board.clone(),
+            title: title.clone(),
+            marks: current.and_then(|one| one.marks),
+            publication: heading(newest.live),
+            root: newest.live.file.root,
+            particulars: current.cloned(),
+            declared_at: versions.iter().rfind(|one| one.stands()).map(Version::since),
+            changed_at: changed_at(&versions),
+            earlier: earlier(&versions, current),
+            lists: lists.collect(),
+            checked_at: self.now,
         }))
     }
 
-    /// What a publication has of a certificate's holder, proved against its root.
-    fn holder(&self, live: Live<'_>, id: &CertificateId) -> Result<Option<CandidateFile>, Error> {
-        let Some(record) = live.file.certificate(&self.invitation.keys, id)? else {
-            return Ok(None);
-        };
-        let keys = self.catalogue.contents.keys(live.file)?;
-        let proved = CandidateFile::verify(&live.file.candidate_file(&record, &keys)?).ok();
-        let proved = proved.filter(|one| one.root == live.file.root);
-        proved.map(Some).ok_or(Error::Content("proof"))
-    }
-
-    /// Each name that the certificate could be printed with before this publication, the oldest first.
-    fn names_before(&self, exam: &Exam, number: u32, id: &CertificateId) -> Result<Vec<String>, Error> {
-        let mut names = Vec::new();
-        let all = exam.live(self.now).rev();
-        for live in all.filter(|one| one.number() < number && one.stage().is_final()) {
-            if let Some(proved) = self.holder(live, id)?
-                && status_of(proved.leaf.status) == CertificateStatus::Stands
-                && !names.contains(&proved.identity.name)
+    /// The certificate in each live final or revised result, the newest first. Each is proved against its publication's root.
+    fn versions<'a>(&self, exam: &'a Exam, id: &CertificateId) -> Result<Vec<Version<'a>>, Error> {
+        let mut versions: Vec<Version<'a>> = Vec::new();
+        for live in exam.live(self.now).filter(|one| one.stage().is_final()) {
+            // Nobody could print from a publication that went live after its successor.
+            if versions
+                .last()
+                .is_some_and(|next| next.since() < live.timing.live_at)
             {
-                names.push(proved.identity.name);
+                continue;
             }
+            // Each publication has all earlier certificates, so a wrong code costs only one read.
+            let Some(record) = live.file.certificate(&self.invitation.keys, id)? else {
+                // The code has opened a newer record, so a record that stays shut is damaged.
+                if !versions.is_empty() && live.file.has_certificate(id)? {
+                    return Err(Error::Content("record"));
+                }
+                break;
+            };
+            let keys = self.catalogue.contents.keys(live.file)?;
+            let proved = CandidateFile::verify(&live.file.candidate_file(&record, &keys)?).ok();
+            let proved = proved.filter(|one| one.root == live.file.root);
+            versions.push(Version {
+                live,
+                status: status_of(proved.ok_or(Error::Content("proof"))?.leaf.status),
+                particulars: self.particulars(&Declaration { live, record })?,
+            });
         }
-        Ok(names)
+        Ok(versions)
     }
 
-    /// Whether the schedule has a later publication live whose file is missing or does not open. It may have cancelled the certificate.
+    /// Whether the schedule has a later publication live whose file is missing or does not open. It may have issued, revised
+    /// or cancelled the certificate.
     fn has_lost_after(&self, exam: &Exam, number: u32) -> bool {
         let rounds = exam.schedule.iter().flat_map(|one| &one.rounds);
         let mut due = rounds.filter(|(later, round)| **later > number && round.timing.live_at <= self.now);
@@ -94,6 +136,47 @@ impl SignedIn<'_> {
             person: result.person(&result.sheet()?)?,
         })
     }
+}
+
+/// Each outdated paper once, the newest first.
+fn earlier(versions: &[Version<'_>], current: Option<&Particulars>) -> Vec<EarlierCertificate> {
+    let mut papers: Vec<EarlierCertificate> = Vec::new();
+    for (next, one) in versions.iter().zip(versions.iter().skip(1)) {
+        let is_listed = papers.iter().any(|paper| paper.particulars == one.particulars);
+        if one.stands() && current != Some(&one.particulars) && !is_listed {
+            papers.push(EarlierCertificate {
+                until: next.since(),
+                particulars: one.particulars.clone(),
+            });
+        }
+    }
+    papers
+}
+
+/// When the certificate was suspended or cancelled, or else when its lines last changed. A suspension that has ended is no change.
+fn changed_at(versions: &[Version<'_>]) -> Option<Instant> {
+    let newest = versions.first()?;
+    if !newest.stands() {
+        let same = versions.iter().take_while(|one| one.status == newest.status);
+        return same.last().map(Version::since);
+    }
+    let printable = || versions.iter().filter(|one| one.stands());
+    let mut pairs = printable().zip(printable().skip(1));
+    pairs
+        .find(|(next, one)| next.particulars != one.particulars)
+        .map(|(next, _)| next.since())
+}
+
+/// Each other name that the certificate could be printed with, the oldest first.
+fn former_names(versions: &[Version<'_>], current: &str) -> Vec<String> {
+    let mut names = Vec::new();
+    for one in versions.iter().rev().filter(|one| one.stands()) {
+        let name = &one.particulars.person.name;
+        if name != current && !names.contains(name) {
+            names.push(name.clone());
+        }
+    }
+    names
 }
 
 /// Of a certificate whose holder now has this status.

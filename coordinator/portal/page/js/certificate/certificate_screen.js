@@ -1,8 +1,9 @@
 // The certificate, which prints as one A4 page.
 import { button, byId, h } from "../../../../../node/web/js/dom.js";
-import { dayOf } from "../format.js";
-import { back, code, facts, numbersOf, outOf } from "../pieces.js";
+import { back, code, facts } from "../pieces.js";
 import { isRefused } from "../requests.js";
+import { lineList } from "./line_list.js";
+import { dateLines, marksLines, personLines } from "./particulars.js";
 import { QUIET_ZONE, qrPath } from "./qr.js";
 
 const SVG = "http://www.w3.org/2000/svg";
@@ -25,19 +26,20 @@ function qrOf(rows, label) {
  * @param {import("../view.js").View} view
  * @param {string} name the exam's
  */
-export async function showCertificate(view, name) {
-  const { say, language } = view;
+export async function certificateScreen(view, name) {
+  const { say } = view;
   // The portal refuses an exam that is not theirs like a wrong code.
   await view.exam(name);
   /** @type {import("../api.js").MyCertificate | null} */
   const held = await view.askMine([name, "certificate"]).catch((error) => (isRefused(error, "not-found") ? null : Promise.reject(error)));
-  if (!held) {
+  const particulars = held?.check.particulars;
+  if (!held || !particulars) {
     // The result says why there is none, and may have changed just now.
     view.visit.forgetExams();
     view.replace(["exam", name]);
     return;
   }
-  const { number, check_code: checkCode, portal_url: url, qr, check, person } = held;
+  const { number, check_code: checkCode, portal_url: url, qr, check } = held;
   byId("top").classList.add("no-print");
   view.show(
     back(["exam", name], check.title),
@@ -48,17 +50,12 @@ export async function showCertificate(view, name) {
       h("div", { class: "statement" },
         h("p", {}, say("certificate.before")), h("p", { class: "holder" }, h("bdi", {}, check.name)),
         h("p", {}, say("certificate.between")), h("p", { class: "subject" }, h("bdi", {}, check.title))),
-      facts([
-        [say("person.mother"), check.mothers_name], ...numbersOf(say, person),
-        [say("person.category"), person.category], [say("person.disability"), person.has_disability && say("person.yes")],
-        [say("check.marks"), check.marks && outOf(check.marks)], [say("certificate.declared"), dayOf(check.publication.live_at, language)],
-      ]),
+      lineList([...personLines(view, particulars), ...marksLines(view, particulars), ...dateLines(view, check)]),
       h("div", { class: "verify" }, qrOf(qr, say("certificate.qr")), facts([
         [say("check.number"), h("b", { "data-number": true }, code(number))], [say("check.code"), h("b", { "data-code": true }, code(checkCode))],
         [say("certificate.where"), code(`${url}/#check`)],
       ])),
-      h("p", { class: "small-print" }, say("certificate.how")),
-      h("p", { class: "small-print" }, say("public.root"), ": ", code(check.root))),
+      h("p", { class: "small-print" }, say("certificate.how"))),
     h("p", { class: "hint no-print" }, say("certificate.hint")),
   );
 }

@@ -1,0 +1,84 @@
+// The lines that a certificate, its check, the recruiter's report and the statement of marks share. They come from this one list, so
+// the check cannot lack a line of the paper. Pure.
+import { languageName } from "../../../../../node/web/js/question/languages.js";
+import { dayOf, marksOf } from "../format.js";
+import { numbersOf } from "../pieces.js";
+
+/**
+ * @import {CertificateCheck, Particulars, Subject} from "../api.js"
+ *
+ * @typedef {Pick<import("../view.js").View, "say" | "language">} Speaker
+ *
+ * A label with its value. The value is empty where the line does not apply, so all lists of one kind have the same labels.
+ * @typedef {[string, string]} Line
+ */
+
+/**
+ * The names of an elective's sections may be as vague as "Language I", so its own name follows them.
+ * @param {Subject} subject
+ * @param {string} language
+ */
+function subjectName({ elective, sections }, language) {
+  const titles = sections.map(({ name, titles: all }) => all[language] ?? name).join(", ");
+  if (titles === "") return elective;
+  return titles.toLowerCase() === elective.toLowerCase() ? titles : `${titles} (${elective})`;
+}
+
+/**
+ * Who sat what and when, without the name and the exam's title.
+ * @param {Speaker} speaker
+ * @param {Particulars} particulars
+ * @returns {Line[]}
+ */
+export function personLines({ say, language }, { person, date_of_birth: birth, subjects, exam_day: day }) {
+  // Midnight in UTC is on the same day in India.
+  const born = Date.parse(birth);
+  return [
+    [say("person.mother"), person.mothers_name], [say("certificate.born"), Number.isNaN(born) ? birth : dayOf(born, language)],
+    ...numbersOf(say, person),
+    [say("person.category"), person.category], [say("person.disability"), person.has_disability ? say("person.yes") : ""],
+    [say("certificate.subject"), subjects.map((each) => subjectName(each, language)).join("; ")],
+    [say("medium"), person.medium && languageName(person.medium, language)],
+    [say("certificate.examDay"), day === null ? "" : dayOf(day, language)],
+  ];
+}
+
+/**
+ * @param {Speaker} speaker
+ * @param {Particulars} particulars
+ * @returns {Line[]}
+ */
+export const marksLines = ({ say }, { marks, awarded }) =>
+  [[say("check.marks"), marks ? `${marksOf(marks.total)} / ${marks.max}` : ""], [say("certificate.awarded"), awarded ?? ""]];
+
+/**
+ * @param {Speaker} speaker
+ * @param {CertificateCheck} check
+ * @returns {Line[]}
+ */
+export const dateLines = ({ say, language }, { status, declared_at: declared, changed_at: changed }) => [
+  [say("certificate.declared"), declared === null ? "" : dayOf(declared, language)],
+  [say("certificate.revised"), status === "stands" && changed !== null ? dayOf(changed, language) : ""],
+];
+
+/**
+ * Every line that a revised result can change.
+ * @param {Speaker} speaker
+ * @param {Particulars} particulars
+ * @returns {Line[]}
+ */
+export const allLines = (speaker, particulars) => [
+  [speaker.say("person.name"), particulars.person.name], [speaker.say("person.exam"), particulars.title],
+  ...personLines(speaker, particulars), ...marksLines(speaker, particulars), [speaker.say("check.board"), particulars.board],
+];
+
+/**
+ * The lines in which an earlier paper differs from today's.
+ * @param {Speaker} speaker
+ * @param {Particulars} earlier
+ * @param {Particulars} current
+ */
+export function differences(speaker, earlier, current) {
+  const today = allLines(speaker, current);
+  return allLines(speaker, earlier).map(([label, was], at) => ({ label, was, is: today[at][1] })).filter(({ was, is }) => was !== is);
+}

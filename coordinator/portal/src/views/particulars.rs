@@ -1,0 +1,91 @@
+//! The lines of a certificate and of a statement of marks. They need nothing that the records of version 0.5.0 lack.
+
+use std::collections::BTreeSet;
+
+use exams::sheet::{Sheet, SheetAttempt};
+use protocol::{ids::ItemNo, time::Instant};
+use results::publication::Declared;
+
+use super::{
+    Snapshot, key_of,
+    signed_in::{Declaration, SignedIn},
+};
+use crate::{
+    api::{ElectiveSubject, MyStatement, Particulars, Refusal, SectionName},
+    error::Error,
+    library::Live,
+};
+
+const DAY_MS: i64 = 86_400_000;
+const INDIA_OFFSET_MS: i64 = 19_800_000;
+
+impl Snapshot {
+    pub(super) fn particulars(&self, declaration: &Declaration<'_>) -> Result<Particulars, Error> {
+        let (sheet, leaf) = (declaration.sheet()?, declaration.record.leaf()?);
+        let (declared, manifest) = (leaf.result.as_ref(), &declaration.live.file.manifest);
+        let subjects = declared.map(|one| self.subjects(declaration.live, &sheet, one));
+        Ok(Particulars {
+            board: manifest.board.clone(),
+            title: manifest.title.clone(),
+            person: declaration.person(&sheet)?,
+            subjects: subjects.transpose()?.unwrap_or_default(),
+            exam_day: declared.and_then(|one| exam_day(sheet.attempt(one.sitting)?)),
+            marks: declared.map(Declared::total),
+            awarded: declared.and_then(|one| one.awarded),
+            date_of_birth: sheet.date_of_birth,
+        })
+    }
+
+    /// An elective that the paper lacks was not examined, so it is left out.
+    fn subjects(
+        &self,
+        live: Live<'_>,
+        sheet: &Sheet,
+        declared: &Declared,
+    ) -> Result<Vec<ElectiveSubject>, Error> {
+        let contents = &self.catalogue.contents;
+        let (keys, titles) = (
+            contents.keys(live.file)?,
+            contents.titles(live.file, &declared.paper),
+        );
+        let key = key_of(&keys, &declared.paper, &sheet.medium)
+            .ok_or(Error::Content("key"))?
+            .key;
+        let attempt = sheet.attempt(declared.sitting).ok_or(Error::Content("sheet"))?;
+        let sections_within = |items: &BTreeSet<ItemNo>| {
+            key.sections
+                .iter()
+                .filter(|one| !one.name.is_empty() && one.items.iter().all(|no| items.contains(no)))
+                .map(|one| SectionName {
+                    name: one.name.clone(),
+                    titles: titles.get(&one.name).cloned().unwrap_or_default(),
+                })
+                .collect()
+        };
+        let subjects = attempt.electives.iter().filter_map(|elective| {
+            Some(ElectiveSubject {
+                elective: elective.to_string(),
+                sections: sections_within(key.electives.0.get(elective)?),
+            })
+        });
+        Ok(subjects.collect())
+    }
+}
+
+impl SignedIn<'_> {
+    pub(crate) fn my_statement(&self) -> Result<MyStatement, Error> {
+        let declaration = self.result()?.ok_or(Refusal::NotFound)?;
+        Ok(MyStatement {
+            particulars: self.snapshot.particulars(&declaration)?,
+            result: self.my_result(&declaration, &declaration.sheet()?)?,
+            at: self.snapshot.now,
+        })
+    }
+}
+
+/// Only the day is printed, so a log that arrives late with the exact start does not revise the certificate.
+fn exam_day(attempt: &SheetAttempt) -> Option<Instant> {
+    let handed_in = attempt.receipt.as_ref().map(|receipt| receipt.at);
+    let at = attempt.time.map(|[start, _]| start).or(handed_in)?;
+    Some(at.plus_ms(-at.plus_ms(INDIA_OFFSET_MS).0.rem_euclid(DAY_MS)))
+}

@@ -58,6 +58,9 @@ pub const HALLS_SINCE: u16 = 12;
 /// The version of the protocol between members since which a node reads [`Document::Entrants`] and what follows it.
 pub const EXAMS_SINCE: u16 = 13;
 
+/// The version of the protocol between members since which a node reads [`Document::Languages`].
+pub const LANGUAGES_SINCE: u16 = 14;
+
 /// A document with its place in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FeedEntry {
@@ -153,6 +156,8 @@ pub enum Document {
     Retired(Retired) = 25,
     /// Whether an exam needs locked computers.
     Lock(ExamLock) = 26,
+    /// The codes of the languages that a sealed paper is complete in. Only on links since [`LANGUAGES_SINCE`].
+    Languages(PaperRef, Vec<String>) = 27,
 }
 
 /// What tells documents apart: a newer one with the same key replaces the older.
@@ -211,6 +216,8 @@ pub enum DocumentKey {
     Retired = 23,
     /// An exam's lock.
     Lock(ExamId) = 24,
+    /// A paper's languages.
+    Languages(PaperRef) = 25,
 }
 
 impl Document {
@@ -242,6 +249,7 @@ impl Document {
             Self::Site(_) => DocumentKey::Site,
             Self::Retired(_) => DocumentKey::Retired,
             Self::Lock(lock) => DocumentKey::Lock(lock.exam),
+            Self::Languages(paper, _) => DocumentKey::Languages(*paper),
         }
     }
 
@@ -272,6 +280,7 @@ impl Document {
             | Self::Site(_)
             | Self::Retired(_)
             | Self::Lock(_) => EXAMS_SINCE,
+            Self::Languages(..) => LANGUAGES_SINCE,
         }
     }
 }

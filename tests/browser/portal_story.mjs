@@ -5,6 +5,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setting } from "./page.mjs";
 import { PEOPLE, PORTAL, inStep, note, notes, onPhone } from "./portal_phone.mjs";
+import { linesIn } from "./portal_print.mjs";
+import "./portal_papers.mjs";
 
 const FIRST_VISIT_BYTES_MAX = 60_000;
 const EVIDENCE_BYTES_MAX = 2 << 20;
@@ -49,10 +51,11 @@ for (const person of PEOPLE.slice(0, 2)) {
     await phone.shows("your.qualified");
     assert.equal(await phone.total(), "6 / 10");
     await phone.shows("result.needed", { marks: "6" });
-    await phone.shows("result.before", { marks: "5", max: "10", stage: phone.say("stage.provisional") });
+    assert.deepEqual(await page.locator("[data-when], .cause").allInnerTexts(), ["5 / 10", "6 / 10", phone.say("cause.key")]);
     assert.equal(await page.locator("[data-do=certificate]").count(), 0);
     await phone.taps("person");
     await phone.taps("proof");
+    await page.locator("[data-ended-early]").waitFor();
     await phone.looks("interim");
     assert.match(await downloads(phone), /tlog-proof/u);
 
@@ -102,11 +105,7 @@ for (const person of PEOPLE.slice(0, 2)) {
       await school.page.goto(address);
       await school.shows("checked.stands");
       await school.page.getByText(person.name).waitFor();
-      assert.equal(await school.page.locator("[data-former]").count(), 0);
-      await amends(school.page, "**/certificates/check", (check) => check.former_names.push("Asha Kale"));
-      await school.page.reload();
-      await school.page.locator("[data-former]", { hasText: `${school.say("check.renamed")} Asha Kale` }).waitFor();
-      await school.looks("check-renamed");
+      assert.equal(await school.page.locator(".earlier-paper, [data-changed]").count(), 0);
     });
   });
 
@@ -114,7 +113,7 @@ for (const person of PEOPLE.slice(0, 2)) {
     await phone.opens();
     await phone.page.goto(notes()[medium].address);
     await phone.shows("checked.cancelled");
-    assert.equal(await phone.page.getByText(phone.say("check.result"), { exact: true }).count(), 0);
+    assert.equal(await phone.page.locator("[data-current]").getByText(phone.say("check.marks"), { exact: true }).count(), 0);
     await phone.looks("check-cancelled");
     await phone.taps("home");
     await phone.signsIn(person);
@@ -194,7 +193,9 @@ inStep("final", "anybody reads the summary and the key, and a candidate's medium
   await amends(page, "**/exams/tet/3", ({ pass_marks: all }) => all.push({ ...all[0], max: "9" }));
   await phone.taps("publication");
   await phone.shows("public.maxima");
+  await phone.shows("public.everybody");
   await phone.taps("districts");
+  await phone.taps("signed");
   await phone.looks("publication");
   assert.match(await downloads(phone), /tlog-proof/u);
   await phone.taps("key");
@@ -248,7 +249,7 @@ async function readsHerSheet(phone) {
   await phone.taps("sheet");
   await phone.shows("sheet.total");
   assert.equal(await phone.total(), "5 / 10");
-  assert.equal(await page.title(), `${phone.say("sheet.title")} · Pariksha`);
+  assert.equal(await page.title(), `${phone.say("sheet.title")} · ${await page.locator(".board-name").textContent()}`);
   const card = cardOf(page, DISPUTED);
   const tagged = (tag) => card.locator(".option", { has: page.locator(`[data-tag=${tag}]`) }).locator("input + span").innerText();
   assert.deepEqual([await tagged("mine"), await tagged("key"), await card.getAttribute("data-verdict")], [right, key, "wrong"]);
@@ -291,6 +292,7 @@ async function objects(phone, no) {
   assert.equal(await page.locator(".slip [data-beginning]").innerText(), stem.trim());
   await page.locator(".slip [data-kind=words]", { hasText: right }).waitFor();
   await page.locator(".slip dt", { hasText: phone.say("slip.evidence") }).waitFor();
+  await phone.shows("upload.done");
   await phone.looks("slip");
   assert.equal(pagesOf(await page.pdf({ preferCSSPageSize: true })), 1);
   note(language, { no, slip: await page.locator("[data-slip]").innerText() });
@@ -356,7 +358,7 @@ async function prints({ page }) {
   const scanned = spawnSync("zbarimg", ["--quiet", "--raw", picture], { encoding: "utf8" });
   if (scanned.error) console.log("zbarimg is missing, so the QR code was not read");
   else assert.equal(scanned.stdout.trim(), address);
-  return { number, code, address };
+  return { number, code, address, lines: await linesIn(page.locator(".certificate")) };
 }
 
 /** Something is missing, in an address and then in what is typed. That is no verdict on the certificate. */

@@ -11,6 +11,9 @@ const ROSTER: &str = "number,name,roll,district,batch,disability,slot,centre,sea
     27002,Asha Patil,R-2,mumbai,,no,9 to 11,Municipal School 4,B-1\n\
     27003,श्रीकृष्ण गोऱ्हे,R-3,nashik,,no,9 to 11,Municipal School 5,\n";
 
+/// A black PNG.
+const ONE_PIXEL: &[u8] = b"\x89PNG\x0d\x0a\x1a\x0a\0\0\0\x0dIHDR\0\0\0\x01\0\0\0\x01\x08\0\0\0\0\x3a\x7e\x9bU\0\0\0\x0aIDATx\x9cc\x60\0\0\0\x02\0\x01H\xaf\xa4q\0\0\0\0IEND\xaeB\x60\x82";
+
 #[tokio::test(flavor = "multi_thread")]
 async fn cards_are_made_from_the_codes_of_an_import() -> anyhow::Result<()> {
     binary::pariksha_cards();
@@ -231,5 +234,35 @@ async fn somebody_in_two_exams_has_one_card_and_a_change_outdates_it() -> anyhow
         "12 Station Road",
         "Urdu",
     ];
-    says(&cluster.path("again/A_1.pdf"), &wanted)
+    says(&cluster.path("again/A_1.pdf"), &wanted)?;
+
+    ctl(
+        &cluster,
+        "board set --name Council --telephone 1950 --email help@council.example --privacy-en Confidential",
+    )
+    .await?;
+    ctl(
+        &cluster,
+        "portal invite https://results.council.example --offline",
+    )
+    .await?;
+    fs::create_dir(cluster.path("photos"))?;
+    fs::write(cluster.path("photos/a_1.PNG"), ONE_PIXEL)?;
+    fs::write(cluster.path("photos/A_2.jpg"), "no picture")?;
+    let made = cards("@codes-tet-2.csv --photos @photos --each --out @faces").await?;
+    assert_eq!(
+        (&made["cards"], made["without_photo"].as_array().map(Vec::len)),
+        (&json!(3), Some(2))
+    );
+    assert!(String::from_utf8_lossy(&fs::read(cluster.path("faces/A_1.pdf"))?).contains("/DCTDecode"));
+    let wanted = [
+        "Council",
+        "1950",
+        "help@council.example",
+        "Confidential",
+        "only key",
+        "https://results.council.example/mock",
+        "Paste your photo",
+    ];
+    says(&cluster.path("faces/A_2.pdf"), &wanted)
 }

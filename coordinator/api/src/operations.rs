@@ -6,12 +6,14 @@
 pub mod accounts;
 pub mod approvals;
 pub mod audit;
+pub mod board;
 pub mod candidate_data;
 pub mod candidates;
 pub mod cards;
 pub mod cases;
 pub mod changes;
 pub mod closings;
+pub mod debarments;
 pub mod deliveries;
 pub mod districts;
 pub mod exams;
@@ -46,8 +48,10 @@ where
     V: sittings::Visitor + scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + changes::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
+    V: board::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
+    V: debarments::Visitor,
     V: readiness::Visitor + screening::Visitor + deliveries::Visitor + candidate_data::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
@@ -58,9 +62,11 @@ where
     districts::Visitor::visit_all(visitor);
     candidates::Visitor::visit_all(visitor);
     candidate_data::Visitor::visit_all(visitor);
+    debarments::Visitor::visit_all(visitor);
     exams::Visitor::visit_all(visitor);
     registrations::Visitor::visit_all(visitor);
     venues::Visitor::visit_all(visitor);
+    board::Visitor::visit_all(visitor);
     cards::Visitor::visit_all(visitor);
     slips::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);

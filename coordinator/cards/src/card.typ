@@ -28,11 +28,11 @@
 // The letter before a break within a word is not counted to its line's width: room for it.
 #let hanging(body) = pad(right: 14pt, body)
 
-#let (width, height) = (174mm, 251mm)
+#let (width, height) = (174mm, 257mm)
 #set page(
   paper: "a4",
-  margin: (x: 18mm, top: 14mm, bottom: 32mm),
-  footer-descent: 11mm,
+  margin: (x: 18mm, top: 11mm, bottom: 29mm),
+  footer-descent: 9mm,
   footer: grid(
     columns: (1fr, 1fr),
     column-gutter: 24mm,
@@ -66,6 +66,15 @@
   ),
 )
 
+#let photo(it) = block(width: 30mm, height: 38mm, stroke: rule, if it.number.value in batch.photos {
+  image(it.number.value, format: "jpg", width: 100%, height: 100%, fit: "contain", alt: it.name.value)
+} else {
+  align(center + horizon, pad(2mm, label(it.paste_photo)))
+})
+#let beside-photo(it, body) = if batch.photos == none { body } else {
+  grid(columns: (auto, 1fr), column-gutter: 4mm, photo(it), body)
+}
+
 #let person(it, codes) = {
   let name = stack(spacing: 3mm, label(it.name.label), hanging(sized(it.name.value, 17pt, 13pt, 32)))
   let identity = if it.identity.len() > 0 { across(it.identity, (1fr, 1fr), value => bold(11pt, value)) }
@@ -74,15 +83,15 @@
     stroke: 1pt,
     radius: 1.5mm,
     inset: 3mm,
-    across((it.number, it.access_code), (1fr, auto), value => text(tracking: 0.04em, bold(15pt, value))),
+    across((it.number, it.access_code), (1fr, auto), value => text(tracking: 0.04em, bold(if batch.photos == none { 15pt } else { 12pt }, value))),
   )
   let own = (name, identity, secret).filter(part => part != none)
   if codes.len() == 1 {
     grid(
       columns: (1fr, auto),
-      column-gutter: 5mm,
+      column-gutter: 2mm,
       align: (top, horizon),
-      stack(spacing: 4mm, ..own, address(it.sign_ins.first())), qr(codes.first(), 40mm),
+      beside-photo(it, stack(spacing: 4mm, ..own, address(it.sign_ins.first()))), qr(codes.first(), 36mm),
     )
   } else {
     let each = it.sign_ins.zip(codes).map(((fact, code)) => grid(
@@ -90,7 +99,7 @@
       align: horizon,
       qr(code, 26mm), address(fact),
     ))
-    stack(spacing: 4mm, ..own)
+    beside-photo(it, stack(spacing: 4mm, ..own))
     block(above: 2mm, grid(columns: (1fr, 1fr), ..each))
   }
 }
@@ -117,10 +126,10 @@
     rows.push(across(it.details, (1fr,) * 4, value => sized(value, 11pt, 9pt, 18)))
   }
   block(
-    above: 4.5mm,
+    above: 3.5mm,
     grid(
       columns: 1fr,
-      inset: (x: 3mm, y: 2.6mm),
+      inset: (x: 3mm, y: 2.2mm),
       fill: (_, row) => if row == 0 { luma(232) },
       stroke: (_, row) => (x: 0.7pt, top: if row == 0 { 0.7pt } else { rule }, bottom: if row == rows.len() { 0.7pt } else { rule }),
       title,
@@ -130,8 +139,22 @@
 }
 
 #let instructions = {
-  block(above: 5mm, below: 3mm, bold(10.5pt, words.instructions_title))
+  block(above: 4mm, below: 2.5mm, bold(10.5pt, words.instructions_title))
   hanging(text(size: small + 0.3pt, enum(spacing: 0.8em, ..batch.instructions.map(line => [#line]))))
+}
+
+#let contact(keep, facts, privacy) = {
+  let parts = ()
+  if keep != "" { parts.push(bold(9pt, keep)) }
+  let cells = facts.map(fact => stack(spacing: 1.8mm, label(fact.label), sized(fact.value, 9.5pt, 8pt, 40)))
+  if facts.len() > 0 { parts.push(grid(columns: (1fr, 1fr), column-gutter: 4mm, row-gutter: 2.5mm, ..cells)) }
+  if parts.len() > 0 {
+    block(above: 3.5mm, width: 100%, stroke: 1pt, radius: 1.5mm, inset: (x: 3mm, y: 2.5mm), stack(spacing: 3mm, ..parts))
+  }
+  if privacy != none {
+    set text(dir: rtl) if privacy.value.starts-with(regex("\\p{Arabic}"))
+    block(above: 3mm, width: 100%, hanging(text(size: small - 1.5pt)[*#privacy.label:* #privacy.value]))
+  }
 }
 
 #let card((text: it, codes)) = {
@@ -140,6 +163,7 @@
   it.exams.map(exam).join()
   block(above: 2.5mm, label(it.zone))
   instructions
+  contact(it.keep, it.contact, it.privacy)
 }
 
 // A card that is too long is set wider and then shrunk. One that would no longer be legible runs over, and is refused for that.

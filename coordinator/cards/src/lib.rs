@@ -10,5 +10,6 @@
 pub mod fonts;
 pub mod making;
 pub mod output;
+pub mod photo;
 pub mod press;
 mod soft_break;

@@ -1,5 +1,5 @@
 //! `pariksha-cards`: reads admit cards from its input, writes PDF files, and says on its output which. It is run by
-//! `parikshactl roster cards`; it asks nobody and reads no files but fonts.
+//! `parikshactl roster cards`; it asks nobody and reads no files but fonts and photos.
 
 use std::{io, path::PathBuf, process::ExitCode};
 
@@ -25,6 +25,9 @@ struct Arguments {
     /// A font to use before those that are installed; may be given several times
     #[arg(long = "font", value_name = "FILE")]
     fonts: Vec<PathBuf>,
+    /// The folder with the photos that the cards name; a card without one gets an empty frame
+    #[arg(long, value_name = "FOLDER")]
+    photos: Option<PathBuf>,
 }
 
 fn main() -> ExitCode {
@@ -45,6 +48,7 @@ fn run(arguments: &Arguments) -> Result<String, Box<dyn std::error::Error>> {
     let making = Making {
         press: &Press::new(Fonts::load(&arguments.fonts)?),
         output: Output::new(&arguments.out, reader.heading().filing)?,
+        photos: arguments.photos.as_deref(),
         per_file: arguments.per_file.into(),
     };
     Ok(serde_json::to_string(&making.run(reader)?)?)

@@ -4,7 +4,7 @@
 use std::{
     io::BufRead,
     num::NonZero,
-    path::PathBuf,
+    path::{Path, PathBuf},
     sync::{
         Arc, Mutex, PoisonError,
         atomic::{AtomicBool, Ordering},
@@ -18,7 +18,8 @@ use serde::Serialize;
 
 use crate::{
     output::{Output, OutputError},
-    press::{Press, PressError},
+    photo::Photo,
+    press::{Photos, Press, PressError},
 };
 
 /// Files of many cards that are made at the same time, where there are as many processors: each takes a megabyte a card.
@@ -36,6 +37,8 @@ pub struct Made {
     pub files: Vec<PathBuf>,
     /// The candidates whose card a folder lacks, each with the reason. A series of files is made whole or not at all.
     pub refused: Vec<(u32, String)>,
+    /// The candidates whose photo cannot be used, each with the reason. Their cards have an empty frame.
+    pub unusable_photos: Vec<(u32, String)>,
 }
 
 /// Why nothing was made.
@@ -66,6 +69,8 @@ pub struct Making<'a> {
     pub output: Output,
     /// Cards in a file, unless each has its own.
     pub per_file: usize,
+    /// The folder of photos, if the cards have any.
+    pub photos: Option<&'a Path>,
 }
 
 impl Making<'_> {
@@ -96,12 +101,18 @@ impl Making<'_> {
                 .collect();
             let made = self.deal(&mut reader, &batches, &has_failed);
             drop(batches);
+            let mut unusable_photos = Vec::new();
             for worker in workers {
-                worker
+                let unusable = worker
                     .join()
                     .unwrap_or_else(|panic| std::panic::resume_unwind(panic))?;
+                unusable_photos.extend(unusable);
             }
-            made
+            unusable_photos.sort_unstable();
+            made.map(|made| Made {
+                unusable_photos,
+                ..made
+            })
         })?;
         self.output.keep();
         Ok(made)
@@ -161,12 +172,33 @@ impl Making<'_> {
         Ok(None)
     }
 
-    fn work(&self, heading: &Heading, queue: &Mutex<Receiver<Batch>>) -> Result<(), MakingError> {
+    /// Typesets batches until there is none left. Gives the photos that it could not use.
+    fn work(
+        &self,
+        heading: &Heading,
+        queue: &Mutex<Receiver<Batch>>,
+    ) -> Result<Vec<(u32, String)>, MakingError> {
+        let mut unusable = Vec::new();
         let take = || queue.lock().unwrap_or_else(PoisonError::into_inner).recv();
         while let Ok(batch) = take() {
-            self.output
-                .write(&batch.path, &self.press.pdf(heading, &batch.cards)?)?;
+            let photos = self
+                .photos
+                .map(|folder| read_photos(folder, &batch.cards, &mut unusable));
+            self.output.write(
+                &batch.path,
+                &self.press.pdf(heading, &batch.cards, photos.as_ref())?,
+            )?;
         }
-        Ok(())
+        Ok(unusable)
     }
+}
+
+fn read_photos(folder: &Path, cards: &[AdmitCard], unusable: &mut Vec<(u32, String)>) -> Photos {
+    let read = |card: &AdmitCard| {
+        let name = Path::new(card.photo.as_ref()?).file_name()?;
+        let photo = Photo::read(&folder.join(name))
+            .map_err(|error| unusable.push((card.number, format!("{} {error}", name.display()))));
+        Some((card.number, photo.ok()?))
+    };
+    cards.iter().filter_map(read).collect()
 }

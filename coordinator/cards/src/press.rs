@@ -1,10 +1,13 @@
-//! Cards become a document: data in, PDF out, by the typesetter. It sees two files, the form of a card and the data, both in
-//! memory; it can open no other, and fetches nothing.
+//! Cards become a document: data in, PDF out, by the typesetter. It sees the form of a card, the data and the photos, all in
+//! memory; it can open no file, and fetches nothing.
 
 mod data;
 mod world;
 
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::{
+    collections::BTreeMap,
+    sync::atomic::{AtomicUsize, Ordering},
+};
 
 use card_format::{AdmitCard, CardText, Heading, qr, words};
 use typst::{
@@ -14,7 +17,13 @@ use typst::{
 use typst_pdf::PdfOptions;
 
 use self::world::Desk;
-use crate::fonts::{FontError, Fonts, Place};
+use crate::{
+    fonts::{FontError, Fonts, Place},
+    photo::Photo,
+};
+
+/// The photos of one document, by candidate number.
+pub type Photos = BTreeMap<u32, Photo>;
 
 /// Cards of one document.
 pub const CARDS_PER_DOCUMENT_MAX: usize = 1_000;
@@ -111,22 +120,27 @@ impl Press {
         {
             return Err(PressError::Address(card.number));
         }
-        let mut all = text.zone.to_owned();
+        let mut all = [text.zone, text.keep, text.paste_photo].concat();
         text.edit(|text| all.push_str(text));
         Ok(self
             .fonts
             .check([(all.as_str(), Place::Candidate(card.number))].into_iter())?)
     }
 
-    /// The cards as one PDF, a page each.
-    pub fn pdf(&self, heading: &Heading, cards: &[AdmitCard]) -> Result<Vec<u8>, PressError> {
-        let mut document = self.set(heading, cards, Fit::Natural)?;
+    /// The cards as one PDF, a page each. With `photos`, every card has a frame for one.
+    pub fn pdf(
+        &self,
+        heading: &Heading,
+        cards: &[AdmitCard],
+        photos: Option<&Photos>,
+    ) -> Result<Vec<u8>, PressError> {
+        let mut document = self.set(heading, cards, photos, Fit::Natural)?;
         if document.pages.len() != cards.len() {
             drop(document);
-            document = self.set(heading, cards, Fit::Shrunk)?;
+            document = self.set(heading, cards, photos, Fit::Shrunk)?;
         }
         if document.pages.len() != cards.len() {
-            return Err(self.overflow(heading, cards)?);
+            return Err(self.overflow(heading, cards, photos)?);
         }
         // Somebody's own card may be read by a screen reader. In a file for the printer, tags would be most of the bytes.
         let options = PdfOptions {
@@ -144,17 +158,28 @@ impl Press {
         pdf
     }
 
-    fn set(&self, heading: &Heading, cards: &[AdmitCard], fit: Fit) -> Result<PagedDocument, PressError> {
-        let batch = data::batch(heading, cards, &self.fonts, fit)?;
-        let desk = Desk::new(self, Bytes::new(batch));
+    fn set(
+        &self,
+        heading: &Heading,
+        cards: &[AdmitCard],
+        photos: Option<&Photos>,
+        fit: Fit,
+    ) -> Result<PagedDocument, PressError> {
+        let batch = data::batch(heading, cards, photos, &self.fonts, fit)?;
+        let desk = Desk::new(self, Bytes::new(batch), photos);
         typst::compile(&desk).output.map_err(|errors| refused(&errors))
     }
 
     /// Whose card it is that takes more than a page: the half that takes too many is halved until one is left.
-    fn overflow(&self, heading: &Heading, mut cards: &[AdmitCard]) -> Result<PressError, PressError> {
+    fn overflow(
+        &self,
+        heading: &Heading,
+        mut cards: &[AdmitCard],
+        photos: Option<&Photos>,
+    ) -> Result<PressError, PressError> {
         while cards.len() > 1 {
             let (first, second) = cards.split_at(cards.len() / 2);
-            let is_first = self.set(heading, first, Fit::Shrunk)?.pages.len() != first.len();
+            let is_first = self.set(heading, first, photos, Fit::Shrunk)?.pages.len() != first.len();
             cards = if is_first { first } else { second };
         }
         Ok(PressError::Overflow(cards.first().map_or(0, |card| card.number)))

@@ -7,7 +7,7 @@ use std::{
     process::{Command, Output, Stdio},
 };
 
-use card_format::{AdmitCard, Card, CardWriter, Filing, Heading, Job, Language, Sheet};
+use card_format::{AdmitCard, Card, CardContact, CardWriter, Filing, Heading, Job, Language, Sheet};
 
 const NAMES: [&str; 5] = [
     "ज्ञानेश्वरी कुलकर्णी",
@@ -67,6 +67,19 @@ fn stream(filing: Filing, names: &[&str], edit: impl Fn(&mut AdmitCard)) -> Vec<
     };
     write().expect("a Vec takes every byte");
     bytes
+}
+
+fn add_contact(card: &mut AdmitCard, privacy: &str) {
+    let mut contact = CardContact::default();
+    contact.telephone = "020 0000 0000".into();
+    contact.email = "help@council.example".into();
+    contact.portal_url = "https://results.council.example".into();
+    contact.privacy = [
+        ("mr".into(), privacy.into()),
+        ("en".into(), "Not this one".into()),
+    ]
+    .into();
+    (card.contact, card.opens_portal) = (Some(contact), true);
 }
 
 fn run(bytes: &[u8], out: &Path, arguments: &[&str]) -> Output {
@@ -264,6 +277,7 @@ fn three_exams_with_long_names_and_addresses_take_one_page() {
     let long = stream(Filing::Series, &["", ""], |card| {
         card.board = "महाराष्ट्र राज्य परीक्षा परिषद ".repeat(4);
         card.name = "लक्ष्मीकांत त्र्यंबक ब्राह्मणे ".repeat(3);
+        add_contact(card, &"तुमची माहिती फक्त या ".repeat(47));
         card.exams = vec![card.exams[0].clone(); 3];
         for (exam, district) in card.exams.iter_mut().zip(["Pune", "Beed", "Latur"]) {
             exam.venue = "जिल्हा परिषद शाळा ".repeat(11);
@@ -272,11 +286,55 @@ fn three_exams_with_long_names_and_addresses_take_one_page() {
             exam.sign_in_url = format!("https://{district}.example/#c=1");
         }
     });
-    let made = run(&long, &out, &[]);
+    let made = run(&long, &out, &["--photos", "."]);
     assert!(made.status.success(), "{made:?}");
     let Some(text) = read_by("pdftotext", &["-raw"], &out) else {
         return;
     };
     assert_eq!(text.matches('\u{c}').count(), 2);
     assert_eq!(text.matches("Latur").count(), 6, "{text}");
+}
+
+#[test]
+fn a_card_has_the_boards_contact_and_its_photo_or_a_frame() {
+    let place = tempfile::tempdir().unwrap();
+    let out = place.path().join("cards.pdf");
+    image::RgbImage::new(31, 41)
+        .save(place.path().join("270001.png"))
+        .unwrap();
+    fs::write(place.path().join("270002.png"), "%PDF").unwrap();
+    let cards = stream(Filing::Series, &["", "", ""], |card| {
+        add_contact(card, "Only\n#this *exam*");
+        card.photo = (card.number < 270_003).then(|| format!("{}.png", card.number));
+    });
+    let made = run(&cards, &out, &["--photos", place.path().to_str().unwrap()]);
+    assert!(made.status.success(), "{made:?}");
+    let made: serde_json::Value = serde_json::from_slice(&made.stdout).unwrap();
+    let why = "270002.png is no JPEG, PNG or WebP picture; save it as JPEG";
+    assert_eq!(made["unusable_photos"], serde_json::json!([[270_002, why]]));
+    assert_eq!(
+        String::from_utf8_lossy(&fs::read(&out).unwrap())
+            .matches("/DCTDecode")
+            .count(),
+        1
+    );
+    let Some(text) = read_by("pdftotext", &["-raw"], &out) else {
+        return;
+    };
+    let dense = text
+        .split('\u{c}')
+        .take(3)
+        .map(|page| page.split_whitespace().collect::<String>());
+    for (index, page) in dense.enumerate() {
+        assert_eq!(page.contains("फोटो"), index > 0, "{page}");
+        for wanted in [
+            "आजीवन",
+            "https://results.council.example/mock",
+            "02000000000",
+            "help@council.example",
+            "Only#this*exam*",
+        ] {
+            assert!(page.contains(wanted), "{wanted} is not in {page}");
+        }
+    }
 }

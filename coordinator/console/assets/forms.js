@@ -12,6 +12,7 @@
 //   data-load="ADDRESS"         a part of the page that loads later.
 //
 // A form gets the events "beforeresult" and "result" around each new preview. Cancelling the second leaves the focus to the listener.
+import { finishCards } from "./cards.js";
 import { askToSignIn, noteSignedIn } from "./session.js";
 
 const HEADERS = { "Pariksha-Console": "form" };
@@ -103,6 +104,7 @@ async function submit(form, button) {
   if (!form.dispatchEvent(new Event("result", { cancelable: true }))) return false;
   result.tabIndex = -1;
   (/** @type {HTMLElement | null} */ (result.querySelector("[autofocus]")) ?? result).focus();
+  await finishCards(result);
   if (result.querySelector("[data-print=now]")) await Promise.allSettled(Array.from(result.querySelectorAll("img"), (image) => image.decode())).then(() => print());
   return false;
 }
@@ -173,7 +175,7 @@ function showError(form, nodes) {
  * @param {Element} place
  */
 async function failure(place) {
-  const files = [...place.querySelectorAll("input")].flatMap((input) => [...input.files ?? []]);
+  const files = [...place.querySelectorAll("input")].filter((input) => input.name).flatMap((input) => [...input.files ?? []]);
   const isChanged = await Promise.all(files.map((file) => file.slice(0, 1).arrayBuffer())).then(() => false, () => true);
   const note = Object.assign(document.createElement("p"), { className: "note bad" });
   note.setAttribute("role", "alert");

@@ -18,6 +18,7 @@ pub(crate) async fn console(Path(name): Path<String>) -> Result<impl IntoRespons
                 include_str!("../assets/slips.css")
             ),
         ),
+        "cards.js" => ("text/javascript", include_str!("../assets/cards.js")),
         "console.js" => ("text/javascript", include_str!("../assets/console.js")),
         "forms.js" => ("text/javascript", include_str!("../assets/forms.js")),
         "session.js" => ("text/javascript", include_str!("../assets/session.js")),

@@ -108,7 +108,10 @@ impl Position {
 fn section_of(parts: &[&str]) -> String {
     match parts {
         ["sittings"] => TODAY.into(),
-        ["new-exam" | "applications" | "venues" | "sittings" | "cases", ..] => EXAMS.into(),
+        [
+            "new-exam" | "board" | "applications" | "venues" | "sittings" | "cases",
+            ..,
+        ] => EXAMS.into(),
         ["candidates", "roster" | "cards", ..] => BATCHES.into(),
         ["readiness" | "portal", ..] => "/machines".into(),
         [first, ..] => format!("/{first}"),

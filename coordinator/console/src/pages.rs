@@ -5,12 +5,14 @@
 pub(crate) mod applications;
 mod approval;
 pub(crate) mod batches;
+pub(crate) mod board;
 pub(crate) mod candidates;
 pub(crate) mod cards;
 pub(crate) mod cases;
 pub(crate) mod changes;
 pub(crate) mod closings;
 mod columns;
+pub(crate) mod debarments;
 pub(crate) mod exam_work;
 pub(crate) mod exams;
 pub(crate) mod halls;

@@ -7,10 +7,10 @@ use ops_api::{BodyKind, Method, Operation, Spec, operations as op};
 use crate::{
     dispatch::{Route, Site},
     pages::{
-        applications, batches, candidates, cards, cases, changes, closings, exam_work, exams, halls,
-        invitations, machines, marks, new_exam, objections, one_pc, papers, people, portal, publications,
-        readiness, requests, results, roster, scores, sign_in, sittings, slips, today, troubled_venues,
-        venues,
+        applications, batches, board, candidates, cards, cases, changes, closings, debarments, exam_work,
+        exams, halls, invitations, machines, marks, new_exam, objections, one_pc, papers, people, portal,
+        publications, readiness, requests, results, roster, scores, sign_in, sittings, slips, today,
+        troubled_venues, venues,
     },
 };
 
@@ -37,6 +37,7 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
         the_halls(),
         the_closing(),
         the_result(),
+        the_debarred(),
         the_portal(),
     ]
     .concat();
@@ -111,7 +112,9 @@ fn before_the_day() -> Vec<Route> {
         Post "/exams/{exam}/matches", exams::MatchChoices => exams::matching::save;
         Get "/exams/{exam}/files/{list}", exams::ExportExam => exams::file;
         Get "/exams/{exam}/seats", exams::GetExam => exams::seats::page;
-        Post "/exams/{exam}/seats", exams::AllotSeats => exams::seats::draw;
+        Post "/exams/{exam}/seats", exams::AllotJointly => exams::seats::draw;
+        Get "/exams/{exam}/resit-seats", exams::PreviewResitSeats => exams::seats::resit::page;
+        Post "/exams/{exam}/resit-seats", exams::AllotResitSeats => exams::seats::resit::draw;
         Post "/exams/{exam}/unseat", exams::UnseatCandidates => exams::seats::take_back;
         Get "/exams/{exam}/lock", exams::ListSebFiles => exams::lock::page;
         Post "/exams/{exam}/lock", exams::UpdateExam => exams::lock::set;
@@ -216,6 +219,7 @@ fn the_result() -> Vec<Route> {
         Get "/exams/{exam}/result", results::SummariseExam => results::page;
         Get "/exams/{exam}/result/summary", results::SummariseExam => results::summary;
         Get "/exams/{exam}/result/file", results::ExportExamResults => results::list::file;
+        Get "/exams/{exam}/result/venues", results::SummariseExam => results::list::venues_file;
         Get "/exams/{exam}/ranking", results::ListExamResults => results::list::ranking;
         Get "/exams/{exam}/ranking/{candidate}", results::ExplainResult => results::list::explain;
         Get "/exams/{exam}/screening", screening::ScreenExam => results::screening::page;
@@ -227,6 +231,12 @@ fn the_result() -> Vec<Route> {
         Post "/exams/{exam}/rules", results::SetRules => results::rules::set;
         Get "/exams/{exam}/orders", results::ListOrders => results::orders::page;
         Upload "/exams/{exam}/orders", results::GiveOrder => results::orders::give;
+        Get "/exams/{exam}/orders/annul", results::GiveAdjustment => results::adjustments::annul_form;
+        Upload "/exams/{exam}/orders/annul", results::GiveAdjustment => results::adjustments::annul;
+        Get "/exams/{exam}/orders/award", results::GiveAdjustment => results::adjustments::award_form;
+        Upload "/exams/{exam}/orders/award", results::GiveAdjustment => results::adjustments::award;
+        Get "/exams/{exam}/orders/revoke", results::GiveAdjustment => results::adjustments::revoke_form;
+        Post "/exams/{exam}/orders/revoke", results::GiveAdjustment => results::adjustments::revoke;
         Get "/exams/{exam}/publications", publications::ListPublications => publications::page;
         Post "/exams/{exam}/publications", publications::Publish => publications::publish;
         Get "/exams/{exam}/publications/{number}/set", publications::ExportPublication => publications::auditors_set;
@@ -235,8 +245,19 @@ fn the_result() -> Vec<Route> {
     }
 }
 
+fn the_debarred() -> Vec<Route> {
+    routes! {
+        Get "/candidates/debarred", debarments::ListDebarments => debarments::page;
+        Get "/candidates/debarred/file", debarments::ExportDebarments => debarments::export;
+        Upload "/candidates/debarred", debarments::ChangeDebarments => debarments::add;
+        Post "/candidates/debarred/lift", debarments::ChangeDebarments => debarments::lift;
+    }
+}
+
 fn the_portal() -> Vec<Route> {
     routes! {
+        Get "/board", board::SetBoard => board::page;
+        Post "/board", board::SetBoard => board::save;
         Get "/portal", portal::ListPortals => portal::page;
         Get "/portal/waiting", portal::GetSchedule => portal::schedule::waiting;
         Upload "/portal/invite", portal::InvitePortal => portal::invite;

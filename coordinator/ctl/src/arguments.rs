@@ -10,6 +10,7 @@ use super::{
     approvals::ApprovalCommand,
     attempts::AttemptCommand,
     audit::AuditCommand,
+    board::BoardCommand,
     candidates::CandidateCommand,
     capacity,
     cases::CaseCommand,
@@ -152,6 +153,9 @@ pub(super) enum Command {
     /// The portals, on which candidates see their answers and results
     #[command(subcommand)]
     Portal(PortalCommand),
+    /// The board's details: its name, telephone, e-mail and privacy notice
+    #[command(subcommand)]
+    Board(BoardCommand),
     /// The board's notices on the portals
     #[command(subcommand)]
     Notice(NoticeCommand),

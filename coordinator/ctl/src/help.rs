@@ -30,7 +30,7 @@ const GROUPS: [(&str, &[(&str, &str)]); 6] = [
     ]),
     ("For markers and the board, after the closing", &[
         ("marks", "Mark essays; decide answers under review"),
-        ("portal, notice", "Show publications and notices to candidates"),
+        ("portal, notice, board", "Show publications, notices and the board's contact"),
         ("objection", "Read and answer candidates' objections"),
     ]),
     ("For engineers", &[

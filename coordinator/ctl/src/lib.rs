@@ -9,6 +9,7 @@ mod approver;
 mod arguments;
 mod attempts;
 mod audit;
+mod board;
 mod bundle;
 mod candidates;
 mod capacity;
@@ -21,6 +22,7 @@ mod closings;
 mod cluster;
 mod conformance;
 mod context;
+mod debarments;
 mod discovery;
 mod districts;
 mod dry_run;
@@ -42,6 +44,7 @@ mod notices;
 mod objections;
 mod output;
 mod paper;
+mod people;
 mod portal;
 mod preview;
 mod publications;
@@ -220,6 +223,7 @@ async fn dispatch(
         Command::Marks(Either::Other(command)) => scores::run_review(command, client, output).await,
         Command::Marks(Either::Own(command)) => marks::run(command, client, output).await,
         Command::Portal(command) => portal::run(command, client, output).await,
+        Command::Board(command) => board::run(command, client, output).await,
         Command::Notice(command) => notices::run(command, client, output).await,
         Command::Objection(command) => objections::run(command, client, output).await,
         Command::Log(command) => logs::run(command, client, output).await,

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep};
 
 pub(super) use self::arguments::PortalCommand;
 use self::arguments::{InviteOptions, ScheduleOptions};
-use super::{client::Client, dry_run, failure::Failure, files, output::Output, times};
+use super::{board, client::Client, dry_run, failure::Failure, files, output::Output, times};
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const TIMEOUT_SECONDS: u32 = 600;
@@ -129,7 +129,13 @@ async fn schedule(
         body.objections_until.or(held.objections_until),
         now,
     );
-    let consequence = format!("After this, {what} {planned}. What is live cannot be taken down.");
+    let lack = board::missing(client)
+        .await
+        .map(|what| format!(" The portals lack the board's {what}; see `parikshactl board set`."));
+    let consequence = format!(
+        "After this, {what} {planned}. What is live cannot be taken down.{}",
+        lack.unwrap_or_default()
+    );
     let request = SchedulePublication {
         exam: exam.clone(),
         number,
@@ -146,7 +152,7 @@ async fn schedule(
         let times = view::timing(done.live_at, done.objections_until, times::now_ms());
         format!("{what} {times}")
     })?;
-    done.warnings.iter().for_each(|warning| output.warn(warning));
+    board::warn(&done.warnings, client, output).await;
     output.note("to see that the portals have it: parikshactl portal status --wait");
     Ok(())
 }

@@ -12,14 +12,20 @@
 //! | `GET /api/v1/me/{exam}/sheet` | [`MySheet`] |
 //! | `GET /api/v1/me/{exam}/proof` | the candidate's proof file, of the newest result or else of the provisional key |
 //! | `GET /api/v1/me/{exam}/certificate` | [`MyCertificate`], while it stands |
+//! | `GET /api/v1/me/{exam}/statement` | [`MyStatement`], once they have a result |
 //! | `PUT /api/v1/me/{exam}/objections/{number}/{item}` with [`NewObjection`] | [`MyObjection`], once it is on the disk. Item 0 is the result |
 //! | `DELETE /api/v1/me/{exam}/objections/{number}/{item}` | nothing; withdraws it |
+//! | `PUT /api/v1/me/{exam}/evidence/{blake3}?offset=N` with a chunk of a promised file | [`UploadProgress`] |
 //!
 //! There are no sessions. Each request under `/me` has `Authorization: Candidate NUMBER CODE`, with the code in capitals and without dashes.
 //!
 //! After many failures from one address or for one number, a request is refused with [`Refusal::Work`] until it brings a stamp in the
 //! header `Pariksha-Stamp`. A stamp is a decimal number for which the BLAKE3 of `{challenge} {stamp}` begins with `bits` zero bits. The
 //! challenge depends on the number and the code, so each guess costs that work, and the right code still gets in.
+
+mod changes;
+
+mod particulars;
 
 use std::collections::BTreeMap;
 
@@ -31,7 +37,8 @@ use papers::{
     Verdict,
     answer_key::{ItemStatus, RightAnswer},
 };
-use portal_format::publication::PassMark;
+use portal_format::objections::PromisedFile;
+use portal_format::publication::{OwnHold, OwnOrder, PassMark};
 use protocol::{
     hash::Hash,
     ids::{CandidateId, ItemNo},
@@ -42,11 +49,20 @@ use protocol::{
 use results::{OutOf, Points, Status, summary::Counts};
 use serde::{Deserialize, Serialize};
 
+pub use self::changes::{Cause, Change, Changes, Revision};
+
+pub use self::particulars::{
+    EarlierCertificate, ElectiveSubject, MyStatement, Particulars, SectionName, SignedList,
+};
+
 /// What anybody sees first.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct BoardView {
     /// The board's name. Empty until the centre has sent anything.
     pub name: String,
+    /// How candidates reach the board.
+    #[serde(default)]
+    pub contact: exams::board::Contact,
     /// The board's public key, as a C2SP verifier key.
     pub key: String,
     /// The newest first.
@@ -100,6 +116,8 @@ pub struct PublicationView {
     pub districts: BTreeMap<String, Counts>,
     /// What each group needs.
     pub pass_marks: Vec<PassMark>,
+    /// How many of the qualified would not be so without their awards. Null if no declared result has an award.
+    pub qualified_by_award: Option<u32>,
     /// The papers that it has a key of, such as `1v1`.
     pub papers: Vec<String>,
 }
@@ -111,6 +129,9 @@ pub struct KeyView {
     pub item: ItemNo,
     /// Whether it counts, is dropped, or is a bonus.
     pub status: ItemStatus,
+    /// Present if a dropped question's marks are spread over its section, or a bonus is only for those who answered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cancellation: Option<papers::Cancellation>,
     /// What a right answer brings.
     pub worth: Points,
     /// Any one of these is right. Empty if people mark it, or if only its own rules can tell.
@@ -136,16 +157,37 @@ pub struct MyExam {
     pub has_sheet: bool,
     /// Why they have no sheet in a provisional key although they sat: the reason for which their sitting was cancelled.
     pub cancellation: String,
+    /// In a provisional key, the withholding or disqualification that stands. Their sheet then has no totals.
+    pub hold: Option<OwnHold>,
+    /// The annulments and awards that name them in the newest publication, the oldest first.
+    #[serde(default)]
+    pub orders: Vec<OwnOrder>,
     /// Whether the newest publication takes objections now, and where. A provisional key takes them to questions, any other to the result.
     pub objecting: Objecting,
     /// Those of all rounds that are not withdrawn, the newest round first. Only the portal that takes objections has them.
     pub objections: Vec<MyObjection>,
     /// The portal that takes objections, if that is another one and any round of this exam has had a closing time.
     pub objections_url: Option<String>,
+    /// Whether the board takes the ground `not-my-answer`, and in a provisional key an objection to item 0 from those without a sheet.
+    #[serde(default)]
+    pub takes_sheet_objections: bool,
+    /// A round that a newer publication has ended early. It is told while that publication is the newest, or the announced time is to come.
+    pub ended_early: Option<EndedRound>,
+}
+
+/// A round of objections that ended before the time that the board had announced.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EndedRound {
+    /// The stage of the publication that took the objections.
+    pub stage: Stage,
+    /// The closing time that candidates were told.
+    pub announced: Instant,
+    /// When the newer publication went live.
+    pub ended_at: Instant,
 }
 
 /// Who a sheet belongs to.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
     /// The number on the admit card.
     pub number: CandidateId,
@@ -180,7 +222,11 @@ pub struct MyResult {
     /// Only for the qualified, the not qualified and the scored.
     pub marks: Option<MyMarks>,
     /// Their total in the live publication before this one, if it had one for them. For a provisional key, what it would have given.
+    /// It is null whenever `marks` is.
     pub before: Option<Before>,
+    /// What this result and earlier ones have changed for them, the newest first.
+    #[serde(default)]
+    pub revisions: Vec<Revision>,
     /// Null unless a final result has ever declared them qualified.
     pub certificate: Option<CertificateStatus>,
 }
@@ -190,14 +236,21 @@ pub struct MyResult {
 pub struct MyMarks {
     /// Out of their own maximum.
     pub raw: OutOf,
-    /// On the base paper's scale, if theirs was equated. The pass mark then applies to these.
+    /// On the base paper's scale, if theirs was equated.
     pub equated: Option<OutOf>,
+    /// What the board's awards add. Neither `raw` nor `equated` includes it.
+    pub awarded: Option<Points>,
+    /// What the pass mark and the rank go by: the equated or else the raw marks, with the awards.
+    #[serde(default)]
+    pub counted: OutOf,
     /// Null without a pass mark.
     pub needed: Option<Points>,
     /// Those that they had, in the paper's order.
     pub sections: Vec<MySection>,
     /// The best has 1.
     pub rank: u32,
+    /// How many have a rank. Null for a file of 0.5.0 in which results are withheld.
+    pub ranked: Option<u32>,
     /// With seven places.
     pub percentile: String,
 }
@@ -247,8 +300,8 @@ pub struct MySheet {
     pub order: Vec<Place>,
     /// Each question that they had, by its number in the paper.
     pub questions: Vec<MyQuestion>,
-    /// What this key gives. Answers that wait for a person bring nothing.
-    pub marks: OutOf,
+    /// What this key gives. Answers that wait for a person bring nothing. Null under a [`MyExam::hold`].
+    pub marks: Option<OutOf>,
     /// The same by section.
     pub sections: Vec<MySection>,
 }
@@ -295,7 +348,7 @@ pub struct NewObjection {
     pub replaces: Option<Instant>,
 }
 
-/// `"none"`, `"keep"` or `{"file":"…"}`.
+/// `"none"`, `"keep"`, `{"file":"…"}` or `{"promised":{…}}`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum NewEvidence {
@@ -305,6 +358,18 @@ pub enum NewEvidence {
     Keep,
     /// A PDF, JPEG or PNG in base64, of at most [`exams::portal::EVIDENCE_BYTES_MAX`].
     File(String),
+    /// Such a file follows in chunks, so that the objection does not wait for it.
+    Promised(PromisedFile),
+}
+
+/// The length of every chunk of a promised file but the last. At 32 kbit/s one takes four seconds.
+pub const EVIDENCE_CHUNK_BYTES: usize = 16 * 1024;
+
+/// How far a promised file has come. An empty chunk, or one at another offset, changes nothing and gets this too.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UploadProgress {
+    /// The offset of the next chunk. It is the file's length only once the whole file is checked and on the disk.
+    pub received: usize,
 }
 
 /// A stored objection.
@@ -326,6 +391,8 @@ pub struct MyObjection {
     pub text: String,
     /// What they attached.
     pub evidence: Option<Evidence>,
+    /// The file that they promised, until it has arrived.
+    pub awaited: Option<PromisedFile>,
     /// When it was last changed.
     pub at: Instant,
     /// Shown once a later publication is live. An answer about a final result is shown as soon as it is here.
@@ -392,6 +459,18 @@ pub struct CertificateCheck {
     pub publication: Heading,
     /// That publication's signed root.
     pub root: Hash,
+    /// What the paper must say, while it stands.
+    pub particulars: Option<Particulars>,
+    /// The certificate's date: when the first final or revised result that qualified its holder went live.
+    pub declared_at: Option<Instant>,
+    /// When it was suspended or cancelled. While it stands, when its particulars last changed, if they ever did.
+    pub changed_at: Option<Instant>,
+    /// What outdated papers say, the newest first.
+    pub earlier: Vec<EarlierCertificate>,
+    /// The publications that have this certificate, the newest first.
+    pub lists: Vec<SignedList>,
+    /// The portal's time.
+    pub checked_at: Instant,
 }
 
 /// The body of every reply with a status of 400 or more under `/api`. The page has its own words for each.

@@ -1,5 +1,6 @@
 //! Admit cards: who gets one, and what stands on it now. Access codes pass through here in the clear, under TLS, and are only compared.
 
+mod contact;
 mod content;
 mod plan;
 

@@ -69,13 +69,7 @@ impl Handler for ListExams {
 impl Handler for CreateExam {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (new, name) = (&self.body, self.body.name.trim().to_ascii_lowercase());
-        let usual_board = service.centre.read(|state| match state.exams().first() {
-            Some(newest) => newest.settings.board.clone(),
-            None => state
-                .cluster()
-                .map(|cluster| cluster.name.clone())
-                .unwrap_or_default(),
-        });
+        let usual_board = service.centre.read(State::default_board_name);
         let settings = ExamSettings {
             title: new.title.trim().to_owned(),
             board: new
@@ -132,6 +126,7 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
     );
     let mut detail = ExamDetail::clone(&*walked.await?);
     detail.exam = service.centre.read(|state| row(state, &exam, service.now()));
+    detail.people = crate::people::to_check(service, exam.id()).await?;
     if detail.exam.step >= ExamStep::Over {
         detail.problems.clear();
     }
@@ -139,6 +134,11 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
         detail.unmatched.clear();
     }
     possible::refine(service, &mut detail).await;
+    if detail.exam.can(ExamAction::Draw) {
+        detail.draw_with = service
+            .centre
+            .read(|state| allotment::also_waiting(state, exam.id(), service.now()));
+    }
     Ok(detail)
 }
 

@@ -11,6 +11,7 @@ mod access;
 mod acts;
 mod approvals;
 pub mod blocking;
+mod board;
 mod cache;
 mod caller;
 mod candidates;
@@ -21,6 +22,7 @@ mod certificates;
 mod changes;
 mod closings;
 mod countersign;
+mod debarments;
 mod deliveries;
 mod differences;
 mod districts;
@@ -36,8 +38,10 @@ mod marks;
 mod objections;
 mod one_pc;
 mod papers;
+mod people;
 mod portal;
 mod portal_client;
+mod portal_versions;
 mod progress;
 pub mod query;
 mod requests;
@@ -118,6 +122,7 @@ pub struct Service {
     uploads_max: usize,
     caches: Arc<cache::Caches>,
     result_caches: Arc<ResultCaches>,
+    people_caches: Arc<people::PeopleCaches>,
     limits: Arc<access::limits::Limits>,
     /// This coordinator's own address for operators.
     own_url: Arc<str>,
@@ -155,6 +160,7 @@ impl Service {
             uploads_max: deps.uploads_max,
             caches: Arc::default(),
             result_caches: Arc::default(),
+            people_caches: Arc::default(),
             limits: Arc::default(),
             own_url: deps.own_url.into(),
             intercepted: None,
@@ -266,6 +272,15 @@ impl Service {
             ServiceError::conflict("this is possible once the upgrade of the main server is finished")
                 .remedy(Remedy::FinishUpgrade),
         )
+    }
+
+    /// Refuses something that a coordinator of version 0.5 would misread. `what` names it.
+    fn require_level_10(&self, what: &str) -> Result<(), ServiceError> {
+        if self.centre.read(State::level) >= 10 {
+            return Ok(());
+        }
+        let why = format!("{what} is possible once the upgrade of the main server is finished");
+        Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade))
     }
 
     /// Refuses what would fill a disk of the centre: every coordinator keeps all of it.

@@ -325,6 +325,7 @@ async fn the_feed_brings_the_sealed_paper_and_its_key_only_after_the_release() {
         later.iter().all(|document| matches!(
             document,
             Document::Check(_)
+                | Document::Languages(..)
                 | Document::Gate(_)
                 | Document::TelephoneKey(_)
                 | Document::Site(_)

@@ -59,9 +59,9 @@ pub use storage::{
     table::RestoreError,
 };
 pub use subjects::{
-    access, cases, closings, countersigned, deliveries, departures, differences, exam, hall_codes, incidents,
-    irregularities, keys, lan, locks, one_pc, places, plans, portal, results, retirement, shares, sites,
-    slips, venues,
+    access, cases, closings, countersigned, debarments, deliveries, departures, differences, exam,
+    hall_codes, incidents, irregularities, joint_draws, keys, lan, languages, locks, occupancy, one_pc,
+    places, plans, portal, results, retirement, shares, sites, slips, venues,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -127,6 +127,12 @@ pub enum SubjectCommand {
     Lan(lan::LanCommand) = 19,
     /// Gives an exam slips instead of seats and admit cards.
     Slips(slips::SlipCommand) = 20,
+    /// Records a draw of seats for several exams.
+    JointDraws(joint_draws::JointDrawCommand) = 21,
+    /// Changes the list of the debarred.
+    Debarments(debarments::DebarmentCommand) = 22,
+    /// Records a sealed paper's languages for the halls.
+    Languages(languages::LanguageCommand) = 23,
 }
 
 impl SubjectCommand {
@@ -149,9 +155,12 @@ impl SubjectCommand {
             Self::Sites(command) => command,
             Self::Retirement(command) => command,
             Self::Locks(command) => command,
+            Self::Languages(command) => command,
             Self::Deliveries(command) => command,
             Self::Lan(command) => command,
             Self::Slips(command) => command,
+            Self::JointDraws(command) => command,
+            Self::Debarments(command) => command,
             Self::OnePc(command) => command,
         }
     }
@@ -173,13 +182,16 @@ storage::any_table::tables! {
         cases: cases::Cases = cases::Cases::new(),
         hall_codes: hall_codes::ReplacedCodes = hall_codes::ReplacedCodes::new(),
         retirements: retirement::Retirements = retirement::Retirements::new(),
+        languages: languages::Languages = languages::Languages::new(),
         locks: locks::Locks = locks::Locks::new(),
         places: places::Places = places::Places::new(),
         deliveries: deliveries::Deliveries = deliveries::Deliveries::new(),
         differences: differences::Differences = differences::Differences::new(),
         lan: lan::Lan = lan::Lan::new(),
         one_pc: one_pc::OnePc = one_pc::OnePc::new(),
+        debarments: debarments::Debarments = debarments::Debarments::new(),
         slips: slips::Slips = slips::Slips::new(),
+        joint_draws: joint_draws::JointDraws = joint_draws::JointDraws::new(),
     }
 }
 
@@ -206,6 +218,9 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     one_pc::golden,
     lan::golden,
     slips::golden,
+    joint_draws::golden,
+    debarments::golden,
+    languages::golden,
 ];
 
 #[cfg(test)]

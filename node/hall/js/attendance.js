@@ -5,9 +5,10 @@ import { show, tell } from "./dialog.js";
 import { h, redraw } from "./dom.js";
 import { callFor, hall, labelOf, pathOf, roomExams, search, seatOf, seatsOf } from "./hall.js";
 import { giveCode } from "./help.js";
-import { action, button, examName, particulars, photo, searchField, stateOf, timer, whichExam } from "./parts.js";
+import { action, button, examName, mediumNote, particulars, photo, searchField, stateOf, timer, whichExam } from "./parts.js";
 import { sheetLinks } from "./sheets.js";
 import { seconds, t } from "./texts.js";
+import { wrongRoom } from "./wrong_room.js";
 
 /**
  * @typedef {import("./hall.js").Seat} Seat
@@ -65,22 +66,23 @@ export function attendanceScreen() {
       h("div.finder", {}, h("video", { playsinline: true, hidden: !camera, "aria-hidden": "true" }),
         camera ? button(t("camera.stop"), leave) : button(t("camera.start"), start, "primary"),
         h("b", {}, t("no-card")), searchField(type)),
-      h("div", { "aria-live": "polite" }, person(chosen, choose, next)),
+      h("div", { "aria-live": "polite" }, person(chosen, typed, choose, next)),
       waiting(typed, choose),
       recent(choose)),
   ];
   return { render, leave };
 }
 
-/** @param {Key} key @param {(key: Key) => void} choose @param {() => void} next */
-function person(key, choose, next) {
+/** @param {Key} key @param {string} typed @param {(key: Key) => void} choose @param {() => void} next */
+function person(key, typed, choose, next) {
   const seat = seatOf(key);
-  if (!seat) return key.candidate ? h("p.note", {}, t("not-found")) : h("p.empty", {}, t("door.hint"));
+  if (!seat) return key.candidate ? wrongRoom(key.candidate > 0 ? String(key.candidate) : typed) : h("p.empty", {}, t("door.hint"));
   const markAs = (/** @type {string} */ act) => () => callFor("record", [seat], { act }).then(next);
   const others = hall.seats.filter((one) => one.candidate === seat.candidate && one !== seat);
   return h("div.stack", { "data-key": `${pathOf(seat)} ${seat.present}` },
     h("div.beside", {}, photo(seat), particulars(seat)),
     h("h2.large", {}, seat.present ? seat.name : t("is-this", seat)),
+    mediumNote(seat),
     seat.present ? h("p.note", {}, t("door.already", { time: seconds(seat.marked ?? 0) })) : h("p", {}, t(seat.deadline === null && (seat.medium || seat.electives.length) ? "door.ask" : "door.compare")),
     h("div.actions", {}, seat.present
       ? [button(t("door.next"), next, "primary"), action(t("mark.absent"), markAs("absent"))]

@@ -7,7 +7,7 @@ import { allow, allowAhead, bringAnswers, giveCode, giveUpComputers, handIn, reo
 import { incidentButtons, incidentFor, isCrossedOut, kindOf, slip } from "./incidents.js";
 import { computerNotes, waiveButtons } from "./lock.js";
 import { moreTime, proposed } from "./more_time.js";
-import { action, adviceOf, button, fact, fileButton, lookOf, nobody, offer, particulars, photo, square, stateOf, timeParts } from "./parts.js";
+import { action, adviceOf, button, fact, fileButton, lookOf, mediumNote, nobody, offer, particulars, photo, square, stateOf, timeParts } from "./parts.js";
 import { clock, countdown, duration, minutes, seconds, t } from "./texts.js";
 import { countOf, troubles } from "./troubles.js";
 
@@ -34,7 +34,7 @@ export function candidateScreen(exam, candidate) {
     return [
       h("div.headline.back", {}, back, others > 0 && h("a.link.bad", { href: "#seats" }, t("others", { n: others }))),
       h("div.person", {},
-        h("div.identity", {}, photo(seat), h("div.stack", {}, h("h1", {}, seat.name), particulars(seat))),
+        h("div.identity", {}, photo(seat), h("div.stack", {}, h("h1", {}, seat.name), particulars(seat), mediumNote(seat))),
         h("div", {},
           h("div.item", {}, square(seat), h("div", {}, h(`h2.large.${own?.tone ?? ""}`, {}, stateOf(seat)), h("p", {}, adviceOf(seat)))),
           detail ? [pressing(seat, detail), computerNotes(seat), seat.deadline && facts(seat, detail), ...offers(seat, detail)] : !examOf(exam)?.today && h("p.note", {}, t("error.other-day")))),

@@ -2,7 +2,7 @@
 import { call } from "./client.js";
 import { show } from "./dialog.js";
 import { h } from "./dom.js";
-import { detailOf, keyOf, seatOf } from "./hall.js";
+import { detailOf, keyOf, lacksMedium, seatOf } from "./hall.js";
 import { action, field } from "./parts.js";
 import { languageName, latinDigits, t } from "./texts.js";
 
@@ -30,7 +30,9 @@ const menu = (name, options) =>
 function correct(seat, { offered, mediums, rooms }) {
   const has = (/** @type {string} */ subject) => seat.electives.some((own) => own.toLowerCase() === subject.toLowerCase());
   const subject = (/** @type {string} */ name) => h("label.option", {}, h("input", { type: "checkbox", name: "subject", value: name, checked: has(name) }), name);
-  const languages = [...new Set([seat.medium, ...mediums.map(({ code }) => code)])].map((code) => [code, code ? languageName(code) : "–"]);
+  const nameOf = (/** @type {string} */ medium) =>
+    (lacksMedium({ exam: seat.exam, medium }) ? t("medium.not-in-paper", { medium: languageName(medium) }) : languageName(medium));
+  const languages = [...new Set([seat.medium, ...mediums.map(({ code }) => code)])].map((code) => [code, code ? nameOf(code) : "–"]);
   const ownFirst = [...rooms].sort((one, other) => Number(other.own) - Number(one.own));
   /** @param {FormData} form */
   async function act(form) {

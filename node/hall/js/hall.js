@@ -11,7 +11,7 @@ import { latinDigits } from "./texts.js";
  * @typedef {{ waiting?: number[], unlocked?: { device: number, allowed: boolean }, shared?: { what: string, with: number, noted: boolean },
  *   left?: [number, number] }} Signs
  * @typedef {{ id: number, title: string, opens: number, closes: number, duration_ms: number, today: boolean, paper: string, state: string,
- *   ready: number | null }} Exam
+ *   languages?: string[], ready: number | null }} Exam
  * @typedef {{ name: string, url: string, answers: boolean, heard: number | null }} Server
  * @typedef {{ found: string, statement: string, witnesses: string[] }} Report
  * @typedef {{ medium?: string, electives?: string[], place?: { hall: { name: string }, label: string } }} Correction
@@ -83,6 +83,11 @@ export const isStale = () => Date.now() - heardAt > STALE_AFTER_MS;
 export const isUnreached = ({ name }) => now() - (hall.unreached.get(name) ?? Infinity) > STALE_AFTER_MS;
 /** @param {number} id */
 export const examOf = (id) => hall.exams.find((exam) => exam.id === id);
+/** False while the node does not know the paper's languages. @param {{ exam: number, medium: string }} seat */
+export function lacksMedium({ exam, medium }) {
+  const languages = examOf(exam)?.languages ?? [];
+  return medium !== "" && languages.length > 0 && !languages.includes(medium);
+}
 export const roomExams = () => hall.exams.filter(({ id }) => hall.room.includes(id));
 export const isToday = () => roomExams().some(({ today }) => today);
 /** @param {number} exam */

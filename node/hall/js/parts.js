@@ -2,7 +2,7 @@
 import { call, nodes } from "./client.js";
 import { run } from "./dialog.js";
 import { h, inputOf, redraw } from "./dom.js";
-import { examOf, hall, isOpen, isToday, isWaiting, labelOf, now, rollOf, roomExams, seatsOf } from "./hall.js";
+import { examOf, hall, isOpen, isToday, isWaiting, labelOf, lacksMedium, now, rollOf, roomExams, seatsOf } from "./hall.js";
 import { clock, countdown, day, duration, languageName, t } from "./texts.js";
 
 /**
@@ -98,7 +98,9 @@ export const nobody = (exam) => h("h1", {}, t(hall.room.includes(exam) || hall.a
 
 /** A candidate's time by its parts, wherever it is shown. @param {import("./hall.js").Time} time */
 export function timeParts({ duration_ms: planned, roster_ms: roster, entitled_ms: entitled, lost_ms: lost, board_ms: board, late_start_ms: late, cut_ms: cut }) {
-  const parts = Object.entries({ planned, roster, entitled, lost, board, late, cut: -cut }).filter(([, ms]) => ms);
+  // Extra time is stored in thousandths of the duration, rounded up. That makes 20 minutes of an hour 2 seconds longer.
+  const whole = (/** @type {number} */ ms) => (ms > 60_000 && ms % 60_000 < planned / 1_000 ? ms - (ms % 60_000) : ms);
+  const parts = Object.entries({ planned, roster: whole(roster), entitled: whole(roster + entitled) - whole(roster), lost, board, late, cut: -cut }).filter(([, ms]) => ms);
   const line = (/** @type {string} */ amount, /** @type {string} */ what) => h("li", {}, h("b", {}, amount), " ", what);
   return h("ul.sum", {}, parts.map(([part, ms], index) => line(`${index ? `${ms < 0 ? "−" : "+"} ` : ""}${duration(Math.abs(ms))}`, t(`part.${part}`))),
     parts.length > 1 && line(`= ${duration(parts.reduce((sum, [, ms]) => sum + ms, 0))}`, t("part.all")));
@@ -151,6 +153,10 @@ export const particulars = (seat) => h("dl.particulars", {},
   seat.electives.length > 0 && fact(t("subjects"), seat.electives.join(", ")),
   whichExam(seat) && fact(t("sitting"), whichExam(seat)),
   seat.needs.length > 0 && fact(t("needs"), seat.needs.map((need) => t(`need.${need}`)).join(", ")));
+
+/** Warns if the paper lacks somebody's medium, and names the languages that it has. @param {Seat} seat */
+export const mediumNote = (seat) => lacksMedium(seat) && !seat.done &&
+  h("p.note", {}, t("medium.lacking", { medium: languageName(seat.medium), languages: examOf(seat.exam)?.languages?.map(languageName).join(", ") }));
 
 /** When most of a sitting end, and when the last of it does. @param {number} exam */
 function endsOf(exam) {

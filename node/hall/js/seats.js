@@ -9,6 +9,7 @@ import { moreTime } from "./more_time.js";
 import { HINTS, action, button, examName, fact, hintOf, lookOf, mark, searchField, square, stateOf, timer, whichExam } from "./parts.js";
 import { clock, t } from "./texts.js";
 import { countOf, troubles } from "./troubles.js";
+import { wrongRoom } from "./wrong_room.js";
 
 /**
  * @typedef {import("./hall.js").Seat} Seat
@@ -41,7 +42,7 @@ export function seatsScreen(exam) {
         h("section", {},
           h("div.tools", {}, h("h2", {}, hall.hall), searchField((text) => (typed = text)),
             !exam && offersTime() && button(t("time.open"), () => moreTime()), !exam && isToday() && button(t("incident.open"), incidentForSeveral)),
-          typed.trim() ? found(search(typed, exam ? seatsOf(exam) : hall.seats)) : plans(exam))),
+          typed.trim() ? found(search(typed, exam ? seatsOf(exam) : hall.seats), typed) : plans(exam))),
     ];
   };
   return { render };
@@ -105,9 +106,9 @@ function nextSteps() {
 const seatLink = (seat) =>
   h("a", { href: `#candidate/${pathOf(seat)}`, "data-key": pathOf(seat) }, square(seat), h("span.unseen", {}, `${seat.name}: ${stateOf(seat)}`));
 
-/** @param {Seat[]} seats */
-function found(seats) {
-  if (!seats.length) return h("p.note", { role: "status" }, t("not-found"));
+/** @param {Seat[]} seats @param {string} typed */
+function found(seats, typed) {
+  if (!seats.length) return wrongRoom(typed);
   return h("ul.list", {}, seats.slice(0, LISTED_MAX).map((seat) => h("li", { "data-key": pathOf(seat) },
     h("a.item", { href: `#candidate/${pathOf(seat)}` }, square(seat),
       h("span.words", {}, h("b", {}, seat.name), [rollOf(seat), stateOf(seat), whichExam(seat)].filter(Boolean).join(" · "))))));

@@ -71,6 +71,8 @@ pub struct Catalogue {
     pub papers: HashMap<PaperRef, PaperNotice>,
     /// Of the papers that have any.
     pub electives: HashMap<PaperRef, ElectiveItems>,
+    /// The codes of the languages of each paper that was sealed by 0.6.0 or later.
+    pub languages: HashMap<PaperRef, Vec<String>>,
     /// Keys of released papers. Secrets: never logged.
     pub releases: HashMap<PaperRef, [u8; 32]>,
     /// What this node must hold for each sitting, where the centre has said it.
@@ -136,6 +138,7 @@ impl Catalogue {
                 | Document::Retired(_)
                 | Document::Amendment(_) => {}
                 Document::ExamTitle(exam, title) => drop(catalogue.exam_titles.insert(*exam, title.clone())),
+                Document::Languages(paper, codes) => catalogue.languages.extend([(*paper, codes.clone())]),
                 Document::Lock(lock) => catalogue.locks.extend([(lock.exam, *lock)]),
                 Document::Edition(notice) => catalogue.closed.extend(&notice.sittings),
                 Document::HallCodes(codes) => catalogue.hall_codes = codes.clone(),

@@ -105,6 +105,7 @@ fn is_needed(key: &DocumentKey) -> bool {
         | TelephoneKey
         | ExamTitle(_)
         | Edition(_)
+        | DocumentKey::Languages(_)
         | DocumentKey::Site => true,
         // Amendments have a file of their own.
         Amendment(_)

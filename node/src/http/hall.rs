@@ -52,6 +52,7 @@ struct Parameters {
     id: Option<EntryId>,
     exam: Option<SittingId>,
     known: String,
+    typed: String,
     width: usize,
 }
 
@@ -92,6 +93,7 @@ fn in_the_hall() -> Router<Service> {
     Router::new()
         .route("/view", get(async |call: Call| Json(call.service.hall_view(&call.who, call.query.exam, &call.query.known))))
         .route("/candidate", get(async |call: Call, Query(key)| call.service.candidate_detail(&call.who, key).map(Json)))
+        .route("/places", get(async |call: Call| Json(call.service.places_of(&call.who, &call.query.typed))))
         .route("/entries/{exam}", get(async |call: Call, Path(exam)| call.service.hall_entries(&call.who, exam).map(Json)))
         .route("/day-end", get(async |call: Call| Json(call.service.day_end(&call.who))))
         .route("/findings", get(async |call: Call| call.service.findings(&call.who).await.map(Json)))

@@ -4,6 +4,7 @@ mod actions;
 mod correct;
 mod day_end;
 mod days;
+mod elsewhere;
 mod scan;
 mod seat;
 mod servers;

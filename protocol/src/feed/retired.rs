@@ -41,9 +41,11 @@ impl DocumentKey {
     /// The paper that the document is about.
     pub fn paper(self) -> Option<PaperRef> {
         match self {
-            Self::Paper(paper) | Self::Release(paper) | Self::Check(paper) | Self::Withdrawal(paper) => {
-                Some(paper)
-            }
+            Self::Paper(paper)
+            | Self::Release(paper)
+            | Self::Check(paper)
+            | Self::Withdrawal(paper)
+            | Self::Languages(paper) => Some(paper),
             _ => None,
         }
     }

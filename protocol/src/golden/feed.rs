@@ -112,6 +112,7 @@ fn of_sites() -> Vec<(&'static str, Document)> {
             "1a 09 01 03x32",
             Document::Lock(crate::lock::ExamLock::new(ExamId(9), true, Hash([3; 32]))),
         ),
+        ("1b 0301 01 026d72", Document::Languages(PAPER, vec!["mr".into()])),
     ]
 }
 
@@ -323,6 +324,7 @@ fn keys_of_documents() {
         ("16", DocumentKey::Site),
         ("17", DocumentKey::Retired),
         ("1809", DocumentKey::Lock(ExamId(9))),
+        ("190301", DocumentKey::Languages(PAPER)),
     ]);
 }
 

@@ -74,6 +74,24 @@ impl TimeParts {
             .saturating_sub(self.cut_ms)
     }
 
+    /// Extra time is stored in thousandths of the duration, rounded up, so 20 minutes of an hour are 2 seconds longer. People read it
+    /// without those. The hall page's `timeParts` does the same.
+    fn rounded(self) -> Self {
+        let whole = |ms: u32| {
+            if ms > 60_000 && ms % 60_000 < self.duration_ms / 1000 {
+                ms - ms % 60_000
+            } else {
+                ms
+            }
+        };
+        let roster_ms = whole(self.roster_ms);
+        Self {
+            roster_ms,
+            entitled_ms: whole(self.roster_ms.saturating_add(self.entitled_ms)).saturating_sub(roster_ms),
+            ..self
+        }
+    }
+
     fn additions(&self) -> [(u32, &'static str); 5] {
         [
             (self.roster_ms, "by the roster"),
@@ -88,12 +106,13 @@ impl TimeParts {
 /// Such as `68 min = 60 min + 7 min by the roster + 1 min for lost time`, or `60 min` alone.
 impl fmt::Display for TimeParts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        Span(self.total_ms()).fmt(f)?;
+        let shown = self.rounded();
+        Span(shown.total_ms()).fmt(f)?;
         if self.cut_ms == 0 && self.additions().iter().all(|(ms, _)| *ms == 0) {
             return Ok(());
         }
         write!(f, " = {}", Span(self.duration_ms))?;
-        for (ms, what) in self.additions().into_iter().filter(|(ms, _)| *ms > 0) {
+        for (ms, what) in shown.additions().into_iter().filter(|(ms, _)| *ms > 0) {
             write!(f, " + {} {what}", Span(ms))?;
         }
         if self.cut_ms > 0 {
@@ -120,6 +139,24 @@ mod tests {
     use crate::{merge::Start, time::Instant};
 
     const MINUTE: u32 = 60_000;
+
+    #[test]
+    fn twenty_minutes_an_hour_read_as_whole_minutes() {
+        let said = |minutes: u32, entitled_ms| {
+            TimeParts {
+                duration_ms: minutes * MINUTE,
+                roster_ms: minutes * 60 * 334,
+                entitled_ms,
+                ..TimeParts::default()
+            }
+            .to_string()
+        };
+        assert_eq!(said(60, 0), "80 min = 60 min + 20 min by the roster");
+        assert!(
+            said(150, 5 * MINUTE - 6_000).starts_with("205 min = 150 min + 50 min by the roster + 5 min for")
+        );
+        assert!(said(10, 0).contains("+ 3 min 20 s"));
+    }
 
     #[test]
     fn the_parts_add_up_to_the_deadline() {

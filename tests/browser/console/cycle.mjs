@@ -1,6 +1,6 @@
 // Two officers take two exams from an empty system to certificates on the portal. They type no address, and do what each exam's page names
 // as its next step. The story counts their actions and kinds of page, and checks the words of every page that anybody sees.
-// Commands only name the districts, invite the two officers, and wait for the portal.
+// Commands only name the districts and the board, invite the two officers, and wait for the portal.
 //
 // PARIKSHA_PORTAL            the address of a portal that the main server knows
 // PARIKSHA_CONSOLE_SCREENS   a folder for the manual's screenshots
@@ -104,7 +104,7 @@ async function everyOffer({ page }) {
 
 async function theExams(officer) {
   await officer.go("Exams", "New exam…");
-  await officer.fill({ Title: EXAMS[0].title, "Short name": EXAMS[0].name, "The board": "State Council of Examination" });
+  await officer.fill({ Title: EXAMS[0].title, "Short name": EXAMS[0].name });
   await stage(officer.page, "new-exam");
   await officer.follow("Create the exam");
   await officer.shows("Nobody is registered yet", "exam-empty");
@@ -272,13 +272,14 @@ async function aCertificate(device, { candidate, code, name, paper }) {
     await stage(page, "portal-result");
     await page.locator("[data-do=certificate]").click();
     await page.locator(".holder", { hasText: name }).waitFor();
-    assert.match(await page.locator(".certificate").innerText(), new RegExp(`${EXAMS[paper - 1].title}\\b`, "u"));
+    assert.match(await page.locator(".certificate").innerText(), new RegExp(`State Council of Examination.*${EXAMS[paper - 1].title}\\b`, "su"));
     await stage(page, "certificate");
   });
 }
 
 test("two exams go from an empty system to certificates by their next steps", () => withDevices(async ({ device }) => {
   for (const name of ["Mumbai", "Pune"]) await ctl("district", "rename", name.toLowerCase(), name);
+  await ctl("board", "set", "--name", "State Council of Examination", "--telephone", "020 0000 0000", "--email", "help@council.example", "--privacy-en", "Only for this exam.");
   const officers = (await firstOfficers(device)).map((desk) => Object.assign(new Officer(), desk));
   const [first] = officers;
   await theExams(first);

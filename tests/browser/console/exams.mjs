@@ -6,7 +6,7 @@
 // PARIKSHA_FAKETIME       libfaketime, which the system was started with
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
@@ -92,6 +92,26 @@ async function theSittings(officer) {
   for (const { title } of EXAMS) await officer.sees(new RegExp(`${title}\\W+Shift 1`, "u"));
 }
 
+/** Each answer must last through the steps after it. Nothing is imported. */
+async function aDoubtfulList(officer) {
+  await officer.go("Exams", "Import applications…");
+  const rows = ["D1,Asha Kale,OBC,no,Paid,x,y", "D2,Ravi More,O.B.C.,no,Paid,x,y", "D3,Uma Rao,OBC,HI,Failed,x,y"];
+  await officer.fill({ "List of applicants": file("doubtful.csv", ["Application No,Naam,Category,PwD,Fee Status,Zone,Vendor", ...rows]) });
+  await officer.press("Check the file");
+  await officer.fill({ Naam: "name" });
+  await officer.picture("doubtful-columns");
+  await officer.press("Leave out all the others");
+  await officer.sees("As the category, in 1 row");
+  await officer.sees("As whether they have a disability, in 1 row");
+  await officer.picture("doubtful-meanings");
+  await officer.press("Check with these meanings");
+  await officer.sees("Next: make 3 access codes");
+  await officer.look("doubtful-rows");
+  await officer.press("Take only the rows that say: Paid");
+  await officer.sees("Next: make 2 access codes");
+  assert.equal(await officer.page.locator("input[name=where]").inputValue(), "Fee Status=Paid");
+}
+
 /** Gives the file of access codes. */
 async function theApplications(officer) {
   await officer.go("Exams", "Import applications…");
@@ -148,13 +168,11 @@ async function theSeats(officer) {
   await officer.fill({ "Exam centre to remove": { label: "Old School" } });
   await officer.look("venues");
   await officer.follow("Remove the exam centre");
-  for (const { title, count } of EXAMS) {
-    await officer.go("Exams", exactly(title), "Draw seats…");
-    await officer.fill({ Seed: 7 });
-    await officer.press("Show the draw");
-    await officer.sees("Everybody gets a seat");
-    await officer.follow(`Draw ${count} seats`);
-  }
+  await officer.go("Exams", exactly(EXAMS[1].title), "Draw seats…");
+  await officer.fill({ Seed: 7 });
+  await officer.press("Show the draw");
+  await officer.sees("Everybody gets a seat");
+  await officer.follow(`Draw ${EXAMS[0].count + EXAMS[1].count} seats`);
   await officer.look("exam");
   const listed = workbook(await officer.download("Registrations (Excel)"));
   assert.equal(new Set(listed.map(({ venue, hall, seat }) => [venue, hall, seat].join())).size, EXAMS[1].count);
@@ -191,8 +209,22 @@ async function theCards(officer, codes) {
   await officer.fill({ "Only these": who.candidate });
   await officer.press("Show the cards");
   await officer.sees("Cards 1 to 1 of 1");
+  await thePhotos(officer, [0, 2, 4].map((at) => secrets[at]));
   await officer.look("exam-cards");
   return [who, other];
+}
+
+async function thePhotos(officer, [good, damaged, missing]) {
+  const { page } = officer;
+  mkdirSync(path("photos"));
+  writeFileSync(path(`photos/${good}.PNG`), await page.screenshot());
+  writeFileSync(path(`photos/${damaged}.jpg`), "no picture");
+  await officer.fill({ "Only these": `${good} ${damaged} ${missing}`, "Folder of photos": path("photos") });
+  await officer.press("Show the cards");
+  await officer.sees(new RegExp(`has no photo of.*${missing}.*are damaged.*${damaged}\\.jpg`, "su"));
+  const photos = await page.locator(".photo img").evaluateAll((all) => Promise.all(all.map((one) => one.decode().then(() => [one.alt.split(" ")[0], one.naturalWidth]))));
+  assert.deepEqual(photos, [[good, 300]]);
+  assert.equal((await page.pdf({ format: "A4" })).toString("latin1").match(/\/Type \/Page\b/gu).length, 3);
 }
 
 async function aCorrection(officer, { candidate }) {
@@ -426,6 +458,7 @@ test("an application site's export becomes two exams, somebody sits both without
   await thePapers(officers[0]);
   await theExams(officers[0]);
   await theSittings(officers[0]);
+  await aDoubtfulList(officers[0]);
   const codes = await theApplications(officers[0]);
   await theSeats(officers[0]);
   const [who, other] = await theCards(officers[0], codes);

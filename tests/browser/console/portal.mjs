@@ -73,6 +73,25 @@ async function theNotices(officer) {
   await eventually(async () => assert.deepEqual((await board()).notices, []));
 }
 
+async function theBoardsDetails(officer) {
+  await officer.go("Exams", "The board's details");
+  await officer.fill({ Telephone: "" });
+  await officer.follow("Save the details");
+  await officer.page.goto("/exams/tet/publications/1/schedule");
+  await officer.sees("Candidates need the board's telephone.");
+  await officer.follow("Enter the board's details");
+  await officer.fill({ Telephone: "ask at the office", "In Urdu": URDU });
+  await officer.press("Save the details");
+  await officer.sees("cannot dial", "[role=alert]");
+  await officer.fill({ Telephone: "1800 000 000" });
+  await officer.follow("Save the details");
+  await officer.look("board");
+  await eventually(async () => {
+    const { telephone, privacy } = (await board()).contact;
+    assert.deepEqual([telephone, Object.keys(privacy)], ["1800 000 000", ["en", "mr", "ur"]]);
+  });
+}
+
 /** First for tomorrow, then at once, and then with more time to object. */
 async function theSchedule(officer) {
   const within = "#publication-1";
@@ -190,6 +209,23 @@ async function theCorrection([first, second], expert) {
   assert.equal(await first.page.getByText("Make the key correction").count(), 0);
 }
 
+/** It is no matter for the expert, and its file has not come. */
+async function aDisputedAnswer(officer) {
+  const evidence = { promised: { blake3: "0".repeat(64), kind: "jpeg", bytes: 250_000 } };
+  await object(5, "1/3", { ground: "not-my-answer", proposed: { choice: 2 }, text: HOSTILE, evidence });
+  await officer.page.goto("/exams/tet/publications");
+  await officer.follow("7 objections");
+  await officer.sees("Published key: ");
+  await officer.look("objections-with-sheets");
+  await officer.follow("Objections to answer sheets");
+  assert.match(await officer.page.locator(".objection").innerText(), /sheet has: .*Godavari.*they gave: .*Krishna.*has not reached the portal/su);
+  await officer.press("Answer…");
+  await officer.fill({ "No, nothing changes": true, "What the candidate reads": "Your receipt matches your sheet." });
+  await officer.look("objections-to-sheets");
+  await officer.follow("Save the answer");
+  await officer.sees("All are answered");
+}
+
 async function publish([first, second], stage) {
   await first.page.goto("/exams/tet/publications");
   await first.fill({ [stage]: true, Note: "After the objections" });
@@ -225,7 +261,7 @@ async function theResult(officers) {
   await first.sees("Ravi More: Not qualified");
   await first.page.goBack();
   await first.press("Answer…", "#objection-2-4");
-  await first.fill({ "No, the result stands": true, "What the candidate reads": HOSTILE });
+  await first.fill({ "No, nothing changes": true, "What the candidate reads": HOSTILE });
   await first.follow("Save the answer", "#objection-2-4");
   assert.deepEqual(await first.page.locator(".objection").evaluateAll((rows) => rows.map(({ id }) => id)), ["objection-2-5", "objection-2-4"]);
   await first.press("Answer…");
@@ -295,10 +331,12 @@ test("objections come back from the portal, are answered once, and correct the k
   const [[first, second], expert] = [officers, await invite(device, officers, "content", 1)];
   await thePortals(first);
   await theNotices(first);
+  await theBoardsDetails(first);
   await theSchedule(first);
   await candidatesObject(first);
   await theExpertAnswers(expert);
   await theCorrection(officers, expert);
+  await aDisputedAnswer(first);
   await theResult(officers);
   await aLostCard(second);
   await manyObjections(expert);

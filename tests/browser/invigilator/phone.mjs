@@ -16,8 +16,8 @@ const [MINUTE, DAY] = [60_000, 86_400_000];
 const ROOM = "Hall 5";
 /** Seat, name, batch, medium, subject, extra minutes an hour and room. */
 const ROSTER = [
-  ["A1", "Asha Patil", "morning", "mr", "science"], ["A2", "Imran Shaikh", "morning", "mr", "science"],
-  ["A3", "Kavita Mane", "morning", "en", "social", 6], ["A4", "Swati Jadhav", "morning", "mr", "social"],
+  ["A1", "Asha Patil", "morning", "mr", "science"], ["A2", "Imran Shaikh", "morning", "ur", "science"],
+  ["A3", "Kavita Mane", "morning", "en", "social", 20], ["A4", "Swati Jadhav", "morning", "mr", "social"],
   ["A5", "Nilesh Wagh", "morning", "en", "science"], ["A6", "Hemant Gawade", "morning", "mr", "science"],
   ["B1", "रोहिणी दत्तात्रय शिंदे-देशमुख", "noon", "mr", "science"], ["B2", "Prakash More", "noon", "mr", "social"],
   ["C1", "Santosh Kamble", "early", "mr", "science"],
@@ -78,8 +78,11 @@ async function signsIn(phone) {
 
 async function correctsAtTheDoor(phone) {
   await phone.tap("Attendance");
+  await phone.type("Number, seat or name", "mum-3011");
+  await phone.sees("Their place is:", /Hall 6 · Seat: A1/u);
+  await phone.hasInView("wrong-room", ".door .note");
   await phone.type("Number, seat or name", "imran");
-  await phone.sees(`Is this ${A2.name}?`, "Marathi", "science");
+  await phone.sees(`Is this ${A2.name}?`, "The paper is not in Urdu, only in: English, Marathi.", "science");
   await phone.hasInView("door", ".photo", ".particulars", ".door h2", ".actions .primary");
   await phone.tap(/^Correct medium/u, "science", "social");
   await phone.pick("medium", "English");
@@ -169,7 +172,7 @@ async function addsTime(phone) {
   await phone.seat(A3);
   await phone.tap("More time…");
   await adds(5, /^Entitled/u);
-  await phone.sees("+ 6 min for a disability, as registered", "+ 5 min for a disability, given here", "= 71 min in all");
+  await phone.sees("+ 20 min for a disability, as registered", "+ 5 min for a disability, given here", "= 85 min in all");
   await phone.hasInView("time-for-one", ".primary");
   await phone.tap("Add 5 min", "Close");
   await A2.handIn().then(() => beating.delete(A2));
@@ -193,7 +196,7 @@ async function addsTime(phone) {
   await bothCopy();
   assert.deepEqual((await ends()).map((end, index) => (end - before[index]) / MINUTE), [5, 10, 15, 5]);
   await phone.seat(A3);
-  await phone.sees("= 76 min in all", "+ 5 min for lost time");
+  await phone.sees("= 90 min in all", "+ 5 min for lost time");
   await phone.hasInView("time-by-its-parts", ".sum");
 }
 
@@ -291,7 +294,7 @@ async function theBoardSeesIt(phone) {
     assert.match(corrected[0].changes.join(), /medium en.*social/u);
   });
   await asOfficer("hall", "attendance", A1.sitting, "--out", path("attendance.csv"));
-  assert.match(readFileSync(path("attendance.csv"), "utf8"), /Kavita Mane.*76 min = 60 min/u);
+  assert.match(readFileSync(path("attendance.csv"), "utf8"), /Kavita Mane.*90 min = 60 min/u);
   await phone.seat(A5);
   await phone.tap("Yes, present", /^Seats/u);
   await phone.sees("The hall is all right.");

@@ -55,6 +55,25 @@ pub struct Sample {
 impl Sample {
     /// Runs the exam up to its closing, which is left in the cluster's folder `tet-closing`. The cluster must have no officers yet.
     pub async fn closed(cluster: &Cluster) -> Result<Self> {
+        let contact = [
+            "--telephone",
+            "020 0000 0000",
+            "--email",
+            "help@council.example",
+            "--privacy-en",
+            "Only for this exam.",
+            "--privacy-mr",
+            "फक्त या परीक्षेसाठी.",
+        ];
+        cluster
+            .ctl(
+                &[
+                    &["board", "set", "--name", "State Council of Examination"][..],
+                    &contact,
+                ]
+                .concat(),
+            )
+            .await?;
         let mut applicants = String::from("number,name,mothers_name,district,category,medium\n");
         for ((name, medium, _), number) in PEOPLE.iter().zip(1..) {
             writeln!(applicants, "{number},{name},{MOTHERS_NAME},pune,OPEN,{medium}")?;

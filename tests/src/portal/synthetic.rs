@@ -135,8 +135,10 @@ impl Board {
         fs::create_dir_all(&this.stick)?;
         let board = board::Board {
             name: BOARD.into(),
+            contact: exams::board::Contact::default(),
             notices: Vec::new(),
             objections_url: Some(url.into()),
+            takes_sheet_objections: true,
         };
         board.write(this.create(&FileName::Board)?, THEN.0, &this.key)?;
         let invitation = Invitation {

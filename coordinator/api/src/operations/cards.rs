@@ -3,7 +3,7 @@
 
 use std::{collections::BTreeMap, fmt};
 
-use papers::cards::AdmitCard;
+use papers::cards::{AdmitCard, CardContact};
 use protocol::ids::{CandidateId, SittingId};
 use serde::{Deserialize, Serialize};
 
@@ -57,6 +57,12 @@ pub struct CardPlan {
     pub venues: Vec<VenueCards>,
     /// Those who get none, because no sitting of the selected exams lies ahead of them.
     pub without_sitting: Vec<CandidateId>,
+    /// What every card says about the board and its portal.
+    #[serde(default)]
+    pub contact: CardContact,
+    /// What the cards will lack, in English, each with what to do.
+    #[serde(default)]
+    pub warnings: Vec<String>,
 }
 
 /// The people of one venue.
@@ -108,6 +114,9 @@ pub struct CardRow {
     pub fingerprints: BTreeMap<String, u64>,
     /// Whether their candidate number is somebody else's application number, and so cannot name their file.
     pub is_number_ambiguous: bool,
+    /// What the file of their photo may be called, in small letters and without an ending. The first that exists counts.
+    #[serde(default)]
+    pub photo_names: Vec<String>,
 }
 
 /// A card that was made.

@@ -66,6 +66,22 @@ operations! {
     Post "/api/v1/exams/{exam}/allotment", Manage,
     AllotSeats { exam: String } with Draw => Allotment;
 
+    /// Shows the seats that a draw would give the candidates of a resit. Changes nothing.
+    Post "/api/v1/exams/{exam}/resits/{sitting}/allotment/preview", Manage,
+    PreviewResitSeats { exam: String, sitting: SittingId } with ResitDraw => Allotment;
+
+    /// Gives the candidates of a resit new seats in their districts. It is refused unless each of them gets one.
+    Post "/api/v1/exams/{exam}/resits/{sitting}/allotment", Manage,
+    AllotResitSeats { exam: String, sitting: SittingId } with ResitDraw => Allotment;
+
+    /// Shows the seats that one draw for the exams of a day would give, exam by exam. Changes nothing.
+    Post "/api/v1/allotment/preview", Manage,
+    PreviewJointAllotment {} with JointDraw => Vec<Allotment>;
+
+    /// Draws seats in the exams of a day at once. For a single exam it is that exam's own draw.
+    Post "/api/v1/allotment", Manage,
+    AllotJointly {} with JointDraw => Vec<Allotment>;
+
     /// Takes seats back, so that a later draw gives new ones. Seats of sittings that have opened stay.
     Post "/api/v1/exams/{exam}/unseat", Manage,
     UnseatCandidates { exam: String } with Unseat => Unseated;
@@ -80,7 +96,7 @@ pub struct NewExam {
     pub name: String,
     /// What candidates see it called.
     pub title: String,
-    /// The board's name on the cards. Left out: that of the newest exam, or else the cluster's name.
+    /// The board's name on the cards. Left out: the one that the board entered, or else that of the newest exam, or else the cluster's name.
     pub board: Option<String>,
     /// How long before a sitting opens its candidates must be at the venue. Left out: 60.
     pub report_before_minutes: Option<u16>,
@@ -255,11 +271,17 @@ pub struct ExamDetail {
     pub chosen_electives: Electives,
     /// The draws so far, the oldest first.
     pub draws: Vec<DrawRow>,
+    /// The other exams of its days in which seats are still to be drawn, by name.
+    #[serde(default)]
+    pub draw_with: Vec<String>,
     /// What somebody should mend before the day.
     pub problems: Vec<ExamProblem>,
     /// The first 50 electives and mediums that candidates chose and none of its papers has. Empty until it has a sitting, and once it has begun.
     #[serde(default)]
     pub unmatched: Vec<UnmatchedChoice>,
+    /// Who is registered despite a debarment or a disqualification, or seems to have applied twice.
+    #[serde(default)]
+    pub people: crate::people::PeopleToCheck,
 }
 
 /// An elective or a medium that the list of applicants has and the exam's papers lack.
@@ -372,6 +394,34 @@ pub struct Draw {
     pub spare_percent: Option<u8>,
 }
 
+/// A [`Draw`] for several exams.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct JointDraw {
+    /// The names of 1 to 16 exams that share a day, in any order.
+    pub exams: Vec<String>,
+    /// The same seed, exams, registrations, sittings and venues give the same seats.
+    pub seed: u64,
+    /// The share of each hall's computers that nobody gets, from 0 to 50. Left out: 10.
+    pub spare_percent: Option<u8>,
+}
+
+/// A [`Draw`] for the candidates of a resit.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ResitDraw {
+    /// The same seed, registrations, sittings and venues give the same seats.
+    pub seed: u64,
+    /// The share of each hall's computers that nobody gets, from 0 to 50. Left out: 10.
+    pub spare_percent: Option<u8>,
+    /// The exam centres at which it is held, such as `Pune/Modern College`. Candidates of other districts keep their seats. Without any,
+    /// everybody gets a seat at their present exam centre.
+    #[serde(default)]
+    pub venues: Vec<String>,
+}
+
 /// A draw that was made.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -384,12 +434,21 @@ pub struct DrawRow {
     pub at: i64,
     /// Who asked for it.
     pub by: String,
+    /// The other exams of the same draw, by name.
+    #[serde(default)]
+    pub together_with: Vec<String>,
 }
 
-/// What a draw gives.
+/// What a draw gives in one exam.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Allotment {
+    /// The exam's name.
+    #[serde(default)]
+    pub exam: String,
+    /// The other exams of its days that wait for seats and are not in this draw, by name.
+    #[serde(default)]
+    pub left_out: Vec<String>,
     /// What it is made with.
     pub seed: u64,
     /// The share of computers that it keeps spare.

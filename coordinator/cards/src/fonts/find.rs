@@ -36,6 +36,11 @@ const LATIN: [&[&str]; 4] = [
     &["LiberationSans-Regular.ttf", "LiberationSans-Bold.ttf"],
     &["Arial.ttf", "Arial Bold.ttf"],
 ];
+/// For names and notices in Urdu. Nastaliq would be too tall for the lines of a card.
+const ARABIC: [&[&str]; 2] = [
+    &["NotoNaskhArabic-Regular.ttf", "NotoNaskhArabic-Bold.ttf"],
+    &["NotoSansArabic-Regular.ttf", "NotoSansArabic-Bold.ttf"],
+];
 
 /// The files to be used.
 pub(super) fn of_this_machine() -> Vec<PathBuf> {
@@ -54,7 +59,7 @@ fn chosen(files: &HashMap<String, PathBuf>) -> Vec<PathBuf> {
         let names = there.into_iter().flat_map(|set| set.iter());
         names.filter_map(|name| files.get(*name).cloned()).collect()
     };
-    [best(&DEVANAGARI), best(&LATIN)].concat()
+    [best(&DEVANAGARI), best(&LATIN), best(&ARABIC)].concat()
 }
 
 /// Everything below the folders, by its name.

@@ -6,7 +6,7 @@ use card_format::{
 };
 use serde::Serialize;
 
-use super::{Fit, PressError};
+use super::{Fit, Photos, PressError};
 use crate::{
     fonts::{self, Fonts},
     soft_break::broken,
@@ -26,6 +26,8 @@ struct Batch<'a> {
     words: &'static Words,
     instructions: Vec<String>,
     is_fitted: bool,
+    /// The candidate numbers that have a photo. `None` if the cards have no frame for one.
+    photos: Option<Vec<String>>,
     cards: Vec<Face>,
 }
 
@@ -54,6 +56,7 @@ struct QrCode {
 pub(super) fn batch(
     heading: &Heading,
     cards: &[AdmitCard],
+    photos: Option<&Photos>,
     fonts: &Fonts,
     fit: Fit,
 ) -> Result<Vec<u8>, PressError> {
@@ -72,6 +75,7 @@ pub(super) fn batch(
         words,
         instructions,
         is_fitted: fit == Fit::Shrunk,
+        photos: photos.map(|all| all.keys().map(u32::to_string).collect()),
         cards: faces.collect::<Result<_, _>>()?,
     };
     serde_json::to_vec(&batch).map_err(|error| PressError::Typeset(error.to_string()))
@@ -107,7 +111,12 @@ fn face(card: &AdmitCard, heading: &Heading) -> Result<Face, PressError> {
     for fact in text.exams.iter_mut().flat_map(|exam| &mut exam.details) {
         fact.value = broken(&fact.value, NARROW_LETTERS_MAX);
     }
+    let mut contact = std::mem::take(&mut text.contact);
+    for fact in &mut contact {
+        fact.value = broken(&fact.value, ADDRESS_LETTERS_MAX);
+    }
     text.edit(|text| *text = broken(text, WIDE_LETTERS_MAX));
+    text.contact = contact;
     let letters_max = if codes.len() == 1 {
         ADDRESS_LETTERS_MAX
     } else {

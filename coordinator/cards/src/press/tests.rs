@@ -24,7 +24,12 @@ fn card(number: u32, name: &str) -> AdmitCard {
 #[test]
 fn each_candidate_has_a_page_whatever_their_name_holds() {
     // Markup of the typesetter is text on a card.
-    let names = ["#pagebreak() $x$ *b* `c` @d", "ज्ञानेश्वर कुलकर्णी", "]#[\"\\"];
+    let names = [
+        "#pagebreak() $x$ *b* `c` @d",
+        "ज्ञानेश्वर कुलकर्णी",
+        "عائشہ شیخ",
+        "]#[\"\\",
+    ];
     let cards: Vec<_> = (1..)
         .zip(names)
         .map(|(number, name)| card(number, name))
@@ -36,14 +41,14 @@ fn each_candidate_has_a_page_whatever_their_name_holds() {
             .iter()
             .try_for_each(|card| press.check(&heading, card))
             .unwrap();
-        assert!(press.pdf(&heading, &cards).unwrap().starts_with(b"%PDF-"));
+        assert!(press.pdf(&heading, &cards, None).unwrap().starts_with(b"%PDF-"));
     }
 }
 
 #[test]
 fn the_same_cards_make_the_same_file() {
     let cards = [card(1, "मीरा"), card(2, "Ravi")];
-    let make = || press().pdf(&heading(Language::Hindi), &cards).unwrap();
+    let make = || press().pdf(&heading(Language::Hindi), &cards, None).unwrap();
     assert!(make() == make());
 }
 
@@ -51,7 +56,9 @@ fn the_same_cards_make_the_same_file() {
 fn whose_card_takes_more_than_a_page_is_told() {
     let mut cards: Vec<_> = (1..=4).map(|number| card(number, "Asha")).collect();
     cards[2].exams[0].venue = "W\n".repeat(150);
-    let error = press().pdf(&heading(Language::English), &cards).unwrap_err();
+    let error = press()
+        .pdf(&heading(Language::English), &cards, None)
+        .unwrap_err();
     assert!(matches!(error, PressError::Overflow(3)), "{error}");
 }
 

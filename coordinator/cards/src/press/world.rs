@@ -1,4 +1,4 @@
-//! What the typesetter can see: the form, the data of one batch, and our fonts.
+//! What the typesetter can see: the form, the data and photos of one batch, and our fonts.
 
 use typst::{
     Library, World,
@@ -9,7 +9,7 @@ use typst::{
     utils::LazyHash,
 };
 
-use super::Press;
+use super::{Photos, Press};
 
 const FORM: &str = include_str!("../card.typ");
 const FORM_PATH: &str = "card.typ";
@@ -19,6 +19,7 @@ const DATA_PATH: &str = "batch.json";
 pub(super) struct Desk<'a> {
     press: &'a Press,
     data: Bytes,
+    photos: Option<&'a Photos>,
 }
 
 /// The form of a card.
@@ -31,8 +32,14 @@ fn id(path: &str) -> FileId {
 }
 
 impl<'a> Desk<'a> {
-    pub(super) fn new(press: &'a Press, data: Bytes) -> Self {
-        Self { press, data }
+    pub(super) fn new(press: &'a Press, data: Bytes, photos: Option<&'a Photos>) -> Self {
+        Self { press, data, photos }
+    }
+
+    /// The form asks for a photo by the candidate's number.
+    fn photo(&self, wanted: FileId) -> Option<Bytes> {
+        let number = wanted.vpath().as_rootless_path().to_str()?.parse().ok()?;
+        Some(self.photos?.get(&number)?.0.clone())
     }
 }
 
@@ -61,7 +68,7 @@ impl World for Desk<'_> {
         if wanted == id(DATA_PATH) {
             Ok(self.data.clone())
         } else {
-            Err(FileError::AccessDenied)
+            self.photo(wanted).ok_or(FileError::AccessDenied)
         }
     }
 

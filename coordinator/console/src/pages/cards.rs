@@ -9,6 +9,7 @@ use import::mapping::ColumnMapping;
 use ops_api::{
     InputError, SittingRow,
     operations::{
+        board::GetBoard,
         cards::{CardSelection, PlanCards, VenueCards},
         districts::ListDistricts,
         exams::{ExamAction, ExamRow, ExamStep, ListExams},
@@ -39,6 +40,8 @@ struct Choose<'a> {
     districts: Vec<&'a [VenueCards]>,
     /// The coming sittings that have cards of their own.
     sittings: Vec<SittingRow>,
+    /// Names the board's details that are missing.
+    board_lacks: Option<String>,
 }
 
 #[derive(Template)]
@@ -48,7 +51,9 @@ struct Sheets {
     back_to: String,
     language: Language,
     words: &'static words::Words,
-    cards: Vec<CardText>,
+    /// Each card with the names that its photo may have, which slashes separate.
+    cards: Vec<(CardText, String)>,
+    warnings: Vec<String>,
     /// The QR code of each address, as Base64 of an SVG.
     pictures: BTreeMap<String, String>,
     skipped: usize,
@@ -79,6 +84,7 @@ fn choose_sitting(cx: &Context, sittings: Vec<SittingRow>) -> Outcome {
         others: Vec::new(),
         districts: Vec::new(),
         sittings,
+        board_lacks: None,
     };
     Reply::page(t("cards.print_admit_cards"), &choose)
 }
@@ -125,6 +131,7 @@ pub(crate) async fn page_of_exam(cx: Context) -> Outcome {
             .chunk_by(|one, next| one.district == next.district)
             .collect(),
         sittings: resits,
+        board_lacks: cx.call(GetBoard {}).await?.missing(),
     };
     Reply::page(t("cards.print_admit_cards"), &choose)
 }
@@ -176,6 +183,7 @@ pub(crate) async fn make(cx: Context) -> Outcome {
         language,
         words: words::of(language),
         cards: Vec::new(),
+        warnings: run.tally().warnings.clone(),
         pictures: BTreeMap::new(),
         skipped,
         total: people.len() - (these.len() - cards.len()),
@@ -196,7 +204,7 @@ impl Sheets {
                 let picture = || STANDARD.encode(qr::svg(&address.value).unwrap_or_default());
                 self.pictures.entry(address.value.clone()).or_insert_with(picture);
             }
-            self.cards.push(text);
+            self.cards.push((text, ready.photo_names.join("/")));
         }
         Ok(self)
     }

@@ -6,6 +6,7 @@ mod class_test;
 use ops_api::{
     DistrictRow,
     operations::{
+        board::GetBoard,
         districts::ListDistricts,
         exams::{CreateExam, ExamRow, ExamStep, ListExams, NewExam},
         slips::SLIPS_MAX,
@@ -34,12 +35,12 @@ struct Blank {
 pub(crate) async fn page(cx: Context) -> Outcome {
     let (mut districts, exams) = (cx.call(ListDistricts {}).await?, cx.call(ListExams {}).await?);
     districts.retain(|one| one.nodes > 0);
+    let entered = Some(cx.call(GetBoard {}).await?.name).filter(|name| !name.is_empty());
     let blank = Blank {
         proposes_test: exams.first().map_or(districts.len() == 1, ExamRow::has_slips),
         districts,
-        board: exams
-            .first()
-            .map(|newest| newest.board.clone())
+        board: entered
+            .or_else(|| Some(exams.first()?.board.clone()))
             .unwrap_or_default(),
         opens: (cx.now() / QUARTER_HOUR_MS + 2) * QUARTER_HOUR_MS,
     };

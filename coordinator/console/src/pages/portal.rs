@@ -2,6 +2,7 @@
 
 pub(crate) mod schedule;
 
+use ops_api::operations::board::{GetBoard, LANGUAGES};
 use ops_api::operations::portal::{
     InvitePortal, ListNotices, ListPortals, NewNotice, NewPortal, NoticeRow, PortalAddress, PortalFileState,
     PortalInvitation, PortalRow, PostNotice, RemoveNotice, RemovePortal,
@@ -10,15 +11,14 @@ use ops_api::operations::portal::{
 use super::exams::medium;
 use crate::prelude::*;
 
-/// Those of the portal's page.
-const LANGUAGES: [&str; 4] = ["mr", "hi", "en", "ur"];
-
 #[derive(Template)]
 #[template(path = "portal/page.html")]
 struct PortalPage<'a> {
     cx: &'a Context,
     portals: Vec<PortalRow>,
     notices: Vec<NoticeRow>,
+    /// Names the board's details that are missing.
+    board_lacks: Option<String>,
 }
 
 #[derive(Template)]
@@ -53,12 +53,14 @@ fn file_status(state: impl std::borrow::Borrow<PortalFileState>) -> (&'static st
 
 pub(crate) async fn page(cx: Context) -> Outcome {
     let (portals, notices) = (cx.call(ListPortals {}).await?, cx.call(ListNotices {}).await?);
+    let board_lacks = cx.call(GetBoard {}).await?.missing();
     Reply::page(
         t("portal.portal"),
         &PortalPage {
             cx: &cx,
             portals,
             notices,
+            board_lacks,
         },
     )
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{Card, Sheet};
+use super::{Card, CardContact, Sheet};
 
 const MS_PER_MINUTE: i64 = 60_000;
 
@@ -24,6 +24,14 @@ pub struct AdmitCard {
     pub access_code: String,
     /// The earliest first, and those without times last.
     pub exams: Vec<CardExam>,
+    /// Whether its number and code also open the portal. A sitting by batch has no results there.
+    pub opens_portal: bool,
+    /// The centre leaves it out, and sends it once with the plan.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub contact: Option<CardContact>,
+    /// The name of a file in the typesetter's folder of photos. The centre leaves it out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub photo: Option<String>,
 }
 
 /// One exam on a card, or a sitting by batch.
@@ -117,11 +125,11 @@ impl AdmitCard {
             ..CardExam::default()
         };
         Self {
-            board: String::new(),
             number: card.number,
             name: card.name,
             access_code: card.access_code,
             exams: vec![exam],
+            ..Self::default()
         }
     }
 }

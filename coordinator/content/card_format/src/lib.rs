@@ -7,6 +7,7 @@
 //! This crate uses no other of ours, because the workspace of `pariksha-cards` builds it and its dependencies a second time.
 
 mod admit_card;
+mod contact;
 mod job;
 mod language;
 mod phrases;
@@ -22,6 +23,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::{
     admit_card::{AdmitCard, CardExam, CardTimes},
+    contact::CardContact,
     job::{CARDS_MAX, Job, JobError, LINE_BYTES_MAX},
     language::{Language, UnknownLanguage},
     stream::{CardReader, CardWriter, Filing, Heading},

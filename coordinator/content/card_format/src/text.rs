@@ -44,6 +44,14 @@ pub struct CardText {
     pub exams: Vec<ExamText>,
     /// Says which clock the times are by.
     pub zone: &'static str,
+    /// Says that the card is the only key to the certificate. Empty for a sitting by batch.
+    pub keep: &'static str,
+    /// The portal, its mock test, and the board's telephone and e-mail.
+    pub contact: Vec<Fact>,
+    /// The board's privacy notice.
+    pub privacy: Option<Fact>,
+    /// Stands in the photo's frame where cards have photos and this person has none.
+    pub paste_photo: &'static str,
 }
 
 /// What a card says of one exam.
@@ -92,6 +100,8 @@ impl CardText {
             .map(|exam| fact(phrases.application, &exam.application));
         let rolls = card.exams.iter().map(|exam| fact(words.roll, &exam.roll));
         let exams = card.exams.iter().map(|exam| ExamText::of(exam, language));
+        let contact = card.contact.iter().flat_map(|one| one.labelled(language));
+        let privacy = card.contact.as_ref().and_then(|one| one.privacy_in(language));
         Some(Self {
             board: card.board.clone(),
             heading: words.admit_card,
@@ -102,6 +112,10 @@ impl CardText {
             sign_ins: sign_ins(card, words),
             exams: exams.collect::<Option<_>>()?,
             zone: phrases.zone,
+            keep: if card.opens_portal { phrases.keep } else { "" },
+            contact: distinct(contact.map(|(label, value)| fact(label, value))),
+            privacy: privacy.map(|text| fact(phrases.privacy, text)),
+            paste_photo: phrases.paste_photo,
         })
     }
 
@@ -110,6 +124,7 @@ impl CardText {
         change(&mut self.board);
         let mut facts = vec![&mut self.name, &mut self.number, &mut self.access_code];
         facts.extend(self.identity.iter_mut().chain(&mut self.sign_ins));
+        facts.extend(self.contact.iter_mut().chain(&mut self.privacy));
         for exam in &mut self.exams {
             change(&mut exam.title);
             change(&mut exam.note);

@@ -15,7 +15,7 @@ pub(crate) enum ExamCommand {
         /// What candidates see it called
         #[arg(long)]
         title: String,
-        /// The board's name on the admit cards [default: that of the newest exam, else the installation's name]
+        /// The board's name on the admit cards [default: that of `board set`, else of the newest exam, else the installation's name]
         #[arg(long)]
         board: Option<String>,
         /// How long before a sitting opens its candidates must be at the exam centre [default: 60m]
@@ -75,14 +75,21 @@ pub(crate) enum ExamCommand {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct AllotOptions {
-    /// Its name, as `exam list` shows it
-    pub(super) name: String,
+    /// Its name, as `exam list` shows it. Name all exams of one day, in any order, to draw them together
+    #[arg(required = true, value_name = "NAME")]
+    pub(super) names: Vec<String>,
     /// Any whole number [default: a random one, which is printed]
     #[arg(long)]
     pub(super) seed: Option<u64>,
     /// The share of each hall's computers that nobody gets, up to 50% [default: 10%]
     #[arg(long, value_name = "PERCENT", value_parser = percent)]
     pub(super) spare: Option<u8>,
+    /// Give new seats to the candidates of this resit instead; its number, as `sitting list` shows it
+    #[arg(long, value_name = "SITTING")]
+    pub(super) resit: Option<protocol::ids::SittingId>,
+    /// An exam centre for the resit's candidates of its district; repeat it for more [default: each stays at theirs]
+    #[arg(long, value_name = "NAME", requires = "resit")]
+    pub(super) venue: Vec<String>,
     /// Only show the seats that it would give
     #[arg(long)]
     pub(super) dry_run: bool,

@@ -1,6 +1,7 @@
 //! `parikshactl roster cards`: admit cards as PDF. The rules are those of [`export::cards`], and the program `pariksha-cards` typesets.
 //! The cards go to it through a pipe, some hundred at a time: access codes are on no command line and in no file but the cards.
 
+mod photos;
 mod report;
 mod typesetter;
 
@@ -16,9 +17,12 @@ use ops_api::operations::{
 use papers::cards::{Filing, Heading, Language};
 use protocol::ids::SittingId;
 
-use self::typesetter::{Typeset, Typesetter};
+use self::{
+    photos::Photos,
+    typesetter::{Typeset, Typesetter},
+};
 use super::input;
-use crate::{client::Client, failure::Failure, files, import_flags::ColumnFlags, output::Output};
+use crate::{board, client::Client, failure::Failure, files, import_flags::ColumnFlags, output::Output};
 
 /// What the command line asked for.
 #[derive(Debug, clap::Args)]
@@ -58,6 +62,10 @@ pub(crate) struct CardsOptions {
     /// cards-001.pdf and so on. Only you can read them
     #[arg(long, value_name = "PATH")]
     out: PathBuf,
+    /// A folder of JPEG, PNG or WebP photos, each named by candidate or application number, such as 200001.jpg. Whoever has none gets a
+    /// frame to paste one in
+    #[arg(long, value_name = "FOLDER")]
+    photos: Option<PathBuf>,
     /// en, mr or hi
     #[arg(long, default_value = "en")]
     language: Language,
@@ -126,6 +134,7 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
         )));
     }
     let heading = Heading::new(options.language, instructions(&options)?, options.filing());
+    let mut photos = options.photos.as_deref().map(Photos::list).transpose()?;
     let codes = codes(&options, client).await?;
     let people_in_files = codes.people();
     let addresses = match options.address.clone() {
@@ -140,7 +149,16 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
         outdated: options.outdated,
     };
     let (mut run, venues) = CardRun::start::<_, Failure>(client, selection, codes, addresses).await?;
-    let typeset = typeset(&options, &heading, (&mut run, venues), client, output).await?;
+    board::warn(&run.tally().warnings, client, output).await;
+    let typeset = typeset(
+        &options,
+        &heading,
+        (&mut run, venues),
+        photos.as_mut(),
+        client,
+        output,
+    )
+    .await?;
     if run.tally().cards == 0
         && let Some(failure) = report::nobody(&options, run.tally(), people_in_files)
     {
@@ -151,13 +169,14 @@ pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output)
         output.warn(&format!("the cards are in {}, but the main server has not noted all of them, so --outdated would make them again", options.out.display()));
         return Err(failure);
     }
-    report::show(&options, run.tally(), &typeset, output)
+    report::show(&options, run.tally(), &typeset, photos.as_ref(), output)
 }
 
 async fn typeset(
     options: &CardsOptions,
     heading: &Heading,
     (run, venues): (&mut CardRun, Vec<VenueCards>),
+    mut photos: Option<&mut Photos>,
     client: &Client,
     output: &Output,
 ) -> Result<Typeset, Failure> {
@@ -180,7 +199,10 @@ async fn typeset(
     let mut started = None;
     for (venue_file, people) in &groups {
         for some in people.chunks(CARDS_READ_MAX) {
-            for ready in run.cards::<Failure>(client, some).await? {
+            for mut ready in run.cards::<Failure>(client, some).await? {
+                if let Some(photos) = &mut photos {
+                    photos.attach(&mut ready)?;
+                }
                 let file = match heading.filing {
                     Filing::Each => ready.file_name,
                     Filing::Groups => venue_file.clone(),

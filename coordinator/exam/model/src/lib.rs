@@ -5,13 +5,16 @@
 //! released, their fields and the order of those stay.
 
 pub mod allot;
+pub mod board;
 pub mod chain;
 mod corrections;
+mod debarment;
 pub mod difference;
 pub mod edition;
 mod hold;
 mod meaning;
 pub mod merkle;
+mod person;
 pub mod portal;
 mod registration;
 pub mod sheet;
@@ -22,8 +25,10 @@ pub mod tree;
 mod venue;
 
 pub use corrections::Corrections;
+pub use debarment::Debarment;
 pub use hold::{Hold, StandingOrders};
 pub use meaning::{Meaning, Topic, fold};
+pub use person::{Likeness, PersonKey};
 pub use registration::{DISABILITY_PERMILLE, Details, Patch, Registration};
 pub use shift::{Shift, Stay};
 pub use stage::Stage;

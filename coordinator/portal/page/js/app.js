@@ -3,6 +3,7 @@ import { directionOf } from "../../../../node/web/js/direction.js";
 import { button, h } from "../../../../node/web/js/dom.js";
 import { wait } from "../../../../node/web/js/waiting.js";
 import { NAMES, speakerOf } from "../../../../node/web/js/words.js";
+import { contact } from "./contact.js";
 import { showExam, showExams } from "./exam_screen.js";
 import { drawFrame } from "./frame.js";
 import { link, outcome } from "./pieces.js";
@@ -45,6 +46,8 @@ const SCREENS = new Map([
   ["exam", showExam], ["sheet", later(questions, "showSheet")], ["key", later(questions, "showKey")],
   ["object", later(objections, "showForm")], ["slip", later(objections, "showSlip")], ["objections", later(objections, "showList")],
   ["certificate", later(certificates, "showCertificate")], ["check", later(certificates, "showCheck")],
+  ["check-file", later(certificates, "showListCheck")], ["statement", later(certificates, "showStatement")],
+  ["whole-sheet", later(questions, "showWholeSheet")],
   ["public", later(publications, "showPublic")], ["publication", later(publications, "showPublication")],
 ]);
 
@@ -122,7 +125,7 @@ function showProblem(view, error) {
   const again = () => (needsReload ? location.reload() : redraw());
   if (isRefused(error, "offline")) addEventListener("online", again, { signal: view.signal });
   view.show(
-    outcome("warn", h("h1", {}, say(isMissing ? "problem.missing" : "problem.title")), h("p", {}, view.explain(error))),
+    outcome("warn", h("h1", {}, say(isMissing ? "problem.missing" : "problem.title")), h("p", {}, view.explain(error)), contact(view)),
     isMissing ? link("start", [], say("problem.home"), { class: "button main" }) : button("again", say("problem.again"), again, { class: "main" }),
   );
 }

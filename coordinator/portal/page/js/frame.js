@@ -1,12 +1,10 @@
-// What stands around every screen: the board's name, the language, signing out, and the ways to the public pages.
+// What stands around every screen: the board's name, the language, signing out, the ways to the public pages, and the board's contact.
 import { button, byId, h, setText } from "../../../../node/web/js/dom.js";
 import { NAMES } from "../../../../node/web/js/words.js";
+import { contact, privacy } from "./contact.js";
 import { link, way } from "./pieces.js";
 
 /** @import {View} from "./view.js" */
-
-/** It stays while the next screen's copy is on its way. */
-const boardName = h("p", { class: "board-name", dir: "auto" });
 
 /** @param {View} view */
 export function drawFrame(view) {
@@ -22,11 +20,16 @@ export function drawFrame(view) {
   };
   // A screen may have given it a class.
   byId("top").className = "";
-  byId("top").replaceChildren(
-    h("div", { class: "tools" }, link("home", [], "Pariksha", { class: "brand", lang: "en" }),
+  const name = h("bdi", {}, say("home.name"));
+  byId("top").replaceChildren(h("div", { class: "masthead" },
+    link("home", [], name, { class: "board-name" }),
+    h("div", { class: "tools" },
       h("select", { id: "language", "aria-label": say("language"), change }, options), visit.who && button("sign-out", say("signOut"), signOut)),
-    boardName,
-  );
+  ));
   byId("foot").replaceChildren(way("check", ["check"], say("check.title"), say("check.for")), way("public", ["public"], say("public.title")));
-  visit.board().then((board) => setText(boardName, board.name), () => {});
+  byId("foot").append(privacy(view), contact(view));
+  visit.withBoard((board) => {
+    if (board.name) setText(name, board.name);
+    view.nameTab();
+  });
 }

@@ -1,7 +1,7 @@
 // The board's notices, and when it publishes next.
 import { h } from "../../../../node/web/js/dom.js";
 import { timeOf } from "./format.js";
-import { link, quoted } from "./pieces.js";
+import { link, quotedIn } from "./pieces.js";
 
 /**
  * @import {BoardView, Notice} from "./api.js"
@@ -17,8 +17,7 @@ const NEWEST = 2;
  * @param {Notice} notice
  */
 export function noticeOf({ language }, { at, text }) {
-  const lang = [language, "en", ...Object.keys(text)].find((each) => text[each]) ?? language;
-  return h("div", { class: "posted" }, h("p", { class: "hint" }, timeOf(at, language)), quoted(text[lang] ?? "", lang));
+  return h("div", { class: "posted" }, h("p", { class: "hint" }, timeOf(at, language)), quotedIn(language, text));
 }
 
 /**

@@ -47,6 +47,16 @@ export const back = (route, text) => link("back", route, h("bdi", {}, text), { c
  */
 export const quoted = (text, lang) => text !== "" && h("p", { class: "quoted", dir: "auto", lang }, text);
 
+/**
+ * The board's text in the page's language, or else in English, or else in any.
+ * @param {string} language
+ * @param {Record<string, string>} texts
+ */
+export function quotedIn(language, texts) {
+  const lang = [language, "en", ...Object.keys(texts)].find((each) => texts[each]) ?? language;
+  return quoted(texts[lang] ?? "", lang);
+}
+
 /** @param {OutOf} marks */
 export const outOf = ({ total, max }) => h("bdi", { dir: "ltr", class: "out-of" }, h("b", {}, marksOf(total)), ` / ${max}`);
 
@@ -93,6 +103,16 @@ export const folded = (does, title, ...content) =>
  */
 export const stageLine = ({ say, language }, { stage, live_at: at }) =>
   h("p", { class: "stage" }, h("b", {}, say(`stage.${stage}`)), h("span", { class: "hint" }, timeOf(at, language)));
+
+/**
+ * A publication's papers in the order of their numbers, each with the title of its key. A name such as "9v1" is only for staff.
+ * @param {View} view
+ * @param {string[]} papers
+ */
+export function keyTitles({ say }, papers) {
+  const sorted = [...papers].sort((one, other) => one.localeCompare(other, "en", { numeric: true }));
+  return new Map(sorted.map((paper, at) => [paper, say(papers.length > 1 ? "public.keyOf" : "public.key", { no: at + 1, count: papers.length })]));
+}
 
 /**
  * Marks by section.

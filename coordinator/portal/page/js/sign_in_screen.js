@@ -2,6 +2,7 @@
 import { button, byId, h } from "../../../../node/web/js/dom.js";
 import { codeProblem, plainCode, plainNumber } from "../../../../node/web/js/lobby/sign_in_screen.js";
 import { NAMES } from "../../../../node/web/js/words.js";
+import { contact } from "./contact.js";
 import { news } from "./notices.js";
 import { complaint, folded, guarded } from "./pieces.js";
 import { isRefused } from "./requests.js";
@@ -22,6 +23,7 @@ export function showSignIn(view, notice) {
   });
   const candidate = field("candidate", { inputmode: "numeric" });
   const secret = field("code", { autocapitalize: "characters", autocorrect: "off", "aria-describedby": `code-hint ${element.id}` });
+  const help = h("div", { hidden: !notice }, contact(view));
   const signIn = async () => {
     const [number, code] = [plainNumber(candidate.value), plainCode(secret.value)];
     if (number === null) return tell(say("numberNeeded"), candidate);
@@ -30,6 +32,7 @@ export function showSignIn(view, notice) {
     try {
       visit.signIn({ number, code }, await view.ask("me", { who: { number, code } }));
     } catch (error) {
+      help.hidden = false;
       if (isRefused(error, "sign-in")) return tell(say("home.refused"), secret);
       throw error;
     }
@@ -46,7 +49,10 @@ export function showSignIn(view, notice) {
       h("label", {}, say("candidateNumber"), candidate),
       h("label", {}, say("accessCode"), secret, h("span", { class: "hint", id: "code-hint" }, say("accessCodeHint"))),
       element, h("button", { class: "main", type: "submit" }, say("signIn"))),
-    folded("lost", say("home.lost"), h("p", {}, say("home.lostAdvice")), h("p", {}, say("home.secret"))),
+    help,
+    h("a", { class: "way", href: `/mock#${view.language}`, "data-do": "mock" },
+      h("span", {}, h("b", {}, say("home.mock")), h("span", { class: "hint" }, say("home.mockHint")))),
+    folded("lost", say("home.lost"), h("p", {}, say("home.lostAdvice")), contact(view), h("p", {}, say("home.secret"))),
     news(view),
   );
 }

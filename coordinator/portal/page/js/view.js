@@ -42,7 +42,15 @@ export class View {
 
   /** @param {...Child} children */
   show(...children) {
-    if (!this.signal.aborted) show(h("div", { class: "screen" }, children));
+    if (this.signal.aborted) return;
+    show(h("div", { class: "screen" }, children));
+    this.nameTab();
+  }
+
+  /** The tab, a bookmark and a printout name the screen and the board. */
+  nameTab() {
+    const heading = document.querySelector(".screen :is(h1, h2)")?.textContent;
+    if (heading) document.title = [heading, this.visit.lastBoard?.name].filter(Boolean).join(" · ");
   }
 
   /**

@@ -12,15 +12,27 @@ export class Visit {
   #replies = new Map();
   /** @type {{coming: Promise<import("./api.js").BoardView>, at: number} | null} */
   #board = null;
+  /** @type {import("./api.js").BoardView | null} */
+  lastBoard = null;
 
   /** Several parts of a screen want it at once, and the next screen too. */
   board() {
     if (!this.#board || Date.now() - this.#board.at >= FRESH_MS) {
       const coming = request("board", {}, { signal: new AbortController().signal, tell() {} });
-      coming.catch(() => (this.#board = null));
+      coming.then((board) => (this.lastBoard = board), () => (this.#board = null));
       this.#board = { coming, at: Date.now() };
     }
     return this.#board.coming;
+  }
+
+  /**
+   * Draws at once with the board that was last heard, so that its telephone stays without a connection, and again if a newer one comes.
+   * @param {(board: import("./api.js").BoardView) => void} draw
+   */
+  withBoard(draw) {
+    const last = this.lastBoard;
+    if (last) draw(last);
+    this.board().then((board) => board === last || draw(board), () => {});
   }
 
   /**

@@ -62,7 +62,7 @@ pub(super) struct Centre {
     pub(super) rounds: BTreeMap<u32, Round>,
     pub(super) result_answers: BTreeMap<CandidateId, ResultAnswers>,
     secret: [u8; 32],
-    inputs: Inputs,
+    pub(super) inputs: Inputs,
     roots: Vec<Hash>,
     certified: BTreeSet<CandidateId>,
     revision: i64,
@@ -87,7 +87,7 @@ pub(super) fn paper() -> Paper {
     serde_json::from_str(&paper.to_string()).unwrap()
 }
 
-fn answer_key(third: u8) -> AnswerKey {
+pub(super) fn answer_key(third: u8) -> AnswerKey {
     let item = |no| {
         let right = OptionId(if no == 3 { third } else { 1 });
         (
@@ -188,8 +188,10 @@ impl Centre {
             key: CentreKey::new([seed; 32]),
             board: Board {
                 name: "State Council".into(),
+                contact: exams::board::Contact::default(),
                 notices: Vec::new(),
                 objections_url: Some(URL.into()),
+                takes_sheet_objections: false,
             },
             codes: [ASHA, BINA, ABSENT].map(|one| (one, code(one.0 as u8))).into(),
             corrected_names: BTreeMap::new(),
@@ -212,6 +214,21 @@ impl Centre {
         }
     }
 
+    /// Spreads question 3, and makes question 6 a bonus for those who attempted it.
+    pub(super) fn cancel_questions(&mut self) {
+        use papers::{Cancellation, answer_key::ItemStatus};
+        let mut set = KeySet::from(answer_key(2));
+        for (no, status, how) in [
+            (3, ItemStatus::Dropped, Cancellation::Spread),
+            (6, ItemStatus::Bonus, Cancellation::Attempted),
+        ] {
+            set.common.items.get_mut(&ItemNo(no)).unwrap().standing = status;
+            set.cancellations.insert(ItemNo(no), how);
+        }
+        let line = keys::line(Hash([3; 32]), &set.to_bytes().unwrap()).unwrap();
+        self.inputs.keys.push(KeyVersion::new(2, START, line).unwrap());
+    }
+
     pub(super) fn correct_the_key(&mut self) {
         self.inputs.keys.push(key_version(2, 1));
     }
@@ -228,7 +245,24 @@ impl Centre {
 
     /// The next publication. It takes objections for an hour.
     pub(super) fn publish(&mut self, stage: Stage, live_at: Instant) -> File {
-        let sheets = [ASHA, BINA, ABSENT].map(|one| lines(one, &self.corrected_names)[0].clone());
+        self.publish_lines(stage, live_at, &self.lines())
+    }
+
+    /// The lines of each candidate's sheet and name.
+    pub(super) fn lines(&self) -> BTreeMap<CandidateId, [String; 2]> {
+        [ASHA, BINA, ABSENT]
+            .map(|one| (one, lines(one, &self.corrected_names)))
+            .into()
+    }
+
+    /// The next publication, with other candidates than the usual three.
+    pub(super) fn publish_lines(
+        &mut self,
+        stage: Stage,
+        live_at: Instant,
+        lines: &BTreeMap<CandidateId, [String; 2]>,
+    ) -> File {
+        let sheets: Vec<_> = lines.values().map(|[sheet, _]| sheet.clone()).collect();
         let table = Table::from_lines(sheets.iter().map(String::as_bytes)).unwrap();
         let results = results::compute(&table, &self.inputs).unwrap();
         let number = self.roots.len() as u32 + 1;
@@ -253,7 +287,7 @@ impl Centre {
         let rows = table.entries().iter().zip(&results.rows);
         let qualified = rows.filter(|(_, row)| stage.is_final() && row.status == Status::Qualified);
         self.certified.extend(qualified.map(|(entry, _)| entry.candidate));
-        let none = BTreeSet::new();
+        let (none, sittings) = (BTreeSet::new(), self.inputs.decisions.sittings.keys());
         let source = Source {
             publication: &publication,
             tree: &tree,
@@ -261,9 +295,9 @@ impl Centre {
             results: &results,
             districts: &[(DistrictId(1), "Pune".into())].into(),
             papers: &[paper()],
-            order_secrets: &[(SITTING, ORDER_SECRET)].into(),
+            order_secrets: &sittings.map(|id| (*id, ORDER_SECRET)).collect(),
             certified: if stage.is_final() { &self.certified } else { &none },
-            lines: &|candidate| Some(lines(candidate, &self.corrected_names)),
+            lines: &|candidate| lines.get(&candidate).cloned(),
         };
         let mut bytes = Vec::new();
         publication::write(

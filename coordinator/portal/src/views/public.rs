@@ -26,6 +26,7 @@ impl Snapshot {
         });
         BoardView {
             name: self.catalogue.board.name.clone(),
+            contact: self.catalogue.board.contact.clone(),
             key: self.invitation.board_key.clone(),
             notices: self.catalogue.board.notices.clone(),
             exams,
@@ -56,6 +57,7 @@ impl Snapshot {
             counts: manifest.counts.clone(),
             districts: head.districts.clone(),
             pass_marks: head.pass_marks.clone(),
+            qualified_by_award: head.qualified_by_award,
             papers: manifest.papers.keys().cloned().collect(),
         })
     }
@@ -64,7 +66,7 @@ impl Snapshot {
         let contents = &self.catalogue.contents;
         let (questions, keys) = (contents.questions(live.file, paper)?, contents.keys(live.file)?);
         let key = key_of(&keys, paper, medium).ok_or(Refusal::NotFound)?;
-        let view = |no| Some(key_view(questions.items.get(no)?, key.items.get(no)?));
+        let view = |no: &protocol::ids::ItemNo| Some(key_view(questions.items.get(no)?, key.item(*no)?));
         Ok(questions.order.iter().filter_map(view).collect())
     }
 

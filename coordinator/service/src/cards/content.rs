@@ -158,6 +158,7 @@ impl<'a> Reader<'a> {
             .or_else(|| state.entrants(id).next());
         let mut card = AdmitCard::default();
         card.number = id.0;
+        card.opens_portal = self.by_batch.is_none();
         card.name = first.map(|one| one.name.to_owned()).unwrap_or_default();
         card.board = self.board(first.and_then(|one| one.group.exam()));
         if entries.iter().any(|entry| entry.terms.is_some()) {
@@ -168,6 +169,7 @@ impl<'a> Reader<'a> {
         }
         let named = |(exam, fingerprint)| Some((state.exam(exam)?.name.clone(), fingerprint));
         Ok(CardRow {
+            photo_names: photo_names(state, &card),
             card,
             working_code,
             fingerprints: self
@@ -183,13 +185,11 @@ impl<'a> Reader<'a> {
 
     /// A sitting by batch has the name that a new exam would get.
     fn board(&self, exam: Option<ExamId>) -> String {
-        let exam = exam
-            .and_then(|exam| self.state.exam(exam))
-            .or_else(|| self.state.exams().first().copied());
-        let board = exam
-            .map(|exam| &exam.settings.board)
-            .or_else(|| Some(&self.state.cluster()?.name));
-        board.cloned().unwrap_or_default()
+        let exam = exam.and_then(|exam| self.state.exam(exam));
+        exam.map_or_else(
+            || self.state.default_board_name(),
+            |exam| exam.settings.board.clone(),
+        )
     }
 
     fn exam(&self, entry: &Entry<'_>) -> Result<CardExam, ServiceError> {
@@ -244,6 +244,27 @@ impl<'a> Reader<'a> {
         }
         Ok(shown)
     }
+}
+
+/// A photo is named by the candidate number, or by the application number with `_` for `/`. A name that could also mean somebody else
+/// counts only with `.candidate` or `.application` after it, so that nobody gets a stranger's face.
+fn photo_names(state: &State, card: &AdmitCard) -> Vec<String> {
+    let is_other = |id: CandidateId| id.0 != card.number && state.code_hash(id).is_some();
+    let is_others_application = |name: &str| {
+        [name, &name.replace('_', "/")]
+            .into_iter()
+            .filter_map(|one| state.number_of_application(one))
+            .any(is_other)
+    };
+    let number = card.number.to_string();
+    let mut names = vec![format!("{number}.candidate")];
+    names.extend((!is_others_application(&number)).then_some(number));
+    let application = card.application().map(|one| one.replace('/', "_").to_lowercase());
+    if let Some(name) = application.filter(|name| !is_others_application(name)) {
+        names.push(format!("{name}.application"));
+        names.extend((!name.parse().map(CandidateId).is_ok_and(is_other)).then_some(name));
+    }
+    names
 }
 
 fn times(terms: &Terms<'_>, extra_permille: u16, report_before_minutes: Option<u16>) -> CardTimes {

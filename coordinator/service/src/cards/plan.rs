@@ -84,6 +84,8 @@ pub(super) fn make(service: &Service, selection: &CardSelection) -> Result<CardP
         }
     });
     Ok(CardPlan {
+        contact: service.centre.read(super::contact::of),
+        warnings: service.centre.read(super::contact::warnings),
         venues: venues.collect(),
         without_sitting,
     })

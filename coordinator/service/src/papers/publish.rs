@@ -31,7 +31,7 @@ use protocol::{
     outline::Outline,
     paper::Paper,
 };
-use state::{Command, Outcome, Rejection};
+use state::{Command, Outcome, Rejection, State, SubjectCommand, languages::LanguageCommand};
 
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
 
@@ -46,7 +46,7 @@ struct Sealed {
     wrapped_answer_key: Vec<u8>,
 }
 
-/// The languages that a paper is complete in. They are no secret, but stand only in the sealed paper.
+/// The languages that a paper is complete in. They are no secret, but the state lacks those of older papers.
 pub(crate) async fn languages(
     service: &Service,
     paper: PaperRef,
@@ -159,6 +159,12 @@ async fn publish(
         if !electives.is_empty() {
             service
                 .propose(caller, Command::SetElectives(blob, electives.clone()))
+                .await?;
+        }
+        if service.centre.read(State::level) >= 10 {
+            let note = LanguageCommand::Note(blob, imported.paper.languages.clone());
+            service
+                .propose(caller, Command::Subject(SubjectCommand::Languages(note)))
                 .await?;
         }
         let command = Command::PublishPaper {

@@ -65,7 +65,7 @@ impl Handler for ExportPortalFile {
 
 /// A publication that is not scheduled does not leave the centre.
 pub(super) fn wanted(state: &State) -> BTreeMap<FileName, Revision> {
-    let mut all = BTreeMap::from([(FileName::Board, state.portal_board().revision.0)]);
+    let mut all = BTreeMap::from([(FileName::Board, state.board_revision().0)]);
     for exam in state.exams() {
         let (id, name) = (exam.id(), |file| FileName::Exam(exam.name.clone(), file));
         let Some(revision) = state.schedule_revision(id) else {
@@ -130,10 +130,19 @@ pub(super) async fn make(service: &Service, name: FileName) -> Result<File, Serv
 }
 
 fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
+    // The revision is read first. A change that comes meanwhile raises it, and the file is then sent again.
+    let revision = service.centre.read(State::board_revision);
     let held = service.centre.read(State::portal_board);
+    let details = service.centre.read(State::board_details);
     let board = Board {
-        name: held.name,
+        name: if details.name.is_empty() {
+            held.name
+        } else {
+            details.name
+        },
+        contact: details.contact,
         notices: held.notices,
+        takes_sheet_objections: service.centre.read(State::takes_sheet_objections),
         objections_url: held
             .portals
             .into_iter()
@@ -141,7 +150,7 @@ fn write_board(service: &Service, out: impl Write) -> Result<(), ServiceError> {
             .map(|one| one.url),
     };
     board
-        .write(out, held.revision.0, &service.cluster_key.board_key())
+        .write(out, revision.0, &service.cluster_key.board_key())
         .map_err(ServiceError::fault)
 }
 
@@ -176,7 +185,7 @@ fn write_schedule(service: &Service, name: &str, out: impl Write) -> Result<(), 
                 answers
                     .entry(paper.to_string())
                     .or_default()
-                    .insert(item, one.answer.clone());
+                    .insert(item, one.answer.for_portals());
             }
             rounds.insert(number, Round { timing, answers });
             for (id, one) in state.result_answers((exam, number), CandidateId(0)) {

@@ -1,14 +1,11 @@
 //! The board's notices on the portals.
 
-use exams::portal::plain_text;
+use exams::{board::language_refusal, portal::plain_text};
 use ops_api::operations::portal::{ListNotices, NoticeRow, PostNotice, RemoveNotice};
 use protocol::time::Instant;
 use state::{State, portal::PortalCommand};
 
 use crate::{Caller, Handler, Service, ServiceError, objections::command};
-
-/// Those of the portal's page.
-const LANGUAGES: [&str; 4] = ["mr", "hi", "en", "ur"];
 
 impl Handler for ListNotices {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -29,12 +26,8 @@ impl Handler for PostNotice {
             *one = plain_text(one);
         }
         text.retain(|_, one| !one.is_empty());
-        if let Some(other) = text.keys().find(|one| !LANGUAGES.contains(&one.as_str())) {
-            return Err(ServiceError::bad_request(format!(
-                "the portal has no language `{}`; write {}",
-                other.escape_debug(),
-                LANGUAGES.join(", ")
-            )));
+        if let Some(why) = text.keys().find_map(|code| language_refusal(code)) {
+            return Err(ServiceError::bad_request(why));
         }
         service
             .propose(&caller, command(PortalCommand::PostNotice(text.clone())))

@@ -32,6 +32,8 @@ impl Handler for GetSchedule {
                 objections_until: timing.and_then(|one| one.objections_until).map(|until| until.0),
                 objections: counts.objections,
                 unanswered: counts.unanswered,
+                personal: counts.personal,
+                personal_unanswered: counts.personal_unanswered,
             })
         };
         blocking::run(move || all.into_iter().map(row).collect()).await?
@@ -69,7 +71,7 @@ impl Handler for SchedulePublication {
         Ok(Scheduled {
             live_at: live_at.0,
             objections_until: objections_until.map(|until| until.0),
-            warnings: warnings.await?,
+            warnings: [warnings.await?, crate::portal_versions::warnings(&service)].concat(),
         })
     }
 }
@@ -94,6 +96,7 @@ fn warnings(state: &State, (exam, number): (ExamId, u32), new: Timing) -> Vec<St
             .filter(|one| one.is_offline)
             .map(|one| format!("{} gets it only on a USB drive", one.url)),
     );
+    found.extend(crate::board::warning(state));
     let is_provisional = state
         .publications(exam)
         .any(|one| one.value.number == number && !one.value.stage.has_results());

@@ -120,7 +120,9 @@ fn row(state: &State, portal: &Portal, status: &Status, now: Instant) -> PortalR
 
 fn problem(status: &Status, name: &FileName, state: PortalFileState) -> Option<String> {
     let ahead = match name {
-        FileName::Board => "newer notices than this main server; post them again".to_owned(),
+        FileName::Board => {
+            "newer notices than this main server; post them again, and check the board's details".to_owned()
+        }
         FileName::Exam(exam, ExamFile::Codes) => {
             format!(
                 "newer access codes for exam {exam} than this main server; give those candidates a new code again"

@@ -2,6 +2,7 @@
 
 mod approvals;
 mod board;
+mod cards;
 mod cases;
 mod differences;
 mod door;
@@ -15,6 +16,7 @@ mod mediums;
 mod objections;
 mod one_pc;
 mod orders;
+mod people;
 mod properties;
 mod publications;
 mod repeats;

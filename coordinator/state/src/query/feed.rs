@@ -188,6 +188,13 @@ impl State {
                     row.paper_revision(),
                 );
                 add(
+                    DocumentKey::Languages(paper),
+                    self.paper_languages(paper)
+                        .and(registry.papers.get(&paper))
+                        .map(|row| row.revision),
+                    row.paper_revision(),
+                );
+                add(
                     DocumentKey::Release(paper),
                     registry.releases.get(&paper).map(|row| row.revision),
                     row.release_revision(),
@@ -265,6 +272,7 @@ impl State {
                 (notice, Some(electives)) => Document::ElectivePaper(notice, electives.clone()),
                 (notice, None) => Document::Paper(notice),
             },
+            DocumentKey::Languages(paper) => Document::Languages(paper, self.paper_languages(paper)?.clone()),
             DocumentKey::Release(paper) => Document::Release(registry.release(paper)?),
             DocumentKey::Gate(sitting) => Document::Gate(registry.gate(sitting, site)?.gate.clone()),
             DocumentKey::Check(paper) => Document::Check(registry.gates.checks.get(&paper)?.check),

@@ -12,6 +12,7 @@ mod tests;
 
 use std::ops::Bound;
 
+use exams::board::BoardDetails;
 use exams::portal::{Notice, Objection, QuestionAnswer, ResultAnswer, Timing};
 use protocol::{
     exam::ExamId,
@@ -48,6 +49,7 @@ const OBJECTIONS: Paging = Paging {
 tables! {
     pub(crate) struct Portals {
         board: Table<(), Board> = Table::new(105_u8),
+        board_details: Table<(), BoardDetails> = Table::new(175_u8),
         timings: Table<Round, Timing> = Table::new(106_u8),
         /// Of each exam's timings and answers.
         schedule_revisions: Table<ExamId, Instant> = Table::new(107_u8),
@@ -55,6 +57,8 @@ tables! {
         code_revisions: Table<ExamId, Instant> = Table::new(108_u8),
         /// An objection to a result has item 0.
         objections: PagedTable<(Round, (CandidateId, ItemNo)), Objection> = PagedTable::with_paging(109_u8, OBJECTIONS),
+        /// The `at` of the objection's last version that lacked a promised file.
+        awaited_evidence: PagedTable<(Round, (CandidateId, ItemNo)), Instant> = PagedTable::with_paging(171_u8, OBJECTIONS),
         question_answers: Table<(Round, (PaperRef, ItemNo)), Answered<QuestionAnswer>> = Table::new(110_u8),
         result_answers: PagedTable<(Round, CandidateId), Answered<ResultAnswer>> = PagedTable::with_paging(111_u8, OBJECTIONS),
         /// How far each portal's objections are collected, by BLAKE3 of its address.
@@ -67,7 +71,7 @@ tables! {
 /// What belongs to no exam.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Board {
-    /// The board's name, as the exam that was last scheduled has it.
+    /// The board's name, as the exam that was last scheduled has it. Portals get it only while [`State::board_details`] has none.
     pub name: String,
     /// In the order in which they were added.
     pub portals: Vec<Portal>,
@@ -122,6 +126,38 @@ impl State {
     /// The portals and the notices.
     pub fn portal_board(&self) -> Board {
         self.subjects.portal.board.get(&()).cloned().unwrap_or_default()
+    }
+
+    /// Whether all coordinators know personal objections in a provisional key's round, and record which evidence is awaited.
+    pub fn takes_sheet_objections(&self) -> bool {
+        self.level() >= 10
+    }
+
+    /// The revision of the portals' board file. That file also tells [`Self::takes_sheet_objections`], so the upgrade raises it.
+    pub fn board_revision(&self) -> Instant {
+        self.portal_board()
+            .revision
+            .plus_ms(i64::from(self.takes_sheet_objections()))
+    }
+
+    /// What the board has entered about itself. All of it is empty at first.
+    pub fn board_details(&self) -> BoardDetails {
+        self.subjects
+            .portal
+            .board_details
+            .get(&())
+            .cloned()
+            .unwrap_or_default()
+    }
+
+    /// The board's name for a new exam: the one that the board entered, or else that of the newest exam, or else the cluster's.
+    pub fn default_board_name(&self) -> String {
+        let entered = self.subjects.portal.board_details.get(&());
+        entered
+            .map(|details| details.name.clone())
+            .or_else(|| Some(self.exams().first()?.settings.board.clone()))
+            .or_else(|| Some(self.cluster()?.name.clone()))
+            .unwrap_or_default()
     }
 
     /// The publications of an exam that have a time to go live, by ascending number.
@@ -190,6 +226,13 @@ impl State {
             .objections
             .get(&((exam, Offset(number)), (candidate, item)));
         held.is_none_or(|held| held.at < objection.at)
+    }
+
+    /// Whether this version of an objection has promised a file that the portal had not received.
+    pub fn awaits_evidence(&self, exam: ExamId, candidate: CandidateId, objection: &Objection) -> bool {
+        let (number, item) = objection.place();
+        let key = ((exam, Offset(number)), (candidate, item));
+        self.subjects.portal.awaited_evidence.get(&key) == Some(&objection.at)
     }
 
     /// The answers to the objections to a publication's questions.

@@ -22,6 +22,29 @@ use crate::{
 /// The board's name on admit cards and certificates.
 const BOARD: &str = "Sample Council of Examination";
 
+/// The flags of `board set` for the sample. Nobody has this telephone number or this address.
+const BOARD_DETAILS: [[&str; 2]; 7] = [
+    ["--name", BOARD],
+    ["--telephone", "020 0000 0000"],
+    ["--email", "help@council.example"],
+    [
+        "--privacy-en",
+        "The Council uses your details, photo and answers only to hold this exam and to confirm your certificate. Write to us to see or correct them.",
+    ],
+    [
+        "--privacy-mr",
+        "परिषद तुमची माहिती, फोटो आणि उत्तरे फक्त ही परीक्षा घेण्यासाठी आणि तुमचे प्रमाणपत्र पडताळण्यासाठी वापरते. ती पाहण्यासाठी किंवा दुरुस्त करण्यासाठी आम्हाला लिहा.",
+    ],
+    [
+        "--privacy-hi",
+        "परिषद आपकी जानकारी, फ़ोटो और उत्तरों का उपयोग केवल यह परीक्षा लेने और आपके प्रमाणपत्र की पुष्टि के लिए करती है। उन्हें देखने या सुधारने के लिए हमें लिखें।",
+    ],
+    [
+        "--privacy-ur",
+        "کونسل آپ کی معلومات، تصویر اور جوابات صرف یہ امتحان لینے اور آپ کی سند کی تصدیق کے لیے استعمال کرتی ہے۔ انہیں دیکھنے یا درست کرانے کے لیے ہمیں لکھیں۔",
+    ],
+];
+
 /// Which sample an empty system gets. A system that has a sample keeps it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sample {
@@ -125,6 +148,9 @@ pub async fn with_sample(
 
 async fn fill(system: &mut System, found: &Found, teachers: usize, say: &dyn Fn(&str)) -> anyhow::Result<()> {
     if !found.has_officers() {
+        system
+            .ask(&[&["board", "set"], BOARD_DETAILS.as_flattened()].concat())
+            .await?;
         say("planning today's exam, and releasing its paper");
         running::add(system, teachers).await?;
         say("registering applicants for next week's exam");

@@ -20,7 +20,7 @@ const FILES: &[(&str, &str)] = files! {
     "js": [
         "app.js", "attendance.js", "camera.js", "candidate.js", "client.js", "correct.js", "day_end.js", "dialog.js", "dom.js", "drafts.js",
         "group.js", "hall.js", "help.js", "incidents.js", "lock.js", "more_time.js", "no_line.js", "parts.js", "report.js", "seats.js",
-        "servers.js", "sheets.js", "sign_in.js", "texts.js", "troubles.js"
+        "servers.js", "sheets.js", "sign_in.js", "texts.js", "troubles.js", "wrong_room.js"
     ]
 };
 

@@ -55,7 +55,7 @@ struct Room {
 }
 
 impl Offer {
-    /// A paper's languages are sealed with it, so every medium is offered. A page opens in another language if the paper lacks one.
+    /// Every medium is offered, because a reserve paper may have others. The hall page marks those that the paper lacks.
     pub(super) fn of(catalogue: &Catalogue, own: HallId, sitting: SittingId) -> Self {
         let medium = |language: &Language| Medium {
             code: language.code,

@@ -74,6 +74,8 @@ struct ExamView {
     /// On other days nothing can be done in it.
     today: bool,
     paper: String,
+    /// The codes of the paper's languages; empty if the centre has not sent them.
+    languages: Vec<String>,
     /// `stopped`, `missing`, `sealed` or `open`.
     state: &'static str,
     /// When the hall was reported ready.
@@ -268,6 +270,11 @@ impl Service {
             duration_ms: original.duration_ms,
             today: self.is_in_scope(catalogue, who.scope(), original),
             paper: sitting.paper.to_string(),
+            languages: catalogue
+                .languages
+                .get(&sitting.paper)
+                .cloned()
+                .unwrap_or_default(),
             state: match catalogue.stopped(sitting) {
                 Some(_) => "stopped",
                 None if !is_here => "missing",

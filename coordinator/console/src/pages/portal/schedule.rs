@@ -1,6 +1,7 @@
 //! When the portals show a publication, and whether they have it.
 
 use ops_api::operations::{
+    board::GetBoard,
     exams::{ExamRow, ListExams},
     portal::{
         GetSchedule, ListPortals, NewTiming, PortalFileState, PortalRow, SchedulePublication,
@@ -27,6 +28,8 @@ struct Timing<'a> {
     cx: &'a Context,
     exam: ExamRow,
     round: ScheduledPublication,
+    /// Names the board's details that are missing.
+    board_lacks: Option<String>,
 }
 
 #[derive(Template)]
@@ -146,7 +149,16 @@ pub(crate) async fn page(cx: Context) -> Outcome {
     let title = t("portal.number_on_portal")
         .with("number", round.number)
         .with("title", &exam.title);
-    Reply::page(title, &Timing { cx: &cx, exam, round })
+    let board_lacks = cx.call(GetBoard {}).await?.missing();
+    Reply::page(
+        title,
+        &Timing {
+            cx: &cx,
+            exam,
+            round,
+            board_lacks,
+        },
+    )
 }
 
 pub(crate) async fn set(cx: Context) -> Outcome {

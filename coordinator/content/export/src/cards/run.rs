@@ -10,7 +10,7 @@ use ops_api::{
         CardsWanted, NoteCards, PlanCards, ReadCards, VenueCards,
     },
 };
-use papers::cards::AdmitCard;
+use papers::cards::{AdmitCard, CardContact};
 use protocol::ids::{CandidateId, SittingId};
 
 use super::{Addresses, CardsError, Codes, codes::CodeLine, file_names, in_groups};
@@ -23,6 +23,7 @@ pub struct CardRun {
     sitting: Option<SittingId>,
     codes: Codes,
     addresses: Addresses,
+    contact: CardContact,
     /// By the exam's name.
     made: BTreeMap<String, Vec<CardMade>>,
     tally: Tally,
@@ -35,6 +36,8 @@ pub struct ReadyCard {
     pub card: AdmitCard,
     /// What a file with only this card is called, without an ending.
     pub file_name: String,
+    /// What the file of the person's photo may be called, in small letters and without an ending. The first that exists counts.
+    pub photo_names: Vec<String>,
 }
 
 /// What has come of a run so far.
@@ -52,9 +55,11 @@ pub struct Tally {
     pub replaced_code: LeftOut,
     /// How many people of the files are not selected, or have no sitting.
     pub not_selected: u64,
+    /// What all cards lack, as the centre words it.
+    pub warnings: Vec<String>,
 }
 
-/// People who get no card, for one reason.
+/// People who get no card or no photo, for one reason.
 #[derive(Debug, Clone, Default)]
 pub struct LeftOut {
     /// The candidate numbers of all who are left out for this reason.
@@ -64,7 +69,8 @@ pub struct LeftOut {
 }
 
 impl LeftOut {
-    fn add(&mut self, card: &AdmitCard) {
+    /// Adds the holder of this card.
+    pub fn add(&mut self, card: &AdmitCard) {
         self.numbers.push(CandidateId(card.number));
         if self.named.len() < NAMED_MAX {
             self.named.push(format!("{} {}", card.number, card.name));
@@ -88,10 +94,12 @@ impl CardRun {
             sitting: selection.sitting,
             codes,
             addresses,
+            contact: CardContact::default(),
             made: BTreeMap::new(),
             tally: Tally::default(),
         };
         let mut plan = centre.run(PlanCards { body: selection }).await?;
+        (run.contact, run.tally.warnings) = (plan.contact, plan.warnings);
         let (mut without_code, mut listed) = (Vec::new(), 0);
         for venue in &mut plan.venues {
             venue.candidates.retain(|number| {
@@ -215,6 +223,10 @@ impl CardRun {
             return Ok(None);
         };
         card.access_code = in_groups(code);
+        let contact = card.contact.insert(self.contact.clone());
+        if !card.opens_portal {
+            contact.portal_url.clear();
+        }
         // Only an exam's card has fingerprints, and all of its places are the centre's.
         let place = line.place.as_deref().filter(|_| row.fingerprints.is_empty());
         for exam in card.exams.iter_mut().filter(|exam| exam.times.is_some()) {
@@ -238,7 +250,11 @@ impl CardRun {
         }
         self.tally.cards += 1;
         self.tally.unseated += u64::from(!card.is_seated());
-        Ok(Some(ReadyCard { card, file_name }))
+        Ok(Some(ReadyCard {
+            card,
+            file_name,
+            photo_names: row.photo_names,
+        }))
     }
 }
 

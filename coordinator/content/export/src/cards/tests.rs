@@ -97,6 +97,7 @@ fn no_two_people_share_a_file_and_none_leaves_its_folder() {
         exam.application = application.into();
         (card.number, card.exams) = (7, vec![exam]);
         file_names::of_person(&CardRow {
+            photo_names: Vec::new(),
             card,
             working_code: None,
             fingerprints: BTreeMap::new(),

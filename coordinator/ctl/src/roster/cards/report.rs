@@ -8,7 +8,7 @@ use papers::plural::counted;
 use protocol::{ids::CandidateId, wording::and_more};
 use serde::Serialize;
 
-use super::{CardsOptions, typesetter::Typeset};
+use super::{CardsOptions, photos::Photos, typesetter::Typeset};
 use crate::{failure::Failure, output::Output};
 
 /// People whom one warning names; `--json` has all numbers.
@@ -17,6 +17,7 @@ const NAMES_SHOWN_MAX: usize = 20;
 const NO_CODE: &str =
     "their access code is in none of the files. Add the codes file of the import that first had them";
 const REPLACED: &str = "their access code was replaced since. Add the file with the new code";
+const PHOTO_NAMES: &str = "Name a photo by candidate or application number. If that number could mean two people, write 200001.candidate.jpg or 200001.application.jpg";
 
 /// The result of `roster cards`, as `--json` prints it.
 #[derive(Debug, Serialize)]
@@ -31,12 +32,16 @@ struct CardsMade<'a> {
     without_code: &'a [CandidateId],
     replaced_code: &'a [CandidateId],
     not_typeset: Vec<CandidateId>,
+    /// With `--photos`: those whose card has an empty frame, because their photo is missing or cannot be used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    without_photo: Option<Vec<CandidateId>>,
 }
 
 pub(super) fn show(
     options: &CardsOptions,
     tally: &Tally,
     typeset: &Typeset,
+    photos: Option<&Photos>,
     output: &Output,
 ) -> Result<(), Failure> {
     warn(tally, output);
@@ -48,6 +53,9 @@ pub(super) fn show(
         "these cards cannot be typeset; mend that, and make them with --outdated:",
         &reasons.collect::<Vec<_>>(),
     );
+    if tally.cards > 0 && typeset.unusable_photos.is_none() {
+        output.warn("this pariksha-cards is too old to print the board's contact and the portal; install the one of parikshactl's version");
+    }
     let made = CardsMade {
         cards: tally.cards - typeset.refused.len() as u64,
         files: &typeset.files,
@@ -56,6 +64,7 @@ pub(super) fn show(
         without_sitting: &tally.without_sitting.numbers,
         without_code: &tally.without_code.numbers,
         replaced_code: &tally.replaced_code.numbers,
+        without_photo: photos.map(|photos| report_photos(&photos.missing, typeset, output)),
         not_typeset: typeset.refused.iter().map(|(number, _)| *number).collect(),
     };
     output.show(&made, |made| described(options, made))
@@ -68,6 +77,9 @@ fn described(options: &CardsOptions, made: &CardsMade<'_>) -> String {
     let mut parts = vec![format!("{} made", counted(made.cards, "card", "cards"))];
     if made.without_seat > 0 {
         parts.push(format!("{} of them have no seat", made.without_seat));
+    }
+    if let Some(people) = made.without_photo.as_ref().filter(|people| !people.is_empty()) {
+        parts.push(format!("{} without a photo", people.len()));
     }
     if made.not_of_this_sitting > 0 && options.sitting.is_some() && !options.is_narrowed() {
         parts.push(format!(
@@ -98,6 +110,25 @@ fn warn(tally: &Tally, output: &Output) {
             ));
         }
     }
+}
+
+/// Warns of the cards that have no photo, and gives their numbers.
+fn report_photos(missing: &LeftOut, typeset: &Typeset, output: &Output) -> Vec<CandidateId> {
+    if !missing.numbers.is_empty() {
+        output.warn(&format!(
+            "the folder has no photo of {}. {PHOTO_NAMES}",
+            names(missing)
+        ));
+    }
+    let unusable = typeset.unusable_photos.iter().flatten();
+    let reasons = unusable
+        .clone()
+        .map(|(number, why)| whole(format!("candidate {number}: {why}")));
+    output.list("these photos cannot be used:", &reasons.collect::<Vec<_>>());
+    let mut all = missing.numbers.clone();
+    all.extend(unusable.map(|(number, _)| *number));
+    all.sort_unstable();
+    all
 }
 
 fn names(people: &LeftOut) -> String {

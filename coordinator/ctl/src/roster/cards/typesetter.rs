@@ -23,6 +23,8 @@ pub(super) struct Typeset {
     pub(super) files: Vec<PathBuf>,
     /// Whose card it could not set, and why.
     pub(super) refused: Vec<(CandidateId, String)>,
+    /// Whose photo it could not use, and why. The program of 0.5.0 leaves this out.
+    pub(super) unusable_photos: Option<Vec<(CandidateId, String)>>,
 }
 
 /// The running program. If it is dropped unfinished, the program removes what it has written.
@@ -37,6 +39,10 @@ impl Typesetter {
         command.arg("--out").arg(&options.out);
         if let Some(per_file) = options.per_file {
             command.arg("--per-file").arg(per_file.to_string());
+        }
+        if let Some(folder) = &options.photos {
+            check_takes_photos(folder)?;
+            command.arg("--photos").arg(folder);
         }
         for font in &options.fonts {
             command.arg("--font").arg(font);
@@ -97,6 +103,21 @@ impl Drop for Typesetter {
         // The failure that broke the run off is the one to report.
         let _ = self.answer();
     }
+}
+
+/// The program of 0.5.0 refuses `--photos` before it gets to `--version`, in words that name no remedy.
+fn check_takes_photos(folder: &Path) -> Result<(), Failure> {
+    let tried = Command::new(program())
+        .arg("--photos")
+        .arg(folder)
+        .arg("--version")
+        .output();
+    if tried.map_err(|error| cannot_start(&error))?.status.success() {
+        return Ok(());
+    }
+    Err(Failure::Other(format!(
+        "this {PROGRAM} is too old for photos; install the one of parikshactl's version, or leave --photos out"
+    )))
 }
 
 /// Beside this program where it is there, else wherever the system finds it.

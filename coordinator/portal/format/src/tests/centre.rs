@@ -241,11 +241,13 @@ pub(super) fn codes_bytes(exam: &str, code_of: impl Fn(CandidateId) -> String) -
 pub(super) fn board() -> Board {
     Board {
         name: "State Council".into(),
+        contact: exams::board::Contact::default(),
         notices: vec![Notice {
             at: Instant(9),
             text: [("ur".into(), "نتیجہ کل آئے گا".into())].into(),
         }],
         objections_url: Some("https://results.example.org".into()),
+        takes_sheet_objections: false,
     }
 }
 

@@ -258,3 +258,17 @@ async fn a_portal_that_is_invited_again_keeps_its_ca() {
     }
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_halls_learn_a_papers_languages_before_its_release() {
+    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    board.enrol(&[1], "real").await;
+    let before = board.read(state::State::revision);
+    board.plan("asha", "1v1", "real", 600..720).await.unwrap();
+    let feed = board.read(|state| state.feed(DistrictId(1), before, 1_000));
+    assert!(
+        feed.iter()
+            .any(|entry| matches!(&entry.document, Document::Languages(_, codes) if *codes == ["en"]))
+    );
+    board.stop().await;
+}

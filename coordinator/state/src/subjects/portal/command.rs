@@ -2,7 +2,10 @@
 
 use std::{collections::BTreeMap, ops::Bound};
 
-use exams::portal::{KeyRemedy, Notice, Objection, QuestionAnswer, ResultAnswer, Timing, text_refusal};
+use exams::board::BoardDetails;
+use exams::portal::{
+    Ground, KeyRemedy, Notice, Objection, QuestionAnswer, ResultAnswer, Timing, text_refusal,
+};
 use numbered::numbered;
 use protocol::{
     exam::ExamId,
@@ -15,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use super::{Answered, Portal, after};
 use crate::{
     model::{
-        bounds::{REASON_BYTES_MAX, count_within, optional_text, room, size, text},
+        bounds::{REASON_BYTES_MAX, TITLE_BYTES_MAX, count_within, optional_text, room, size, text},
         command::{
             Audit::{Audited, Unaudited},
             CommandSpec,
@@ -64,20 +67,33 @@ pub enum PortalCommand {
     NoteCursor(String, ExamId, String) = 6,
     /// Answers all objections to a question of the publication with this number. The proposer has checked the remedy against the key.
     AnswerQuestion(ExamId, u32, (PaperRef, ItemNo), QuestionAnswer) = 7,
-    /// Answers a candidate's objection to their result in the publication with this number.
+    /// Answers all personal objections of a candidate to the publication with this number.
     AnswerResult(ExamId, u32, CandidateId, ResultAnswer) = 8,
+    /// Replaces the board's name and contact.
+    SetBoard(BoardDetails) = 9,
+    /// Does what [`Self::Collect`] does, for objections whose promised file has not reached the portal.
+    CollectAwaitingEvidence(ExamId, Vec<(CandidateId, Objection)>) = 10,
 }
 
 impl Rules for PortalCommand {
     fn spec(&self) -> CommandSpec {
         let (name, retry, audit) = match self {
+            Self::SetBoard(_) => return CommandSpec::new("set board's details", 10, AtMostOnce, Audited),
             Self::SetPortal(_) => ("invite portal", AtMostOnce, Audited),
             Self::RemovePortal(_) => ("remove portal", AtMostOnce, Audited),
             Self::PostNotice(_) => ("post notice", AtMostOnce, Audited),
             Self::RemoveNotice(_) => ("remove notice", AtMostOnce, Audited),
             Self::Schedule(..) => ("schedule publication", AtMostOnce, Audited),
-            Self::Collect(..) => ("collect objections", Idempotent, Unaudited),
+            Self::Collect(_, all) if all.iter().all(|(_, one)| one.ground != Ground::NotMyAnswer) => {
+                ("collect objections", Idempotent, Unaudited)
+            }
+            Self::Collect(..) | Self::CollectAwaitingEvidence(..) => {
+                return CommandSpec::new("collect objections", 10, Idempotent, Unaudited);
+            }
             Self::NoteCursor(..) => ("note cursor of portal", Idempotent, Unaudited),
+            Self::AnswerQuestion(.., answer) if answer.has_newer_remedy() => {
+                return CommandSpec::new("answer objection", 10, AtMostOnce, Audited);
+            }
             Self::AnswerQuestion(..) | Self::AnswerResult(..) => ("answer objection", AtMostOnce, Audited),
         };
         CommandSpec::new(name, 9, retry, audit)
@@ -109,6 +125,7 @@ impl Rules for PortalCommand {
                     .filter(|one| one.url != new.url);
                 room("portals", others.count(), PORTALS_MAX)
             }
+            Self::SetBoard(details) => check_details(details),
             Self::RemovePortal(url) => known_portal(url),
             Self::PostNotice(texts) => check_notice(state, texts),
             Self::RemoveNotice(id) => {
@@ -118,7 +135,7 @@ impl Rules for PortalCommand {
                     .ok_or_else(|| Rejection::NotFound(format!("there is no notice {}", id.0)))
             }
             Self::Schedule(exam, number, new) => check_timing(state, (*exam, *number), *new, at),
-            Self::Collect(exam, all) => {
+            Self::Collect(exam, all) | Self::CollectAwaitingEvidence(exam, all) => {
                 state.known_exam(*exam)?;
                 count_within("objections at once", all.len(), OBJECTIONS_PER_COMMAND_MAX)?;
                 count_within(
@@ -144,14 +161,7 @@ impl Rules for PortalCommand {
             }
             Self::AnswerResult(exam, number, id, answer) => {
                 check_scheduled(state, *exam, *number)?;
-                let next = state
-                    .objections((*exam, *number), Bound::Included((*id, ItemNo(0))))
-                    .next();
-                if !next.is_some_and(|(of, one)| of == *id && one.question.is_none()) {
-                    return Err(Rejection::NotFound(format!(
-                        "candidate {id} has not objected to their result in publication {number}"
-                    )));
-                }
+                check_has_objected(state, (*exam, *number), *id)?;
                 check_text("the answer", &answer.text)
             }
         }
@@ -174,6 +184,10 @@ impl Rules for PortalCommand {
         let before = state.portal_board().portals;
         let tables = &mut state.subjects.portal;
         match self {
+            Self::SetBoard(details) => {
+                tables.board_details.put(changes, (), details.clone());
+                change_board(state, at, changes, |_| ());
+            }
             Self::SetPortal(new) => change_board(state, at, changes, |board| board.set_portal(new)),
             Self::RemovePortal(url) => change_board(state, at, changes, |board| {
                 board.portals.retain(|one| one.url != *url);
@@ -197,6 +211,7 @@ impl Rules for PortalCommand {
                 }
             }
             Self::Collect(exam, all) => collect(state, *exam, all, changes),
+            Self::CollectAwaitingEvidence(exam, all) => collect_awaiting(state, *exam, all, changes),
             Self::NoteCursor(url, exam, cursor) => {
                 let key = (Hash::blake3(url.as_bytes()), *exam);
                 tables.cursors.put(changes, key, cursor.clone());
@@ -237,6 +252,7 @@ impl Rules for PortalCommand {
                     .collect();
                 format!("in {}: {:.100}", list(texts.keys()), words.join(" "))
             }
+            Self::SetBoard(details) => describe_details(details),
             Self::RemoveNotice(id) => format!("the notice of {}", utc(*id)),
             Self::Schedule(exam, number, timing) => {
                 let until = timing
@@ -249,7 +265,9 @@ impl Rules for PortalCommand {
                     until.unwrap_or_default()
                 )
             }
-            Self::Collect(exam, _) => format!("exam {}", state.exam_name(*exam)),
+            Self::Collect(exam, _) | Self::CollectAwaitingEvidence(exam, _) => {
+                format!("exam {}", state.exam_name(*exam))
+            }
             Self::AnswerQuestion(exam, number, (paper, item), answer) => {
                 format!(
                     "question {item} of paper {paper} in {}: {}",
@@ -282,6 +300,23 @@ fn check_text(what: &str, text: &str) -> Result<(), Rejection> {
         return Err(Rejection::Empty { what: what.into() });
     }
     invalid(text_refusal(text))
+}
+
+fn check_details(details: &BoardDetails) -> Result<(), Rejection> {
+    text("the board's name", &details.name, TITLE_BYTES_MAX)?;
+    invalid(details.contact.refusal())
+}
+
+/// Candidates trust the telephone and the e-mail, so the audit log has both in full.
+fn describe_details(BoardDetails { name, contact }: &BoardDetails) -> String {
+    let privacy = contact
+        .privacy
+        .keys()
+        .map(|code| format!("privacy notice in {code}"));
+    let parts = [name, &contact.telephone, &contact.email]
+        .into_iter()
+        .filter(|part| !part.is_empty());
+    parts.cloned().chain(privacy).collect::<Vec<_>>().join("; ")
 }
 
 fn check_notice(state: &State, texts: &BTreeMap<String, String>) -> Result<(), Rejection> {
@@ -320,6 +355,23 @@ fn check_scheduled(state: &State, exam: ExamId, number: u32) -> Result<(), Rejec
     }
     Err(Rejection::NotPossible(format!(
         "publication {number} is not scheduled for the portal; schedule it first"
+    )))
+}
+
+fn check_has_objected(
+    state: &State,
+    (exam, number): (ExamId, u32),
+    id: CandidateId,
+) -> Result<(), Rejection> {
+    let rest = state.objections((exam, number), Bound::Included((id, ItemNo(0))));
+    if rest
+        .take_while(|(of, _)| *of == id)
+        .any(|(_, one)| one.is_personal())
+    {
+        return Ok(());
+    }
+    Err(Rejection::NotFound(format!(
+        "candidate {id} has not objected to their result in publication {number}"
     )))
 }
 
@@ -393,6 +445,22 @@ fn collect(state: &mut State, exam: ExamId, all: &[(CandidateId, Objection)], ch
             state.subjects.portal.objections.put(changes, key, one.clone());
         }
     }
+}
+
+fn collect_awaiting(
+    state: &mut State,
+    exam: ExamId,
+    all: &[(CandidateId, Objection)],
+    changes: &mut Changes,
+) {
+    for (id, one) in all {
+        if state.lacks_objection(exam, *id, one) {
+            let (number, item) = one.place();
+            let key = ((exam, Offset(number)), (*id, item));
+            state.subjects.portal.awaited_evidence.put(changes, key, one.at);
+        }
+    }
+    collect(state, exam, all, changes);
 }
 
 fn revise_schedule(state: &mut State, exam: ExamId, at: Instant, changes: &mut Changes) {

@@ -1,5 +1,6 @@
 //! The bytes, audit entries and rows of the commands about portals.
 
+use exams::board::{BoardDetails, Contact};
 use exams::portal::{
     Evidence, EvidenceKind, Ground, KeyRemedy, Objection, Question, QuestionAnswer, ResultAnswer, Timing,
 };
@@ -46,6 +47,18 @@ fn objections() -> [Objection; 2] {
     [to_result, to_question]
 }
 
+fn details() -> BoardDetails {
+    let contact = Contact {
+        telephone: "100".into(),
+        email: "a@b.c".into(),
+        privacy: [("en".into(), "p".into())].into(),
+    };
+    BoardDetails {
+        name: "B".into(),
+        contact,
+    }
+}
+
 pub(crate) fn golden() -> Golden {
     let (exam, id) = (ExamId::of("e"), CandidateId(77));
     let portal = |url: &str, takes_objections| {
@@ -74,7 +87,9 @@ pub(crate) fn golden() -> Golden {
         notice(),
         C::RemoveNotice(Instant(103)),
         C::Schedule(exam, 1, timing),
+        C::SetBoard(details()),
         C::Collect(exam, objections().map(|one| (id, one)).into()),
+        C::CollectAwaitingEvidence(exam, vec![(CandidateId(78), objections()[0].clone())]),
         C::NoteCursor("u".into(), exam, "k".into()),
         C::AnswerQuestion(exam, 1, (PAPER, ItemNo(2)), answer),
         C::AnswerResult(
@@ -98,7 +113,7 @@ pub(crate) fn golden() -> Golden {
 
 const NOTICE: (&str, &str) = ("0b02 01 02656e 016e", "level 9|post notice|in en: n||");
 
-const EXPECTED: [(&str, &str); 11] = [
+const EXPECTED: [(&str, &str); 13] = [
     (
         "0b00 0175 0163 00 01",
         "level 9|invite portal|u, which takes objections||",
@@ -116,8 +131,16 @@ const EXPECTED: [(&str, &str); 11] = [
         "level 9|schedule publication|publication 1 of exam e goes live at 1970-01-01T00:00:00Z, with objections until 1970-01-01T00:01:00Z||",
     ),
     (
+        "0b09 0142 03313030 056140622e63 01 02656e 0170",
+        "level 10|set board's details|B; 100; a@b.c; privacy notice in en||",
+    ),
+    (
         "0b05fde9f58b102e49bb27 02 4d 01 00 026d72 07 00 0174 00 78 00 4d 01 010331763102 026d72 01 010003 0174 01 04x32 0105 78 00",
         "level 9",
+    ),
+    (
+        "0b0afde9f58b102e49bb27 01 4e 01 00 026d72 07 00 0174 00 78 00",
+        "level 10",
     ),
     ("0b06 0175 fde9f58b102e49bb27 016b", "level 9"),
     (
@@ -131,7 +154,7 @@ const EXPECTED: [(&str, &str); 11] = [
 ];
 
 const ROWS: &[&str] = &[
-    "69, 01 0162 01 0175 0163 0001 01 d0 0102656e016e d4",
+    "69, 01 0162 01 0175 0163 0001 01 d0 0102656e016e d6",
     "6a27bb492e108bf5e900000001, 01 64 01fcc0d40100",
     "6b27bb492e108bf5e9, 01 cc",
     "6c27bb492e108bf5e9, 01 f0",
@@ -140,6 +163,8 @@ const ROWS: &[&str] = &[
     "6e27bb492e108bf5e900000001 00000001 0001 0002, 01 0161 01010142 01026d72 036f7073 c8",
     "6f27bb492e108bf5e900000001 0000004d, 01 0161 00 036f7073 c8",
     "70 135e48e7e8a6c46c54b691dc13e3ce20b8426755ed52ad5f93ebb4b66215b318 27bb492e108bf5e9, 01 016b",
+    "ab27bb492e108bf5e900000001 0000004e 0000, 01 78",
+    "af, 01 0142 03313030 056140622e63 01 02656e 0170",
     "e1 00x7 00, 01 00 0175 0162 02",
     "e1 00x7 01, 01 01 0175 0162 02",
     "e1 00x7 02, 01 02 0175 0162 02",

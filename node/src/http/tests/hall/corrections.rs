@@ -132,3 +132,29 @@ async fn a_seat_is_taken_while_anybody_of_any_sitting_needs_it() {
     moves("A6").await.unwrap();
     school.stop().await;
 }
+
+#[tokio::test]
+async fn somebody_in_the_wrong_room_is_told_their_place_as_it_is_now() {
+    let school = School::open().await;
+    let (token, other) = (school.token("1").await, school.token("2").await);
+    let places = |typed: &str| {
+        let found = to_value(school.service.places_of(&school.who(&token, new_id()), typed)).unwrap();
+        assert!(!found.to_string().contains("Person"));
+        columns(&found, &["venue", "room", "seat", "is_this_room", "opens"])
+    };
+    assert_eq!(places("4"), json!([["", "2", "B1", false, OPENS]]));
+    assert_eq!(places(" person 4"), places("4"));
+    assert_eq!(
+        places("6"),
+        json!([["", "1", "A6", true, OPENS + 90 * MINUTE_MS]])
+    );
+    for nobody in ["", "Person", "99"] {
+        assert_eq!(places(nobody), json!([]), "{nobody}");
+    }
+    school
+        .correct(&other, new_id(), 4, json!({ "seat": "B9" }))
+        .await
+        .unwrap();
+    assert_eq!(places("4")[0][2], "B9");
+    school.stop().await;
+}

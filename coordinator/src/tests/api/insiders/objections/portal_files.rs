@@ -272,3 +272,67 @@ async fn no_roster_or_later_list_gives_the_number_of_a_closed_exam_to_somebody_e
     assert!(stick.sign_in(&file, CODES[0]).await.is_some());
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_boards_details_reach_the_portal_and_open_exams_and_end_the_warning() {
+    let board = Board::with_provisional_key(PAPER).await;
+    let stick = Stick::new(&board).await;
+    let post = async |path: &str, body| board.post("asha", path, body).await;
+    let warnings = async || {
+        post("exams/tet/publications/1/schedule", json!({}))
+            .await
+            .unwrap()["warnings"]
+            .to_string()
+    };
+    assert!(
+        warnings()
+            .await
+            .contains("name, telephone, e-mail and privacy notice")
+    );
+    post("exams", json!({ "name": "early", "title": "Early" }))
+        .await
+        .unwrap();
+    post(
+        "exams",
+        json!({ "name": "guest", "title": "Guest", "board": "Another" }),
+    )
+    .await
+    .unwrap();
+    for (change, words) in [
+        (json!({ "telephone": "1950" }), "the board's name"),
+        (json!({ "name": "B", "email": "nobody" }), "one address"),
+        (
+            json!({ "name": "B", "privacy": { "fr": "Non" } }),
+            "no language `fr`",
+        ),
+        (
+            json!({ "name": "B", "privacy": { "mr": "क".repeat(1_001) } }),
+            "shorten it",
+        ),
+    ] {
+        refused(post("board", change).await, words);
+    }
+    refused(board.post("setter", "board", json!({ "name": "B" })).await, "403");
+
+    let first = post("board", json!({ "name": "Concil", "telephone": " 1950 " })).await;
+    assert_eq!(first.unwrap()["exams"], json!(["early"]));
+    assert!(warnings().await.contains("board's e-mail and privacy notice"));
+    let before = stick.file("board").await.revision();
+    let rest = json!({ "name": "Council", "email": "a@b.example", "privacy": { "mr": "क".repeat(1_000), "en": " " } });
+    assert_eq!(post("board", rest).await.unwrap()["exams"], json!(["early"]));
+    assert!(!warnings().await.contains("board's"));
+    let file = stick.file("board").await;
+    assert!(file.revision() > before);
+    let shown = board::Board::read(&file).unwrap();
+    assert_eq!(
+        (
+            &*shown.name,
+            &*shown.contact.telephone,
+            shown.contact.privacy.len()
+        ),
+        ("Council", "1950", 1)
+    );
+    let later = post("exams", json!({ "name": "later", "title": "Later" })).await;
+    assert_eq!(later.unwrap()["board"], "Council");
+    board.stop().await;
+}

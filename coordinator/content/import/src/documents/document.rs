@@ -12,6 +12,7 @@ mod key;
 mod key_list;
 mod kinds;
 mod labels;
+mod neighbours;
 mod note;
 mod options;
 mod outline;

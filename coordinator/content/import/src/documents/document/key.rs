@@ -12,7 +12,10 @@ use super::{
 };
 use crate::{
     digits,
-    documents::blocks::{Block, Line, OBJECT, Style, is_blank, styles, text_of},
+    documents::{
+        blocks::{Block, Line, OBJECT, Style, is_blank, styles, text_of},
+        decisions::Decision,
+    },
     draft::option_name,
     fault::excerpt,
 };
@@ -99,6 +102,13 @@ fn take_signs(option: &mut Choice, signs: &[char], ends: &[&str]) -> bool {
     is_found
 }
 
+/// Whether a document stars one option of each question. One question in ten may have a slip, which then costs only that question.
+pub(super) fn are_starred(splits: &[&mut Split]) -> bool {
+    let with_options = splits.iter().filter(|split| !split.options.is_empty()).count();
+    let starred = splits.iter().filter_map(|split| split.starred()).count();
+    starred > 1 && starred * 10 >= with_options * 9
+}
+
 impl Split {
     /// The place of the one option that is so.
     pub(super) fn only(&self, is_so: impl Fn(&Choice) -> bool) -> Option<usize> {
@@ -125,6 +135,17 @@ impl Split {
             for option in &mut self.options {
                 take_signs(option, &CROSSES, &[]);
             }
+        }
+    }
+
+    /// Takes the star of [`Self::starred`] for a tick, unless the setter said that it belongs to the option.
+    pub(super) fn take_star(&mut self) {
+        if let Some(place) = self.starred()
+            && let option = &mut self.options[place]
+            && option.label.said != Some(Decision::Option)
+        {
+            let had_star = take_signs(option, &[], &["*", "√"]);
+            option.is_ticked |= had_star;
         }
     }
 

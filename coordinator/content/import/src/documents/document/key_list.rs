@@ -39,6 +39,8 @@ pub(super) type Written = Result<String, String>;
 struct Row<'a> {
     text: String,
     lines: Vec<&'a Line>,
+    /// Whether it is the rest of a line such as `Answer key`.
+    is_title: bool,
 }
 
 #[derive(Default)]
@@ -142,6 +144,22 @@ fn single(text: &str) -> Option<(u16, &str)> {
     Some((name.number()?, key_in(rest).unwrap_or(rest)))
 }
 
+fn keys_of(text: &str) -> Option<Vec<(u16, &str)>> {
+    pairs(text).or_else(|| Some(vec![single(text)?]))
+}
+
+/// Whether a lone pair in the list's title names its questions or its year, as in `(Questions 1–50)` and `2024-25`. Two numbers there
+/// are a key only if they stand bare, and the list goes on with the next number.
+fn is_range(title: &str, number: u16, key: &str, below: Option<&Row<'_>>) -> bool {
+    let goes_on = |row: &Row<'_>| {
+        let keys = keys_of(row.text.trim()).unwrap_or_default();
+        keys.first()
+            .is_some_and(|(next, _)| *next == number.saturating_add(1))
+    };
+    let is_bare = name_at(title).is_some_and(|(name, _)| name == Name::Number(number));
+    lone_name(key).and_then(Name::number).is_some() && !(is_bare && below.is_none_or(goes_on))
+}
+
 fn rows(blocks: &[Block]) -> Vec<Row<'_>> {
     let mut all = Vec::new();
     for block in blocks {
@@ -153,6 +171,7 @@ fn rows(blocks: &[Block]) -> Vec<Row<'_>> {
                 all.push(Row {
                     text: text.to_owned(),
                     lines: vec![line],
+                    is_title: rest.is_some(),
                 });
             }
             Block::Table(rows) => all.extend(rows.iter().map(|row| {
@@ -163,6 +182,7 @@ fn rows(blocks: &[Block]) -> Vec<Row<'_>> {
                         .collect::<Vec<_>>()
                         .join("\t"),
                     lines: row.iter().flat_map(|cell| lines(&cell.blocks)).collect(),
+                    is_title: false,
                 }
             })),
         }
@@ -230,7 +250,13 @@ impl KeyList {
             if found.is_some() {
                 source = rows.next().unwrap_or(source);
             } else {
-                found = pairs(row).or_else(|| Some(vec![single(row)?]));
+                found = keys_of(row);
+                if source.is_title
+                    && let Some([(number, key)]) = found.as_deref()
+                    && is_range(row, *number, key, rows.peek().copied())
+                {
+                    continue;
+                }
             }
             if found.is_none() && !row.split('\t').any(is_number_header) {
                 // `Geography: 1-b, 2-c`

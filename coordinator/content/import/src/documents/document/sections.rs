@@ -11,6 +11,7 @@ use super::{
     key_list::{self, KeyList},
     kinds::{Heading, Kind, UNSTYLED, key_in},
     labels::Sequence,
+    neighbours,
     note::Note,
     options::Split,
     outline::{Outline, Piece},
@@ -358,13 +359,19 @@ impl Reader<'_> {
         document
             .warnings
             .extend(strays::settle(&mut questions, self.source));
+        neighbours::compare(&mut questions);
+        let has_keys = !document.keys.entries.is_empty() || questions.iter().any(|one| !one.keys.is_empty());
         let mut splits: Vec<_> = questions
             .iter_mut()
             .filter_map(|question| question.split.as_mut())
             .collect();
         let has_numbers = splits.iter().any(|split| split.sequence == Sequence::Numbers);
+        let stars_are_ticks = !has_keys && key::are_starred(&splits);
         for split in &mut splits {
             split.take_ticks();
+            if stars_are_ticks {
+                split.take_star();
+            }
             if has_numbers && split.options.is_empty() {
                 split.sequence = Sequence::Numbers;
             }

@@ -177,7 +177,7 @@ impl Row<'_> {
             let advice = match &first.question.split {
                 Some(split) if split.options.is_empty() => return first.note(NO_OPTIONS.to_owned()),
                 Some(split) if split.emphasised().next().is_some() => {
-                    "if the ticked, bold or coloured option is the right one, ask for that with --key-from-emphasis"
+                    "if the ticked, starred, bold or coloured option is the right one, ask for that with --key-from-emphasis"
                 }
                 _ if options.key_from_emphasis => "make exactly one whole option bold, or write `Ans: b` below the options",
                 _ => "write `Ans: b` below its options, or add it to the list below a line `Answer key`",

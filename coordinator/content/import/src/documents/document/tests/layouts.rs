@@ -98,3 +98,27 @@ fn a_question_without_options_does_not_swallow_what_follows_it() {
             .any(|one| one.problem.contains("ends with the line `Work these out.`"))
     );
 }
+
+#[test]
+fn stars_are_keys_on_request_where_each_question_has_one_and_none_is_stated() {
+    let asked = Options {
+        key_from_emphasis: true,
+        ..Options::default()
+    };
+    let paper = |rest: &str| docx(&format!("1. Which?\n(a) x\n(b) y*\n2. Who?\n{rest}"));
+    assert_all([
+        (
+            import_with("a.docx", &paper("(a) p *\n(b) q"), &asked),
+            "Which?|x|*y // Who?|*p|q",
+        ),
+        (import("a.docx", &paper("(a) p*\n(b) q")), "!--key-from-emphasis"),
+        (
+            import_with("a.docx", &paper("(a) p\n(b) q"), &asked),
+            "!question 1: it has no key",
+        ),
+        (
+            import_with("a.docx", &paper("(a) p*\n(b) q\nAns: b"), &asked),
+            "!question 1: it has no key",
+        ),
+    ]);
+}

@@ -1,14 +1,16 @@
 //! `parikshactl exam`: create an exam, see where it stands, draw its seats and write its lists.
 
 mod arguments;
+mod resit_seats;
 mod view;
 
 use std::path::Path;
 
 use export::workbook::Layout;
 use ops_api::operations::exams::{
-    AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExportExam, GetExam, ListExams, ListSebFiles,
-    NewExam, PreviewAllotment, Unseat, UnseatCandidates, UpdateExam,
+    AllotJointly, AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExportExam, GetExam, JointDraw,
+    ListExams, ListSebFiles, NewExam, PreviewAllotment, PreviewJointAllotment, Unseat, UnseatCandidates,
+    UpdateExam,
 };
 use papers::plural::counted;
 
@@ -135,42 +137,70 @@ async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Res
 }
 
 async fn allot(options: AllotOptions, client: &Client, output: &Output) -> Result<(), Failure> {
-    let AllotOptions {
-        name,
-        seed,
-        spare,
-        dry_run,
-    } = options;
     // Short enough to be read out, and to survive a program that takes JSON numbers for floats.
-    let body = Draw {
-        seed: seed.unwrap_or_else(|| rand::random::<u32>().into()),
-        spare_percent: spare,
-    };
-    if seed.is_none() {
-        output.note(&format!("the seed is {}", body.seed));
+    let seed = options.seed.unwrap_or_else(|| rand::random::<u32>().into());
+    if options.seed.is_none() {
+        output.note(&format!("the seed is {seed}"));
     }
-    let exam = name.clone();
-    let allotment = if dry_run {
-        output
-            .spin("drawing seats", client.call(PreviewAllotment { exam, body }))
-            .await?
-    } else {
-        output
-            .spin("drawing seats", client.call(AllotSeats { exam, body }))
-            .await?
-    };
-    show_allotment(&name, &allotment, output)?;
-    if dry_run {
-        let Allotment {
-            seed, spare_percent, ..
-        } = allotment;
-        output.note(&format!("this was a dry run. To give these seats: parikshactl exam allot {name} --seed {seed} --spare {spare_percent}%"));
+    if let Some(resit) = options.resit {
+        return resit_seats::run(options, (resit, seed), client, output).await;
+    }
+    let all = output.spin("drawing seats", draw(&options, seed, client)).await?;
+    match all.as_slice() {
+        [only] => output.show(only, view::allotment)?,
+        _ => output.show(&all, |all| {
+            let each = all
+                .iter()
+                .map(|one| format!("exam {}\n{}", one.exam, view::allotment(one)));
+            each.collect::<Vec<_>>().join("\n\n")
+        })?,
+    }
+    for one in &all {
+        warn_of_allotment(one, output);
+    }
+    let names = options.names.join(" ");
+    if let Some(first) = all.first().filter(|_| options.dry_run) {
+        output.note(&format!("this was a dry run. To give these seats: parikshactl exam allot {names} --seed {seed} --spare {}%", first.spare_percent));
+    }
+    if let Some(others) = all
+        .iter()
+        .map(|one| one.left_out.join(" "))
+        .find(|others| !others.is_empty())
+    {
+        output.note(&format!("on the same day, seats are also needed in {others}. One draw for all can seat more people: parikshactl exam allot {names} {others}"));
     }
     Ok(())
 }
 
-fn show_allotment(exam: &str, allotment: &Allotment, output: &Output) -> Result<(), Failure> {
-    output.show(allotment, view::allotment)?;
+/// One exam takes the route that a centre of 0.5.0 has too.
+async fn draw(options: &AllotOptions, seed: u64, client: &Client) -> Result<Vec<Allotment>, Failure> {
+    let spare_percent = options.spare;
+    let [name] = options.names.as_slice() else {
+        let body = JointDraw {
+            exams: options.names.clone(),
+            seed,
+            spare_percent,
+        };
+        return Ok(if options.dry_run {
+            client.call(PreviewJointAllotment { body }).await?
+        } else {
+            client.call(AllotJointly { body }).await?
+        });
+    };
+    let (exam, body) = (name.clone(), Draw { seed, spare_percent });
+    let only = if options.dry_run {
+        client.call(PreviewAllotment { exam, body }).await?
+    } else {
+        client.call(AllotSeats { exam, body }).await?
+    };
+    Ok(vec![Allotment {
+        exam: name.clone(),
+        ..only
+    }])
+}
+
+fn warn_of_allotment(allotment: &Allotment, output: &Output) {
+    let exam = &allotment.exam;
     let unseated: usize = allotment
         .unseated
         .iter()
@@ -188,7 +218,6 @@ fn show_allotment(exam: &str, allotment: &Allotment, output: &Output) -> Result<
             counted(allotment.outdated_cards, "admit card lacks", "admit cards lack")
         ));
     }
-    Ok(())
 }
 
 async fn unseat(

@@ -226,41 +226,56 @@ async fn cards(cluster: &Cluster, lists: &[Vec<Row>]) -> anyhow::Result<()> {
     Ok(())
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn every_seat_of_the_states_two_papers_keeps_the_rules() -> anyhow::Result<()> {
-    let is_real = std::env::var_os("PARIKSHA_FULL_SIZE").is_some();
-    let (size, mut random) = (if is_real { REAL } else { SMALL }, StdRng::seed_from_u64(53));
-    let cluster = Cluster::builder()
-        .coordinators(if is_real { 3 } else { 1 })
-        .start()
-        .await?;
+/// Everything up to the draw.
+async fn prepare(cluster: &Cluster, size: &Size) -> anyhow::Result<()> {
+    let mut random = StdRng::seed_from_u64(53);
     for district in 0..size.districts {
-        ctl(&cluster, &format!("district add d{district}")).await?;
+        ctl(cluster, &format!("district add d{district}")).await?;
     }
-    cluster.file("venues.csv", venues(&size, &mut random)?)?;
-    cluster.file("applicants.csv", applicants(&size, &mut random)?)?;
+    cluster.file("venues.csv", venues(size, &mut random)?)?;
+    cluster.file("applicants.csv", applicants(size, &mut random)?)?;
     for (exam, _) in EXAMS {
-        ctl(&cluster, &format!("exam create {exam} --title {exam}")).await?;
+        ctl(cluster, &format!("exam create {exam} --title {exam}")).await?;
     }
     timed(
-        &cluster,
+        cluster,
         "roster import @applicants.csv --exam tet-1 --exam tet-2 --means Both=tet-1,tet-2 --codes @codes.csv",
     )
     .await?;
-    timed(&cluster, "venue import @venues.csv").await?;
+    timed(cluster, "venue import @venues.csv").await?;
     for (exam, time) in EXAMS {
-        let paper = crowd::import_paper(&cluster, "paper.csv", &Exam::made(2).csv).await?;
+        let paper = crowd::import_paper(cluster, "paper.csv", &Exam::made(2).csv).await?;
         let times = format!("--opens 2099-11-22T{time}:00+05:30 --closes +150m --duration 150m");
         timed(
-            &cluster,
+            cluster,
             &format!("sitting create --exam {exam} --paper {paper} --title Only {times}"),
         )
         .await?;
     }
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_seat_of_the_states_two_papers_keeps_the_rules() -> anyhow::Result<()> {
+    let is_real = std::env::var_os("PARIKSHA_FULL_SIZE").is_some();
+    let size = if is_real { REAL } else { SMALL };
+    let cluster = Cluster::builder()
+        .coordinators(if is_real { 3 } else { 1 })
+        .start()
+        .await?;
+    prepare(&cluster, &size).await?;
+    let alone = timed(&cluster, "exam allot tet-2 --seed 7 --dry-run").await?;
+    ensure!(
+        alone["left_out"][0] == "tet-1" && alone["unseated"][0]["reason"] == "full",
+        "{}",
+        alone["unseated"]
+    );
+    println!("           by itself, tet-2 would seat {}", alone["seated"]);
+    timed(&cluster, "exam allot tet-1 tet-2 --seed 7").await?;
     let mut lists = Vec::new();
-    for (exam, _) in EXAMS {
-        timed(&cluster, &format!("exam allot {exam} --seed 7")).await?;
-        timed(&cluster, &format!("exam show {exam}")).await?;
+    for (exam, other) in [("tet-1", "tet-2"), ("tet-2", "tet-1")] {
+        let shown = timed(&cluster, &format!("exam show {exam}")).await?;
+        ensure!(shown["draws"][0]["together_with"][0] == other);
         lists.push(export(&cluster, exam).await?);
     }
     ensure!(
@@ -274,8 +289,13 @@ async fn every_seat_of_the_states_two_papers_keeps_the_rules() -> anyhow::Result
         .iter()
         .map(|row| (row["application"].as_str(), row))
         .collect();
-    let first = check(&lists[0], &applied, &halls, &HashMap::new())?;
-    check(&lists[1], &applied, &halls, &first)?;
+    // Paper II is the fuller one, so it decides which districts had room for those who sit both.
+    let second = check(&lists[1], &applied, &halls, &HashMap::new())?;
+    let first = check(&lists[0], &applied, &halls, &second)?;
+    ensure!(
+        [first.len(), second.len()] == [lists[0].len(), lists[1].len()],
+        "everybody has a seat"
+    );
 
     timed(&cluster, "exam allot tet-2 --seed 8").await?;
     ensure!(
@@ -283,14 +303,23 @@ async fn every_seat_of_the_states_two_papers_keeps_the_rules() -> anyhow::Result
         "a later draw moves nobody"
     );
     if is_real {
-        cards(&cluster, &lists).await?;
-    } else {
-        ctl(&cluster, "exam unseat tet-2").await?;
-        ctl(&cluster, "exam allot tet-2 --seed 7").await?;
-        ensure!(
-            export(&cluster, "tet-2").await? == lists[1],
-            "the same seed gives the same seats"
-        );
+        return cards(&cluster, &lists).await;
     }
+    let again = redraw(&cluster, &["tet-2 tet-1"]).await?;
+    ensure!(lists == again, "the same seed gives the same seats");
+    let apart = redraw(&cluster, &["tet-1", "tet-2"]).await?;
+    let first = check(&apart[0], &applied, &halls, &HashMap::new())?;
+    check(&apart[1], &applied, &halls, &first)?;
     Ok(())
+}
+
+/// Takes all seats back, and makes these draws. Gives both exams' lists.
+async fn redraw(cluster: &Cluster, draws: &[&str]) -> anyhow::Result<[Vec<Row>; 2]> {
+    for (exam, _) in EXAMS {
+        ctl(cluster, &format!("exam unseat {exam}")).await?;
+    }
+    for exams in draws {
+        ctl(cluster, &format!("exam allot {exams} --seed 7")).await?;
+    }
+    Ok([export(cluster, "tet-1").await?, export(cluster, "tet-2").await?])
 }

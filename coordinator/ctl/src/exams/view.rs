@@ -109,8 +109,12 @@ pub(super) fn detail(detail: &ExamDetail) -> String {
     lines.extend((!exam.sittings.is_empty()).then(|| sittings::view::list(&exam.sittings)));
     lines.extend((!detail.venues.is_empty()).then(|| venues(&detail.venues)));
     lines.extend(detail.draws.iter().map(|draw| {
+        let together = match draw.together_with.as_slice() {
+            [] => String::new(),
+            others => format!(", together with {}", others.join(", ")),
+        };
         format!(
-            "drawn on {} by {}: seed {}, {}% spare",
+            "drawn on {} by {}: seed {}, {}% spare{together}",
             times::shown(draw.at),
             draw.by,
             draw.seed,
@@ -123,6 +127,7 @@ pub(super) fn detail(detail: &ExamDetail) -> String {
             .iter()
             .map(|problem| format!("PROBLEM: {}: {}", problem.candidates, problem.what)),
     );
+    lines.extend(crate::people::to_check(&detail.people));
     let next = if detail.unmatched.iter().any(|one| one.loses_questions) {
         sittings::warnings::matching_advice(Some(&exam.name))
     } else {

@@ -5,6 +5,7 @@
 //! so whoever stays without one had no allowed seat. `docs/reference/lists.md` lists the rules.
 
 mod halls;
+mod joint;
 #[cfg(test)]
 mod tests;
 
@@ -18,6 +19,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use self::halls::Halls;
+pub use self::joint::draw_together;
 use crate::{Shift, Stay, Venue};
 
 /// All that a draw depends on.
@@ -120,6 +122,8 @@ pub enum Reason {
     NoAccessibleSeat,
     /// No hall of their districts has room.
     Full,
+    /// In a draw of several exams: this one has a seat for them, but no venue has seats for all their papers.
+    NotTogether,
 }
 
 /// The result of a draw. Both lists are in the order of the numbers.
@@ -225,6 +229,16 @@ impl Applicant {
         Some(district..DistrictId(district.0 + 1))
     }
 
+    /// Whether the halls that they may get are accessible, the preferred kind first. Accessible halls are kept for those who need them,
+    /// for as long as others have room.
+    fn hall_kinds(&self) -> &'static [bool] {
+        match (self.needs_access, self.extra_permille) {
+            (true, _) => &[true],
+            (false, 1..) => &[true, false],
+            (false, 0) => &[false, true],
+        }
+    }
+
     fn venues_on_day(&self, shift: &Shift) -> impl Iterator<Item = Elsewhere> {
         let day = Day::of(shift.opens);
         let papers = self
@@ -298,7 +312,10 @@ impl Reason {
                 "with their extra time, each sitting overlaps another exam of theirs; leave more time between the two"
             }
             Self::BoundToVenue => {
-                "their other paper of the day, or a list, binds them to an exam centre that has no seat for them; add a hall there, or take that seat back and draw this exam first"
+                "their other paper of the day, or a list, binds them to an exam centre that has no seat for them; add a hall there, or take that seat back and draw the exams together"
+            }
+            Self::NotTogether => {
+                "no exam centre has seats for all their papers at times that do not overlap; see the reason in their other exam, or add a hall or a sitting"
             }
             Self::NoVenue => "their districts have no exam centre; import one, or change their district",
             Self::NoAccessibleSeat => "no accessible hall of their districts has room; add one",

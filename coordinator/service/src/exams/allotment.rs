@@ -1,87 +1,146 @@
 //! Gathers what a draw depends on, lets [`exams::allot`] draw, and writes the seats in pieces. The state checks each piece again, so a
 //! change in between can stop a draw but never give a seat twice.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+mod gathering;
+mod resit;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use exams::{
-    Patch, Registration, Stay, Venue,
-    allot::{self, Applicant, Elsewhere, HallIndex, Reason, Request, Taken},
+    Patch, Venue,
+    allot::{self, Applicant, Elsewhere, Reason, Request},
 };
 use ops_api::operations::{
     exams::{
-        AllotSeats, Allotment, Draw, PreviewAllotment, SPARE_PERCENT, UnseatCandidates, Unseated,
-        UnseatedGroup,
+        AllotJointly, AllotSeats, Allotment, Draw, ExamAction, JointDraw, PreviewAllotment,
+        PreviewJointAllotment, UnseatCandidates, Unseated, UnseatedGroup,
     },
     registrations::CHUNK_MAX,
 };
 use protocol::{
     exam::ExamId,
-    hall::Seat,
-    ids::{CandidateId, DistrictId},
-    needs::Need,
+    hall::{Day, Seat},
+    ids::CandidateId,
     time::Instant,
 };
 use state::{
-    State,
-    bounds::{SEATS_PER_COMMAND_MAX, SPARE_PERCENT_MAX},
-    exam::{DrawnSeat, Entry, Exam, ExamCommand, Slot, Timetable},
+    Command, State, SubjectCommand,
+    bounds::SEATS_PER_COMMAND_MAX,
+    exam::{DrawnSeat, Entry, Exam, ExamCommand, Timetable},
+    joint_draws::{JOINT_EXAMS_MAX, JointDrawCommand},
 };
 
-use super::{
-    command, district_name, lists,
-    problems::{Fill, days_of, needs_access},
-    registrations::register,
-    walk,
-};
-use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, lookup};
+use self::gathering::{Before, gather, has_opened, no_sitting};
+use super::{command, district_name, lists, registrations::register, walk};
+use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 
 /// Seats are written in blocks of so many consecutive candidates, and by district within a block. Rows lie by number, and a block's fit
 /// the caches; the feed's pages go by district, and each is sent about twice. By district alone, every command went through the whole table.
 const SEATS_PER_BLOCK: usize = 4 * SEATS_PER_COMMAND_MAX;
 
 impl Handler for PreviewAllotment {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let exam = lookup::exam(&service, &self.exam)?;
-        Ok(blocking::run(move || draw(&service, &exam, self.body)).await??.0)
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let body = alone(self.exam, self.body);
+        Ok(PreviewJointAllotment { body }
+            .run(service, caller)
+            .await?
+            .remove(0))
     }
 }
 
 impl Handler for AllotSeats {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let (exam, worker) = (lookup::exam(&service, &self.exam)?, service.clone());
-        let id = exam.id();
-        let (allotment, seats) = blocking::run(move || draw(&worker, &exam, self.body)).await??;
-        let Some(last) = seats.last() else {
-            return Ok(allotment);
+        let body = alone(self.exam, self.body);
+        Ok(AllotJointly { body }.run(service, caller).await?.remove(0))
+    }
+}
+
+fn alone(exam: String, Draw { seed, spare_percent }: Draw) -> JointDraw {
+    JointDraw {
+        exams: vec![exam],
+        seed,
+        spare_percent,
+    }
+}
+
+impl Handler for PreviewJointAllotment {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        Ok(blocking::run(move || draw(&service, &self.body)).await??.0)
+    }
+}
+
+impl Handler for AllotJointly {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let worker = service.clone();
+        let (allotments, seats) = blocking::run(move || draw(&worker, &self.body)).await??;
+        let Some(&Allotment {
+            seed, spare_percent, ..
+        }) = allotments.iter().find(|one| one.seated > 0)
+        else {
+            return Ok(allotments);
         };
         service.has_room()?;
-        let Allotment {
-            seed, spare_percent, ..
-        } = allotment;
-        service
-            .propose(
-                &caller,
-                command(ExamCommand::Draw {
-                    exam: id,
-                    seed,
-                    spare_percent,
-                }),
-            )
-            .await?;
-        for some in seats.chunks(SEATS_PER_COMMAND_MAX) {
-            service
-                .propose(&caller, command(ExamCommand::Seat(id, some.to_vec())))
-                .await?;
-        }
-        let is_applied = |state: &State| {
-            let row = state.registered(id, last.id)?;
-            (row.removed.is_some()
-                || row.registration.sitting == Some(last.sitting) && row.registration.is_seated())
-            .then_some(())
+        let exams: Vec<_> = allotments.iter().map(|one| ExamId::of(&one.exam)).collect();
+        let record = if let [exam] = exams[..] {
+            command(ExamCommand::Draw {
+                exam,
+                seed,
+                spare_percent,
+            })
+        } else {
+            let exams = exams.iter().copied().collect();
+            Command::Subject(SubjectCommand::JointDraws(JointDrawCommand::Draw {
+                exams,
+                seed,
+                spare_percent,
+            }))
         };
-        service.wait_until_applied(is_applied).await?;
-        Ok(allotment)
+        service.propose(&caller, record).await?;
+        for (exam, seats) in exams.into_iter().zip(seats) {
+            write(&service, &caller, exam, &seats).await?;
+        }
+        Ok(allotments)
     }
+}
+
+async fn write(
+    service: &Service,
+    caller: &Caller,
+    exam: ExamId,
+    seats: &[DrawnSeat],
+) -> Result<(), ServiceError> {
+    let Some(last) = seats.last() else {
+        return Ok(());
+    };
+    for some in seats.chunks(SEATS_PER_COMMAND_MAX) {
+        service
+            .propose(caller, command(ExamCommand::Seat(exam, some.to_vec())))
+            .await?;
+    }
+    let is_applied = |state: &State| {
+        let row = state.registered(exam, last.id)?;
+        (row.removed.is_some()
+            || row.registration.sitting == Some(last.sitting) && row.registration.is_seated())
+        .then_some(())
+    };
+    service.wait_until_applied(is_applied).await
+}
+
+/// The names of the other exams that share a coming day with this one, and in which seats are still to be drawn.
+pub(super) fn also_waiting(state: &State, exam: ExamId, now: Instant) -> Vec<String> {
+    let timetable = state.timetable();
+    let days = coming_days(&timetable, exam, now);
+    let others = state.exams().into_iter().filter(|other| {
+        other.id() != exam
+            && !days.is_disjoint(&coming_days(&timetable, other.id(), now))
+            && super::counts(state, other, now).can(ExamAction::Draw)
+    });
+    others.rev().map(|other| other.name.clone()).collect()
+}
+
+fn coming_days(timetable: &Timetable, exam: ExamId, now: Instant) -> BTreeSet<Day> {
+    let coming = timetable.shifts(exam).filter(|shift| now < shift.ends);
+    coming.map(|shift| Day::of(shift.opens)).collect()
 }
 
 impl Handler for UnseatCandidates {
@@ -133,68 +192,78 @@ impl Handler for UnseatCandidates {
     }
 }
 
-/// Whether somebody may have begun it, also in a district without a line.
-fn has_opened(state: &State, one: &Registration, slot: Slot, now: Instant) -> bool {
-    let opened = slot.shift().filter(|shift| shift.opens <= now);
-    let paper = opened.and_then(|shift| {
-        Some(
-            state
-                .selected(state.sitting(shift.sitting)?, state::exam::seated_at(one)?)
-                .planned
-                .paper,
-        )
-    });
-    paper.is_some_and(|paper| state.is_released(paper) || state.authorised(paper).is_some())
-}
-
-/// A [`Request`] while it is gathered.
-struct Gathering {
-    exam: ExamId,
-    timetable: Timetable,
-    /// The days of the sittings that seats are drawn in.
-    days: Stay,
-    request: Request,
-    /// The place of each venue in the request, by district and key.
-    places: HashMap<(DistrictId, u64), usize>,
-    fill: Fill,
-    kept: u64,
-}
-
-/// Draws without writing, and gives the seats in the order in which they are written. It takes seconds, so call it on a blocking thread.
-fn draw(service: &Service, exam: &Exam, asked: Draw) -> Result<(Allotment, Vec<DrawnSeat>), ServiceError> {
-    let (id, now) = (exam.id(), service.now());
-    let mut gathering = service
-        .centre
-        .read(|state| Gathering::new(state, exam, asked, now))?;
-    let others: Vec<ExamId> = gathering
-        .timetable
-        .exams_during(gathering.days)
-        .filter(|other| *other != id)
-        .collect();
-    for other in others {
-        let ids = service.centre.read(|state| state.candidates_in(other, None));
-        walk(service, other, &ids, |_, _, one| gathering.add_taken(other, one));
+/// Draws without writing, and gives each exam's seats in the order in which they are written. It takes seconds, so call it on a blocking
+/// thread.
+fn draw(service: &Service, asked: &JointDraw) -> Result<(Vec<Allotment>, Vec<Vec<DrawnSeat>>), ServiceError> {
+    let (exams, now) = (exams_of_one_day(service, &asked.exams)?, service.now());
+    let (mut requests, mut before) = (Vec::new(), Vec::new());
+    for exam in &exams {
+        let (request, own) = gather(service, exam, &exams, asked)?;
+        requests.push(request);
+        before.push(own);
     }
-    let (ids, resitting) = service
-        .centre
-        .read(|state| (state.candidates_in(id, None), super::resitting(state, id)));
-    let mut with_cards = BTreeSet::new();
-    walk(service, id, &ids, |state, candidate, one| {
-        with_cards.extend(state.card(id, candidate).map(|_| candidate));
-        if !resitting.contains(&candidate)
-            || one.is_seated() && gathering.timetable.slot(id, one).shift().is_some()
-        {
-            gathering.add_own(state, candidate, one, now);
-        }
-    });
-    let Gathering {
-        request,
+    let drawn = match requests.as_slice() {
+        [only] => vec![allot::draw(only)],
+        several => allot::draw_together(several),
+    };
+    let all = requests.iter().zip(before).zip(drawn);
+    Ok(all
+        .map(|((request, before), drawn)| {
+            let mut left_out = service
+                .centre
+                .read(|state| also_waiting(state, ExamId::of(&request.exam), now));
+            left_out.retain(|name| exams.iter().all(|exam| exam.name != *name));
+            report(service, request, before, &drawn, left_out)
+        })
+        .unzip())
+}
+
+/// Looks up the exams of a draw. Each must share a day with another, because people get one venue for all of them.
+fn exams_of_one_day(service: &Service, names: &[String]) -> Result<Vec<Exam>, ServiceError> {
+    if !(1..=JOINT_EXAMS_MAX).contains(&names.len()) {
+        return Err(ServiceError::bad_request(format!(
+            "name 1 to {JOINT_EXAMS_MAX} exams for one draw"
+        )));
+    }
+    let mut exams = names
+        .iter()
+        .map(|name| lookup::exam(service, name))
+        .collect::<Result<Vec<_>, _>>()?;
+    exams.sort_by(|a, b| a.name.cmp(&b.name));
+    exams.dedup_by_key(|exam| exam.id());
+    let (timetable, now) = (service.centre.read(State::timetable), service.now());
+    let days: Vec<_> = exams
+        .iter()
+        .map(|exam| coming_days(&timetable, exam.id(), now))
+        .collect();
+    if let Some(unplanned) = days.iter().position(BTreeSet::is_empty) {
+        return Err(no_sitting(&exams[unplanned]));
+    }
+    let is_apart = |own: &BTreeSet<Day>| {
+        days.len() > 1 && days.iter().filter(|other| !other.is_disjoint(own)).count() == 1
+    };
+    match days.iter().position(is_apart) {
+        Some(apart) => Err(ServiceError::conflict(format!(
+            "exam {} shares no day with the others; draw its seats separately",
+            exams[apart].name
+        ))),
+        None => Ok(exams),
+    }
+}
+
+fn report(
+    service: &Service,
+    request: &Request,
+    before: Before,
+    drawn: &allot::Allotment,
+    left_out: Vec<String>,
+) -> (Allotment, Vec<DrawnSeat>) {
+    let Before {
         mut fill,
         kept,
-        ..
-    } = gathering;
-    let drawn = allot::draw(&request);
-    let first_choice = |id| applicant(&request, id)?.preferences.first().copied();
+        with_cards,
+    } = before;
+    let first_choice = |id| applicant(request, id)?.preferences.first().copied();
     let (mut seats, mut elsewhere) = (Vec::with_capacity(drawn.seated.len()), 0);
     for one in &drawn.seated {
         let venue = &request.venues[one.hall.venue];
@@ -219,16 +288,18 @@ fn draw(service: &Service, exam: &Exam, asked: Draw) -> Result<(Allotment, Vec<D
         block.sort_by_key(|one| one.district);
     }
     let allotment = service.centre.read(|state| Allotment {
+        exam: request.exam.clone(),
+        left_out,
         seed: request.seed,
         spare_percent: request.spare_percent,
         kept,
         seated: seats.len() as u64,
         elsewhere,
         venues: fill.rows(state),
-        unseated: unseated_groups(state, &request, &drawn.unseated),
+        unseated: unseated_groups(state, request, &drawn.unseated),
         outdated_cards: seats.iter().filter(|one| with_cards.contains(&one.id)).count() as u64,
     });
-    Ok((allotment, seats))
+    (allotment, seats)
 }
 
 fn applicant(request: &Request, id: CandidateId) -> Option<&Applicant> {
@@ -275,141 +346,4 @@ fn unseated_groups(
         candidates: all.into(),
     };
     groups.into_iter().map(group).collect()
-}
-
-impl Gathering {
-    fn new(state: &State, exam: &Exam, asked: Draw, now: Instant) -> Result<Self, ServiceError> {
-        let (timetable, spare_percent) = (state.timetable(), asked.spare_percent.unwrap_or(SPARE_PERCENT));
-        if spare_percent > SPARE_PERCENT_MAX {
-            return Err(ServiceError::bad_request(format!(
-                "keep 0 to {SPARE_PERCENT_MAX} % of the computers spare"
-            )));
-        }
-        let shifts: Vec<_> = timetable
-            .shifts(exam.id())
-            .filter(|shift| now < shift.ends)
-            .collect();
-        let stays = shifts.iter().map(|shift| shift.stay(1000));
-        let span = stays.reduce(|one, other| Stay {
-            from: one.from.min(other.from),
-            until: one.until.max(other.until),
-        });
-        let span = span.ok_or_else(|| {
-            ServiceError::conflict(format!(
-                "exam {} has no coming sitting to draw seats in; plan one first",
-                exam.name
-            ))
-        })?;
-        // By names, so that another system with the same files draws the same seats.
-        let mut venues: Vec<Venue> = state.venues().into_iter().cloned().collect();
-        venues.retain(|venue| {
-            let mut own = shifts.iter().filter(|shift| shift.district == venue.district);
-            !own.any(|shift| timetable.is_stopped_at(exam.id(), venue.site(), shift.sitting))
-        });
-        venues.sort_by_cached_key(|venue| exams::fold(&district_name(state, Some(venue.district))));
-        if venues.is_empty() {
-            return Err(ServiceError::conflict(
-                "there is no exam centre to draw seats in; import them first",
-            )
-            .remedy(Remedy::ListVenues));
-        }
-        let mut fill = Fill::default();
-        for shift in &shifts {
-            venues
-                .iter()
-                .filter(|venue| venue.district == shift.district)
-                .for_each(|venue| fill.open(venue, shift.sitting));
-        }
-        let places = venues
-            .iter()
-            .enumerate()
-            .map(|(index, venue)| ((venue.district, Venue::key(&venue.name)), index))
-            .collect();
-        let request = Request {
-            exam: exam.name.clone(),
-            seed: asked.seed,
-            spare_percent,
-            venues,
-            shifts,
-            ..Request::default()
-        };
-        Ok(Self {
-            exam: exam.id(),
-            timetable,
-            days: days_of(span),
-            request,
-            places,
-            fill,
-            kept: 0,
-        })
-    }
-
-    fn venue_of(&self, one: &Registration) -> Option<Elsewhere> {
-        let (district, name) = (
-            one.district?,
-            Some(&one.seat.hall.centre).filter(|name| !name.is_empty())?,
-        );
-        Some(
-            self.places
-                .get(&(district, Venue::key(name)))
-                .map_or(Elsewhere::Unlisted, |index| Elsewhere::Listed(*index)),
-        )
-    }
-
-    fn add_taken(&mut self, exam: ExamId, one: &Registration) {
-        if one.is_seated()
-            && let Some(stay) = self.timetable.stay(exam, one)
-            && let Some(Elsewhere::Listed(venue)) = self.venue_of(one)
-            && let name = exams::fold(&one.seat.hall.name)
-            && let Some(hall) = self.request.venues[venue]
-                .halls
-                .iter()
-                .position(|hall| exams::fold(&hall.name) == name)
-        {
-            let (seat, has_scribe) = (one.seat.label.parse().ok(), one.needs.contains(&Need::Scribe));
-            self.request.taken.push(Taken {
-                hall: HallIndex { venue, hall },
-                seat,
-                has_scribe,
-                stay,
-            });
-        }
-    }
-
-    fn add_own(&mut self, state: &State, id: CandidateId, one: &Registration, now: Instant) {
-        let slot = self.timetable.slot(self.exam, one);
-        let is_stopped = matches!(slot, Slot::Stopped(_));
-        if let Some(district) = one.district.filter(|_| one.is_seated() && !is_stopped) {
-            self.kept += 1;
-            self.fill.add(
-                district,
-                &one.seat.hall.centre,
-                &one.seat.hall.name,
-                state.sitting_of(self.exam, one),
-            );
-            return self.add_taken(self.exam, one);
-        }
-        // Somebody who may have begun gets a seat where they are, or none if it is over.
-        let begun = slot.shift().filter(|_| has_opened(state, one, slot, now));
-        if begun.is_some_and(|shift| shift.ends <= now) {
-            return;
-        }
-        let others = state
-            .other_stays(&self.timetable, (self.exam, id), self.days)
-            .into_iter();
-        self.request.applicants.push(Applicant {
-            id,
-            preferences: begun.map_or_else(|| one.preferences.clone(), |shift| vec![shift.district]),
-            sitting: begun
-                .map(|shift| shift.sitting)
-                .or(one.sitting.filter(|_| !is_stopped)),
-            venue: self.venue_of(one).filter(|_| !is_stopped),
-            extra_permille: one.extra_permille,
-            needs_access: needs_access(one),
-            has_scribe: one.needs.contains(&Need::Scribe),
-            other_papers: others
-                .map(|(_, stay, other)| (stay, other.and_then(|other| self.venue_of(other))))
-                .collect(),
-        });
-    }
 }

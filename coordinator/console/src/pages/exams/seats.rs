@@ -1,13 +1,15 @@
 //! An exam's seats: how full its venues are, the draw with its preview, and taking seats back.
 
+pub(crate) mod resit;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use ops_api::{
     SittingRow,
     operations::{
         exams::{
-            AllotSeats, Allotment, Draw, ExamAction, ExamDetail, GetExam, PreviewAllotment, SPARE_PERCENT,
-            Unseat, UnseatCandidates, VenueFill,
+            AllotJointly, Allotment, ExamAction, ExamDetail, ExamRow, GetExam, JointDraw, ListExams,
+            PreviewJointAllotment, SPARE_PERCENT, Unseat, UnseatCandidates, VenueFill,
         },
         venues::ListVenues,
     },
@@ -28,6 +30,8 @@ struct Seats<'a> {
     detail: &'a ExamDetail,
     fill: Fill<'a>,
     has_venues: bool,
+    /// The exams that can be drawn together with this one.
+    others: Vec<ExamRow>,
     seed: u32,
 }
 
@@ -35,8 +39,8 @@ struct Seats<'a> {
 #[template(path = "exams/draw.html")]
 struct Preview<'a> {
     exam: &'a str,
-    allotment: &'a Allotment,
-    fill: Fill<'a>,
+    exams: Vec<(&'a ExamRow, &'a Allotment, Fill<'a>)>,
+    seated: u64,
     unseated: usize,
 }
 
@@ -109,7 +113,10 @@ pub(crate) async fn page(cx: Context) -> Outcome {
         })
         .await?;
     let plan = format!("/exams/{}/files/seating", detail.exam.name);
+    let mut others = cx.call(ListExams {}).await?;
+    others.retain(|other| detail.draw_with.contains(&other.name));
     let seats = Seats {
+        others,
         cx: &cx,
         detail,
         fill: Fill::of(&detail.venues, &detail.exam.sittings, Some(plan)),
@@ -120,31 +127,41 @@ pub(crate) async fn page(cx: Context) -> Outcome {
 }
 
 pub(crate) async fn draw(cx: Context) -> Outcome {
-    let body = Draw {
+    let exam = super::named(&cx).await?.name;
+    let body = JointDraw {
+        exams: [vec![exam.clone()], cx.form.all("with")].concat(),
         seed: cx.form.get("seed")?,
         spare_percent: cx
             .form
             .get::<Option<u16>>("spare")?
             .map(|share| share.try_into().unwrap_or(u8::MAX)),
     };
-    let row = super::named(&cx).await?;
-    let exam = row.name.clone();
+    let seated = |all: &[Allotment]| all.iter().map(|one| one.seated).sum::<u64>();
     if cx.form.has("confirmed") {
-        let drawn = cx.call(AllotSeats { exam, body }).await?;
-        let done = t("seats.count_got_seat").count(drawn.seated.grouped());
-        return Ok(Reply::done(format!("/exams/{}", row.name), done));
+        let drawn = cx.call(AllotJointly { body }).await?;
+        let done = t("seats.count_got_seat").count(seated(&drawn).grouped());
+        return Ok(Reply::done(format!("/exams/{exam}"), done));
     }
-    let allotment = &cx.call(PreviewAllotment { exam, body }).await?;
+    let all = cx.call(PreviewJointAllotment { body }).await?;
+    let rows = cx.call(ListExams {}).await?;
+    let exams = all.iter().filter_map(|one| {
+        let row = rows.iter().find(|row| row.name == one.exam)?;
+        Some((row, one, Fill::of(&one.venues, &row.sittings, None)))
+    });
     Reply::fragment(&Preview {
-        exam: &row.name,
-        allotment,
-        fill: Fill::of(&allotment.venues, &row.sittings, None),
-        unseated: allotment
-            .unseated
-            .iter()
-            .map(|group| group.candidates.count)
-            .sum(),
+        exam: &exam,
+        exams: exams.collect(),
+        seated: seated(&all),
+        unseated: all.iter().map(count_unseated).sum(),
     })
+}
+
+fn count_unseated(allotment: &Allotment) -> usize {
+    allotment
+        .unseated
+        .iter()
+        .map(|group| group.candidates.count)
+        .sum()
 }
 
 pub(crate) async fn take_back(cx: Context) -> Outcome {

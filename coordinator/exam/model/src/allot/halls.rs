@@ -23,6 +23,17 @@ pub(super) struct Halls<'a> {
     stays: HashMap<HallIndex, Vec<Vec<Stay>>>,
 }
 
+/// A free seat. The least offer is the best: a hall that is open anyway fills evenly in all sittings, so that those are alike.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Offer {
+    pub(super) hall: HallIndex,
+    /// How many this draw has seated in the shift.
+    seated: u32,
+    /// An index of [`Request::shifts`].
+    pub(super) shift: usize,
+    seat: u16,
+}
+
 impl<'a> Halls<'a> {
     pub(super) fn new(request: &'a Request, lot: Lot) -> Self {
         let open_in = |district| {
@@ -90,29 +101,27 @@ impl<'a> Halls<'a> {
                     && one.has_time(shift)
             })
             .collect();
-        // Accessible halls are kept for those who need them, for as long as others have room.
-        let kinds: &[bool] = match (one.needs_access, one.extra_permille) {
-            (true, _) => &[true],
-            (false, 1..) => &[true, false],
-            (false, 0) => &[false, true],
-        };
-        kinds.iter().find_map(|is_accessible| {
-            let found = shifts.iter().filter_map(|shift| {
-                let (hall, seat) = self.first_free(one, *shift, *is_accessible)?;
-                // A hall that is open anyway fills evenly in all sittings, so that those are alike.
-                Some((hall, self.seated[*shift], *shift, seat))
-            });
-            let (hall, _, shift, seat) = found.min()?;
-            self.seated[shift] += 1;
-            Some(self.take(one, shift, hall, seat))
+        one.hall_kinds().iter().find_map(|is_accessible| {
+            let found = shifts
+                .iter()
+                .filter_map(|shift| self.first_free(one, *shift, *is_accessible, 0));
+            let offer = found.min()?;
+            Some(self.take(one, offer))
         })
     }
 
-    fn first_free(&mut self, one: &Applicant, shift: usize, is_accessible: bool) -> Option<(HallIndex, u16)> {
+    /// The first seat that suits a candidate in one shift, at the venue with the index `from` or a later one.
+    pub(super) fn first_free(
+        &mut self,
+        one: &Applicant,
+        shift: usize,
+        is_accessible: bool,
+        from: usize,
+    ) -> Option<Offer> {
         let venues = match one.bond(&self.request.shifts[shift]) {
-            Bond::Free => 0..usize::MAX,
-            Bond::To(Elsewhere::Listed(index)) => index..index + 1,
-            Bond::To(Elsewhere::Unlisted) => return None,
+            Bond::Free => from..usize::MAX,
+            Bond::To(Elsewhere::Listed(index)) if from <= index => index..index + 1,
+            Bond::To(_) => return None,
         };
         let [mut next, end] = [venues.start, venues.end].map(|venue| HallIndex { venue, hall: 0 });
         loop {
@@ -120,7 +129,12 @@ impl<'a> Halls<'a> {
                 .range(next..end)
                 .next()?;
             if let Some(seat) = self.free_seat(one, shift, hall) {
-                return Some((hall, seat));
+                return Some(Offer {
+                    hall,
+                    seated: self.seated[shift],
+                    shift,
+                    seat,
+                });
             }
             if self.free[&(shift, hall)].is_empty() {
                 self.open[shift][usize::from(is_accessible)].remove(&hall);
@@ -162,7 +176,11 @@ impl<'a> Halls<'a> {
         aligned.or_else(|| allowed.next())
     }
 
-    fn take(&mut self, one: &Applicant, shift: usize, hall: HallIndex, seat: u16) -> Seated {
+    pub(super) fn take(&mut self, one: &Applicant, offer: Offer) -> Seated {
+        let Offer {
+            hall, shift, seat, ..
+        } = offer;
+        self.seated[shift] += 1;
         let shift = self.request.shifts[shift];
         let from_theirs = self.stays_of(hall).iter_mut().skip(usize::from(seat) - 1);
         for stays in from_theirs.take(1 + usize::from(one.has_scribe)) {

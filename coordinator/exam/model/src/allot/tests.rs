@@ -1,5 +1,7 @@
 //! Draws on random states, judged by the rules as the guide words them and by brute force.
 
+mod joint;
+
 use proptest::{collection::vec, option, prelude::*};
 use protocol::time::Instant;
 

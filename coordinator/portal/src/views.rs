@@ -1,19 +1,22 @@
 //! From files to the values of [`crate::api`]. A view reads by position and blocks, but changes nothing, and gets its time passed in.
 
 mod certificate;
+mod changes;
 mod exam;
+mod objections;
+mod particulars;
 mod public;
 mod sheet;
 mod signed_in;
 
 use std::sync::Arc;
 
-use papers::{AnswerKey, ItemKey, Key, answer_key::right_answers};
+use papers::{ItemRule, Key, KeyRules, answer_key::right_answers};
 use portal_format::Invitation;
 use protocol::{paper::Item, time::Instant};
 use results::{Points, keys::KeyVersion};
 
-pub(crate) use self::{exam::my_objection, signed_in::SignedIn};
+pub(crate) use self::{objections::my_objection, signed_in::SignedIn};
 use crate::{
     api::{Heading, KeyView},
     library::{Catalogue, Live},
@@ -37,14 +40,15 @@ fn heading(live: Live<'_>) -> Heading {
 }
 
 /// The key that counts for a paper and a medium.
-fn key_of<'a>(keys: &'a [KeyVersion], paper: &str, medium: &str) -> Option<&'a AnswerKey> {
-    Some(keys.iter().rfind(|one| one.paper == paper)?.set.of_medium(medium))
+fn key_of<'a>(keys: &'a [KeyVersion], paper: &str, medium: &str) -> Option<KeyRules<'a>> {
+    Some(keys.iter().rfind(|one| one.paper == paper)?.set.rules_of(medium))
 }
 
-fn key_view(item: &Item, key: &ItemKey) -> KeyView {
+fn key_view(item: &Item, ItemRule { key, cancellation }: ItemRule<'_>) -> KeyView {
     KeyView {
         item: item.no,
         status: key.standing,
+        cancellation,
         worth: Points::of(key.marks.decimal()),
         right: right_answers(item, key),
         is_marked_by_hand: item.is_marked_by_hand || matches!(key.key.itself(), Key::ByHand),

@@ -1,5 +1,7 @@
 //! Candidates at the portal's page in a real browser. A script runs once for each step, and the board acts here between the steps.
 
+mod changes;
+
 use std::process::Stdio;
 
 use anyhow::{Context, Result, ensure};
@@ -107,6 +109,13 @@ async fn browser_portal_upholds_an_objection_and_checks_the_certificate() -> Res
     publish("final", "").await?;
     script.step("final").await?;
 
+    let details = "number,category,date_of_birth\n1,SC,1990-01-31\n2,SC,1990-01-31\n";
+    cluster.file("sc.csv", details)?;
+    ctl(&cluster, "exam exception add tet --file @sc.csv --reason Gazette").await?;
+    ctl(&cluster, "exam award tet 1 2 --marks 1 --reason Petition").await?;
+    publish("correction --note Petition", "").await?;
+    script.step("papers").await?;
+
     ctl(&cluster, "exam disqualify tet 1 2 --reason Impersonation").await?;
     publish("correction --note Impersonation", "").await?;
     script.step("cancelled").await
@@ -130,8 +139,7 @@ async fn browser_portal_sheet_is_the_paper_as_it_was_in_the_hall() -> Result<()>
         return Ok(());
     }
     let cluster = Cluster::builder().districts(&["pune"]).start().await?;
-    let applicants =
-        "number,name,district,medium,electives\n1,आशा काळे,pune,mr,science\n2,Om Patil,pune,en,social\n";
+    let applicants = "number,name,district,medium,electives\n1,आशा काळे,pune,mr,science\n2,Om Patil,pune,en,social\n3,عائشہ شیخ,pune,ur,social\n";
     let sign_ins = sample::register(&cluster, "tet", "Every kind", applicants).await?;
     let paper = crowd::import_paper(&cluster, "kinds.json", &every_kind_with_electives()?).await?;
     sample::open(&cluster, "tet", &paper, &sign_ins).await?;
@@ -146,12 +154,56 @@ async fn browser_portal_sheet_is_the_paper_as_it_was_in_the_hall() -> Result<()>
         ("PARIKSHA_URL", crowd::addresses(&cluster, &sign_ins[0]).remove(0)),
         ("PARIKSHA_KINDS", kinds::KINDS.into()),
     ]);
+    Script::new("portal_mock.mjs", &portal, &[], &[])
+        .step("mock")
+        .await?;
     script.step("hall").await?;
+    // The third candidate stays away, and the exam cannot close while she could still begin.
+    ctl(&cluster, &format!("paper withdraw {paper} --reason Over")).await?;
 
     sample::close(&cluster, "tet").await?;
     sample::publish(&cluster, "tet", "provisional").await?;
     sample::show(&cluster, "tet", 1, "--objections-until +3d").await?;
-    script.step("sheet").await
+    script.step("sheet").await?;
+
+    let people = [("आशा काळे", "mr"), ("Om Patil", "en"), ("عائشہ شیخ", "ur")];
+    Script::new("portal_evidence.mjs", &portal, &sign_ins, &people)
+        .step("evidence")
+        .await?;
+    the_board_has_the_evidence(&cluster, &portal).await
+}
+
+/// Candidate 1 has disputed an answer, and candidate 3 their absence. The script has noted the SHA-256 of what each attached.
+async fn the_board_has_the_evidence(cluster: &Cluster, portal: &Portal) -> Result<()> {
+    sample::in_step(cluster).await?;
+    let notes: Value = serde_json::from_slice(&std::fs::read(portal.path("notes.json"))?)?;
+    let page = ctl(cluster, "objection list tet 1 --personal").await?;
+    let grounds = staff::rows(&page["rows"]).map(|row| json!([row["candidate"], row["ground"]]));
+    ensure!(
+        grounds.eq([json!([1, "not-my-answer"]), json!([3, "status"])]),
+        "{page}"
+    );
+    for row in staff::rows(&page["rows"]) {
+        let (number, id) = (
+            &row["candidate"],
+            row["evidence"]["id"].as_str().context("a file is missing")?,
+        );
+        let name = format!("evidence-{number}");
+        ctl(cluster, &format!("objection evidence tet 1 {id} --out @{name}")).await?;
+        let hash = protocol::hash::Hash::sha256(&std::fs::read(cluster.path(&name))?);
+        ensure!(
+            notes[&name] == json!(hash),
+            "{name} differs from what was attached"
+        );
+        ctl(
+            cluster,
+            &format!("objection answer tet 1 --candidate {number} --reject --text Checked"),
+        )
+        .await?;
+    }
+    let files = std::fs::read_dir(portal.data.join("evidence/tet"))?.count();
+    ensure!(files == 2, "the portal has {files} files of evidence");
+    Ok(())
 }
 
 /// QTI has no electives, so they are joined to the exported form.

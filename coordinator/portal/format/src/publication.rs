@@ -1,6 +1,7 @@
 //! One publication as a portal has it. What everybody may see stands in the clear. What is one candidate's stands in their [`Record`],
 //! which is encrypted and outside the signed tree.
 
+mod orders;
 mod write;
 
 use std::collections::BTreeMap;
@@ -11,7 +12,7 @@ use protocol::{
     ids::{CandidateId, SittingId},
 };
 use results::{
-    Mark, OutOf, Points,
+    Mark, OutOf, PaperGroup, Points, Status,
     candidate_file::Extra,
     keys::KeyVersion,
     publication::{Leaf, Manifest},
@@ -20,7 +21,10 @@ use results::{
 };
 use serde::{Deserialize, Serialize};
 
-pub use self::write::{Source, write};
+pub use self::{
+    orders::{Approval, OwnEffect, OwnHold, OwnOrder},
+    write::{Source, write},
+};
 use crate::{
     Error, ExamFile, FileName, PortalKeys, RecordKey,
     certificate::CertificateId,
@@ -45,6 +49,12 @@ pub struct Head {
     pub districts: BTreeMap<String, Counts>,
     /// Empty for a provisional key, and without a pass mark.
     pub pass_marks: Vec<PassMark>,
+    /// How many are ranked on each paper, and how the papers are compared. Empty for a provisional key, and in a file of 0.5.0.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub papers: Vec<PaperGroup>,
+    /// How many are qualified and would not be without their awards. `None` if no declared result has an award.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub qualified_by_award: Option<u32>,
 }
 
 /// What one group needs out of one maximum. How many reached it is left out, because that would show whether the withheld passed.
@@ -84,11 +94,17 @@ pub struct Record {
     pub sitting: Option<SittingId>,
     /// People's marks in that attempt.
     pub marks: Vec<Mark>,
-    /// What a provisional key gives that attempt. A result has its marks in the leaf.
+    /// What a provisional key gives that attempt, unless there is a `hold`. A result has its marks in the leaf.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub total: Option<OutOf>,
     /// The board's words on why the result is withheld, or why they are disqualified or their sitting was cancelled.
     pub reason: String,
+    /// In a provisional key, the withholding or disqualification that stands.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold: Option<OwnHold>,
+    /// The annulments and awards that name them, the oldest first. Revoked ones are among them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub orders: Vec<OwnOrder>,
     /// Whether their last answers may not have arrived.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_incomplete: bool,
@@ -164,6 +180,17 @@ impl PublicationFile {
         Ok(())
     }
 
+    /// How many have a rank. A file of 0.5.0 cannot tell while results are withheld, because an absentee's can be withheld too.
+    pub fn ranked(&self) -> Option<u32> {
+        if !self.head.papers.is_empty() {
+            return Some(self.head.papers.iter().map(|one| one.candidates).sum());
+        }
+        let counts = &self.manifest.counts;
+        let declared = [Status::Qualified, Status::NotQualified, Status::Scored];
+        (!counts.contains_key(&Status::Withheld))
+            .then(|| declared.iter().filter_map(|one| counts.get(one)).sum())
+    }
+
     /// Whether one exam can have both: the later one names the root of the earlier.
     pub fn is_consistent_with(&self, other: &Self) -> bool {
         let roots = |one: &Self| [one.manifest.heading.previous.as_slice(), &[one.root]].concat();
@@ -198,6 +225,11 @@ impl PublicationFile {
     /// The record of a certificate's holder. `None` if there is none, or if the check code is wrong.
     pub fn certificate(&self, keys: &PortalKeys, id: &CertificateId) -> Result<Option<Record>, Error> {
         self.open_row(&self.certificates, id.serial, &id.key(keys))
+    }
+
+    /// Whether it has a certificate with this number, whatever the check code.
+    pub fn has_certificate(&self, id: &CertificateId) -> Result<bool, Error> {
+        Ok(self.certificates.get(&self.file, id.serial)?.is_some())
     }
 
     /// The file that [`results::candidate_file::make`] gives at the centre. `keys` are from [`Self::keys`].

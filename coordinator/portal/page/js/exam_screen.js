@@ -2,9 +2,10 @@
 import { h } from "../../../../node/web/js/dom.js";
 import { languageName } from "../../../../node/web/js/question/languages.js";
 import { news } from "./notices.js";
-import { RESULT, canObject, closingOf, objectionTo } from "./objecting.js";
+import { RESULT, absenceOf, canObject, closingOf, objectionTo, roundNews } from "./objecting.js";
+import { ordersOf } from "./orders.js";
 import { back, badge, download, facts, folded, link, numbersOf, outcome, quoted, stageLine, way } from "./pieces.js";
-import { TONES, resultOf } from "./result.js";
+import { TONES, resultOf, withoutMarks } from "./result.js";
 
 /**
  * @import {MyExam} from "./api.js"
@@ -19,8 +20,9 @@ export async function showExams(view) {
   const { say } = view;
   const exams = await view.exams();
   if (exams.length === 1) return showExam(view, exams[0].exam);
-  const line = (/** @type {MyExam} */ { exam, title, publication, result }) => way("exam", ["exam", exam], title, [
+  const line = (/** @type {MyExam} */ { exam, title, publication, result, hold }) => way("exam", ["exam", exam], title, [
     say(`stage.${publication.stage}`), " ",
+    hold && badge(TONES[hold.status], say(`status.${hold.status}`)),
     result?.publication.number === publication.number && badge(TONES[result.status], say(`status.${result.status}`)),
   ]);
   return view.show(
@@ -43,7 +45,9 @@ export async function showExam(view, name) {
     exam.result && resultOf(view, exam, exam.result),
     !isProvisional && exam.has_sheet && way("sheet", ["sheet", name], say("sheet.title")),
     objectionsOf(view, exam),
+    roundNews(view, exam),
     !isProvisional && secondRoundOf(view, exam),
+    exam.result && way("statement", ["statement", name], say("statement.title")),
     h("div", { class: "more no-print" }, folded("person", say("exam.details"), personOf(view, exam)), proofOf(view, exam)),
     news(view),
   );
@@ -55,15 +59,18 @@ export async function showExam(view, name) {
  */
 function provisionalOf(view, exam) {
   const { say } = view;
-  const { publication, cancellation } = exam;
-  const title = (/** @type {string} */ name) => h("h2", {}, say(name));
+  const { publication, cancellation, hold } = exam;
   const without = () => (cancellation
-    ? outcome("warn", title("your.cancelled"), h("p", { class: "hint" }, say("result.reason")), quoted(cancellation), h("p", {}, say("advice.cancelled")))
-    : outcome("plain", title("exam.noSheet"), h("p", {}, say("advice.absent"))));
+    ? withoutMarks(view, exam, { status: "cancelled", reason: cancellation })
+    : withoutMarks(view, exam, { status: "absent", reason: "" }, say("exam.noSheet")));
+  const lead = h("p", {}, say(hold ? "exam.noTotal" : "exam.provisionalLead"));
   const open = link("sheet", ["sheet", exam.exam], say("exam.openSheet"), { class: "button main" });
   return h("section", {},
     stageLine(view, publication),
-    exam.has_sheet ? [outcome("plain", title("exam.provisional"), h("p", {}, say("exam.provisionalLead")), open), closingOf(view, exam)] : without(),
+    hold ? withoutMarks(view, exam, hold) : !exam.has_sheet && without(),
+    exam.has_sheet && [outcome("plain", h("h2", {}, say("exam.provisional")), lead, open), closingOf(view, exam)],
+    absenceOf(view, exam),
+    ordersOf(view, exam.orders),
     publication.note && h("div", { class: "posted" }, h("p", { class: "hint" }, say("exam.note")), quoted(publication.note)));
 }
 

@@ -1,5 +1,17 @@
 // Times and numbers as people read them: in India's time zone whatever the phone's is, and in Latin digits, as on the exam page. Pure.
-import { TIME_ZONE } from "../../../../node/web/js/india.js";
+import { OFFSET_MINUTES, TIME_ZONE } from "../../../../node/web/js/india.js";
+
+/**
+ * How each language says a time, and its parts of the day by their first hour. Browsers write "pm" in all of them.
+ * The hours after midnight are "early morning", because "night" would be read as the end of that date.
+ * @type {Record<string, {pattern: string, parts: Record<number, string>}>}
+ */
+const CLOCKS = {
+  en: { pattern: "{day}, {clock}\u00a0{part}\u00a0IST", parts: { 0: "am", 12: "pm" } },
+  mr: { pattern: "{day}, {part}\u00a0{clock} (भारतीय\u00a0वेळ)", parts: { 0: "पहाटे", 6: "सकाळी", 12: "दुपारी", 17: "सायंकाळी", 20: "रात्री" } },
+  hi: { pattern: "{day}, {part}\u00a0{clock} (भारतीय\u00a0समय)", parts: { 0: "तड़के", 5: "सुबह", 12: "दोपहर", 16: "शाम", 20: "रात" } },
+  ur: { pattern: "{day}، {part}\u00a0{clock} (ہندوستانی\u00a0وقت)", parts: { 0: "علی الصبح", 5: "صبح", 12: "دوپہر", 16: "شام", 20: "رات" } },
+};
 
 /**
  * @param {number} ms
@@ -20,8 +32,12 @@ export const dayOf = (ms, language) => inIndia(ms, language, { day: "numeric", m
  * @param {string} language
  */
 export function timeOf(ms, language) {
-  const clock = `${inIndia(ms, "en", { hour: "numeric", minute: "2-digit" })} IST`.replace(/\s/gu, "\u00a0");
-  return language === "ur" ? `${dayOf(ms, language)}، \u2066${clock}\u2069` : `${dayOf(ms, language)}, ${clock}`;
+  const { pattern, parts } = CLOCKS[language] ?? CLOCKS.en;
+  const local = new Date(ms + OFFSET_MINUTES * 60_000);
+  const hour = local.getUTCHours();
+  const part = parts[Math.max(...Object.keys(parts).map(Number).filter((first) => first <= hour))];
+  const clock = `${hour % 12 || 12}:${String(local.getUTCMinutes()).padStart(2, "0")}`;
+  return pattern.replace("{day}", dayOf(ms, language)).replace("{part}", part).replace("{clock}", clock);
 }
 
 /** @param {number} count */
@@ -34,10 +50,13 @@ export const countOf = (count) => count.toLocaleString("en-IN");
 export const marksOf = (marks) => marks.replace("-", "−");
 
 /**
- * Without the zeros at its end.
- * @param {string} decimal
+ * With at most two places. Rounding gives nobody 100 or 0.
+ * @param {string} percentile
  */
-export const trimmed = (decimal) => (decimal.includes(".") ? decimal.replace(/\.?0*$/u, "") : decimal);
+export function percentileOf(percentile) {
+  const exact = Number(percentile);
+  return String(exact === 100 ? exact : Math.min(Math.max(Math.round(exact * 100), 1), 9_999) / 100);
+}
 
 /**
  * The first words of a text that is longer than `most` characters.

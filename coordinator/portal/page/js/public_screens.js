@@ -2,7 +2,7 @@
 import { h } from "../../../../node/web/js/dom.js";
 import { countOf, timeOf } from "./format.js";
 import { noticeOf } from "./notices.js";
-import { back, code, download, facts, folded, quoted, stageLine, way } from "./pieces.js";
+import { back, code, download, facts, folded, keyTitles, quoted, stageLine, way } from "./pieces.js";
 import { TONES } from "./result.js";
 import { pathOf } from "./routes.js";
 
@@ -10,6 +10,9 @@ import { pathOf } from "./routes.js";
  * @import {Counts, ExamView, PassMark, PublicationView, Status} from "./api.js"
  * @import {View} from "./view.js"
  */
+
+/** The texts for the English words with which a publication's file names a group. Categories are in the board's own words. */
+const GROUPS = new Map([["everybody", "public.everybody"], ["those without a relaxation", "public.unrelaxed"], ["a disability", "person.disability"]]);
 
 /** @param {View} view */
 export async function showPublic(view) {
@@ -45,13 +48,13 @@ export async function showPublication(view, exam, number) {
     newest && newest.number > heading.number && way("newest", ["publication", exam, newest.number], say("public.newer"), say(`stage.${newest.stage}`)),
     heading.note && h("div", { class: "posted" }, h("p", { class: "hint" }, say("exam.note")), quoted(heading.note)),
     until !== null && facts([[say("public.until"), timeOf(until, language)]]),
-    papers.map((paper) => way("key", ["key", exam, number, paper], say("public.keyOf", { paper }))),
+    [...keyTitles(view, papers)].map(([paper, words]) => way("key", ["key", exam, number, paper], words)),
     summaryOf(view, publication),
     passMarks.length > 0 && [h("h2", {}, say("public.passMarks")), passMarks.map((mark) => passMarkOf(view, mark))],
     passMarks.some((one) => passMarks.some(({ group, max }) => group === one.group && max !== one.max)) && h("p", {}, say("public.maxima")),
-    h("h2", {}, say("public.signed")), h("p", {}, say("public.signedLead")),
-    h("div", { class: "long-facts" }, facts([[say("public.root"), code(root)], [say("public.boardKey"), code(board.key)]])),
-    download(view, say("public.download"), `${exam}-publication-${number}.tlog-proof`, () => view.ask(`${path}/proof`, { isFile: true })),
+    folded("signed", say("public.signed"), h("p", {}, say("public.signedLead")),
+      h("div", { class: "long-facts" }, facts([[say("public.root"), code(root)], [say("public.boardKey"), code(board.key)]])),
+      download(view, say("public.download"), `${exam}-publication-${number}.tlog-proof`, () => view.ask(`${path}/proof`, { isFile: true }))),
   );
 }
 
@@ -59,7 +62,7 @@ export async function showPublication(view, exam, number) {
  * @param {View} view
  * @param {PublicationView} publication
  */
-function summaryOf({ say }, { candidates, counts, districts }) {
+function summaryOf({ say }, { candidates, counts, districts, qualified_by_award: byAward }) {
   const statuses = /** @type {Status[]} */ (Object.keys(TONES)).filter((status) => counts[status]);
   const cells = (/** @type {Counts} */ own) => statuses.map((status) => h("td", {}, countOf(own[status] ?? 0)));
   const lines = Object.entries(districts).map(([name, own]) => h("tr", {}, h("th", { scope: "row" }, h("bdi", {}, name || "–")), cells(own)));
@@ -69,6 +72,7 @@ function summaryOf({ say }, { candidates, counts, districts }) {
     facts([
       [say("public.candidates"), countOf(candidates)],
       ...statuses.map((status) => /** @type {[string, string]} */ ([say(`status.${status}`), countOf(counts[status] ?? 0)])),
+      [say("public.byAward"), byAward !== null && h("span", { "data-by-award": true }, countOf(byAward))],
     ]),
     lines.length > 0 && folded("districts", say("public.districts"),
       h("div", { class: "wide-table", tabindex: 0, role: "group", "aria-label": say("public.districts") },
@@ -81,6 +85,10 @@ function summaryOf({ say }, { candidates, counts, districts }) {
  * @param {PassMark} mark
  */
 function passMarkOf({ say }, { group, pass, max, needed }) {
-  return h("div", { class: "posted" }, h("b", {}, h("bdi", { lang: "en" }, group)),
+  const names = group.split(", ").map((name, at) => {
+    const text = GROUPS.get(name);
+    return [at > 0 && " · ", h("bdi", {}, text ? say(text) : name)];
+  });
+  return h("div", { class: "posted" }, h("b", {}, names),
     h("div", {}, say("public.passMark", { needed, max, pass })));
 }

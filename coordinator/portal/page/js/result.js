@@ -1,9 +1,13 @@
 // A candidate's declared result: its status in plain words, what to do about it, and the marks.
 import { h } from "../../../../node/web/js/dom.js";
-import { countOf, marksOf, trimmed } from "./format.js";
+import { changesOf, isForTheWorse } from "./changes.js";
+import { contact } from "./contact.js";
+import { countOf, percentileOf } from "./format.js";
+import { annulments, ordersOf } from "./orders.js";
 import { facts, link, outOf, outcome, quoted, sectionMarks, stageLine, way } from "./pieces.js";
 
 /**
+ * @import {Child} from "../../../../node/web/js/dom.js"
  * @import {MyExam, MyMarks, MyResult, Status} from "./api.js"
  * @import {Tone} from "./pieces.js"
  * @import {View} from "./view.js"
@@ -22,30 +26,77 @@ export const TONES = {
  */
 export function resultOf(view, exam, result) {
   const { say } = view;
-  const { status, reason, marks, publication, certificate } = result;
+  const { status, marks, publication, certificate, revisions } = result;
   const isInterim = publication.stage === "interim";
+  const isNewest = publication.number === exam.publication.number;
+  const isBadNews = status === "not-qualified" || result.is_incomplete || (revisions.length > 0 && isForTheWorse(revisions[0].changes));
   return h("section", { "data-status": status },
     stageLine(view, publication),
-    outcome(TONES[status], h("h2", {}, say(`your.${status}`)),
-      marks && totalOf(view, marks),
-      reason && [h("p", { class: "hint" }, say("result.reason")), quoted(reason)],
-      !marks && h("p", {}, say(`advice.${status}`))),
+    marks ? outcome(TONES[status], h("h2", {}, say(`your.${status}`)), totalOf(view, marks)) : withoutMarks(view, exam, result),
     marks && result.is_incomplete && h("p", { class: "notice" }, say("result.incomplete")),
     isInterim && marks && h("p", { class: "notice" }, say(status === "qualified" ? "result.interimQualified" : "result.interim")),
     certificate === "stands" && link("certificate", ["certificate", exam.exam], say("result.certificate"), { class: "button main" }),
     certificate && certificate !== "stands" && h("p", { class: "error" }, say(`yourCertificate.${certificate}`)),
+    changesOf(view, revisions),
+    isNewest && ordersOf(view, exam.orders),
+    marks && isBadNews && contact(view),
     publication.note && h("div", { class: "posted" }, h("p", { class: "hint" }, say("exam.note")), quoted(publication.note)),
     marks && detailsOf(view, marks),
-    marks && changeOf(view, exam, result, marks));
+    // The questions come with the paper, which is large; so they are a screen of their own.
+    isNewest && exam.has_sheet && result.before && way("changes", ["sheet", exam.exam, "changed", 1], say("change.questions")));
+}
+
+/**
+ * A status that has no marks, with the board's reason and the next step.
+ * @param {View} view
+ * @param {MyExam} exam
+ * @param {{status: Status, reason: string}} declared
+ * @param {string} [title] instead of the status
+ */
+export function withoutMarks(view, { orders }, { status, reason }, title) {
+  const { say } = view;
+  const isAnnulled = status === "cancelled" && annulments(orders).some(({ given }) => given.reason === reason);
+  const hasMissedResit = status === "absent" && annulments(orders).length > 0;
+  return outcome(TONES[status], h("h2", {}, title ?? say(isAnnulled ? "your.annulled" : `your.${status}`)),
+    reason && [h("p", { class: "hint" }, say("result.reason")), quoted(reason)],
+    h("p", {}, say(hasMissedResit ? "advice.resit" : `advice.${status}`)), contact(view));
+}
+
+/**
+ * What the marks that count are made of. There are no rows if those are the raw marks.
+ * @param {View} view
+ * @param {MyMarks} marks
+ * @returns {[string, Child][]}
+ */
+export function marksFacts({ say }, { raw, equated, awarded }) {
+  if (!equated && !awarded) return [];
+  return [
+    [say("result.raw"), outOf(raw)], [say("result.equated"), equated && outOf(equated)],
+    [say("result.awarded"), awarded && h("bdi", { dir: "ltr", "data-awarded": true }, `+${awarded}`)],
+  ];
 }
 
 /**
  * @param {View} view
  * @param {MyMarks} marks
+ * @returns {[string, Child][]}
  */
-function totalOf({ say }, { raw, equated, needed, sections }) {
+export const rankFacts = ({ say }, { rank, ranked, percentile }) => [
+  [say("result.rank"), ranked ? say("result.rankOf", { rank: countOf(rank), count: countOf(ranked) }) : countOf(rank)],
+  [say("result.percentile"), percentileOf(percentile)],
+];
+
+/**
+ * @param {View} view
+ * @param {MyMarks} marks
+ */
+function totalOf(view, marks) {
+  const { say } = view;
+  const { counted, needed, sections } = marks;
+  const parts = marksFacts(view, marks);
   return [
-    h("p", { class: "total" }, h("span", {}, say(equated ? "result.equated" : "result.marks")), outOf(equated ?? raw)),
+    h("p", { class: "total" }, h("span", {}, say(parts.length > 0 ? "result.counted" : "result.marks")), outOf(counted)),
+    parts.length > 0 && facts(parts),
     needed !== null && h("p", { "data-needed": needed }, say("result.needed", { marks: needed })),
     sections.some(({ missed }) => missed !== null) && h("p", {}, say("result.missedAny")),
   ];
@@ -55,26 +106,13 @@ function totalOf({ say }, { raw, equated, needed, sections }) {
  * @param {View} view
  * @param {MyMarks} marks
  */
-function detailsOf(view, { raw, equated, sections, rank, percentile }) {
+function detailsOf(view, marks) {
   const { say, language } = view;
+  const { equated, sections } = marks;
   const hasSections = sections.length > 1 || sections.some(({ missed }) => missed !== null);
   return [
     equated && h("p", {}, say("result.equatedWhy")),
     hasSections && [h("h3", {}, say("result.sections")), sectionMarks(view, sections, ({ name, titles }) => titles[language] ?? name)],
-    facts([[say("result.raw"), equated && outOf(raw)], [say("result.rank"), countOf(rank)], [say("result.percentile"), trimmed(percentile)]]),
+    facts(rankFacts(view, marks)), h("p", { class: "hint" }, say("result.percentileWhy")),
   ];
-}
-
-/**
- * The questions come with the paper, which is large; so they are a screen of their own.
- * @param {View} view
- * @param {MyExam} exam
- * @param {MyResult} result
- * @param {MyMarks} marks
- */
-function changeOf({ say }, exam, { before, publication }, { raw }) {
-  if (!before || !exam.has_sheet || publication.number !== exam.publication.number) return null;
-  const isSame = before.marks.total === raw.total && before.marks.max === raw.max;
-  const then = { stage: say(`stage.${before.stage}`), marks: marksOf(before.marks.total), max: before.marks.max };
-  return way("changes", ["sheet", exam.exam, "changed", 1], say("result.changes"), say(isSame ? "result.same" : "result.before", then));
 }

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 import { qrPath } from "../js/certificate/qr.js";
-import { countOf, dayOf, shortened, timeOf, trimmed } from "../js/format.js";
-import { QUESTION_GROUNDS, RESULT_GROUNDS, faultOf, mediaTypeOf } from "../js/objection/rules.js";
+import { countOf, dayOf, percentileOf, shortened, timeOf } from "../js/format.js";
+import { QUESTION_GROUNDS, RESULT_GROUNDS, faultOf, groundsFor, isHeic, mediaTypeOf } from "../js/objection/rules.js";
 import { canObject, objectionTo } from "../js/objecting.js";
 import { hashOf, routeOf } from "../js/routes.js";
 import { saidBy } from "../js/sheet/answer_parts.js";
@@ -16,7 +16,7 @@ const filesIn = (folder, ending) => readdirSync(new URL(folder, root), { recursi
 const wordsIn = (folder) => Object.assign({}, ...filesIn(folder, ".json").map((text) => JSON.parse(text)));
 
 test("every text that the portal asks for exists, and every text of its own is asked for", () => {
-  const [own, borrowed] = [wordsIn("locales/en/"), wordsIn("../../../node/web/locales/en/")];
+  const [own, borrowed] = [{ ...wordsIn("locales/en/"), ...wordsIn("mock/locales/en/") }, wordsIn("../../../node/web/locales/en/")];
   const source = filesIn("js/", ".js").join("\n");
   const areas = new Set(Object.keys(own).map((name) => name.split(".")[0]));
   for (const [, name] of source.matchAll(/\bsay\("([\w.-]+)"/gu)) assert.ok(name in own || name in borrowed, name);
@@ -44,13 +44,18 @@ test("times are India's, in Latin digits", () => {
   const at = Date.parse("2027-01-31T18:35:00Z");
   assert.equal(timeOf(at, "en").replaceAll("\u00a0", " "), "1 February 2027, 12:05 am IST");
   for (const language of ["mr", "hi", "ur"]) assert.match(dayOf(at, language), /^1\D+2027$/u);
+  assert.match(timeOf(at + 14 * 3_600_000, "mr"), /दुपारी\s2:05/u);
+  for (const language of readdirSync(new URL("locales/", root)).filter((one) => one !== "en")) {
+    for (let hour = 0; hour < 24; hour += 1) assert.doesNotMatch(timeOf(at + hour * 3_600_000, language), /[a-z]/iu);
+  }
   assert.equal(countOf(475_669), "4,75,669");
 });
 
 test("a provisional key takes objections to questions, and a result to itself", () => {
-  const exam = (stage, objecting) => ({ objecting, publication: { number: 2, stage }, objections: [{ publication: 1, item: 7 }] });
+  const exam = (stage, objecting) => ({ objecting, has_sheet: true, publication: { number: 2, stage }, objections: [{ publication: 1, item: 7 }] });
   const open = (one) => [canObject(one, 7), canObject(one, 0)];
   assert.deepEqual(open(exam("provisional", "open")), [true, false]);
+  assert.deepEqual(open({ ...exam("provisional", "open"), has_sheet: false }), [false, true]);
   assert.deepEqual(open(exam("interim", "open")), [false, true]);
   assert.deepEqual(open(exam("provisional", "elsewhere")), [false, false]);
   assert.equal(objectionTo(exam("provisional", "open"), 7), undefined);
@@ -114,7 +119,14 @@ test("an objection needs a ground, an answer that is not the key's, and a text",
   assert.equal(fault({ text: "a".repeat(2001) }), "form.textLong");
 });
 
+test("a recorded answer can be disputed once the main server says so, with any answer or none", () => {
+  const key = { status: "counts", right: [{ response: { choice: 2 } }], is_marked_by_hand: false };
+  assert.deepEqual([false, true].map((is) => groundsFor({ takes_sheet_objections: is }, key).includes("not-my-answer")), [false, true]);
+  for (const proposed of [null, { choice: 2 }]) assert.equal(faultOf({ ground: "not-my-answer", proposed, text: "why" }, key), null);
+});
+
 test("a file is known by its first bytes", () => {
+  assert.deepEqual(["heic", "mif1", "mp42"].map((brand) => isHeic(Buffer.from(`\0\0\0\x18ftyp${brand}`))), [true, true, false]);
   const types = ["\xff\xd8\xff\xe0", "\x89PNG\r\n", "\n%PDF-1.7", "RIFF", ""].map((text) => mediaTypeOf(Buffer.from(text, "latin1")));
   assert.deepEqual(types, ["image/jpeg", "image/png", "application/pdf", null, null]);
 });
@@ -123,9 +135,15 @@ test("a QR code's dark runs stand within its quiet zone", () => {
   assert.equal(qrPath(["110", "001"]), "M4 4h2v1h-2zM6 5h1v1h-1z");
 });
 
-test("a percentile loses only the zeros at its end", () => {
-  const all = ["100.0000000", "87.5000000", "99.9990010", "0.0000000", "100"];
-  assert.deepEqual(all.map(trimmed), ["100", "87.5", "99.999001", "0", "100"]);
+test("a percentile has two places, and only the best have 100", () => {
+  const all = ["100.0000000", "87.5000000", "66.6666667", "99.9990010", "0.0003672"];
+  assert.deepEqual(all.map(percentileOf), ["100", "87.5", "66.67", "99.99", "0.01"]);
+});
+
+test("the causes that have words are those of the API", () => {
+  const variants = readFileSync(new URL("../src/api/changes.rs", root), "utf8").split("pub enum Cause")[1].matchAll(/^ {4}([A-Z]\w+),/gmu);
+  const names = [...variants].map(([, name]) => `cause.${name.replace(/\B[A-Z]/gu, "-$&").toLowerCase()}`);
+  assert.deepEqual(Object.keys(wordsIn("locales/en/")).filter((name) => name.startsWith("cause.")), names);
 });
 
 test("a long text is cut between words, or else between characters", () => {

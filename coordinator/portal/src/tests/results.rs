@@ -190,7 +190,7 @@ fn a_sheet_has_the_halls_order_the_own_elective_and_what_a_correction_changed() 
         [before.marks, question.marks].map(|one| one.to_string()),
         ["0", "1"]
     );
-    assert_eq!(sheet.marks.to_string(), "4 of 6");
+    assert_eq!(sheet.marks.unwrap().to_string(), "4 of 6");
 }
 
 #[test]
@@ -348,4 +348,21 @@ fn a_sign_in_gives_each_exam_that_the_code_opens_with_the_newest_first() {
     assert_eq!(exams(ASHA), ["tet-2", "tet"]);
     assert_eq!(exams(BINA), ["tet"]);
     portal.as_candidate(BINA, "GET /me/tet-2/sheet", b"").assert(401);
+}
+
+#[test]
+fn sheet_and_result_agree_on_questions_that_are_spread_or_need_an_attempt() {
+    use papers::Cancellation::{Attempted, Spread};
+    let mut portal = Running::provisional();
+    portal.centre.cancel_questions();
+    portal.publish(Stage::Final);
+    let sheet: MySheet = portal.as_candidate(ASHA, "GET /me/tet/sheet", b"").json();
+    let declared = portal.exam(ASHA).result.unwrap().marks.unwrap();
+    for all in [&sheet.sections, &declared.sections] {
+        assert_eq!(sections(all), ["Pedagogy 2.6667 of 4", "Maths 1 of 2"]);
+    }
+    assert_eq!(
+        [2, 5].map(|place| sheet.questions[place].key.cancellation),
+        [Some(Spread), Some(Attempted)]
+    );
 }

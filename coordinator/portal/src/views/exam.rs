@@ -1,35 +1,35 @@
-//! One of a candidate's exams, as the sign-in gives it. This is result day's hot path: it opens two records, and scores nothing.
+//! One of a candidate's exams, as the sign-in gives it. This is result day's hot path: it opens a record in each result, and scores
+//! only a sheet whose marks have changed for several reasons at once.
 
 use std::cmp::Reverse;
 
-use exams::{
-    portal::{Objection, ResultAnswer},
-    sheet::Sheet,
-};
+use exams::sheet::Sheet;
 use papers::answer_key::Section;
+use portal_format::objections::ListEntry;
 use results::{OutOf, Points, publication::Declared};
 
 use super::{
     certificate::status_of,
     heading, key_of,
+    objections::my_objection,
     signed_in::{Declaration, SignedIn},
 };
 use crate::{
-    api::{Before, MyExam, MyMarks, MyObjection, MyResult, MySection},
+    api::{Before, MyExam, MyMarks, MyResult, MySection},
     error::Error,
 };
 
 impl SignedIn<'_> {
     /// `objections` is their stored list.
-    pub(crate) fn my_exam(&self, mut objections: Vec<Objection>) -> Result<MyExam, Error> {
+    pub(crate) fn my_exam(&self, mut objections: Vec<ListEntry>) -> Result<MyExam, Error> {
         let (Declaration { live, record }, sheet) = (&self.newest, self.newest.sheet()?);
         let result = match self.result()? {
             Some(one) if one.live.number() == live.number() => Some(self.my_result(&one, &sheet)?),
             Some(one) => Some(self.my_result(&one, &one.sheet()?)?),
             None => None,
         };
-        objections.retain(|one| !one.is_withdrawn);
-        objections.sort_by_key(|one| Reverse(one.publication));
+        objections.retain(|one| !one.objection.is_withdrawn);
+        objections.sort_by_key(|one| Reverse(one.objection.publication));
         let has_had_round = || {
             self.exam
                 .live(self.snapshot.now)
@@ -47,7 +47,11 @@ impl SignedIn<'_> {
             } else {
                 record.reason.clone()
             },
+            hold: record.hold.clone(),
+            orders: record.orders.clone(),
             objecting: self.objecting(),
+            takes_sheet_objections: self.takes_sheet_objections(),
+            ended_early: self.ended_early(),
             objections: objections
                 .into_iter()
                 .map(|one| my_objection(self, one))
@@ -60,7 +64,7 @@ impl SignedIn<'_> {
         })
     }
 
-    fn my_result(&self, result: &Declaration<'_>, sheet: &Sheet) -> Result<MyResult, Error> {
+    pub(super) fn my_result(&self, result: &Declaration<'_>, sheet: &Sheet) -> Result<MyResult, Error> {
         let (record, leaf) = (&result.record, result.record.leaf()?);
         let status = leaf.status.ok_or(Error::Content("result"))?;
         let marks = leaf.result.map(|declared| self.my_marks(result, sheet, declared));
@@ -69,8 +73,12 @@ impl SignedIn<'_> {
             status,
             reason: record.reason.clone(),
             is_incomplete: record.is_incomplete,
+            before: self.before(result)?.filter(|_| marks.is_some()),
             marks: marks.transpose()?,
-            before: self.before(result.live.number())?,
+            revisions: self.revisions(result).unwrap_or_else(|error| {
+                tracing::error!(exam = self.exam.name, %error, "an earlier publication cannot be read, so a result is shown without its changes");
+                Vec::new()
+            }),
             certificate: record.certificate.as_ref().map(|_| status_of(Some(status))),
         })
     }
@@ -83,7 +91,8 @@ impl SignedIn<'_> {
         declared: Declared,
     ) -> Result<MyMarks, Error> {
         let keys = self.snapshot.catalogue.contents.keys(result.live.file)?;
-        let key = key_of(&keys, &declared.paper, &sheet.medium).ok_or(Error::Content("key"))?;
+        let rules = key_of(&keys, &declared.paper, &sheet.medium).ok_or(Error::Content("key"))?;
+        let key = rules.key;
         let contents = &self.snapshot.catalogue.contents;
         let titles = contents.titles(result.live.file, &declared.paper);
         let chosen = &sheet
@@ -101,7 +110,7 @@ impl SignedIn<'_> {
                 titles: titles.get(&one.name).cloned().unwrap_or_default(),
                 marks: OutOf {
                     total,
-                    max: Points::of(key.max_of(own)),
+                    max: Points::of(rules.section_max(own)),
                 },
                 missed: missed.map(|least| Points::of(least.decimal())),
             })
@@ -110,19 +119,19 @@ impl SignedIn<'_> {
         Ok(MyMarks {
             raw: declared.marks,
             equated: declared.equated,
+            awarded: declared.awarded,
+            counted: declared.total(),
             needed: declared.needed,
             sections,
             rank: declared.rank,
+            ranked: result.live.file.ranked(),
             percentile: declared.percentile,
         })
     }
 
-    fn before(&self, number: u32) -> Result<Option<Before>, Error> {
-        let previous = self
-            .exam
-            .live(self.snapshot.now)
-            .find(|one| one.number() < number);
-        let Some(Declaration { live, record }) = self.first_of(previous.into_iter(), |_| true)? else {
+    fn before(&self, result: &Declaration<'_>) -> Result<Option<Before>, Error> {
+        let previous = self.shown_before(result.live).into_iter().take(1);
+        let Some(Declaration { live, record }) = self.first_of(previous, |_| true)? else {
             return Ok(None);
         };
         let marks = match record.total {
@@ -133,35 +142,5 @@ impl SignedIn<'_> {
             stage: live.stage(),
             marks,
         }))
-    }
-
-    /// An answer would give the next publication away, so it waits for that. None need follow a final result.
-    fn answer(&self, objection: &Objection) -> Option<ResultAnswer> {
-        let is_due = self.exam.live(self.snapshot.now).any(|one| {
-            one.number() > objection.publication
-                || (one.number() == objection.publication && one.stage().is_final())
-        });
-        let schedule = self.exam.schedule.as_ref().filter(|_| is_due)?;
-        let answer = schedule.answer(&self.key, self.candidate, objection);
-        answer.unwrap_or_else(|error| {
-            tracing::error!(exam = self.exam.name, %error, "an answer to an objection cannot be read");
-            None
-        })
-    }
-}
-
-pub(crate) fn my_objection(owner: &SignedIn<'_>, objection: Objection) -> MyObjection {
-    let (publication, item) = objection.place();
-    MyObjection {
-        slip: objection.slip(&owner.exam.name, owner.candidate),
-        answer: owner.answer(&objection),
-        publication,
-        paper: objection.question.map(|one| one.paper),
-        item,
-        ground: objection.ground,
-        proposed: objection.proposed,
-        text: objection.text,
-        evidence: objection.evidence,
-        at: objection.at,
     }
 }

@@ -17,7 +17,7 @@ use crate::{
 impl SignedIn<'_> {
     pub(crate) fn my_sheet(&self) -> Result<MySheet, Error> {
         let (newest, mut sheet) = (&self.newest, self.scored(&self.newest)?);
-        let oldest_first = self.earlier(newest.live).rev();
+        let oldest_first = self.shown_before(newest.live).into_iter().rev();
         let first = self.first_of(oldest_first, |record| record.sitting == newest.record.sitting)?;
         if let Some(first) = first.filter(|first| !scores_alike(first, newest)) {
             let mut earlier = self.scored(&first)?.questions;
@@ -59,7 +59,9 @@ impl SignedIn<'_> {
             .zip(newest.paper())
             .ok_or(Refusal::NotFound)?;
         let (sheet, keys) = (newest.sheet()?, contents.keys(newest.live.file)?);
-        let key = key_of(&keys, paper, &sheet.medium).ok_or(Error::Content("key"))?;
+        let key = key_of(&keys, paper, &sheet.medium)
+            .ok_or(Error::Content("key"))?
+            .key;
         let chosen = &sheet.attempt(sitting).ok_or(Error::Content("sheet"))?.electives;
         let questions = contents.questions(newest.live.file, paper)?;
         let outline = questions.outline.items.get(&item);
@@ -75,15 +77,16 @@ impl SignedIn<'_> {
         let table = Table::from_lines([record.sheet.as_bytes()]).map_err(unusable)?;
         let entry = table.entries().first().ok_or(Error::Content("sheet"))?;
         let attempt = entry.attempt(sitting).ok_or(Error::Content("sheet"))?;
+        let rules = key_of(&keys, paper, &entry.medium).ok_or(Error::Content("key"))?;
         let key = KeyVersion {
             paper: paper.into(),
             version: 0,
             at: live.timing.live_at,
             line: String::new(),
-            set: key_of(&keys, paper, &entry.medium)
-                .ok_or(Error::Content("key"))?
-                .clone()
-                .into(),
+            set: papers::KeySet {
+                cancellations: rules.cancellations.clone(),
+                ..rules.key.clone().into()
+            },
         };
         let facts = SittingFacts {
             paper: paper.into(),
@@ -108,7 +111,7 @@ impl SignedIn<'_> {
                 Ok(MyQuestion {
                     key: key_view(
                         questions.items.get(&one.item).ok_or(Error::Content("paper"))?,
-                        one.key,
+                        one.rule,
                     ),
                     answers: one.answers,
                     verdict: one.score.verdict,
@@ -127,8 +130,8 @@ impl SignedIn<'_> {
             paper: paper.into(),
             order: Vec::new(),
             questions: own.collect::<Result<_, Error>>()?,
-            marks: score.marks,
-            sections: sections.collect(),
+            marks: record.hold.is_none().then_some(score.marks),
+            sections: sections.filter(|_| record.hold.is_none()).collect(),
         })
     }
 }

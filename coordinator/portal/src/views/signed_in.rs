@@ -61,13 +61,18 @@ impl Snapshot {
 }
 
 impl<'a> SignedIn<'a> {
+    /// A centre that does not say so would fail to read the candidate's whole list, or show the objection to nobody.
+    pub(crate) fn takes_sheet_objections(&self) -> bool {
+        self.snapshot.catalogue.board.takes_sheet_objections
+    }
+
     pub(crate) fn objecting(&self) -> Objecting {
         let (Declaration { live, record }, snapshot) = (&self.newest, self.snapshot);
         let is_open = live
             .timing
             .objections_until
             .is_some_and(|until| snapshot.now < until)
-            && (live.stage().has_results() || record.sitting.is_some())
+            && (live.stage().has_results() || record.sitting.is_some() || self.takes_sheet_objections())
             && snapshot.catalogue.board.objections_url.is_some();
         match (is_open, snapshot.other_objections_url()) {
             (false, _) => Objecting::Closed,
@@ -100,6 +105,18 @@ impl<'a> SignedIn<'a> {
         self.exam
             .live(self.snapshot.now)
             .filter(move |one| one.number() < than.number())
+    }
+
+    /// Like [`Self::earlier`], without a publication whose time came only after a newer one was live. No candidate was shown that.
+    pub(super) fn shown_before(&self, than: Live<'a>) -> Vec<Live<'a>> {
+        let (mut shown, mut replaced_at) = (Vec::new(), than.timing.live_at);
+        for one in self.earlier(than) {
+            if one.timing.live_at <= replaced_at {
+                replaced_at = one.timing.live_at;
+                shown.push(one);
+            }
+        }
+        shown
     }
 
     /// In the first of these publications that has such a record of theirs.

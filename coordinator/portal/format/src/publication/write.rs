@@ -18,7 +18,8 @@ use protocol::{
 use results::{Order, Results, Status, Table, publication::Publication, summary::Summary};
 
 use super::{
-    CERTIFICATES, HEAD, Head, KEYS, PassMark, RECORDS, Record, SittingOrder, context, paper_section,
+    CERTIFICATES, HEAD, Head, KEYS, OwnHold, OwnOrder, PassMark, RECORDS, Record, SittingOrder, context,
+    paper_section,
 };
 use crate::{
     CentreKey, Error, ExamFile, FileName, PortalKeys, certificate::CertificateId, signed_file::Writer, table,
@@ -106,7 +107,7 @@ impl Source<'_> {
 
     fn head(&self, board: &BoardKey) -> Result<Head, Error> {
         let inputs = &self.publication.inputs;
-        let summary = || Summary::new(self.table, self.results, &inputs.current_rules(), self.districts);
+        let summary = || Summary::new(self.table, self.results, inputs, self.districts);
         let summary = self.has_results().then(summary).unwrap_or_default();
         let sittings = inputs.decisions.sittings.iter().filter_map(|(id, facts)| {
             let (paper, order_secret) = (facts.paper.clone(), *self.order_secrets.get(id)?);
@@ -118,6 +119,12 @@ impl Source<'_> {
             max: one.max,
             needed: one.needed,
         });
+        let rows = self
+            .results
+            .rows
+            .iter()
+            .filter(|row| self.has_results() && row.is_declared());
+        let awarded = rows.filter(|row| row.awarded.is_some());
         Ok(Head {
             proof: self
                 .publication
@@ -127,6 +134,10 @@ impl Source<'_> {
             sittings: sittings.collect(),
             districts: summary.districts,
             pass_marks: pass_marks.collect(),
+            papers: summary.papers,
+            qualified_by_award: awarded
+                .map(|row| u32::from(row.qualifies_only_by_awards()))
+                .reduce(|sum, one| sum + one),
         })
     }
 
@@ -146,13 +157,15 @@ impl Source<'_> {
             .decisions
             .counting(entry)
             .filter(|_| is_declared || !self.has_results());
-        let reason = match row.status {
-            Status::Cancelled => inputs.decisions.why_cancelled(entry),
-            Status::Withheld | Status::Disqualified if self.has_results() => orders
-                .get(id)
-                .filter(|order| order.kind != Hold::Reinstate)
-                .map(|order| order.reason.as_str()),
-            _ => None,
+        let order = orders.get(id).filter(|order| order.kind != Hold::Reinstate);
+        let hold = matches!(row.status, Status::Withheld | Status::Disqualified).then(|| OwnHold {
+            status: row.status,
+            reason: order.map(|order| order.reason.clone()).unwrap_or_default(),
+        });
+        let reason = match &hold {
+            Some(hold) if self.has_results() => Some(hold.reason.as_str()),
+            None if row.status == Status::Cancelled => inputs.decisions.why_cancelled(entry),
+            Some(_) | None => None,
         };
         let sections = row
             .score
@@ -172,9 +185,11 @@ impl Source<'_> {
             total: row
                 .score
                 .as_ref()
-                .filter(|_| !self.has_results())
+                .filter(|_| !self.has_results() && hold.is_none())
                 .map(|score| score.marks),
             reason: reason.unwrap_or_default().to_owned(),
+            hold: hold.filter(|_| !self.has_results()),
+            orders: OwnOrder::all(&inputs.decisions, id),
             is_incomplete: inputs.decisions.incomplete.contains(&id),
             missed_sections: missed
                 .map(|one| self.results.sections[usize::from(one.section)].clone())

@@ -36,6 +36,11 @@ fn the_golden_records_and_certificate_open_and_a_centre_derives_the_same_keys() 
     assert!(held == invitation());
     let codes = open_codes(&golden("tet-1.codes.portal", || codes_bytes(EXAM, code_of)));
     let file = open_publication(&golden("tet-1.2.portal", || Published::final_result().bytes()));
+    assert_eq!(
+        file.ranked(),
+        None,
+        "it cannot tell whether the withheld have a rank"
+    );
     for id in everybody() {
         let key = codes.record_key(&held.keys, id, &code_of(id)).unwrap().unwrap();
         assert!(key == key_of(id));

@@ -158,12 +158,16 @@ fn a_record_names_the_sections_below_their_minimum_if_its_result_is_declared() {
 }
 
 #[test]
-fn a_provisional_key_shows_everybody_their_attempt_and_no_order_or_result() {
+fn a_provisional_key_shows_everybody_their_attempt_and_adds_up_no_total_under_a_hold() {
     let file = Published::at_stage(Stage::Provisional).file();
     for id in [QUALIFIED, WITHHELD, DISQUALIFIED] {
         let record = record(&file, id);
         assert!(record.sitting.is_some() && record.leaf().unwrap().status.is_none());
         assert!(record.reason.is_empty() && record.certificate.is_none());
+        assert_eq!(
+            [record.total.is_some(), record.hold.is_none()],
+            [id == QUALIFIED; 2]
+        );
     }
     assert_eq!(record(&file, QUALIFIED).total.unwrap().to_string(), "8.5 of 9");
     assert!(file.head.districts.is_empty() && file.head.pass_marks.is_empty());

@@ -1,6 +1,6 @@
 // A publication's key for anybody, in one medium.
 import { h } from "../../../../../node/web/js/dom.js";
-import { back, stageLine } from "../pieces.js";
+import { back, keyTitles, stageLine } from "../pieces.js";
 import { pathOf } from "../routes.js";
 import { goToCard, languageChoice, pagedCards } from "./pages.js";
 import { keyRowsOf } from "./rows.js";
@@ -18,13 +18,15 @@ export async function showKey(view, exam, number, name, medium, no = "0") {
   const { say } = view;
   const remembered = (/** @type {string} */ path) => view.visit.remembered(path, () => view.ask(path));
   const base = pathOf(["exams", exam, number]);
-  const [{ title, heading }, paper] = await Promise.all([remembered(base), paperOf(view, exam, number, name)]);
+  const [{ title, heading, papers }, paper] = await Promise.all([remembered(base), paperOf(view, exam, number, name)]);
   const reader = readerOf(view, paper, [medium]);
   const keys = await remembered(`${base}/${pathOf(["keys", name])}?medium=${encodeURIComponent(reader.language)}`);
   const route = ["key", exam, number, name];
   view.show(
     back(["publication", exam, number], title),
-    h("h1", {}, say("public.keyOf", { paper: name })), stageLine(view, heading), h("p", {}, say("public.keyLead")),
+    h("h1", {}, keyTitles(view, papers).get(name)),
+    h("p", { class: "lead" }, h("bdi", {}, paper.title[reader.language] ?? Object.values(paper.title)[0])),
+    stageLine(view, heading), h("p", {}, say("public.keyLead")),
     languageChoice(reader, say("medium"), (language) => view.replace([...route, language])),
     pagedCards(reader, keyRowsOf(paper, keys), { no: Number(no), route: [...route, reader.language] }),
   );

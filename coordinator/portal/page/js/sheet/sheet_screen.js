@@ -25,6 +25,16 @@ import { sheetOf } from "./source.js";
 export const stateOf = ({ answer }) => (answer ? (answer.is_accepted ? "accepted" : "rejected") : "waiting");
 
 /**
+ * Whose sheet this is, for the top of a printed page.
+ * @param {View} view
+ * @param {MyExam} exam
+ * @param {number} count of its questions
+ */
+export const ownerOf = ({ say }, { title, person, publication }, count) => h("div", { class: "sheet-owner" },
+  h("p", {}, h("b", {}, h("bdi", {}, person.name)), ` · ${say("candidateNumber")}: ${person.number}`),
+  h("p", {}, h("bdi", {}, title), ` · ${say(`stage.${publication.stage}`)} · ${say("sheet.count", { count })}`));
+
+/**
  * @param {View} view
  * @param {string} name the exam's
  * @param {string} [wanted] a filter's name
@@ -44,10 +54,12 @@ export async function showSheet(view, name, wanted = "all", no = "0") {
   const filters = filtersOf(view, name, rows, filter);
   view.show(
     back(["exam", name], exam.title),
+    h("div", { class: "print-only" }, ownerOf(view, exam, rows.length), h("p", {}, say("sheet.partOnly"))),
     h("h1", {}, say("sheet.title")),
     summaryOf(view, exam, sheet, reader),
     exam.publication.stage === "provisional" && closingOf(view, exam),
     folded("overview", say("sheet.overview"), h("p", { class: "hint" }, say("sheet.sameOrder")), overviewOf(view, name, rows)),
+    link("print-all", ["whole-sheet", name, "now"], say("sheet.printAll"), { class: "button" }),
     languageChoice(reader, say("viewIn"), viewIn),
     filters,
     found.length === 0 && h("p", { class: "notice" }, say(filter === "changed" ? "sheet.noneChanged" : "sheet.none")),
@@ -70,8 +82,9 @@ export async function showSheet(view, name, wanted = "all", no = "0") {
  * @param {MySheet} sheet
  * @param {Reader} reader
  */
-function summaryOf(view, { publication: { stage } }, { marks, sections, questions }, { paper, language }) {
+export function summaryOf(view, { publication: { stage }, hold }, { marks, sections, questions }, { paper, language }) {
   const { say } = view;
+  if (!marks) return h("p", { class: "notice" }, hold && [h("b", {}, say(`your.${hold.status}`)), h("br")], say("exam.noTotal"));
   const isWaiting = questions.some(({ verdict }) => verdict === "unmarked" || verdict === "review");
   return [
     h("div", { class: "outcome", "data-tone": "plain" },

@@ -223,7 +223,9 @@ fn preview(
     summary
         .warnings
         .extend(service.centre.read(|state| warnings(state, view)));
-    summary.warnings.extend(outdated_portals(service));
+    summary.warnings.extend(crate::portal_versions::warnings(service));
+    let people = crate::people::publication_warnings(service, exam);
+    summary.warnings.extend(people);
     summary.warnings.extend(objections::warnings(service, exam)?);
     let cases = service
         .centre
@@ -302,33 +304,6 @@ fn unfinished(state: &State, exam: ExamId, stage: Stage) -> Vec<String> {
         )
     }));
     found
-}
-
-/// A warning for each portal that cannot read the publications that are made now.
-fn outdated_portals(service: &Service) -> Vec<String> {
-    let versions = service.caches.portal_versions.lock();
-    let versions = versions
-        .unwrap_or_else(std::sync::PoisonError::into_inner)
-        .clone();
-    service.centre.read(|state| {
-        let is_old = |portal: &state::portal::Portal| {
-            versions
-                .get(&portal.url)
-                .is_some_and(|version| version.starts_with("0.5."))
-        };
-        let old = state
-            .portal_board()
-            .portals
-            .into_iter()
-            .filter(|one| state.current_format() > 1 && is_old(one));
-        old.map(|portal| {
-            format!(
-                "the portal {} has version 0.5, which cannot show this publication; upgrade it first",
-                portal.url
-            )
-        })
-        .collect()
-    })
 }
 
 fn warnings(state: &State, view: &View) -> Vec<String> {

@@ -2,9 +2,11 @@
 
 mod help_desk;
 mod lists;
+mod own_sheets;
 mod personal_data;
 mod portal_changes;
 mod portal_files;
+mod portal_versions;
 mod remedies;
 
 use cluster::keys::cluster_key::ClusterKey;

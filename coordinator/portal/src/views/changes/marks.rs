@@ -1,0 +1,248 @@
+//! Compares two sides that both have marks. The margin over the pass mark moves in three parts: the earned marks, the awards, and the
+//! share that is needed. Each part has its own causes.
+
+use std::cmp::Ordering;
+
+use results::{OutOf, Points, Status};
+
+use super::{
+    raw::{self, Step},
+    side::{Marks, Side},
+};
+use crate::{
+    api::{Cause, Change, Changes},
+    error::Error,
+    library::Catalogue,
+};
+
+pub(super) struct Comparison<'a> {
+    was: &'a Side<'a>,
+    is: &'a Side<'a>,
+    old: Marks<'a>,
+    new: Marks<'a>,
+    raw: Vec<Step>,
+}
+
+/// Causes, each with its direction: `Greater` if it helped the candidate.
+type Pushes = Vec<(Cause, Ordering)>;
+
+impl<'a> Comparison<'a> {
+    /// `None` unless both sides have marks.
+    pub(super) fn new(
+        catalogue: &Catalogue,
+        was: &'a Side<'a>,
+        is: &'a Side<'a>,
+    ) -> Result<Option<Self>, Error> {
+        let Some((old, new)) = was.marks.zip(is.marks) else {
+            return Ok(None);
+        };
+        let raw = raw::steps(catalogue, (was, old), (is, new))?;
+        Ok(Some(Self {
+            was,
+            is,
+            old,
+            new,
+            raw,
+        }))
+    }
+
+    /// The changes of all values that are marks.
+    pub(super) fn changes(&self) -> Changes {
+        let (old, new) = (self.old, self.new);
+        let marks = Change::between(
+            old.counted,
+            new.counted,
+            causes([self.earned(), self.awards()].concat()),
+        );
+        let same_raw = marks.as_ref().map(|_| Change {
+            was: old.raw,
+            is: new.raw,
+            causes: Vec::new(),
+        });
+        let raw = Change::between(old.raw, new.raw, causes(self.own())).or(same_raw);
+        let capped =
+            (self.with_old_awards() - new.earned().total.0 != old.awarded().0).then_some(Cause::Capped);
+        let maximum = (self.old_share_of_new_max() != old.needed).then_some(Cause::Maximum);
+        Changes {
+            marks,
+            raw: raw.filter(|_| (old.raw, new.raw) != (old.counted, new.counted)),
+            awarded: Change::between(old.awarded(), new.awarded(), causes(self.awards()).chain(capped)),
+            needed: Change::between(old.needed, new.needed, causes(self.share_needed()).chain(maximum))
+                .filter(|_| self.was.status.is_some()),
+            ..Changes::default()
+        }
+    }
+
+    /// Why the candidate has crossed the pass mark or a section's minimum. The parts that would have done it alone are named, or else
+    /// all parts that pushed that way.
+    pub(super) fn status_causes(&self) -> Vec<Cause> {
+        let (old, new) = (self.old, self.new);
+        let (Some(Points(before)), Some(Points(between)), Some(Points(after))) =
+            (old.needed, self.old_share_of_new_max(), new.needed)
+        else {
+            return vec![Cause::Rules];
+        };
+        let has_gained = self.is.status == Some(Status::Qualified);
+        let direction = if has_gained {
+            Ordering::Greater
+        } else {
+            Ordering::Less
+        };
+        let (margin, mut found) = (old.counted.total.0 - before, Vec::new());
+        if (margin >= 0) != (new.counted.total.0 >= after) {
+            let mut parts = vec![
+                (self.with_old_awards() - between - margin, self.earned()),
+                (new.counted.total.0 - self.with_old_awards(), self.awards()),
+                (between - after, self.share_needed()),
+            ];
+            let suffices = |gain: i64| (margin + gain >= 0) == has_gained;
+            let one_suffices = parts.iter().any(|(gain, _)| suffices(*gain));
+            parts.retain(|(gain, _)| gain.cmp(&0) == direction && suffices(*gain) == one_suffices);
+            for (_, mut pushes) in parts {
+                // With a new maximum, rounding can move the margin against the share. Then no cause has the part's direction.
+                if pushes.iter().any(|(_, way)| *way == direction) {
+                    pushes.retain(|(_, way)| *way == direction);
+                }
+                found.extend(causes(pushes));
+            }
+        }
+        if self.was.record.missed_sections.is_empty() != self.is.record.missed_sections.is_empty() {
+            let crosses =
+                |one: &&Step| one.from.misses_minimum == has_gained && one.to.misses_minimum != has_gained;
+            found.extend(
+                self.raw
+                    .iter()
+                    .filter(crosses)
+                    .map(|one| one.cause)
+                    .chain([Cause::Minimum]),
+            );
+        }
+        // Nobody passes with a maximum of 0, although they have the marks that are needed.
+        if found.is_empty() {
+            found.extend(causes(self.earned()));
+        }
+        found
+    }
+
+    /// What has moved the raw marks.
+    fn own(&self) -> Pushes {
+        let steps = self
+            .raw
+            .iter()
+            .filter(|one| self.old.raw != self.new.raw && one.from.marks != one.to.marks);
+        steps
+            .map(|one| (one.cause, direction(one.from.marks, one.to.marks)))
+            .collect()
+    }
+
+    /// What has moved the marks before any award.
+    fn earned(&self) -> Pushes {
+        let (old, new) = (self.old, self.new);
+        let way = direction(old.earned(), new.earned());
+        if old.earned() == new.earned() {
+            return Vec::new();
+        }
+        if old.sitting != new.sitting {
+            return self.raw.iter().map(|one| (one.cause, way)).collect();
+        }
+        let mut pushes = self.own();
+        match (old.equated, new.equated) {
+            (None, None) => {}
+            (None, Some(equated)) => pushes.push((Cause::Equated, direction(new.raw, equated))),
+            (Some(equated), None) => pushes.push((Cause::NotEquated, direction(equated, old.raw))),
+            (Some(_), Some(_)) => {
+                // Raw marks that rose do not explain equated marks that fell.
+                pushes.retain(|(_, own)| *own == way && direction(old.raw, new.raw) == way);
+                let scale = self.scale(&pushes);
+                pushes.extend(scale.into_iter().map(|cause| (cause, way)));
+            }
+        }
+        pushes
+    }
+
+    /// What has changed in the equating itself. The portal cannot read the others' marks, so it cannot weigh these causes.
+    fn scale(&self, own: &Pushes) -> Vec<Cause> {
+        let (was, is, paper) = (self.was, self.is, self.new.paper);
+        let bases = was.base_paper(paper).zip(is.base_paper(paper));
+        if bases.is_some_and(|(old, new)| old != new) {
+            return vec![Cause::OtherBase];
+        }
+        let base = bases.map(|(_, new)| new);
+        let is_corrected = |paper: &str| was.key_hash(paper) != is.key_hash(paper);
+        let is_resized = |paper: &str| {
+            was.group_size(paper)
+                .zip(is.group_size(paper))
+                .is_some_and(|(old, new)| old != new)
+        };
+        let mut found = Vec::new();
+        if base.is_some_and(is_corrected) {
+            found.push(Cause::OtherKey);
+        }
+        if is_corrected(paper) && own.iter().all(|(cause, _)| *cause != Cause::Key) {
+            found.push(Cause::GroupKey);
+        }
+        if is_resized(paper) || base.is_some_and(is_resized) || (found.is_empty() && own.is_empty()) {
+            found.push(Cause::Others);
+        }
+        found
+    }
+
+    /// The new awards and revocations, unless they leave the total as it would be without them.
+    fn awards(&self) -> Pushes {
+        let (old, new) = (self.was.awards(), self.is.awards());
+        let given = new
+            .iter()
+            .filter(|one| !old.contains(one))
+            .map(|_| (Cause::Awarded, Ordering::Greater));
+        let revoked = old
+            .iter()
+            .filter(|one| !new.contains(one))
+            .map(|_| (Cause::AwardRevoked, Ordering::Less));
+        let have_effect = self.with_old_awards() != self.new.counted.total.0;
+        given.chain(revoked).filter(|_| have_effect).collect()
+    }
+
+    /// What has moved the marks that are needed out of the new maximum.
+    fn share_needed(&self) -> Pushes {
+        let (old, new, max) = (&self.was.sheet, &self.is.sheet, self.new.counted.max);
+        let steps = [
+            (Cause::Rules, self.is.needed((&old.category, old.disability), max)),
+            (
+                Cause::Category,
+                self.is.needed((&new.category, old.disability), max),
+            ),
+            (Cause::Disability, self.new.needed),
+        ];
+        let (mut from, mut pushes) = (self.old_share_of_new_max(), Vec::new());
+        for (cause, to) in steps {
+            if from != to {
+                pushes.push((cause, from.cmp(&to)));
+            }
+            from = to;
+        }
+        pushes
+    }
+
+    /// The new total in steps of [`Points`], if no award had been given or revoked since.
+    fn with_old_awards(&self) -> i64 {
+        let OutOf { total, max } = self.new.earned();
+        let ordered: i64 = self.was.awards().iter().map(|(_, marks)| marks.0).sum();
+        total.0 + ordered.min(max.0 - total.0).max(0)
+    }
+
+    fn old_share_of_new_max(&self) -> Option<Points> {
+        let sheet = &self.was.sheet;
+        self.was
+            .needed((&sheet.category, sheet.disability), self.new.counted.max)
+    }
+}
+
+fn causes(pushes: Pushes) -> impl Iterator<Item = Cause> {
+    pushes.into_iter().map(|(cause, _)| cause)
+}
+
+/// `Greater` if the share of the maximum has risen.
+fn direction(from: OutOf, to: OutOf) -> Ordering {
+    let product = |total: Points, max: Points| i128::from(total.0) * i128::from(max.0);
+    product(to.total, from.max).cmp(&product(from.total, to.max))
+}

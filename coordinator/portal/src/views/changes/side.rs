@@ -1,0 +1,138 @@
+//! One side of a comparison: a candidate's record in one publication, parsed.
+
+use exams::sheet::Sheet;
+use portal_format::publication::Record;
+use protocol::{hash::Hash, ids::SittingId};
+use results::{OutOf, Points, Status, rules::Treatment};
+
+use crate::{error::Error, library::Live, views::signed_in::Declaration};
+
+pub(super) struct Side<'a> {
+    pub(super) live: Live<'a>,
+    pub(super) record: Record,
+    pub(super) sheet: Sheet,
+    pub(super) name: String,
+    /// A provisional key has no status.
+    pub(super) status: Option<Status>,
+    pub(super) marks: Option<Marks<'a>>,
+}
+
+/// The marks that a publication showed. A provisional key has only the raw ones.
+#[derive(Clone, Copy)]
+pub(super) struct Marks<'a> {
+    pub(super) sitting: SittingId,
+    pub(super) paper: &'a str,
+    pub(super) raw: OutOf,
+    pub(super) equated: Option<OutOf>,
+    pub(super) counted: OutOf,
+    pub(super) needed: Option<Points>,
+}
+
+impl<'a> Side<'a> {
+    pub(super) fn new(declaration: Declaration<'a>) -> Result<Self, Error> {
+        let (sheet, leaf, paper) = (
+            declaration.sheet()?,
+            declaration.record.leaf()?,
+            declaration.paper(),
+        );
+        let name = declaration.person(&sheet)?.name;
+        let Declaration { live, record } = declaration;
+        let marks = record.sitting.zip(paper).and_then(|(sitting, paper)| {
+            let (raw, equated, counted, needed) = match &leaf.result {
+                Some(one) => (one.marks, one.equated, one.total(), one.needed),
+                None => (record.total?, None, record.total?, None),
+            };
+            Some(Marks {
+                sitting,
+                paper,
+                raw,
+                equated,
+                counted,
+                needed,
+            })
+        });
+        Ok(Self {
+            live,
+            record,
+            sheet,
+            name,
+            status: leaf.status,
+            marks,
+        })
+    }
+
+    /// The hash of the key that counts for a paper.
+    pub(super) fn key_hash(&self, paper: &str) -> Option<Hash> {
+        Some(
+            self.live
+                .file
+                .manifest
+                .keys
+                .iter()
+                .rfind(|one| one.paper == paper)?
+                .hash,
+        )
+    }
+
+    /// What this publication's rules ask of the person on a sheet.
+    pub(super) fn needed(&self, (category, has_disability): (&str, bool), max: Points) -> Option<Points> {
+        let rules = &self.live.file.manifest.rules.last()?.rules;
+        rules.needed(rules.relaxation(category, has_disability), max)
+    }
+
+    /// The awards that the marks include, each with its number. A provisional key adds none.
+    pub(super) fn awards(&self) -> Vec<(u32, Points)> {
+        let orders = self.record.orders.iter().filter(|_| self.status.is_some());
+        orders
+            .filter_map(|one| Some((one.number, one.award()?)))
+            .collect()
+    }
+
+    /// The paper that `own` is equated to. A file of 0.5.0 tells it only if the rules name it, or if there is just one other paper.
+    pub(super) fn base_paper(&self, own: &str) -> Option<&'a str> {
+        let file = self.live.file;
+        let listed = file
+            .head
+            .papers
+            .iter()
+            .filter_map(|one| Some((&one.paper, one.treatment.as_ref()?)));
+        let ruled = file
+            .manifest
+            .rules
+            .last()
+            .into_iter()
+            .flat_map(|one| &one.rules.papers);
+        if let Some((paper, _)) = listed.chain(ruled).find(|(_, how)| **how == Treatment::Base) {
+            return Some(paper);
+        }
+        let mut others = file.manifest.papers.keys().filter(|one| *one != own);
+        others
+            .next()
+            .filter(|_| others.next().is_none())
+            .map(String::as_str)
+    }
+
+    /// How many are ranked on a paper. A file of 0.5.0 does not say.
+    pub(super) fn group_size(&self, paper: &str) -> Option<u32> {
+        Some(
+            self.live
+                .file
+                .head
+                .papers
+                .iter()
+                .find(|one| one.paper == paper)?
+                .candidates,
+        )
+    }
+}
+
+impl Marks<'_> {
+    /// The marks before any award.
+    pub(super) fn earned(&self) -> OutOf {
+        self.equated.unwrap_or(self.raw)
+    }
+
+    pub(super) fn awarded(&self) -> Points {
+        Points(self.counted.total.0 - self.earned().total.0)
+    }
+}

@@ -1,0 +1,84 @@
+//! The causes that have nothing to do with marks: orders, cancellations, resits, and answers that were missing.
+
+use portal_format::publication::{OwnEffect, OwnOrder};
+use protocol::ids::SittingId;
+use results::Status;
+
+use super::side::Side;
+use crate::api::Cause;
+
+/// Why the status differs, where at least one side declares no marks.
+pub(super) fn causes(was: &Side<'_>, is: &Side<'_>) -> Vec<Cause> {
+    // Somebody who was taken out of the exam is disqualified without an order, and only as long as their sitting is not cancelled.
+    let was_removed = was.sheet.removed && was.record.reason.is_empty() && is.marks.is_none();
+    let mut found = match (was.status, is.status) {
+        (_, Some(Status::Withheld)) => return vec![Cause::Withheld],
+        (_, Some(Status::Disqualified)) => return vec![Cause::Disqualified],
+        (Some(Status::Withheld | Status::Disqualified), _) if !was_removed => vec![Cause::Reinstated],
+        (Some(Status::NotReceived), _) if is.marks.is_none() => vec![Cause::Delivered],
+        _ => other_attempt(was, is),
+    };
+    if is.status == Some(Status::NotReceived) {
+        found.push(Cause::Undelivered);
+    } else if is.status == Some(Status::Cancelled) {
+        found.push(annulment(is).map_or(Cause::Cancelled, |_| Cause::Annulled));
+    } else if is.status == Some(Status::Absent) {
+        found.extend(absence(was, is));
+    }
+    // What remains is a sheet that names another sitting or place than before.
+    if found.is_empty() {
+        found.push(Cause::Details);
+    }
+    found
+}
+
+/// Why another attempt counts than before, or none.
+pub(super) fn other_attempt(was: &Side<'_>, is: &Side<'_>) -> Vec<Cause> {
+    let gained = is.record.sitting.and_then(|new| {
+        if was.sheet.attempt(new).is_some() {
+            is_annulled(was, new).then_some(Cause::AnnulmentRevoked)
+        } else if was.live.file.head.sittings.contains_key(&new) {
+            Some(Cause::Answers)
+        } else {
+            Some(Cause::Resit)
+        }
+    });
+    let lost = was.record.sitting.and_then(|old| {
+        if is_annulled(is, old) {
+            Some(Cause::Annulled)
+        } else if is.sheet.attempt(old).is_none() {
+            Some(Cause::Answers)
+        } else {
+            gained.is_none().then_some(Cause::Cancelled)
+        }
+    });
+    lost.into_iter().chain(gained).collect()
+}
+
+/// Why somebody is absent whose sitting does not count, or did not count before.
+fn absence(was: &Side<'_>, is: &Side<'_>) -> Option<Cause> {
+    let is_revoked = |old: &OwnOrder| {
+        is.record
+            .orders
+            .iter()
+            .any(|one| one.number == old.number && one.revoked.is_some())
+    };
+    let has_new_sitting = is.live.file.head.sittings.len() > was.live.file.head.sittings.len();
+    if !is.sheet.attempts.is_empty() {
+        Some(Cause::MissedResit)
+    } else if annulment(was).is_some_and(is_revoked) {
+        Some(Cause::AnnulmentRevoked)
+    } else {
+        (was.status == Some(Status::Cancelled) && has_new_sitting).then_some(Cause::MissedResit)
+    }
+}
+
+fn is_annulled(side: &Side<'_>, sitting: SittingId) -> bool {
+    side.record.orders.iter().any(|one| one.annuls(sitting))
+}
+
+/// The annulment that the record gives as the reason of its status.
+fn annulment<'a>(side: &'a Side<'_>) -> Option<&'a OwnOrder> {
+    let mut standing = side.record.orders.iter().filter(|one| one.revoked.is_none());
+    standing.find(|one| matches!(one.effect, OwnEffect::Annul(_)) && one.given.reason == side.record.reason)
+}

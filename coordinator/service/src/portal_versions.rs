@@ -1,0 +1,32 @@
+//! Names the portals that cannot read a publication in the current format. Such a portal refuses the file, and goes on showing the
+//! publication before it.
+
+use std::sync::PoisonError;
+
+use state::portal::Portal;
+
+use crate::Service;
+
+/// A warning for each portal of version 0.5, and for each that may have that version and cannot be asked.
+pub(crate) fn warnings(service: &Service) -> Vec<String> {
+    let versions = service
+        .caches
+        .portal_versions
+        .lock()
+        .unwrap_or_else(PoisonError::into_inner)
+        .clone();
+    service.centre.read(|state| {
+        // An installation that never signed format 1 has had no use for a portal of 0.5.
+        let is_upgraded = state.all_editions().any(|(exam, row)| state.edition_format(exam, row.edition.number).0 == 1);
+        let warning = |Portal { url, is_offline, .. }| match versions.get(&url).filter(|_| !is_offline) {
+            Some(version) => version.starts_with("0.5.").then(|| {
+                format!("the portal {url} has version 0.5, which cannot show new publications; upgrade it first")
+            }),
+            None => is_upgraded.then(|| {
+                format!("the portal {url} cannot be asked for its version, and version 0.5 cannot show new publications; make sure that it is upgraded")
+            }),
+        };
+        let portals = state.portal_board().portals.into_iter();
+        portals.filter(|_| state.current_format() > 1).filter_map(warning).collect()
+    })
+}

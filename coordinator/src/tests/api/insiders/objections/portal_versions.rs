@@ -1,0 +1,62 @@
+//! Officers hear of a portal that is too old for a publication before they rely on it.
+
+use portal_format::wire::Status;
+use serde_json::json;
+use tokio::{
+    io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader},
+    net::TcpListener,
+};
+
+use super::super::board::{Board, PAPER};
+
+/// Answers every request with the status of an empty portal of this version.
+async fn serve(listener: TcpListener, version: &str) {
+    while let Ok((mut stream, _)) = listener.accept().await {
+        let mut lines = BufReader::new(&mut stream).lines();
+        while matches!(lines.next_line().await, Ok(Some(line)) if !line.is_empty()) {}
+        let body = json!(Status {
+            version: version.into(),
+            ..Status::default()
+        })
+        .to_string();
+        let reply = format!(
+            "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}",
+            body.len()
+        );
+        // The centre may have given the request up.
+        let _ = stream.write_all(reply.as_bytes()).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_preview_and_the_schedule_name_a_portal_of_0_5() {
+    for (version, is_named) in [("0.5.0", true), ("0.6.0", false)] {
+        let board = Board::with_provisional_key(PAPER).await;
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        let officers = async {
+            board.post("ops", "portals", json!({ "url": url })).await.unwrap();
+            board.get("ops", "portals").await.unwrap();
+            for (path, body) in [
+                ("preview", json!({ "stage": "interim" })),
+                ("1/schedule", json!({})),
+            ] {
+                let reply = board
+                    .post("asha", &format!("exams/tet/publications/{path}"), body)
+                    .await
+                    .unwrap()
+                    .to_string();
+                assert_eq!(
+                    reply.contains(&format!("the portal {url} has version 0.5")),
+                    is_named,
+                    "{reply}"
+                );
+            }
+        };
+        tokio::select! {
+            () = officers => {}
+            () = serve(listener, version) => panic!("the portal has stopped"),
+        }
+        board.stop().await;
+    }
+}

@@ -9,6 +9,7 @@ import { answerByKeyboard } from "./keyboard.mjs";
 import { allSaved, inBrowser, question, setting } from "./page.mjs";
 import { Person } from "./person.mjs";
 import { PEOPLE, inStep, note, notes, onPhone } from "./portal_phone.mjs";
+import { printsWholeSheet } from "./portal_print.mjs";
 import { standing } from "./standing.mjs";
 
 /** What a question's field shows, read from the page. */
@@ -66,6 +67,7 @@ for (const [turn, person] of PEOPLE.entries()) {
     }
     assert.deepEqual(sheet, hall);
     if (turn === 0) await proposesInEveryKind(phone, hall);
+    else await printsWholeSheet(phone, hall.length, /Om Patil · Candidate number: 2\s+Every kind/u);
   }));
 }
 

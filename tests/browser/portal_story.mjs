@@ -155,6 +155,9 @@ inStep("interim", "a withheld result says why, and an objection to it is changed
   await page.locator("[data-status=withheld]", { hasText: "Documents missing" }).waitFor();
   await phone.shows("advice.withheld");
   assert.equal(await page.locator(".total").count(), 0);
+  for (const place of [".outcome", "#foot"]) await page.locator(`${place} a[href="tel:02000000000"]`).waitFor();
+  assert.match(await page.locator("#foot").textContent(), /Only for this exam\..*help@council\.example/u);
+  assert.equal(await page.locator(".board-name").textContent(), "State Council of Examination");
   await phone.looks("withheld");
   await phone.taps("object");
   await page.locator("#ground-status").tap();

@@ -1,6 +1,9 @@
-// A line between a browser and a node that can be cut: TCP connections are passed on byte by byte, or reset and refused,
+// A line between a browser and a node that can be slowed or cut: TCP connections are passed on byte by byte, or reset and refused,
 // or accepted and never answered. The browser keeps the node's own address; `mapped` tells it to dial here instead.
 import net from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+
+const PACKET_BYTES = 1_400;
 
 /** What a line does: "pass" on, "cut" (open connections are reset, new ones refused), or "swallow" all that is sent. */
 export class Relay {
@@ -8,6 +11,13 @@ export class Relay {
   #server;
   #ends = new Set();
   #mode = "pass";
+  /** When the line is free again, towards the server and back. All connections share it. */
+  #freeAt = [0, 0];
+  #queues = [Promise.resolve(), Promise.resolve()];
+  /** In each direction. */
+  bitsPerSecond = Infinity;
+  /** What has reached the server while the rate was limited. */
+  bytesSent = 0;
 
   constructor(to) {
     this.#to = to;
@@ -37,8 +47,23 @@ export class Relay {
     if (this.#mode === "swallow") return near.resume();
     const far = this.#keep(net.connect(this.#to, "127.0.0.1"));
     for (const [one, other] of [[near, far], [far, near]]) {
-      one.on("data", (bytes) => this.#mode === "pass" && other.write(bytes));
+      one.on("data", (bytes) => this.#mode === "pass" && this.#pass(bytes, other, one === near ? 0 : 1));
       one.on("close", () => other.destroy());
+    }
+    return undefined;
+  }
+
+  #pass(bytes, to, direction) {
+    if (this.bitsPerSecond === Infinity) return to.write(bytes);
+    for (let from = 0; from < bytes.length; from += PACKET_BYTES) {
+      const packet = bytes.subarray(from, from + PACKET_BYTES);
+      const due = Math.max(this.#freeAt[direction], performance.now()) + (8_000 * packet.length) / this.bitsPerSecond;
+      this.#freeAt[direction] = due;
+      this.#queues[direction] = this.#queues[direction].then(() => sleep(Math.max(0, due - performance.now()))).then(() => {
+        if (to.destroyed) return;
+        if (direction === 0) this.bytesSent += packet.length;
+        to.write(packet);
+      });
     }
     return undefined;
   }

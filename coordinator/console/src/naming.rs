@@ -5,8 +5,9 @@ use ops_api::operations::{
     halls::Door,
     objections::Ground,
     publications::Stage,
-    results::{Counts, Hold, Status},
+    results::{Counts, Hold, OrderKind, Status},
 };
+use results::summary::{EquatedMarks, EquatingEffect};
 
 use crate::texts::{Text, t};
 
@@ -71,6 +72,19 @@ impl Named for Hold {
     }
 }
 
+impl Named for OrderKind {
+    fn name(self) -> Text {
+        match self {
+            Self::Withhold => Hold::Withhold.name(),
+            Self::Disqualify => Hold::Disqualify.name(),
+            Self::Reinstate => Hold::Reinstate.name(),
+            Self::Annul => t("orders.annul"),
+            Self::Award => t("orders.award"),
+            Self::Revoke => t("orders.revoke"),
+        }
+    }
+}
+
 impl Named for Stage {
     fn name(self) -> Text {
         match self {
@@ -95,6 +109,7 @@ impl Named for Ground {
             Self::Marks => t("objections.ground_marks"),
             Self::Details => t("objections.ground_details"),
             Self::Status => t("objections.ground_status"),
+            Self::NotMyAnswer => t("objections.ground_not_my_answer"),
         }
     }
 }
@@ -106,6 +121,22 @@ pub(crate) fn compared(before: &Counts, after: &Counts) -> Vec<(Status, u32, u32
     all.into_iter()
         .filter(|(_, before, after)| before + after > 0)
         .collect()
+}
+
+/// The largest gain and the largest loss by equating, each with its label.
+pub(crate) fn largest_changes(effect: &EquatingEffect) -> [(Text, Option<EquatedMarks>); 2] {
+    [
+        (t("results.largest_gain"), effect.largest_gain),
+        (t("results.largest_loss"), effect.largest_loss),
+    ]
+}
+
+/// Those whom equating takes over the pass mark and those whom it takes under it, each with their label.
+pub(crate) fn crossings(effect: &EquatingEffect) -> [(Text, &[protocol::ids::CandidateId]); 2] {
+    [
+        (t("results.pass_by_equating"), &effect.lifted),
+        (t("results.fail_by_equating"), &effect.lowered),
+    ]
 }
 
 /// The part of an exam's address and the label of the link at which a blocker or a warning is mended.

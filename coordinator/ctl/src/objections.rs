@@ -46,11 +46,18 @@ pub(super) async fn run(command: ObjectionCommand, client: &Client, output: &Out
         ObjectionCommand::List {
             round,
             by_candidate,
+            personal,
             skip,
         } => {
-            let stage = portal::scheduled(&round.exam, round.number, client).await?.stage;
-            if by_candidate || stage.has_results() {
-                return list_objections(round, None, skip, client, output).await;
+            let scheduled = portal::scheduled(&round.exam, round.number, client).await?;
+            if by_candidate || personal || scheduled.stage.has_results() {
+                return list_objections(round, (None, personal.then_some(true)), skip, client, output).await;
+            }
+            if scheduled.personal > 0 {
+                output.note(&format!(
+                    "objections to candidates' own answer sheets: {}, without an answer: {}; list them with --personal",
+                    scheduled.personal, scheduled.personal_unanswered
+                ));
             }
             let all = questions(&round, client, output).await?.into_iter();
             let rest: Vec<_> = all.skip(skip.unwrap_or_default() as usize).collect();
@@ -77,7 +84,7 @@ async fn questions(
 
 async fn list_objections(
     Round { exam, number }: Round,
-    candidate: Option<CandidateId>,
+    (candidate, personal): (Option<CandidateId>, Option<bool>),
     skip: Option<u32>,
     client: &Client,
     output: &Output,
@@ -86,6 +93,7 @@ async fn list_objections(
         exam,
         number,
         candidate,
+        personal,
         skip,
     };
     output.show(&client.call(request).await?, |page| view::page(page, skip))
@@ -94,7 +102,7 @@ async fn list_objections(
 async fn show(options: ShowOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let (round, skip) = (options.round, options.skip);
     let Some(Question { paper, item }) = options.subject.question else {
-        return list_objections(round, options.subject.candidate, skip, client, output).await;
+        return list_objections(round, (options.subject.candidate, None), skip, client, output).await;
     };
     let mut all = questions(&round, client, output).await?.into_iter();
     let Round { exam, number } = round;
@@ -207,7 +215,15 @@ async fn correct(options: CorrectOptions, client: &Client, output: &Output) -> R
     };
     let table = client.fetch(request, UPLOAD_BYTES_MAX).await?;
     let Some(out) = options.out else {
-        return paper::correct_key(&paper, table, (options.dry_run, options.yes), client, output).await;
+        return paper::correct_key(
+            &paper,
+            table,
+            &import::mapping::ColumnMapping::default(),
+            (options.dry_run, options.yes),
+            client,
+            output,
+        )
+        .await;
     };
     files::create_new(&out, &table, NOT_WRITTEN_OVER)?;
     let file = out.display().to_string();

@@ -22,37 +22,56 @@ const PLAN: Plan = Plan {
     own_prefix: "portal/",
 };
 
+/// The mock test is a page of its own, so a visit to a result loads none of it.
+const MOCK_PLAN: Plan = Plan {
+    start: "portal/js/mock/page.js",
+    // The exam page loads this for any paper that has more than plain choices.
+    parts: "js/question/kinds/question.js",
+    later: Later::AfterParts,
+    standalone: &[],
+    own_prefix: "portal/js/mock/",
+};
+
 /// The path from this folder to the exam page.
 const EXAM_PAGE: &str = "../../../node/web/";
 /// The exam page's styles that the portal builds on.
 const STYLES: [&str; 3] = ["css/1_base.css", "css/2_exam.css", "css/6_direction.css"];
 
 fn main() -> Result<(), Failed> {
-    for own in ["js", "css", "locales", "index.html", "busy.html"] {
+    for own in ["js", "css", "locales", "mock", "index.html", "busy.html"] {
         println!("cargo::rerun-if-changed={own}");
     }
-    for borrowed in ["js", "locales"].into_iter().chain(STYLES) {
+    for borrowed in ["js", "css", "locales"] {
         println!("cargo::rerun-if-changed={EXAM_PAGE}{borrowed}");
     }
     let root = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
     let exam_page = root.join(EXAM_PAGE);
-    let (mut files, maps) = scripts(&sources(&root, &exam_page)?, &PLAN)?;
+    let mut sources = sources(&root, &exam_page)?;
+    let mock = mock_test(&root, &exam_page, &sources)?;
+    sources.retain(|name, _| !name.starts_with(MOCK_PLAN.own_prefix));
+    let (mut files, maps) = scripts(&sources, &PLAN)?;
     files.extend(texts(&root, &languages(&exam_page)?, &files)?);
     let mut styles = STYLES.map(|name| exam_page.join(name)).to_vec();
     styles.extend(listed(&root.join("css"), "css")?);
     files.insert("app.css".to_owned(), style(&styles)?);
     files.extend(maps);
+    files.extend(
+        mock.into_iter()
+            .map(|(name, text)| (format!("mock/{name}"), text)),
+    );
 
     let version = hash(&serde_json::to_string(&files)?);
-    let index = fs::read_to_string(root.join("index.html"))?;
     let busy = fs::read_to_string(root.join("busy.html"))?;
     let policy = policy(&busy)?;
-    files.insert("index.html".to_owned(), index.replace("{{version}}", &version));
+    for (name, source) in [("index.html", "index.html"), ("mock.html", "mock/index.html")] {
+        let document = fs::read_to_string(root.join(source))?;
+        files.insert(name.to_owned(), document.replace("{{version}}", &version));
+    }
     files.insert("busy.html".to_owned(), busy);
     let constants = format!(
-        "/// The folder of all files but the two documents. It changes whenever one of them does.\n\
+        "/// The folder of all files but the documents. It changes whenever one of them does.\n\
          pub const VERSION: &str = {version:?};\n\
-         /// The header's value for both documents.\n\
+         /// The header's value for all documents.\n\
          pub const CONTENT_SECURITY_POLICY: &str = {policy:?};\n"
     );
     embed(&files, &constants)
@@ -87,8 +106,38 @@ fn texts(root: &Path, exam_texts: &BTreeMap<String, Words>, scripts: &Files) -> 
                 return Err(format!("locales: the exam page has a text {quoted} too").into());
             }
         }
+        // Few visitors need these texts, so js/certificate/screens.js fetches them.
+        let later = fs::read_to_string(root.join(format!("locales/{language}/certificate.json")))?;
+        let later: Words = serde_json::from_str(&later)?;
+        words.retain(|name, _| !later.contains_key(name));
+        files.insert(
+            format!("locales/{language}-certificate.json"),
+            serde_json::to_string(&later)?,
+        );
         files.insert(format!("locales/{language}.json"), serde_json::to_string(&words)?);
     }
+    Ok(files)
+}
+
+/// The mock test's files. It has all of the exam page's styles and texts, and those texts of the portal that its scripts name.
+fn mock_test(root: &Path, exam_page: &Path, sources: &Files) -> Result<Files, Failed> {
+    let (mut files, _) = scripts(sources, &MOCK_PLAN)?;
+    let (own, portal) = (languages(&root.join("mock"))?, languages(root)?);
+    for (language, mut words) in languages(exam_page)? {
+        for more in [&own, &portal] {
+            let more = more
+                .get(&language)
+                .ok_or_else(|| format!("locales/{language} is missing"))?;
+            let named = more
+                .iter()
+                .filter(|(name, _)| files[MOCK_PLAN.start].contains(&format!("\"{name}\"")));
+            words.extend(named.map(|(name, text)| (name.clone(), text.clone())));
+        }
+        files.insert(format!("locales/{language}.json"), serde_json::to_string(&words)?);
+    }
+    let mut styles = listed(&exam_page.join("css"), "css")?;
+    styles.push(root.join("mock/mock.css"));
+    files.insert("app.css".to_owned(), style(&styles)?);
     Ok(files)
 }
 

@@ -4,27 +4,28 @@
 //! removes evidence after the list that no longer does.
 
 mod changes;
+mod partial_file;
 pub(crate) mod rules;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs, io,
     path::{Path, PathBuf},
-    sync::Mutex,
+    sync::{Mutex, MutexGuard},
 };
 
-use exams::portal::Objection;
+use exams::portal::{Evidence, EvidenceKind};
 use portal_format::{
     RecordKey, is_exam_name,
-    objections::{LIST_BYTES_MAX, evidence_path, list_path, lists_folder},
+    objections::{LIST_BYTES_MAX, ListEntry, PromisedFile, evidence_path, list_path, lists_folder},
     wire::{PAGE_BYTES, Page, SealedList},
 };
 use protocol::{hash::Hash, ids::CandidateId};
 use store::whole_file;
 
-use self::changes::Changes;
+use self::{changes::Changes, partial_file::PartialFile};
 use crate::{
-    api::Refusal,
+    api::{EVIDENCE_CHUNK_BYTES, Refusal},
     data::{DataDirectory, each_name, if_present},
     disk::{Claim, Disk},
     error::Error,
@@ -75,9 +76,9 @@ impl Objections {
     }
 
     /// The withdrawn ones too.
-    pub(crate) fn list(&self, owner: Owner<'_>) -> Result<Vec<Objection>, Error> {
+    pub(crate) fn list(&self, owner: Owner<'_>) -> Result<Vec<ListEntry>, Error> {
         let sealed = if_present(fs::read(self.list_path(owner)))?;
-        let opened = sealed.map(|sealed| owner.key.open_objections(&sealed));
+        let opened = sealed.map(|sealed| owner.key.open_entries(&sealed));
         Ok(opened.transpose()?.unwrap_or_default())
     }
 
@@ -86,14 +87,81 @@ impl Objections {
         &self,
         owner: Owner<'_>,
         file: Option<&[u8]>,
-        rule: impl FnOnce(&mut Vec<Objection>) -> Result<T, Refusal>,
+        rule: impl FnOnce(&mut Vec<ListEntry>) -> Result<T, Refusal>,
     ) -> Result<T, Error> {
-        let _locked = lock(&self.locks[owner.candidate.0 as usize % LOCKS]);
+        let _locked = self.lock(owner);
+        self.change_locked(owner, file, rule)
+    }
+
+    /// Takes a chunk of the promised file with this hash, and returns how many of its bytes are here. The last chunk attaches the file.
+    pub(crate) fn receive(
+        &self,
+        owner: Owner<'_>,
+        blake3: Hash,
+        offset: usize,
+        chunk: &[u8],
+    ) -> Result<usize, Error> {
+        let _locked = self.lock(owner);
+        let list = self.list(owner)?;
+        let is_meant = |file: &PromisedFile| file.blake3 == blake3;
+        let Some(promised) = list.iter().filter_map(ListEntry::awaited).find(is_meant) else {
+            let arrived = list
+                .iter()
+                .filter_map(|one| one.promised)
+                .find(is_meant)
+                .ok_or(Refusal::NotFound)?;
+            // The sender has missed the last reply. This syncs the list, as for any repeated request.
+            return self.change_locked(owner, None, |_| Ok(arrived.bytes as usize));
+        };
+        let (path, bytes) = (self.partial_path(owner, promised), promised.bytes as usize);
+        let partial = PartialFile::open(&path, owner.key, bytes)?;
+        if chunk.is_empty() || offset != partial.received() {
+            return Ok(partial.received());
+        }
+        let expected = EVIDENCE_CHUNK_BYTES.min(bytes - offset);
+        if chunk.len() != expected {
+            return Err(Error::invalid(format!(
+                "the chunk at offset {offset} must have {expected} bytes"
+            )));
+        }
+        if offset + expected < bytes {
+            self.disk.admit(Claim::Evidence, expected as u64)?;
+            self.create_parent(&path)?;
+            partial.append(chunk)?;
+            return Ok(offset + expected);
+        }
+        let Some(file) = partial.finish(chunk)? else {
+            if_present(fs::remove_file(&path))?;
+            return Ok(0);
+        };
+        if Hash::blake3(&file) != blake3 {
+            if_present(fs::remove_file(&path))?;
+            return Err(Error::invalid(
+                "this is not the file that the objection promised; send that file from offset 0",
+            ));
+        }
+        let evidence = evidence_for(owner.key, &file)?;
+        self.change_locked(owner, Some(&file), |list| {
+            rules::attach(list, promised, evidence);
+            Ok(bytes)
+        })
+    }
+
+    fn lock(&self, owner: Owner<'_>) -> MutexGuard<'_, ()> {
+        lock(&self.locks[owner.candidate.0 as usize % LOCKS])
+    }
+
+    fn change_locked<T>(
+        &self,
+        owner: Owner<'_>,
+        file: Option<&[u8]>,
+        rule: impl FnOnce(&mut Vec<ListEntry>) -> Result<T, Refusal>,
+    ) -> Result<T, Error> {
         let path = self.list_path(owner);
         let stored = if_present(fs::read(&path))?;
         let opened = stored
             .as_ref()
-            .and_then(|sealed| owner.key.open_objections(sealed).ok());
+            .and_then(|sealed| owner.key.open_entries(sealed).ok());
         let damaged = stored.filter(|_| opened.is_none());
         let before = opened.unwrap_or_default();
         let mut after = before.clone();
@@ -104,7 +172,7 @@ impl Objections {
             whole_file::sync_parent(&path)?;
             return Ok(outcome);
         }
-        let sealed = owner.key.seal_objections(&after)?;
+        let sealed = owner.key.seal_entries(&after)?;
         if sealed.len() > LIST_BYTES_MAX {
             return Err(Refusal::TooMany.into());
         }
@@ -121,9 +189,9 @@ impl Objections {
         // A failure may have come after the rename.
         self.changes.note(owner.exam, owner.candidate);
         match written {
-            Ok(()) => self.remove_evidence(owner, &(&had - &has)),
+            Ok(()) => self.remove_unused(owner, &before, &after),
             Err(_) if self.list(owner).is_ok_and(|list| list == before) => {
-                self.remove_evidence(owner, &(&has - &had));
+                self.remove_unused(owner, &after, &before);
             }
             Err(_) => {}
         }
@@ -216,12 +284,28 @@ impl Objections {
         Ok(())
     }
 
-    fn remove_evidence(&self, owner: Owner<'_>, ids: &BTreeSet<Hash>) {
-        for id in ids {
-            if let Err(error) = if_present(fs::remove_file(self.evidence_path(owner, *id))) {
+    /// Removes the evidence and the unfinished uploads that only the discarded version of a list needs.
+    fn remove_unused(&self, owner: Owner<'_>, discarded: &[ListEntry], stored: &[ListEntry]) {
+        let paths = |list: &[ListEntry]| -> BTreeSet<PathBuf> {
+            let whole = evidence_of(list)
+                .into_iter()
+                .map(|id| self.evidence_path(owner, id));
+            let awaited = list.iter().filter_map(ListEntry::awaited);
+            whole
+                .chain(awaited.map(|file| self.partial_path(owner, file)))
+                .collect()
+        };
+        for path in &paths(discarded) - &paths(stored) {
+            if let Err(error) = if_present(fs::remove_file(path)) {
                 tracing::warn!(%error, "evidence that is no longer needed cannot be removed");
             }
         }
+    }
+
+    /// The name is a keyed hash, like that of whole evidence. `export` skips it for its dot.
+    fn partial_path(&self, owner: Owner<'_>, file: PromisedFile) -> PathBuf {
+        self.evidence_path(owner, owner.key.evidence_id(&file.blake3.0))
+            .with_added_extension("part")
     }
 
     fn list_path(&self, owner: Owner<'_>) -> PathBuf {
@@ -246,6 +330,17 @@ pub(crate) fn exams_in(folder: &Path) -> io::Result<Vec<String>> {
     Ok(exams)
 }
 
-fn evidence_of(list: &[Objection]) -> BTreeSet<Hash> {
-    list.iter().filter_map(|one| Some(one.evidence?.id)).collect()
+/// Describes a file whose size has been checked. Refuses any kind but PDF, JPEG and PNG.
+pub(crate) fn evidence_for(key: &RecordKey, file: &[u8]) -> Result<Evidence, Refusal> {
+    Ok(Evidence {
+        kind: EvidenceKind::of(file).ok_or(Refusal::EvidenceKind)?,
+        id: key.evidence_id(file),
+        bytes: u32::try_from(file.len()).map_err(|_| Refusal::TooLarge)?,
+    })
+}
+
+fn evidence_of(list: &[ListEntry]) -> BTreeSet<Hash> {
+    list.iter()
+        .filter_map(|one| Some(one.objection.evidence?.id))
+        .collect()
 }

@@ -166,7 +166,7 @@ impl Objector {
                 match new.as_ref().map(|(_, objection)| &objection.evidence) {
                     None => count(&tally.withdrawals),
                     Some(NewEvidence::File(_)) => count(&tally.files),
-                    Some(NewEvidence::Keep | NewEvidence::None) => {}
+                    Some(NewEvidence::Keep | NewEvidence::None | NewEvidence::Promised(_)) => {}
                 }
             }
             Err(Failure::Refused(why @ (Refusal::Storage | Refusal::Busy { .. }))) => {

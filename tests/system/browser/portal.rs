@@ -14,7 +14,7 @@ use protocol::{
 use serde_json::{Value, json};
 use tests::{
     binary::workspace,
-    cluster::Cluster,
+    cluster::{Cluster, until},
     crowd::{self, SignIn},
     portal::{
         Portal,
@@ -160,8 +160,8 @@ async fn browser_portal_sheet_is_the_paper_as_it_was_in_the_hall() -> Result<()>
     script.step("hall").await?;
     // The third candidate stays away, and the exam cannot close while she could still begin.
     ctl(&cluster, &format!("paper withdraw {paper} --reason Over")).await?;
-
-    sample::close(&cluster, "tet").await?;
+    // The nodes must report once more after that.
+    until("the exam closes", async || sample::close(&cluster, "tet").await).await?;
     sample::publish(&cluster, "tet", "provisional").await?;
     sample::show(&cluster, "tet", 1, "--objections-until +3d").await?;
     script.step("sheet").await?;

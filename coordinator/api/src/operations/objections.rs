@@ -49,11 +49,13 @@ operations! {
         number: u32,
         /// Only this candidate's, with the withdrawn ones.
         candidate: Option<CandidateId>,
+        /// If true, only those about a candidate's own sheet or result.
+        personal: Option<bool>,
         /// How many rows to leave out.
         skip: Option<u32>,
     } => ObjectionPage;
 
-    /// Answers a candidate's objection to their result, or changes that answer.
+    /// Answers all of a candidate's objections to their own sheet or result, or changes that answer.
     Post "/api/v1/exams/{exam}/objections/{number}/candidates/{candidate}", Manage,
     AnswerResultObjection { exam: String, number: u32, candidate: CandidateId } with ResultAnswer => ();
 
@@ -167,12 +169,20 @@ pub struct ObjectionRow {
     pub medium: String,
     /// What they say is wrong.
     pub ground: Ground,
-    /// The answer that they hold to be right, in the paper's main language.
+    /// The answer that they hold to be right, or for `not-my-answer` say that they gave, in the paper's main language.
     pub proposed: Option<String>,
     /// In their own words.
     pub text: String,
     /// What they attached.
     pub evidence: Option<Evidence>,
+    /// Whether they promised a file that has not reached the portal. It can still come after the closing time.
+    #[serde(default)]
+    pub awaits_evidence: bool,
+    /// Whether it is about the candidate's own sheet or result, so that `AnswerResultObjection` answers it.
+    #[serde(default)]
+    pub is_personal: bool,
+    /// For the ground `not-my-answer`, the answers on their sheet in the paper's main language. Null for other grounds.
+    pub recorded: Option<Vec<String>>,
     /// When they last changed it.
     pub at: i64,
     /// What they get to read.

@@ -194,6 +194,12 @@ pub struct ScheduledPublication {
     pub objections: u32,
     /// How many of those have no answer yet.
     pub unanswered: u32,
+    /// How many of the objections concern one candidate's own sheet or result. Officers answer these candidate by candidate.
+    #[serde(default)]
+    pub personal: u32,
+    /// How many of the personal objections have no answer yet.
+    #[serde(default)]
+    pub personal_unanswered: u32,
 }
 
 /// A notice as an officer writes it.

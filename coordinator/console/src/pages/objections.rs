@@ -121,6 +121,7 @@ async fn of_candidate(
                 exam,
                 number,
                 candidate,
+                personal: None,
                 skip,
             })
             .await?;
@@ -138,11 +139,17 @@ pub(crate) async fn to_results(cx: Context) -> Outcome {
         exam: exam.name.clone(),
         number: round.number,
         candidate: None,
+        personal: Some(true),
         skip,
     };
     let page = cx.call(request).await?;
     let pager = Pager::new(&cx.form, skip, &page);
-    let title = t("objections.to_results_in").with("title", &exam.title);
+    let title = if round.stage.has_results() {
+        t("objections.to_results_in")
+    } else {
+        t("objections.to_sheets_in")
+    };
+    let title = title.with("title", &exam.title);
     Reply::page(
         title,
         &ToResults {

@@ -15,6 +15,9 @@ pub(crate) enum ObjectionCommand {
         /// Each objection with who made it, also for a provisional key; 100 at a time
         #[arg(long)]
         by_candidate: bool,
+        /// Only those who say that their own answer sheet is wrong or missing; answer each with `objection answer --candidate`
+        #[arg(long)]
+        personal: bool,
         /// Leave out so many rows at the beginning
         #[arg(long, value_name = "ROWS")]
         skip: Option<u32>,
@@ -24,7 +27,7 @@ pub(crate) enum ObjectionCommand {
     /// Objections with evidence come first. Each line of a candidate's text begins with a bar. Control characters and marks of direction
     /// are printed as spaces, and are escaped in JSON.
     Show(ShowOptions),
-    /// Answers all objections to a question, or a candidate's objection to their result; repeat it to change the answer
+    /// Answers all objections to a question, or a candidate's objections to their own sheet or result; repeat it to change the answer
     ///
     /// An answer changes no result. `objection correct` makes one key correction of the accepted ones.
     ///
@@ -97,17 +100,21 @@ pub(crate) struct AnswerOptions {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(group(clap::ArgGroup::new("decision").args(["reject", "accept", "key", "also", "drop", "bonus"]).required(true)))]
+#[command(group(clap::ArgGroup::new("decision").args(["reject", "accept", "key", "also", "drop", "spread", "bonus", "attempted"]).required(true)))]
 pub(crate) struct Verdict {
     /// The key or the result stands
     #[arg(long)]
     reject: bool,
-    /// The candidate is right about their result; correct that with two officers
+    /// The candidate is right about their sheet or result; correct that with two officers
     #[arg(long, conflicts_with = "question")]
     pub(super) accept: bool,
 }
 
 #[derive(Debug, clap::Args)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is a flag, and clap allows only one"
+)]
 struct Remedy {
     /// This is right instead: an option's letter from `objection show`, or a value as in the column `key` of a key correction
     #[arg(long, allow_negative_numbers = true, conflicts_with = "candidate")]
@@ -123,9 +130,15 @@ struct Remedy {
     /// The question counts for nobody
     #[arg(long, conflicts_with = "candidate")]
     drop: bool,
+    /// The question counts for nobody, and its marks are spread over the rest of its section
+    #[arg(long, conflicts_with = "candidate")]
+    spread: bool,
     /// Everybody gets the question's marks
     #[arg(long, conflicts_with = "candidate")]
     bonus: bool,
+    /// Only those who answered the question get its marks
+    #[arg(long, conflicts_with = "candidate")]
+    attempted: bool,
 }
 
 #[derive(Debug, clap::Args)]
@@ -167,6 +180,8 @@ impl AnswerOptions {
             remedy.also.clone().map(KeyRemedy::Also),
             remedy.drop.then_some(KeyRemedy::Drop),
             remedy.bonus.then_some(KeyRemedy::Bonus),
+            remedy.spread.then_some(KeyRemedy::Spread),
+            remedy.attempted.then_some(KeyRemedy::Attempted),
         ];
         QuestionAnswer {
             text: self.text.clone(),

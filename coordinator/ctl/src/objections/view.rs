@@ -19,7 +19,7 @@ const GIVEN_SHOWN: usize = 6;
 
 pub(super) fn questions(all: &[ObjectedQuestion]) -> String {
     if all.is_empty() {
-        return "there are no objections".to_owned();
+        return "there are no objections to the key".to_owned();
     }
     let cells = |one: &ObjectedQuestion| {
         let mediums = one.mediums.iter();
@@ -114,6 +114,8 @@ fn verdict(given: &GivenAnswer) -> String {
         Some(KeyRemedy::Also(key)) => format!("also {}", shortened(key)),
         Some(KeyRemedy::Drop) => "drop".to_owned(),
         Some(KeyRemedy::Bonus) => "bonus".to_owned(),
+        Some(KeyRemedy::Spread) => "spread".to_owned(),
+        Some(KeyRemedy::Attempted) => "bonus if attempted".to_owned(),
     };
     if !given.answer.mediums.is_empty() {
         words = format!("{words} in {}", printable(&medium_names(&given.answer.mediums)));
@@ -166,16 +168,32 @@ fn objection(row: &ObjectionRow) -> String {
         printable(&facts.join(", ")),
         format!("  says: {}", ground(row.ground)),
     ];
+    if let Some(recorded) = &row.recorded {
+        let words = if recorded.is_empty() {
+            "no answer".to_owned()
+        } else {
+            printable(&recorded.join(" / "))
+        };
+        lines.push(format!("  their sheet has: {words}"));
+    }
+    let verb = if row.is_personal {
+        "says they gave"
+    } else {
+        "proposes"
+    };
     lines.extend(
         row.proposed
             .iter()
-            .map(|words| format!("  proposes: {}", printable(words))),
+            .map(|words| format!("  {verb}: {}", printable(words))),
     );
     lines.extend(quoted(&row.text));
     lines.extend(row.evidence.map(|file| {
         let kind = file.kind.extension().to_uppercase();
         format!("  evidence: {} ({kind}, {} bytes)", file.id, file.bytes)
     }));
+    if row.awaits_evidence {
+        lines.push("  evidence: promised, but the file has not reached the portal".to_owned());
+    }
     // In a question's list, its one answer stands above all objections.
     if row.candidate.is_some() {
         lines.splice(
@@ -208,6 +226,7 @@ fn ground(ground: Ground) -> &'static str {
         Ground::Marks => "the marks are wrong",
         Ground::Details => "the name, category or another detail is wrong",
         Ground::Status => "the status is wrong",
+        Ground::NotMyAnswer => "this is not the answer that they gave",
         Ground::Other => "something else is wrong",
     }
 }

@@ -50,13 +50,13 @@ pub struct Notice {
 pub struct Objection {
     /// The number of the publication that is objected to.
     pub publication: u32,
-    /// `None` for an objection to the result.
+    /// `None` for an objection to the result, or to having no answers in a provisional key.
     pub question: Option<Question>,
     /// Of the candidate's sheet.
     pub medium: String,
     /// What is wrong.
     pub ground: Ground,
-    /// The answer that they hold to be right, with the paper's own ids of options.
+    /// The answer that they hold to be right, or say that they gave, with the paper's own ids of options.
     pub proposed: Option<Response>,
     /// In their own words.
     pub text: String,
@@ -102,6 +102,8 @@ pub enum Ground {
     Details = 8,
     /// The result should not be absent, withheld or the like.
     Status = 9,
+    /// The sheet has another answer to this question than the candidate gave.
+    NotMyAnswer = 10,
 }
 
 /// A file that a candidate attached.
@@ -155,6 +157,31 @@ pub enum KeyRemedy {
     Drop = 2,
     /// Everybody gets its marks.
     Bonus = 3,
+    /// The question counts for nobody, and its marks are spread over the rest of its section.
+    Spread = 4,
+    /// Those who answered the question get its marks.
+    Attempted = 5,
+}
+
+impl QuestionAnswer {
+    /// Whether its remedy is one that version 0.5 cannot read.
+    pub fn has_newer_remedy(&self) -> bool {
+        matches!(self.remedy, Some(KeyRemedy::Spread | KeyRemedy::Attempted))
+    }
+
+    /// The answer in a form that portals of every version read. A portal shows only its text.
+    #[must_use]
+    pub fn for_portals(&self) -> Self {
+        let remedy = self.remedy.clone().map(|remedy| match remedy {
+            KeyRemedy::Spread => KeyRemedy::Drop,
+            KeyRemedy::Attempted => KeyRemedy::Bonus,
+            older => older,
+        });
+        Self {
+            remedy,
+            ..self.clone()
+        }
+    }
 }
 
 /// The board's answer to one candidate.
@@ -203,6 +230,11 @@ impl Objection {
             self.publication,
             self.question.as_ref().map_or(ItemNo(0), |one| one.item),
         )
+    }
+
+    /// Whether it concerns this candidate alone. Officers then answer the candidate, and the answer to a question's key does not apply.
+    pub fn is_personal(&self) -> bool {
+        self.question.is_none() || self.ground == Ground::NotMyAnswer
     }
 
     /// The number on the candidate's slip, such as `K7QD-M2XA`. It stays when they change the objection.

@@ -9,16 +9,65 @@
 
 use std::path::{Path, PathBuf};
 
-use exams::portal::Objection;
-use protocol::{hash::Hash, ids::CandidateId};
+use exams::portal::{EvidenceKind, Objection};
+use protocol::{hash::Hash, ids::CandidateId, time::Instant};
+use serde::{Deserialize, Serialize};
 
 use crate::{Error, RecordKey, keys::derive};
 
 const LIST: &str = "objections v1";
 const EVIDENCE: &str = "evidence v1";
+const CHUNK: &str = "evidence chunk v1";
 
 /// Of one candidate's encrypted list. The portal refuses an objection that would pass it.
 pub const LIST_BYTES_MAX: usize = 2 << 20;
+
+/// An objection as a list stores it. A reader of 0.5.0 skips the fields that [`Objection`] lacks.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ListEntry {
+    /// It names its evidence only once that file is on the portal's disk.
+    #[serde(flatten)]
+    pub objection: Objection,
+    /// The file that was to follow the objection. This stays after the file has arrived.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub promised: Option<PromisedFile>,
+    /// The time on the candidate's slip, if the file's arrival has since raised the objection's `at`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sent_at: Option<Instant>,
+}
+
+/// A file of evidence that is uploaded after its objection is stored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PromisedFile {
+    /// The plain BLAKE3 of its content. No other content is accepted.
+    pub blake3: Hash,
+    /// What the sender says it is. The portal looks for itself when the file is complete.
+    pub kind: EvidenceKind,
+    /// Its length.
+    pub bytes: u32,
+}
+
+impl ListEntry {
+    /// The promised file, while it has not arrived.
+    pub fn awaited(&self) -> Option<PromisedFile> {
+        self.promised.filter(|_| self.objection.evidence.is_none())
+    }
+
+    /// When the candidate sent this version.
+    pub fn slip_time(&self) -> Instant {
+        self.sent_at.unwrap_or(self.objection.at)
+    }
+}
+
+impl From<Objection> for ListEntry {
+    fn from(objection: Objection) -> Self {
+        Self {
+            objection,
+            promised: None,
+            sent_at: None,
+        }
+    }
+}
 
 /// The folder with one folder for each exam.
 pub fn lists_folder(root: &Path) -> PathBuf {
@@ -50,6 +99,39 @@ impl RecordKey {
     pub fn open_objections(&self, sealed: &[u8]) -> Result<Vec<Objection>, Error> {
         self.open_json(LIST, sealed)?
             .ok_or_else(|| Error::damaged("the objections do not open"))
+    }
+
+    /// Encrypts a list with its promised files. [`Self::open_objections`] reads it too.
+    pub fn seal_entries(&self, all: &[ListEntry]) -> Result<Vec<u8>, Error> {
+        self.seal_json(LIST, &all)
+    }
+
+    /// Decrypts a list with its promised files.
+    pub fn open_entries(&self, sealed: &[u8]) -> Result<Vec<ListEntry>, Error> {
+        // The list is parsed twice, because `serde(flatten)` cannot read the numeric keys of a response with parts.
+        #[derive(Deserialize)]
+        struct Added {
+            promised: Option<PromisedFile>,
+            sent_at: Option<Instant>,
+        }
+        let objections = self.open_objections(sealed)?;
+        let added: Vec<Added> = self.open_json(LIST, sealed)?.unwrap_or_default();
+        let entry = |(objection, Added { promised, sent_at })| ListEntry {
+            objection,
+            promised,
+            sent_at,
+        };
+        Ok(objections.into_iter().zip(added).map(entry).collect())
+    }
+
+    /// Encrypts one chunk of an unfinished upload. Every chunk grows by the same number of bytes.
+    pub fn seal_chunk(&self, chunk: &[u8]) -> Result<Vec<u8>, Error> {
+        self.seal(CHUNK, chunk)
+    }
+
+    /// Returns `None` for a damaged chunk.
+    pub fn open_chunk(&self, sealed: &[u8]) -> Option<Vec<u8>> {
+        self.open(CHUNK, sealed)
     }
 
     /// A keyed hash, so that nobody can test a portal's disk for a known file.

@@ -77,7 +77,7 @@ impl Schedule {
         candidate: CandidateId,
         objection: &Objection,
     ) -> Result<Option<ResultAnswer>, Error> {
-        if let Some(question) = &objection.question {
+        if let Some(question) = objection.question.as_ref().filter(|_| !objection.is_personal()) {
             let answers = self
                 .rounds
                 .get(&objection.publication)

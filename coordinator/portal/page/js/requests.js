@@ -7,6 +7,7 @@ import { stampFor } from "./stamp.js";
  * @typedef {object} Asking
  * @property {string} [method]
  * @property {unknown} [body]
+ * @property {Uint8Array<ArrayBuffer>} [bytes] a body that is not JSON
  * @property {{number: number, code: string}} [who]
  * @property {boolean} [isFile] whether the reply is to be saved, and not read
  *
@@ -49,7 +50,7 @@ let stamped = { subject: "", stamp: "" };
  * @param {Watcher} watcher
  * @returns {Promise<any>}
  */
-export async function request(path, { method = "GET", body, who, isFile }, { signal, tell }) {
+export async function request(path, { method = "GET", body, bytes, who, isFile }, { signal, tell }) {
   const text = body === undefined ? undefined : JSON.stringify(body);
   /** @type {Record<string, string>} */
   const headers = text ? { "Content-Type": "application/json" } : {};
@@ -57,7 +58,7 @@ export async function request(path, { method = "GET", body, who, isFile }, { sig
   const subject = headers.Authorization ?? text ?? path;
   for (let tries = 1; ; tries += 1) {
     if (stamped.subject === subject) headers["Pariksha-Stamp"] = stamped.stamp;
-    const response = await send(`/api/v1/${path}`, { method, headers, body: text }, signal);
+    const response = await send(`/api/v1/${path}`, { method, headers, body: bytes ?? text }, signal);
     if (response.ok) return read(response, isFile || method === "DELETE");
     const refusal = await refusalOf(response);
     if (refusal.error !== "work" && refusal.error !== "busy") throw new Refused(refusal.error);
@@ -74,7 +75,7 @@ export async function request(path, { method = "GET", body, who, isFile }, { sig
 
 /**
  * @param {string} url
- * @param {RequestInit & {body?: string}} init
+ * @param {RequestInit & {body?: string | Uint8Array<ArrayBuffer>}} init
  * @param {AbortSignal} signal
  */
 async function send(url, init, signal) {

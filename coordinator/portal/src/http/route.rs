@@ -30,6 +30,8 @@ pub(super) enum ApiRoute {
     Mine(String, MyPart),
     Object(Subject),
     Withdraw(Subject),
+    /// With the exam and the hash of the promised file.
+    Evidence(String, Hash),
 }
 
 pub(super) enum PublicationPart {
@@ -44,6 +46,7 @@ pub(super) enum MyPart {
     Sheet,
     Proof,
     Certificate,
+    Statement,
 }
 
 pub(super) enum CentreRoute {
@@ -97,8 +100,10 @@ impl Route {
                 ApiRoute::Mine(_, MyPart::Sheet) => "sheet",
                 ApiRoute::Mine(_, MyPart::Proof) => "proof",
                 ApiRoute::Mine(_, MyPart::Certificate) => "certificate",
+                ApiRoute::Mine(_, MyPart::Statement) => "statement",
                 ApiRoute::Object(_) => "object",
                 ApiRoute::Withdraw(_) => "withdraw",
+                ApiRoute::Evidence(..) => "evidence",
             },
             Self::Centre(Some(route)) => match route {
                 CentreRoute::Status => "centre-status",
@@ -138,7 +143,9 @@ impl ApiRoute {
             ("GET", &["me", exam, "sheet"]) => Self::Mine(exam.into(), MyPart::Sheet),
             ("GET", &["me", exam, "proof"]) => Self::Mine(exam.into(), MyPart::Proof),
             ("GET", &["me", exam, "certificate"]) => Self::Mine(exam.into(), MyPart::Certificate),
+            ("GET", &["me", exam, "statement"]) => Self::Mine(exam.into(), MyPart::Statement),
             ("PUT", &["me", exam, "objections", number, item]) => Self::Object(subject(exam, number, item)?),
+            ("PUT", &["me", exam, "evidence", blake3]) => Self::Evidence(exam.into(), blake3.parse().ok()?),
             ("DELETE", &["me", exam, "objections", number, item]) => {
                 Self::Withdraw(subject(exam, number, item)?)
             }

@@ -1,4 +1,4 @@
-//! The page's files, which were compressed when the program was built. Only the document is ever asked for again.
+//! The page's files, which were compressed when the program was built. Only the documents are ever asked for again.
 
 use std::{collections::HashMap, sync::LazyLock};
 
@@ -15,6 +15,7 @@ use crate::certificate_files::host_of;
 
 const INDEX: &str = "index.html";
 const BUSY: &str = "busy.html";
+const MOCK: &str = "mock.html";
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
 
 static BY_NAME: LazyLock<HashMap<&str, &File>> =
@@ -57,9 +58,17 @@ impl StaticFiles {
     pub(super) fn respond(&self, head: &Parts) -> Option<Reply> {
         let is_read = head.method == Method::GET || head.method == Method::HEAD;
         let path = head.uri.path().strip_prefix('/').filter(|_| is_read)?;
+        // People type this address from their admit card.
+        if path.trim_end_matches('/').eq_ignore_ascii_case("mock") {
+            return Some(reply::with(
+                self.document(MOCK, &head.headers),
+                header::CACHE_CONTROL,
+                "no-cache",
+            ));
+        }
         if !path.is_empty() {
             let name = path.strip_prefix(VERSION)?.strip_prefix('/');
-            let file = BY_NAME.get(name.filter(|name| ![INDEX, BUSY].contains(name))?)?;
+            let file = BY_NAME.get(name.filter(|name| ![INDEX, BUSY, MOCK].contains(name))?)?;
             return Some(reply::with(
                 encoded(file, &head.headers),
                 header::CACHE_CONTROL,

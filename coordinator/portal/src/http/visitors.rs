@@ -7,7 +7,7 @@ use hyper::{
     header::{self, HeaderMap},
     http::request::Parts,
 };
-use protocol::roster::normal_access_code;
+use protocol::{hash::Hash, roster::normal_access_code};
 use results::publication::names;
 
 use super::{
@@ -18,7 +18,7 @@ use super::{
     workers::Workers,
 };
 use crate::{
-    api::Refusal,
+    api::{EVIDENCE_CHUNK_BYTES, Refusal},
     error::Error,
     guessing::Visitor,
     library::Coding,
@@ -79,6 +79,9 @@ pub(super) async fn respond(
             run(site, &site.readers, read).await
         }
         ApiRoute::Object(subject) => object(site, credentials(headers, visitor)?, subject, body).await,
+        ApiRoute::Evidence(exam, hash) => {
+            evidence(site, credentials(headers, visitor)?, (exam, hash), head, body).await
+        }
         ApiRoute::Withdraw(subject) => {
             let credentials = credentials(headers, visitor)?;
             run(site, &site.writers, move |portal| {
@@ -117,6 +120,7 @@ fn mine(signed_in: &SignedIn<'_>, part: MyPart, coding: Coding) -> Result<Reply,
     Ok(match part {
         MyPart::Sheet => reply::json(&signed_in.my_sheet()?, coding),
         MyPart::Certificate => reply::json(&signed_in.my_certificate()?, coding),
+        MyPart::Statement => reply::json(&signed_in.my_statement()?, coding),
         MyPart::Proof => {
             let (number, proof) = signed_in.proof()?;
             let name = format!(
@@ -152,6 +156,24 @@ async fn object(
         ))
     };
     run(site, &site.writers, store).await
+}
+
+/// A chunk is so small that the number of connections bounds the memory for all of them.
+async fn evidence(
+    site: &PublicSite,
+    credentials: Credentials,
+    (exam, blake3): (String, Hash),
+    head: &Parts,
+    body: &mut RequestBody,
+) -> Result<Reply, Error> {
+    let offset = parameter(&head.uri, "offset").and_then(|text| text.parse().ok());
+    let offset = offset.ok_or_else(|| Error::invalid("the parameter `offset` must be a number"))?;
+    let chunk = body.read(EVIDENCE_CHUNK_BYTES).await?;
+    let store = move |portal: &Portal| portal.receive_evidence(&credentials, (&exam, blake3), offset, &chunk);
+    Ok(reply::json(
+        &run(site, &site.writers, store).await?,
+        Coding::Plain,
+    ))
 }
 
 async fn run<T: Send + 'static>(

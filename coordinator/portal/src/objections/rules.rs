@@ -2,7 +2,8 @@
 //!
 //! A request that changes nothing succeeds even after the closing time: its sender may have missed the first reply.
 
-use exams::portal::Objection;
+use exams::portal::{Evidence, Objection};
+use portal_format::objections::{ListEntry, PromisedFile};
 use protocol::{ids::ItemNo, time::Instant};
 
 use crate::api::{Objecting, Refusal};
@@ -14,6 +15,7 @@ const FILES_PER_ROUND_MAX: usize = 20;
 pub(crate) struct Draft {
     /// Its `at` is the present time.
     pub(crate) objection: Objection,
+    pub(crate) promised: Option<PromisedFile>,
     /// Whether the held version's evidence takes the place of its own.
     pub(crate) keeps_evidence: bool,
     pub(crate) replaces: Option<Instant>,
@@ -21,61 +23,87 @@ pub(crate) struct Draft {
 
 /// Gives the version that the list then has.
 pub(crate) fn put(
-    list: &mut Vec<Objection>,
+    list: &mut Vec<ListEntry>,
     draft: Draft,
     objecting: Objecting,
-) -> Result<Objection, Refusal> {
-    let mut new = draft.objection;
-    let held = list.iter().find(|one| one.place() == new.place());
-    let standing = held.filter(|one| !one.is_withdrawn);
-    if draft.keeps_evidence {
-        new.evidence = standing.and_then(|one| one.evidence);
+) -> Result<ListEntry, Refusal> {
+    let (mut new, mut promised) = (draft.objection, draft.promised);
+    let held = list.iter().find(|one| one.objection.place() == new.place());
+    let standing = held.filter(|one| !one.objection.is_withdrawn);
+    // A promised file that has arrived, for this objection or for another, need not be sent again.
+    let with_same_file = list
+        .iter()
+        .find(|one| promised.is_some() && one.promised == promised);
+    if let Some(source) = standing.filter(|_| draft.keeps_evidence).or(with_same_file) {
+        (new.evidence, promised) = (source.objection.evidence, source.promised);
     }
     if let Some(same) = standing.filter(|one| {
-        **one
-            == Objection {
-                at: one.at,
-                ..new.clone()
-            }
+        let at = one.objection.at;
+        one.promised == promised && one.objection == Objection { at, ..new.clone() }
     }) {
         return Ok(same.clone());
     }
     if objecting != Objecting::Open {
         return Err(Refusal::Closed);
     }
-    if draft.replaces != standing.map(|one| one.at) {
+    if draft.replaces != standing.map(ListEntry::slip_time) {
         return Err(Refusal::Changed);
     }
+    if let Some(held) = held {
+        new.at = later(held.objection.at, new.at);
+    }
+    let (place, new) = (
+        new.place(),
+        ListEntry {
+            promised,
+            ..ListEntry::from(new)
+        },
+    );
     let others = list
         .iter()
-        .filter(|one| one.publication == new.publication && one.place() != new.place());
-    if new.evidence.is_some() && others.filter(|one| one.evidence.is_some()).count() >= FILES_PER_ROUND_MAX {
+        .filter(|one| one.objection.publication == place.0 && one.objection.place() != place);
+    if has_file(&new) && others.filter(|one| has_file(one)).count() >= FILES_PER_ROUND_MAX {
         return Err(Refusal::TooMany);
     }
-    if let Some(held) = held {
-        new.at = later(held.at, new.at);
-    }
-    list.retain(|one| one.place() != new.place());
+    list.retain(|one| one.objection.place() != place);
     list.push(new.clone());
-    list.sort_by_key(Objection::place);
+    list.sort_by_key(|one| one.objection.place());
     Ok(new)
 }
 
+/// Gives a file to the objections that await it, whatever the time. Their `at` rises by a millisecond, so that the centre collects them again.
+pub(crate) fn attach(list: &mut [ListEntry], promised: PromisedFile, evidence: Evidence) {
+    for one in list.iter_mut().filter(|one| one.awaited() == Some(promised)) {
+        one.sent_at = Some(one.objection.at);
+        one.objection.at = one.objection.at.plus_ms(1);
+        one.objection.evidence = Some(evidence);
+    }
+}
+
 pub(crate) fn withdraw(
-    list: &mut [Objection],
+    list: &mut [ListEntry],
     place: (u32, ItemNo),
     objecting: Objecting,
     now: Instant,
 ) -> Result<(), Refusal> {
-    match list.iter_mut().find(|one| one.place() == place) {
-        Some(held) if held.is_withdrawn => Ok(()),
+    match list.iter_mut().find(|one| one.objection.place() == place) {
+        Some(held) if held.objection.is_withdrawn => Ok(()),
         _ if objecting != Objecting::Open => Err(Refusal::Closed),
         None => Err(Refusal::NotFound),
         Some(held) => {
-            (held.is_withdrawn, held.evidence, held.at) = (true, None, later(held.at, now));
+            *held = ListEntry::from(Objection {
+                is_withdrawn: true,
+                evidence: None,
+                at: later(held.objection.at, now),
+                ..held.objection.clone()
+            });
             Ok(())
         }
     }
+}
+
+fn has_file(entry: &ListEntry) -> bool {
+    entry.promised.is_some() || entry.objection.evidence.is_some()
 }
 
 /// The centre keeps the later of two versions, so a clock that was set back must not make a new one look old.
@@ -85,7 +113,7 @@ fn later(held: Instant, now: Instant) -> Instant {
 
 #[cfg(test)]
 mod tests {
-    use exams::portal::{Evidence, EvidenceKind, Ground, Question};
+    use exams::portal::{EvidenceKind, Ground, Question};
     use protocol::hash::Hash;
 
     use super::*;
@@ -112,6 +140,7 @@ mod tests {
                 &mut list,
                 Draft {
                     objection,
+                    promised: None,
                     keeps_evidence: false,
                     replaces: None,
                 },

@@ -1,14 +1,18 @@
 //! Storing and withdrawing an objection. It is checked against what the candidate had, and by the function that the centre checks it with.
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use exams::portal::{EVIDENCE_BYTES_MAX, Evidence, EvidenceKind, Objection, Question, plain_text};
-use protocol::{ids::ItemNo, response::Response};
+use exams::portal::{EVIDENCE_BYTES_MAX, Ground, Objection, Question, plain_text};
+use portal_format::objections::ListEntry;
+use protocol::{hash::Hash, ids::ItemNo, response::Response};
 
 use super::{Credentials, Portal, owner};
 use crate::{
-    api::{MyObjection, NewEvidence, NewObjection, Objecting, Refusal},
+    api::{MyObjection, NewEvidence, NewObjection, Objecting, Refusal, UploadProgress},
     error::Error,
-    objections::rules::{self, Draft},
+    objections::{
+        evidence_for,
+        rules::{self, Draft},
+    },
     views::{SignedIn, my_objection},
 };
 
@@ -38,10 +42,24 @@ impl Portal {
                 Err(Error::Refused(_)) if objecting != Objecting::Open => Err(Refusal::Closed.into()),
                 other => other,
             }?;
-            let put = |list: &mut Vec<Objection>| rules::put(list, draft, objecting);
+            let put = |list: &mut Vec<ListEntry>| rules::put(list, draft, objecting);
             let stored = self.objections.change(owner(signed_in), file.as_deref(), put)?;
             self.metrics.objections.count("stored");
             Ok(my_objection(signed_in, stored))
+        })
+    }
+
+    /// Takes a chunk of a file that an objection has promised. The closing time does not apply: the objection has fixed the content.
+    pub(crate) fn receive_evidence(
+        &self,
+        credentials: &Credentials,
+        (exam, blake3): (&str, Hash),
+        offset: usize,
+        chunk: &[u8],
+    ) -> Result<UploadProgress, Error> {
+        self.in_exam(credentials, exam, |signed_in| {
+            let received = self.objections.receive(owner(signed_in), blake3, offset, chunk)?;
+            Ok(UploadProgress { received })
         })
     }
 
@@ -71,11 +89,23 @@ fn draft(
     new: NewObjection,
 ) -> Result<(Draft, Option<Vec<u8>>), Error> {
     let keeps_evidence = matches!(new.evidence, NewEvidence::Keep);
-    let (evidence, file) = match new.evidence {
-        NewEvidence::None | NewEvidence::Keep => None,
-        NewEvidence::File(text) => Some(evidence(signed_in, &text)?),
+    let (promised, file) = match new.evidence {
+        NewEvidence::None | NewEvidence::Keep => (None, None),
+        NewEvidence::File(text) => (None, Some(decode(&text)?)),
+        NewEvidence::Promised(promised) => {
+            check_size(promised.bytes as usize)?;
+            (Some(promised), None)
+        }
+    };
+    let evidence = file
+        .as_ref()
+        .map(|file| evidence_for(&signed_in.key, file))
+        .transpose()?;
+    if new.ground == Ground::NotMyAnswer && !signed_in.takes_sheet_objections() {
+        return Err(Error::invalid(
+            "the board does not take this ground yet; choose `other`",
+        ));
     }
-    .unzip();
     let objection = Objection {
         publication: signed_in.newest.live.number(),
         question: question(signed_in, item, new.proposed.as_ref())?,
@@ -96,6 +126,7 @@ fn draft(
     Ok((
         Draft {
             objection,
+            promised,
             keeps_evidence,
             replaces: new.replaces,
         },
@@ -117,7 +148,14 @@ fn question(
             )),
         };
     }
-    let paper = newest.paper().ok_or(Refusal::Closed)?;
+    let Some(paper) = newest.paper() else {
+        // Somebody without a sheet can object only to that.
+        return if item == ItemNo(0) {
+            Ok(None)
+        } else {
+            Err(Refusal::Closed.into())
+        };
+    };
     let outline = signed_in
         .outline_of(item)?
         .ok_or_else(|| Error::invalid("your paper had no such question"))?;
@@ -130,17 +168,18 @@ fn question(
     }))
 }
 
-fn evidence(signed_in: &SignedIn<'_>, base64: &str) -> Result<(Evidence, Vec<u8>), Error> {
+fn decode(base64: &str) -> Result<Vec<u8>, Error> {
     let file = STANDARD
         .decode(base64)
         .map_err(|_| Error::invalid("the file is not in base64"))?;
-    if file.len() > EVIDENCE_BYTES_MAX {
-        return Err(Refusal::TooLarge.into());
+    check_size(file.len())?;
+    Ok(file)
+}
+
+fn check_size(bytes: usize) -> Result<(), Refusal> {
+    match bytes {
+        0 => Err(Refusal::EvidenceKind),
+        1..=EVIDENCE_BYTES_MAX => Ok(()),
+        _ => Err(Refusal::TooLarge),
     }
-    let evidence = Evidence {
-        kind: EvidenceKind::of(&file).ok_or(Refusal::EvidenceKind)?,
-        id: signed_in.key.evidence_id(&file),
-        bytes: file.len() as u32,
-    };
-    Ok((evidence, file))
 }

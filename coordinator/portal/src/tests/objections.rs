@@ -18,7 +18,7 @@ use super::{
     centre::{ABSENT, ASHA, BINA, HOUR_MS, START},
     running::{Reply, Running},
 };
-use crate::api::{MyObjection, Objecting, Refusal};
+use crate::api::{EndedRound, MyObjection, Objecting, Refusal};
 
 const PDF: &[u8] = b"%PDF-1.7 page 34 of the textbook";
 
@@ -55,7 +55,7 @@ fn numbers(page: &Page) -> Vec<CandidateId> {
 }
 
 /// Asha's list, as the centre reads it.
-fn collected(portal: &Running) -> Vec<Objection> {
+pub(super) fn collected(portal: &Running) -> Vec<Objection> {
     let sealed = page(portal, "").lists[0].bytes().unwrap();
     portal
         .centre
@@ -364,4 +364,58 @@ fn a_damaged_list_keeps_nobody_from_their_sheet_and_is_set_aside() {
     assert_eq!(collected(&portal).len(), 1);
     let mut all = fs::read_dir(portal.data().join("objections/tet")).unwrap();
     assert!(all.any(|one| fs::read(one.unwrap().path()).unwrap() == b"damaged"));
+}
+
+#[test]
+fn objections_to_ones_own_sheet_wait_for_the_centres_word_and_get_a_personal_answer() {
+    let mut portal = Running::provisional();
+    let send = |portal: &Running| {
+        let absence = json!({"ground": "status", "proposed": null});
+        [
+            object(portal, ASHA, "1/3", &json!({"ground": "not-my-answer"})).status,
+            object(portal, ABSENT, "1/0", &absence).status,
+            object(portal, ABSENT, "1/3", &json!({})).status,
+            object(portal, BINA, "1/0", &absence).status,
+        ]
+    };
+    assert_eq!(send(&portal), [422, 409, 409, 422]);
+    assert!(!portal.exam(ASHA).takes_sheet_objections);
+    portal.centre.board.takes_sheet_objections = true;
+    portal.send_small_files();
+    assert_eq!(send(&portal), [200, 200, 409, 422]);
+
+    let to_all = QuestionAnswer {
+        text: "The key stands".into(),
+        remedy: None,
+        mediums: Vec::new(),
+    };
+    let answers = &mut portal.centre.rounds.get_mut(&1).unwrap().answers;
+    answers.insert("1v1".into(), [(ItemNo(3), to_all)].into());
+    let own = ResultAnswer {
+        text: "Your late answers count".into(),
+        is_accepted: true,
+    };
+    portal
+        .centre
+        .result_answers
+        .insert(ASHA, [(1, own.clone())].into());
+    portal.publish(Stage::Interim);
+    assert_eq!(portal.exam(ASHA).objections[0].answer, Some(own));
+}
+
+#[test]
+fn a_round_that_a_newer_publication_ends_early_is_told_of() {
+    let mut portal = Running::provisional();
+    portal.clock.advance(Duration::from_mins(1));
+    assert_eq!(portal.exam(ASHA).ended_early, None);
+    portal.publish(Stage::Interim);
+    let ended = EndedRound {
+        stage: Stage::Provisional,
+        announced: START.plus_ms(HOUR_MS),
+        ended_at: portal.now(),
+    };
+    portal.clock.set_wall_ms(START.0 + 3 * HOUR_MS);
+    assert_eq!(portal.exam(ASHA).ended_early, Some(ended));
+    portal.publish(Stage::Final);
+    assert_eq!(portal.exam(ASHA).ended_early, None);
 }

@@ -223,3 +223,16 @@ fn a_renewed_certificate_is_used_without_a_restart_and_nobody_can_name_their_own
     let second = new_certificate(folder.path());
     eventually(|| secured(&portal, &second).is_some());
 }
+
+#[test]
+fn a_portal_without_any_file_serves_the_mock_test() {
+    let portal = Running::with(|_| ());
+    for address in ["/mock", "/Mock/"] {
+        let reply = portal.send(&format!("GET {address}"), &[], b"");
+        assert!(reply.assert(200).header("content-security-policy").is_some());
+        let document = reply.text();
+        let named = document.split('"').filter(|part| part.contains("/mock/"));
+        let statuses = named.map(|path| portal.send(&format!("GET {path}"), &[], b"").status);
+        assert_eq!(statuses.collect::<Vec<_>>(), [200, 200]);
+    }
+}

@@ -1,10 +1,12 @@
 //! Decrypts candidates' lists of objections, and stores what is new in them. The same list can come any number of times.
 
-use exams::portal::Objection;
 use ops_api::operations::objections::{ImportObjections, ObjectionsImported};
-use portal_format::wire::Page;
+use portal_format::{objections::ListEntry, wire::Page};
 use protocol::{exam::ExamId, ids::CandidateId};
-use state::portal::{OBJECTIONS_PER_COMMAND_MAX, PortalCommand};
+use state::{
+    State,
+    portal::{OBJECTIONS_PER_COMMAND_MAX, PortalCommand},
+};
 
 use super::command;
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
@@ -32,38 +34,56 @@ pub(crate) async fn collect(
 ) -> Result<ObjectionsImported, ServiceError> {
     let (own, exam, name) = (service.clone(), ExamId::of(name), name.to_owned());
     let (new, counts) = blocking::run(move || open(&own, &name, &page)).await?;
-    let Some((id, last)) = new.last() else {
+    if new.is_empty() {
         return Ok(counts);
-    };
-    service.has_room()?;
-    for some in new.chunks(OBJECTIONS_PER_COMMAND_MAX) {
-        service
-            .centre
-            .propose(by, command(PortalCommand::Collect(exam, some.to_vec())))
-            .await?;
     }
+    service.has_room()?;
+    let is_upgraded = service.centre.read(State::takes_sheet_objections);
+    let (mut whole, mut awaiting) = (Vec::new(), Vec::new());
+    for (id, entry) in new {
+        if is_upgraded && entry.awaited().is_some() {
+            awaiting.push((id, entry.objection));
+        } else {
+            whole.push((id, entry.objection));
+        }
+    }
+    for some in whole.chunks(OBJECTIONS_PER_COMMAND_MAX) {
+        let store = PortalCommand::Collect(exam, some.to_vec());
+        service.centre.propose(by, command(store)).await?;
+    }
+    for some in awaiting.chunks(OBJECTIONS_PER_COMMAND_MAX) {
+        let store = PortalCommand::CollectAwaitingEvidence(exam, some.to_vec());
+        service.centre.propose(by, command(store)).await?;
+    }
+    let last = awaiting.last().or(whole.last());
     service
-        .wait_until_applied(|state| (!state.lacks_objection(exam, *id, last)).then_some(counts.clone()))
+        .wait_until_applied(|state| {
+            last.is_none_or(|(id, one)| !state.lacks_objection(exam, *id, one))
+                .then_some(counts.clone())
+        })
         .await
 }
 
-fn open(service: &Service, name: &str, page: &Page) -> (Vec<(CandidateId, Objection)>, ObjectionsImported) {
+fn open(service: &Service, name: &str, page: &Page) -> (Vec<(CandidateId, ListEntry)>, ObjectionsImported) {
     let (key, exam) = (service.cluster_key.portal_key(), ExamId::of(name));
     let (mut new, mut counts) = (Vec::new(), ObjectionsImported::default());
     for list in &page.lists {
         let id = list.candidate;
         let opened = list
             .bytes()
-            .and_then(|sealed| key.record_key(name, id).open_objections(&sealed));
+            .and_then(|sealed| key.record_key(name, id).open_entries(&sealed));
         let Some(all) = opened
             .ok()
-            .filter(|all| all.iter().all(|one| one.refusal().is_none()))
+            .filter(|all| all.iter().all(|one| one.objection.refusal().is_none()))
         else {
             counts.unreadable.push(id);
             continue;
         };
         for one in all {
-            if service.centre.read(|state| state.lacks_objection(exam, id, &one)) {
+            if service
+                .centre
+                .read(|state| state.lacks_objection(exam, id, &one.objection))
+            {
                 new.push((id, one));
             } else {
                 counts.known += 1;

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, ops::Bound};
 
-use exams::portal::{Objection, ResultAnswer, plain_text};
+use exams::portal::{Ground, Objection, ResultAnswer, plain_text};
 use ops_api::operations::objections::{
     AnswerResultObjection, ListObjections, ListQuestionObjections, OBJECTIONS_PER_PAGE, ObjectionPage,
     ObjectionRow,
@@ -11,7 +11,10 @@ use papers::{
     analysis::ItemOrder,
     answer_key::{question_words, response_words},
 };
-use protocol::ids::{CandidateId, ItemNo};
+use protocol::{
+    ids::{CandidateId, ItemNo},
+    paper::Item,
+};
 use state::portal::PortalCommand;
 
 use super::{Round, command, remedy::Keys};
@@ -20,7 +23,7 @@ use crate::{Caller, Handler, Service, ServiceError, lookup};
 impl Handler for ListQuestionObjections {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         Round::with(&service, (&self.exam, self.number), move |round| {
-            let own = round.objections().filter(|(_, one)| {
+            let own = round.key_objections().filter(|(_, one)| {
                 one.question
                     .as_ref()
                     .is_some_and(|of| of.paper == self.paper && of.item.0 == self.item)
@@ -47,6 +50,7 @@ impl Handler for ListObjections {
             let own = round
                 .objections_from(from)
                 .take_while(|(id, _)| self.candidate.is_none_or(|only| only == *id))
+                .filter(|(_, one)| self.personal != Some(true) || one.is_personal())
                 .filter(|(_, one)| self.candidate.is_some() || !one.is_withdrawn);
             let ranked = own.map(|(id, one)| (round.answer(id, &one).is_some(), id, one.place().1));
             page(round, ranked.collect(), self.skip)
@@ -119,6 +123,14 @@ fn row(round: &Round, id: CandidateId, one: Objection, keys: Option<&Keys>) -> O
         question_words: item.map(|(keys, item)| question_words(item, &languages(keys))),
         proposed: proposed
             .map(|((keys, item), response)| response_words(item, response, &keys.paper.languages)),
+        recorded: item
+            .filter(|_| one.ground == Ground::NotMyAnswer)
+            .and_then(|(keys, item)| recorded(round, id, keys, item)),
+        awaits_evidence: round
+            .service
+            .centre
+            .read(|state| state.awaits_evidence(round.exam, id, &one)),
+        is_personal: one.is_personal(),
         is_withdrawn: one.is_withdrawn,
         question: one.question.map(|question| (question.paper, question.item)),
         medium: one.medium,
@@ -127,6 +139,26 @@ fn row(round: &Round, id: CandidateId, one: Objection, keys: Option<&Keys>) -> O
         evidence: one.evidence,
         at: one.at.0,
     }
+}
+
+/// The answers to a question in the candidate's last attempt on this paper, in words.
+fn recorded(round: &Round, id: CandidateId, keys: &Keys, item: &Item) -> Option<Vec<String>> {
+    let attempt = round.service.centre.read(|state| {
+        let attempts = state.sheet(round.exam, id)?.sheet().ok()?.attempts;
+        attempts.into_iter().rfind(|one| {
+            state
+                .sitting(one.sitting)
+                .is_some_and(|of| of.paper == keys.paper.paper)
+        })
+    })?;
+    let answers = attempt.answers().remove(&item.no).unwrap_or_default();
+    Some(
+        answers
+            .iter()
+            .flatten()
+            .map(|one| response_words(item, one, &keys.paper.languages))
+            .collect(),
+    )
 }
 
 /// A question's number in the candidate's own order, in their last attempt on this paper.

@@ -75,7 +75,7 @@ impl Handler for AnswerQuestion {
             keys.check(item, &own)?;
             let question = Some(Question { paper: self.paper, item });
             let is_answered = round.answers.contains_key(&(keys.paper.paper, item));
-            if !is_answered && round.objections().all(|(_, one)| one.question != question) {
+            if !is_answered && round.key_objections().all(|(_, one)| one.question != question) {
                 return Err(ServiceError::not_found(format!(
                     "nobody has objected to question {item} of this paper. A candidate's screen and slip have other numbers; take the \
                      paper's from the list of objections"
@@ -188,7 +188,7 @@ fn by_paper(round: &Round) -> Result<Vec<(PaperRef, KeyVersion, Vec<ObjectedQues
             .entry(*item)
             .or_default();
     }
-    for (_, mut one) in round.objections() {
+    for (_, mut one) in round.key_objections() {
         if let Some(question) = one.question.take() {
             let mediums = papers
                 .entry(question.paper)

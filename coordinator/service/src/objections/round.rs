@@ -34,6 +34,8 @@ pub(crate) struct Round {
 pub(crate) struct Counts {
     pub(crate) objections: u32,
     pub(crate) unanswered: u32,
+    pub(crate) personal: u32,
+    pub(crate) personal_unanswered: u32,
 }
 
 impl Round {
@@ -76,6 +78,11 @@ impl Round {
             .filter(|(_, one)| !one.is_withdrawn)
     }
 
+    /// The objections that the experts answer question by question.
+    pub(super) fn key_objections(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
+        self.objections().filter(|(_, one)| !one.is_personal())
+    }
+
     /// With the withdrawn ones.
     pub(super) fn objections_from(
         &self,
@@ -101,10 +108,12 @@ impl Round {
 
     /// What the candidate gets to read.
     pub(super) fn answer(&self, id: CandidateId, objection: &Objection) -> Option<ResultAnswer> {
-        let Some(question) = &objection.question else {
+        let Some(question) = objection.question.as_ref().filter(|_| !objection.is_personal()) else {
             return self.service.centre.read(|state| {
                 let (of, one) = state.result_answers((self.exam, self.number), id).next()?;
-                (of == id).then(|| one.answer.clone())
+                // One answer covers all the answers that a candidate disputes, so a later dispute needs a new look.
+                let is_covered = objection.question.is_none() || objection.at <= one.at;
+                (of == id && is_covered).then(|| one.answer.clone())
             });
         };
         let one = self
@@ -114,11 +123,17 @@ impl Round {
     }
 
     pub(crate) fn counts(&self) -> Counts {
-        self.objections()
-            .fold(Counts::default(), |counts, (id, one)| Counts {
-                objections: counts.objections + 1,
-                unanswered: counts.unanswered + u32::from(self.answer(id, &one).is_none()),
-            })
+        let mut counts = Counts::default();
+        for (id, one) in self.objections() {
+            let unanswered = u32::from(self.answer(id, &one).is_none());
+            counts.objections += 1;
+            counts.unanswered += unanswered;
+            if one.is_personal() {
+                counts.personal += 1;
+                counts.personal_unanswered += unanswered;
+            }
+        }
+        counts
     }
 
     pub(super) fn answered_papers(&self) -> BTreeSet<PaperRef> {

@@ -8,7 +8,7 @@ use papers::plural;
 use protocol::ids::CandidateId;
 use results::{Row, Status};
 
-use super::view::View;
+use super::{sheets::Sheets, stored, view::View};
 use crate::{Service, ServiceError};
 
 /// The candidates that one warning names.
@@ -59,7 +59,7 @@ pub(super) fn between(before: &View, after: &View) -> ResultDifference {
     found
 }
 
-/// Warns of accepted objections to a result after which the candidate's sheet, status and marks are still the same. Blocks.
+/// Warns of accepted personal objections after which nothing has changed for the candidate. Blocks.
 pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<String>, ServiceError> {
     let (exam, mut found) = (now.sheets.exam, Vec::new());
     for number in 1..service.centre.read(|state| state.next_publication(exam)) {
@@ -72,13 +72,7 @@ pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<Str
         if accepted.is_empty() {
             continue;
         }
-        let then = View::of(service, exam, Some(number))?;
-        let facts = |view: &View, id| {
-            let place = view.sheets.table.place_of(id)?;
-            let row = &view.results.rows[place];
-            Some((view.sheets.table.entries()[place].sheet, row.status, row.marks()))
-        };
-        accepted.retain(|id| facts(&then, *id) == facts(now, *id));
+        retain_unchanged(service, now, number, &mut accepted)?;
         if !accepted.is_empty() {
             let named: Vec<_> = accepted
                 .iter()
@@ -94,6 +88,34 @@ pub(super) fn unmet_acceptances(service: &Service, now: &View) -> Result<Vec<Str
         }
     }
     Ok(found)
+}
+
+/// Keeps the candidates who have had no remedy since the publication with this number.
+fn retain_unchanged(
+    service: &Service,
+    now: &View,
+    number: u32,
+    candidates: &mut Vec<CandidateId>,
+) -> Result<(), ServiceError> {
+    let exam = now.sheets.exam;
+    let row = stored::row(service, exam, number)?;
+    let publication = stored::read(service, exam, &row)?;
+    let sheets = Sheets::load(service, exam, Some(publication.manifest.editions.len()))?;
+    let sheet = |sheets: &Sheets, id| Some(sheets.table.entries()[sheets.table.place_of(id)?].sheet);
+    candidates.retain(|id| sheet(&sheets, *id) == sheet(&now.sheets, *id));
+    if row.stage.has_results() {
+        let then = View::new(sheets, publication.inputs.clone())?;
+        let result = |view: &View, id| {
+            let row = &view.results.rows[view.sheets.table.place_of(id)?];
+            Some((row.status, row.marks()))
+        };
+        candidates.retain(|id| result(&then, *id) == result(now, *id));
+    } else {
+        // A provisional key declares no results to compare. Besides a new sheet, an award or an annulment is a remedy.
+        let orders = |inputs: &results::Inputs, id| inputs.decisions.adjustments.naming(id).count();
+        candidates.retain(|id| orders(&publication.inputs, *id) == orders(&now.inputs, *id));
+    }
+    Ok(())
 }
 
 /// Everybody reads a publication's note.

@@ -120,7 +120,7 @@ impl Next {
                     t("portal.put_it_on"),
                 ),
             (ResultStep::Answer, Some(last)) => {
-                let about = if last.stage.has_results() {
+                let about = if last.unanswered == last.personal_unanswered {
                     "results"
                 } else {
                     "questions"

@@ -109,6 +109,8 @@ fn stored_variants_keep_their_numbers() {
         ("01 0142", KeyRemedy::Also("B".into())),
         ("02", KeyRemedy::Drop),
         ("03", KeyRemedy::Bonus),
+        ("04", KeyRemedy::Spread),
+        ("05", KeyRemedy::Attempted),
     ]);
     check_variants(&[
         ("00", Ground::Other),
@@ -121,5 +123,6 @@ fn stored_variants_keep_their_numbers() {
         ("07", Ground::Marks),
         ("08", Ground::Details),
         ("09", Ground::Status),
+        ("0a", Ground::NotMyAnswer),
     ]);
 }

@@ -77,3 +77,26 @@ fn an_answer_about_a_result_is_the_candidates_alone() {
         None
     );
 }
+
+#[test]
+fn a_list_with_promised_files_reads_as_the_released_list_too() {
+    use crate::objections::{ListEntry, PromisedFile};
+
+    let key = crate::CentreKey::new([1; 32]).record_key("tet", protocol::ids::CandidateId(7));
+    let mut plain = Vec::from_iter(objections());
+    plain[0].proposed = serde_json::from_str(r#"{"parts":{"1":{"choice":2}}}"#).unwrap();
+    let mut entries: Vec<_> = plain.iter().cloned().map(ListEntry::from).collect();
+    assert_eq!(
+        key.seal_entries(&entries).unwrap(),
+        key.seal_objections(&plain).unwrap()
+    );
+
+    entries[0].promised = Some(PromisedFile {
+        blake3: protocol::hash::Hash::ZERO,
+        kind: exams::portal::EvidenceKind::Jpeg,
+        bytes: 9,
+    });
+    let sealed = key.seal_entries(&entries).unwrap();
+    assert_eq!(key.open_entries(&sealed).unwrap(), entries);
+    assert_eq!(key.open_objections(&sealed).unwrap(), plain);
+}

@@ -1,33 +1,38 @@
-// Makes evidence of a file that a candidate chose. A phone's photo is larger than the portal takes, so it is drawn anew, smaller.
+// Makes evidence of a file that a candidate chose. A phone's photo would take ten minutes on a weak signal, so it is drawn anew, smaller.
+import { blake3 } from "../../../../../node/web/js/attempt/blake3.js";
 import { Refused } from "../requests.js";
-import { EVIDENCE_BYTES_MAX, mediaTypeOf } from "./rules.js";
+import { EVIDENCE_BYTES_MAX, isHeic, mediaTypeOf } from "./rules.js";
 
-/** @typedef {{name: string, type: string, bytes: number, base64: string}} Attached */
+/** @typedef {{name: string, type: string, bytes: number, blake3: string, base64: string}} Attached */
 
-/** The longer side in pixels, tried in turn. The first keeps a book's page readable. */
-const SIDES = [2_000, 1_400, 1_000];
-const QUALITY = 0.8;
+/** A larger photo is shrunk. This much takes about 80 seconds at 32 kbit/s. */
+const PHOTO_BYTES_MAX = 300 * 1024;
+/** The longer side in pixels and the JPEG's quality, tried in turn. A book's page stays readable at 1,200 pixels. */
+const SIZES = [[2_000, 0.7], [1_600, 0.6], [1_400, 0.5], [1_200, 0.45], [800, 0.4]];
 
 /**
  * @param {File} file
  * @returns {Promise<Attached>}
  */
 export async function evidenceOf(file) {
-  const type = mediaTypeOf(new Uint8Array(await file.slice(0, 1024).arrayBuffer()));
-  const isGood = type !== null && file.size <= EVIDENCE_BYTES_MAX;
-  if (!isGood && type === "application/pdf") throw new Refused("too-large");
-  const blob = isGood ? file : await shrunk(file);
-  return { name: file.name, type: isGood ? type : blob.type, bytes: blob.size, base64: await base64Of(blob) };
+  const start = new Uint8Array(await file.slice(0, 1024).arrayBuffer());
+  const type = mediaTypeOf(start);
+  const isReady = type === "application/pdf" || (type !== null && file.size <= PHOTO_BYTES_MAX);
+  const picture = isReady ? null : await pictureOf(file);
+  const blob = (picture && await shrunk(picture)) ?? (type && new Blob([file], { type }));
+  if (!blob) throw new Refused(isHeic(start) ? "heic" : "evidence-kind");
+  if (blob.size > EVIDENCE_BYTES_MAX) throw new Refused("too-large");
+  const hash = await blake3(new Uint8Array(await blob.arrayBuffer()));
+  return { name: file.name, type: blob.type, bytes: blob.size, blake3: hash, base64: await base64Of(blob) };
 }
 
 /**
- * A JPEG that fits, of any picture that the browser can read.
- * @param {File} file
+ * The best JPEG that is small enough, or null if the browser makes none.
+ * @param {HTMLImageElement} picture
  */
-async function shrunk(file) {
-  const picture = await pictureOf(file);
+async function shrunk(picture) {
   const canvas = document.createElement("canvas");
-  for (const side of SIDES) {
+  for (const [side, quality] of SIZES) {
     const scale = Math.min(1, side / Math.max(picture.naturalWidth, picture.naturalHeight));
     canvas.width = Math.ceil(picture.naturalWidth * scale);
     canvas.height = Math.ceil(picture.naturalHeight * scale);
@@ -37,21 +42,21 @@ async function shrunk(file) {
     context.fillRect(0, 0, canvas.width, canvas.height);
     context.drawImage(picture, 0, 0, canvas.width, canvas.height);
     /** @type {Blob | null} */
-    const blob = await new Promise((resolve) => canvas.toBlob(resolve, "image/jpeg", QUALITY));
-    if (blob && blob.size <= EVIDENCE_BYTES_MAX) return blob;
+    const blob = await new Promise((resolve) => canvas.toBlob(resolve, "image/jpeg", quality));
+    if (blob && blob.size <= PHOTO_BYTES_MAX) return blob;
   }
-  throw new Refused("too-large");
+  return null;
 }
 
 /**
  * @param {File} file
- * @returns {Promise<HTMLImageElement>}
+ * @returns {Promise<HTMLImageElement | null>} null if the browser cannot read it
  */
 function pictureOf(file) {
   const src = URL.createObjectURL(file);
-  return new Promise((resolve, reject) => {
+  return new Promise((resolve) => {
     const picture = new Image();
-    Object.assign(picture, { onload: () => resolve(picture), onerror: () => reject(new Refused("evidence-kind")), src });
+    Object.assign(picture, { onload: () => resolve(picture), onerror: () => resolve(null), src });
   }).finally(() => URL.revokeObjectURL(src));
 }
 

@@ -22,13 +22,13 @@ export const forgetFile = () => keep("file", null);
 
 /**
  * @param {View} view
- * @param {{name: string, draft: Draft, held: MyObjection["evidence"], changed: () => void}} form `name` is the draft's
+ * @param {{name: string, draft: Draft, held: MyObjection["evidence" | "awaited"], changed: () => void}} form `name` is the draft's
  */
 export function evidenceField(view, { name, draft, held, changed }) {
   const { say } = view;
   const before = draft.evidence === "file" ? kept("file") : null;
   /** @type {Attached | null} */
-  let attached = before?.draft === name ? before : null;
+  let attached = before?.draft === name && before.blake3 ? before : null;
   /** @type {Promise<unknown>} */
   let reading = Promise.resolve();
   const told = h("p", { class: "error", role: "alert", hidden: true });
@@ -71,7 +71,7 @@ export function evidenceField(view, { name, draft, held, changed }) {
   return {
     element: h("fieldset", { class: "field" },
       h("legend", {}, say("form.evidence")), h("p", { class: "hint" }, say("form.evidenceHint")), input, box, told),
-    /** As the API takes it, once a photo that is being shrunk is ready. */
-    value: () => reading.then(() => (attached ? { file: attached.base64 } : draft.evidence)),
+    /** The new file, if there is one, once a photo that is being shrunk is ready. */
+    file: () => reading.then(() => attached),
   };
 }

@@ -1,15 +1,17 @@
 // Making or changing an objection, to a question or to the result. What is typed is kept until the portal has it.
-import { h, setText } from "../../../../../node/web/js/dom.js";
+import { button, h, setText } from "../../../../../node/web/js/dom.js";
 import { optionLine } from "../../../../../node/web/js/question/fields.js";
 import { charsOf } from "../../../../../node/web/js/question/kinds/responses.js";
-import { RESULT, canObject, closingOf, objectionTo } from "../objecting.js";
+import { contact } from "../contact.js";
+import { RESULT, canObject, closingOf, endedEarly, objectionTo } from "../objecting.js";
 import { back, complaint, guarded, link, outcome, quoted } from "../pieces.js";
 import { Refused, isRefused } from "../requests.js";
 import { cardOf, controlOf } from "../sheet/card.js";
 import { sheetOf } from "../sheet/source.js";
 import { keep, kept } from "../storage.js";
 import { evidenceField, forgetFile } from "./evidence_field.js";
-import { QUESTION_GROUNDS, RESULT_GROUNDS, TEXT_CHARS_MAX, faultOf, needsProposal, sentText } from "./rules.js";
+import { TEXT_CHARS_MAX, faultOf, groundsFor, needsProposal, sentText } from "./rules.js";
+import { prepareUpload } from "./upload.js";
 
 /**
  * @import {Say} from "../../../../../node/web/js/question/ask.js"
@@ -48,11 +50,12 @@ export async function showForm(view, name, no) {
   const unsent = kept(draftName(exam, item))?.text ?? "";
   view.show(
     asked ? back(["sheet", name, "all", asked.row.no], say("sheet.title")) : back(["exam", name], exam.title),
-    h("h1", {}, asked ? say("object.question", { no }) : say("object.result")),
+    h("h1", {}, asked ? say("object.question", { no }) : say(isKeyRound ? "object.noSheet" : "object.result")),
     canObject(exam, item)
       ? [asked && cardOf(asked.reader, asked.row), formOf(view, exam, asked)]
-      : outcome("warn", h("h2", {}, say("object.notNow")), unsent && [h("p", {}, say("object.unsent")), quoted(unsent)]),
-    (asked || !isKeyRound) && closingOf(view, exam),
+      : outcome("warn", h("h2", {}, say("object.notNow")), unsent && [h("p", {}, say("object.unsent")), quoted(unsent)], contact(view)),
+    (asked || !isKeyRound || !exam.has_sheet) && closingOf(view, exam),
+    !canObject(exam, item) && endedEarly(view, exam),
   );
 }
 
@@ -65,7 +68,8 @@ function showKeyClosed(view, exam) {
   const { say } = view;
   view.show(
     back(["exam", exam.exam], exam.title),
-    outcome("warn", h("h1", {}, say("object.keyClosed"))),
+    outcome("warn", h("h1", {}, say("object.keyClosed")), contact(view)),
+    endedEarly(view, exam),
     exam.objecting !== "closed" && h("section", {}, h("h2", {}, say("object.result")), closingOf(view, exam),
       canObject(exam, RESULT) && link("object", ["object", exam.exam], say("object.toResult"), { class: "button" })),
   );
@@ -93,10 +97,11 @@ function formOf(view, exam, asked) {
   const [item, key] = [asked?.row.item.no ?? RESULT, asked?.row.key];
   const name = draftName(exam, item);
   const held = objectionTo(exam, item);
+  const heldFile = held?.evidence ?? held?.awaited ?? null;
   let replaces = held?.at ?? null;
   /** @type {Draft} */
   const draft = kept(name)
-    ?? { ground: held?.ground ?? "", proposed: held?.proposed ?? null, text: held?.text ?? "", evidence: held?.evidence ? "keep" : "none" };
+    ?? { ground: held?.ground ?? "", proposed: held?.proposed ?? null, text: held?.text ?? "", evidence: heldFile ? "keep" : "none" };
   const { element, tell } = complaint();
   const changed = () => {
     keep(name, draft);
@@ -105,9 +110,9 @@ function formOf(view, exam, asked) {
   };
   const form = { say, draft, changed };
   const proposal = asked && proposalField(form, asked);
-  const evidence = evidenceField(view, { name, draft, held: held?.evidence ?? null, changed });
+  const evidence = evidenceField(view, { name, draft, held: heldFile, changed });
   const fields = {
-    ground: groundField(form, asked ? QUESTION_GROUNDS : RESULT_GROUNDS), proposed: proposal?.element,
+    ground: groundField(form, groundsFor(exam, key)), proposed: proposal?.element,
     text: textField(form, say(asked ? "form.textHint" : "form.textHintResult")),
   };
   const end = h("div", {}, element);
@@ -120,10 +125,13 @@ function formOf(view, exam, asked) {
     if (place) place.querySelector("legend, label")?.after(element);
     else end.append(element);
     if (fault) return tell(say(fault.words), place?.querySelector(":is(input, select, textarea, .hottext):enabled"));
-    const proposed = needsProposal(draft.ground, key) ? draft.proposed : null;
-    const body = { ground: draft.ground, proposed, text: sentText(draft.text), evidence: await evidence.value(), replaces };
+    const proposed = needsProposal(draft.ground, key) && !isUnread ? draft.proposed : null;
+    const file = await evidence.file();
+    const promised = file && { blake3: file.blake3, kind: file.type.split("/")[1], bytes: file.bytes };
+    const body = { ground: draft.ground, proposed, text: sentText(draft.text), evidence: promised ? { promised } : draft.evidence, replaces };
     // It may be stored even if no reply comes.
     view.visit.forgetExams();
+    const upload = file && prepareUpload(view.visit, exam.exam, file);
     try {
       await view.askMine([exam.exam, "objections", exam.publication.number, item], { method: "PUT", body });
     } catch (error) {
@@ -132,7 +140,8 @@ function formOf(view, exam, asked) {
       throw error;
     }
     keep(name, null);
-    if (draft.evidence === "file") forgetFile();
+    if (upload) forgetFile();
+    upload?.save();
     return view.replace(["slip", exam.exam, exam.publication.number, item]);
   }
 
@@ -173,10 +182,15 @@ function proposalField({ say, draft, changed }, { row, reader }) {
   const stem = control.querySelector(".stem");
   if (!stem?.querySelector("input, select, textarea, .hottext")) stem?.remove();
   field.set(draft.proposed);
-  const element = h("fieldset", { class: "field", "data-proposal": true }, legend, control);
+  const none = button("gave-none", say("form.gaveNone"), () => {
+    field.clear();
+    give(null);
+  });
+  const element = h("fieldset", { class: "field", "data-proposal": true }, legend, control, none);
   const draw = () => {
+    none.hidden = draft.ground !== "not-my-answer" || draft.proposed === null;
     element.hidden = !needsProposal(draft.ground, row.key);
-    setText(legend, say(draft.ground === "several-right" ? "form.alsoRight" : "form.proposed"));
+    setText(legend, say(draft.ground === "several-right" ? "form.alsoRight" : draft.ground === "not-my-answer" ? "form.gave" : "form.proposed"));
   };
   draw();
   /** Takes what was typed just now; gives whether something stands there that cannot be an answer. */

@@ -4,7 +4,7 @@ import { canonical, isSame } from "../../../../../node/web/js/question/response.
 
 /**
  * @import {ItemResponse} from "../../../../../node/web/js/question/response.js"
- * @import {KeyView} from "../api.js"
+ * @import {KeyView, MyExam} from "../api.js"
  *
  * What stands in the form. `evidence` is "keep" for the file that the portal has, and "file" for a new one.
  * @typedef {{ground: string, proposed: ItemResponse | null, text: string, evidence: "none" | "keep" | "file"}} Draft
@@ -14,15 +14,26 @@ export const TEXT_CHARS_MAX = 2_000;
 export const EVIDENCE_BYTES_MAX = 2 << 20;
 const PROPOSED_BYTES_MAX = 1_000;
 
-export const QUESTION_GROUNDS = ["wrong-key", "several-right", "none-right", "unclear", "translation", "out-of-syllabus", "other"];
+export const QUESTION_GROUNDS = ["wrong-key", "several-right", "none-right", "unclear", "translation", "out-of-syllabus", "not-my-answer", "other"];
 export const RESULT_GROUNDS = ["marks", "details", "status", "other"];
 
 /**
- * Whether the candidate is asked which answer is right.
+ * The grounds that a candidate can choose from. A main server of 0.5.0 cannot read "not-my-answer".
+ * @param {MyExam} exam
+ * @param {KeyView} [key] none for the result
+ */
+export function groundsFor(exam, key) {
+  if (key) return QUESTION_GROUNDS.filter((ground) => ground !== "not-my-answer" || exam.takes_sheet_objections);
+  return RESULT_GROUNDS.filter((ground) => ground !== "marks" || exam.publication.stage !== "provisional");
+}
+
+/**
+ * Whether the candidate is asked which answer is right, or which they gave.
  * @param {string} ground
  * @param {KeyView} [key] none for the result
  */
-export const needsProposal = (ground, key) => key !== undefined && !key.is_marked_by_hand && ["wrong-key", "several-right"].includes(ground);
+export const needsProposal = (ground, key) =>
+  key !== undefined && !key.is_marked_by_hand && ["wrong-key", "several-right", "not-my-answer"].includes(ground);
 
 /** @param {string} typed */
 export const sentText = (typed) => plainText(typed).trim();
@@ -35,13 +46,15 @@ export const sentText = (typed) => plainText(typed).trim();
  */
 export function faultOf({ ground, proposed, text }, key) {
   if (ground === "") return { field: "ground", words: "form.groundNeeded" };
-  if (needsProposal(ground, key)) {
+  // Whoever disputes their recorded answer may have given none, or the key's.
+  const isOwn = ground === "not-my-answer";
+  if (needsProposal(ground, key) && !(isOwn && proposed === null)) {
     if (proposed === null) return { field: "proposed", words: "form.proposedNeeded" };
     if (new TextEncoder().encode(canonical(proposed)).length > PROPOSED_BYTES_MAX) return { field: "proposed", words: "form.proposedLong" };
     // One of several accepted answers may well be proposed as the only one.
     const [only, ...others] = key?.status === "counts" ? key.right : [];
     const isKey = only && others.length === 0 && !only.percent && !only.up_to && isSame(only.response, proposed);
-    if (isKey) return { field: "proposed", words: "form.proposedSame" };
+    if (isKey && !isOwn) return { field: "proposed", words: "form.proposedSame" };
   }
   const chars = charsOf(sentText(text));
   if (chars === 0) return { field: "text", words: "form.textNeeded" };
@@ -58,3 +71,9 @@ export function mediaTypeOf(start) {
   if (text.startsWith("\x89PNG")) return "image/png";
   return text.includes("%PDF-") ? "application/pdf" : null;
 }
+
+/**
+ * Whether a file is a HEIC or HEIF photo, which many phones take and only Safari can read.
+ * @param {Uint8Array} start its first bytes
+ */
+export const isHeic = (start) => /^ftyp(?:hei[cxms]|hev[cx]|m[is]f1)/u.test(String.fromCharCode(...start.subarray(4, 12)));

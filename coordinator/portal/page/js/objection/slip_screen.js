@@ -1,5 +1,6 @@
 // The slip of one objection, and the list of all with the board's answers.
 import { button, h } from "../../../../../node/web/js/dom.js";
+import { contact } from "../contact.js";
 import { timeOf } from "../format.js";
 import { RESULT, canObject, closingOf } from "../objecting.js";
 import { back, badge, code, complaint, facts, folded, guarded, link, outcome, quoted } from "../pieces.js";
@@ -10,6 +11,7 @@ import { sheetOf } from "../sheet/source.js";
 import { keep } from "../storage.js";
 import { fileWords } from "./evidence_field.js";
 import { draftName } from "./form_screen.js";
+import { uploadPanel } from "./upload_panel.js";
 
 /**
  * @import {MyExam, MyObjection} from "../api.js"
@@ -32,7 +34,9 @@ async function placed(view, exam, objections) {
   const found = exam.has_sheet && objections.some(({ item }) => item !== RESULT) ? await sheetOf(view, exam) : null;
   return objections.map((objection) => {
     const row = objection.paper === found?.sheet.paper ? found.rows.find(({ item }) => item.no === objection.item) : undefined;
-    const title = row ? say("object.question", { no: row.no }) : say(objection.item === RESULT ? "object.result" : "object.otherPaper");
+    const isAbsence = objection.publication === exam.publication.number && exam.publication.stage === "provisional";
+    const whole = isAbsence ? "object.noSheet" : "object.result";
+    const title = row ? say("object.question", { no: row.no }) : say(objection.item === RESULT ? whole : "object.otherPaper");
     const proposed = found && row && objection.proposed && h("div", { "data-kind": "words" }, answerWords(found.reader, row.item, objection.proposed));
     return { objection, row, title, proposed, beginning: found && row && beginningOf(found.reader, row.item) };
   });
@@ -68,19 +72,24 @@ export async function showSlip(view, name, publication, item) {
   const wanted = exam.objections.filter((one) => one.publication === Number(publication) && one.item === Number(item));
   if (wanted.length === 0) throw new Refused("not-found");
   const [{ objection, row, title, proposed, beginning }] = await placed(view, exam, wanted);
-  const { answer, evidence } = objection;
+  const { answer, awaited } = objection;
+  const file = objection.evidence ?? awaited;
+  const missing = awaited && h("span", {}, ` (${say("slip.fileMissing")})`);
   const isOpen = objection.publication === exam.publication.number && canObject(exam, objection.item);
   view.show(
     row ? back(["sheet", name, "all", row.no], say("sheet.title")) : back(["exam", name], exam.title),
     h("h1", {}, title),
     answer
-      ? outcome(TONES[stateOf(objection)], h("h2", {}, say(`answer.${stateOf(objection)}`)), h("p", { class: "hint" }, say("slip.answer")), quoted(answer.text))
-      : outcome("good", h("h2", {}, say("slip.received")), h("p", {}, say(row ? "slip.next" : "slip.nextResult"))),
+      ? outcome(TONES[stateOf(objection)], h("h2", {}, say(`answer.${stateOf(objection)}`)), h("p", { class: "hint" }, say("slip.answer")), quoted(answer.text),
+        !answer.is_accepted && contact(view))
+      : outcome("good", h("h2", {}, say("slip.received")), h("p", {}, say(row || exam.publication.stage === "provisional" ? "slip.next" : "slip.nextResult"))),
+    awaited && !answer && uploadPanel(view, name, awaited, () => missing?.remove()),
     h("section", { class: "slip" }, h("h2", {}, say("slip.title")), facts([
       [say("slip.number"), h("b", { "data-slip": true }, code(objection.slip))], [say("slip.at"), timeOf(objection.at, language)],
       [say("person.exam"), exam.title], [say("person.name"), exam.person.name], [say("candidateNumber"), String(exam.person.number)],
-      [say("slip.question"), beginning], [say("slip.ground"), say(`ground.${objection.ground}`)], [say("slip.proposed"), proposed],
-      [say("slip.evidence"), evidence && fileWords(say, evidence.kind === "pdf", evidence.bytes)],
+      [say("slip.question"), beginning], [say("slip.ground"), say(`ground.${objection.ground}`)],
+      [say(objection.ground === "not-my-answer" ? "slip.gave" : "slip.proposed"), proposed],
+      [say("slip.evidence"), file && [fileWords(say, file.kind === "pdf", file.bytes), missing]],
     ]), h("p", { class: "hint" }, say("form.text")), quoted(objection.text)),
     h("div", { class: "more no-print" },
       button("print", say("paper.print"), () => print()), isOpen && changesOf(view, exam, objection, row)),

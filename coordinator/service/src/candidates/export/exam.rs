@@ -15,8 +15,14 @@ use crate::{ServiceError, blocking, query::district_name};
 impl CandidateExport {
     pub(super) async fn exam(&mut self, name: &str) -> Result<ExamData, ServiceError> {
         let (service, exam, id) = (self.service.clone(), ExamId::of(name), self.id);
-        let read = blocking::run(move || service.centre.read(|state| stored(state, exam, id)));
-        let mut data = read.await?.map_err(ServiceError::fault)?;
+        let read = blocking::run(move || {
+            let orders = crate::results::orders_of_candidate(&service, exam, id)?;
+            service
+                .centre
+                .read(|state| stored(state, exam, id, orders))
+                .map_err(ServiceError::fault)
+        });
+        let mut data = read.await??;
         if data.sheets.is_empty() {
             return Ok(data);
         }
@@ -66,6 +72,7 @@ impl CandidateExport {
                 exam: exam.to_owned(),
                 number,
                 candidate: Some(self.id),
+                personal: None,
                 skip: Some(all.len() as u32),
             };
             let page = self.ask(request).await?.rows;
@@ -79,7 +86,12 @@ impl CandidateExport {
 }
 
 /// Reads all that needs no computing. A signed sheet has only the attempts of closed sittings, so none of its answers is sealed.
-fn stored(state: &State, exam: ExamId, id: CandidateId) -> Result<ExamData, serde_json::Error> {
+fn stored(
+    state: &State,
+    exam: ExamId,
+    id: CandidateId,
+    orders: Vec<OwnOrder>,
+) -> Result<ExamData, serde_json::Error> {
     let mut sheets = Vec::new();
     for (edition, _) in (1..)
         .zip(state.editions(exam))
@@ -96,15 +108,6 @@ fn stored(state: &State, exam: ExamId, id: CandidateId) -> Result<ExamData, serd
             format!("{district}, {}, seat {}", place.seat.hall, place.seat.label),
         )
     });
-    let orders = state
-        .orders_of(exam)
-        .filter(|one| one.value.candidates.contains(&id));
-    let orders = orders.map(|one| OwnOrder {
-        kind: one.value.kind,
-        reason: one.value.reason.clone(),
-        by: one.by.clone(),
-        at: one.at.0,
-    });
     let differences = state
         .differences(exam)
         .filter(|one| one.candidate == Some(id))
@@ -115,7 +118,7 @@ fn stored(state: &State, exam: ExamId, id: CandidateId) -> Result<ExamData, serd
         former_seats: former_seats.collect(),
         differences: differences.map(serde_json::to_value).collect::<Result<_, _>>()?,
         sheets,
-        orders: orders.collect(),
+        orders,
         result: None,
         publications: Vec::new(),
     })

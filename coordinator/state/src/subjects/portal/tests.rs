@@ -381,3 +381,21 @@ fn a_closing_time_in_nanoseconds_can_be_moved_back_once_from_level_ten() {
         "only move to a later",
     );
 }
+
+#[test]
+fn a_disputed_answer_waits_for_the_upgrade_which_the_portals_learn_by_a_new_revision() {
+    let disputed = Objection {
+        ground: Ground::NotMyAnswer,
+        ..objection(1, 3, 5)
+    };
+    assert_eq!(
+        collect(&[(ASHA, objection(1, 2, 5)), (ASHA, disputed)]).at_level(9),
+        None
+    );
+
+    let mut world = world();
+    let before = world.state.board_revision();
+    assert!(!world.state.takes_sheet_objections() && before == world.state.portal_board().revision);
+    world.apply(Command::FinishUpgrade { level: 10 });
+    assert!(world.state.takes_sheet_objections() && world.state.board_revision() > before);
+}

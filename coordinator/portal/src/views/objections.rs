@@ -1,0 +1,56 @@
+//! A candidate's objections with the board's answers, and what they are told about a round that ended early.
+
+use exams::portal::{Objection, ResultAnswer};
+use portal_format::objections::ListEntry;
+
+use super::signed_in::SignedIn;
+use crate::api::{EndedRound, MyObjection};
+
+impl SignedIn<'_> {
+    pub(super) fn ended_early(&self) -> Option<EndedRound> {
+        let (rounds, newest) = (&self.exam.schedule.as_ref()?.rounds, self.newest.live);
+        self.earlier(newest).find_map(|live| {
+            let announced = rounds.get(&live.number())?.timing.objections_until?;
+            let ended_at = live.timing.objections_until?;
+            let was_cut_short = live.timing.live_at < ended_at && ended_at < announced;
+            let is_news = ended_at == newest.timing.live_at || self.snapshot.now < announced;
+            (was_cut_short && is_news).then(|| EndedRound {
+                stage: live.stage(),
+                announced,
+                ended_at,
+            })
+        })
+    }
+
+    /// An answer would give the next publication away, so it waits for that. None need follow a final result.
+    fn answer(&self, objection: &Objection) -> Option<ResultAnswer> {
+        let is_due = self.exam.live(self.snapshot.now).any(|one| {
+            one.number() > objection.publication
+                || (one.number() == objection.publication && one.stage().is_final())
+        });
+        let schedule = self.exam.schedule.as_ref().filter(|_| is_due)?;
+        let answer = schedule.answer(&self.key, self.candidate, objection);
+        answer.unwrap_or_else(|error| {
+            tracing::error!(exam = self.exam.name, %error, "an answer to an objection cannot be read");
+            None
+        })
+    }
+}
+
+pub(crate) fn my_objection(owner: &SignedIn<'_>, entry: ListEntry) -> MyObjection {
+    let (at, awaited, objection) = (entry.slip_time(), entry.awaited(), entry.objection);
+    let (publication, item) = objection.place();
+    MyObjection {
+        slip: objection.slip(&owner.exam.name, owner.candidate),
+        answer: owner.answer(&objection),
+        publication,
+        paper: objection.question.map(|one| one.paper),
+        item,
+        ground: objection.ground,
+        proposed: objection.proposed,
+        text: objection.text,
+        evidence: objection.evidence,
+        awaited,
+        at,
+    }
+}

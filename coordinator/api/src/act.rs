@@ -45,10 +45,12 @@ pub enum ActKind {
     Marking,
     /// Sets the rules of an exam's result.
     Rules,
-    /// Withholds, disqualifies or reinstates.
+    /// Withholds, disqualifies, reinstates, annuls, awards marks or revokes.
     Order,
     /// Publishes an exam's key or result.
     Publication,
+    /// Changes the list of the debarred.
+    Debarment,
     /// The centre is older and names no kind, or newer and names one that this program lacks.
     #[default]
     #[serde(other)]

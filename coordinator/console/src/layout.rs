@@ -87,6 +87,10 @@ fn remedy(error: &ServiceError) -> Option<(String, Text)> {
         Remedy::ListPapers => ("/papers".into(), t("layout.see_all_papers")),
         Remedy::ListSittings => ("/sittings".into(), t("layout.see_all_sittings")),
         Remedy::SeeExamResults(exam) => (format!("/exams/{exam}/result"), t("layout.see_exam_results")),
+        Remedy::Annul(exam, sitting) => (
+            format!("/exams/{exam}/orders/annul?sitting={sitting}"),
+            t("orders.annul"),
+        ),
         Remedy::Score(sitting) => (
             format!("/results/{sitting}/score"),
             t("layout.score_sitting_sitting").with("sitting", sitting),

@@ -1,5 +1,7 @@
-//! `parikshactl exam rules|withhold|disqualify|reinstate|orders|results|explain|screen`: an exam's result, and what officers decide about it.
+//! `parikshactl exam rules|withhold|disqualify|reinstate|annul|award|revoke|orders|results|explain|screen`: an exam's result,
+//! and what officers decide about it.
 
+mod adjustments;
 mod arguments;
 mod list;
 mod screen;
@@ -7,7 +9,7 @@ pub(crate) mod view;
 
 use std::path::Path;
 
-use lists::numbers_file::{self, Numbers};
+use lists::numbers_file::{Numbers, OrderFile};
 use ops_api::{
     InputError,
     operations::results::{
@@ -33,6 +35,9 @@ pub(crate) async fn run(command: ExamResultCommand, client: &Client, output: &Ou
         ExamResultCommand::Withhold(options) => order(Hold::Withhold, options, client, output).await,
         ExamResultCommand::Disqualify(options) => order(Hold::Disqualify, options, client, output).await,
         ExamResultCommand::Reinstate(options) => order(Hold::Reinstate, options, client, output).await,
+        ExamResultCommand::Annul(options) => adjustments::annul(options, client, output).await,
+        ExamResultCommand::Award(options) => adjustments::award(options, client, output).await,
+        ExamResultCommand::Revoke(options) => adjustments::revoke(options, client, output).await,
         ExamResultCommand::Orders { exam } => output.show(&client.call(ListOrders { exam }).await?, |rows| {
             view::orders(rows)
         }),
@@ -75,18 +80,20 @@ async fn rules(options: &RulesOptions, client: &Client, output: &Output) -> Resu
 }
 
 async fn order(kind: Hold, options: OrderOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let (exam, client) = (options.exam, options.officer.on(client)?);
+    let parse = |bytes: &[u8]| OrderFile::read(bytes, &options.columns.mapping());
     let Numbers {
         mut candidates,
         applications,
-    } = options
-        .file
-        .as_deref()
-        .map(read_numbers)
-        .transpose()?
-        .unwrap_or_default();
+    } = match &options.file {
+        Some(path) => adjustments::read_file(path, parse, &exam, (&client, output))
+            .await?
+            .numbers(),
+        None => Numbers::default(),
+    };
     candidates.extend(options.candidates);
-    let (exam, client) = (options.exam, options.officer.on(client)?);
-    let body = NewOrder {
+    let mut body = NewOrder {
+        also: options.also.into_iter().collect(),
         kind,
         candidates,
         applications,
@@ -100,6 +107,7 @@ async fn order(kind: Hold, options: OrderOptions, client: &Client, output: &Outp
     let Some(preview) = approver.review(request, &format!("Approve this {kind}?")).await? else {
         return Ok(());
     };
+    crate::people::offer(&preview.other_exams, &mut body.also, output);
     let (decided, preview) = (approver.approve(GiveOrder { exam, body }).await?, Some(preview));
     output.show(&Approved { decided, preview }, |one| summary(&one.decided))
 }
@@ -113,10 +121,6 @@ fn read_rules(path: &Path) -> Result<Rules, Failure> {
             problem,
         }])
     })
-}
-
-fn read_numbers(path: &Path) -> Result<Numbers, Failure> {
-    numbers_file::read(&read_input(path)?).map_err(refused)
 }
 
 fn refused(errors: Vec<InputError>) -> Failure {

@@ -59,6 +59,7 @@ Remedy::ResetAccount => "the command is parikshactl account reset".into(),
         Remedy::CloseLater => "give a later --closes".into(),
         Remedy::GiveMinutes => "give that with --minutes".into(),
         Remedy::Score(sitting) => format!("score it first (parikshactl result score {sitting})"),
+        Remedy::Annul(exam, sitting) => format!("`parikshactl exam annul {exam} --sitting {sitting} --venue NAME` makes an exam centre's attempts count for nobody"),
         Remedy::SeeExamResults(exam) => format!("the command is parikshactl exam results {exam}"),
         Remedy::ListScoreSets(sitting) => {
             format!("parikshactl result versions {sitting} lists what there is")

@@ -115,6 +115,11 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
             Declaration::new(ActKind::Dismissal, exam)
                 .with(|request| request.cases = ids.iter().map(ToString::to_string).collect())
         }
+        SubjectCommand::Debarments(command) => Declaration::new(ActKind::Debarment, None).preview(compute(
+            service,
+            command,
+            crate::debarments::preview_waiting,
+        )),
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),
         _ => undeclared(),
@@ -138,6 +143,11 @@ fn of_results<'a>(state: &State, service: &'a Service, command: &'a ResultComman
             let cases = cases.clone();
             about_exam(ActKind::Order, state, exam).preview(compute(service, order, move |service, order| {
                 results::preview_order(service, exam, order, Some(&cases))
+            }))
+        }
+        ResultCommand::Adjust(exam, ref order) => {
+            about_exam(ActKind::Order, state, exam).preview(compute(service, order, move |service, order| {
+                results::preview_adjustment(service, exam, order)
             }))
         }
         ResultCommand::Publish(exam, ref new) => about_exam(ActKind::Publication, state, exam)

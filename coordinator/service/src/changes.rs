@@ -43,10 +43,8 @@ impl Handler for PreviewChange {
 
 impl Handler for ChangeSitting {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let ((change, venues), now) = (change(&service, self.sitting, self.body)?, service.now());
-        let plan = service
-            .centre
-            .read(|state| state.plan_change(&change, &venues, now))?;
+        let (change, venues) = change(&service, self.sitting, self.body)?;
+        let plan = preview::plan(&service, &change, &venues)?;
         let who = if venues.is_empty() {
             "districts"
         } else {
@@ -61,6 +59,7 @@ impl Handler for ChangeSitting {
                 )
             });
             return Ok(Decided {
+                also: Vec::new(),
                 kind: ops_api::ActKind::Change,
                 paper: None,
                 what,

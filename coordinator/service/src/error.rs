@@ -123,6 +123,8 @@ pub enum Remedy {
     ListScoreSets(SittingId),
     /// Read the results of the exam with this name, instead of a sitting's scores.
     SeeExamResults(String),
+    /// Annul this sitting of this exam by an order.
+    Annul(String, SittingId),
     ListMarkedItems(SittingId),
     ExportScripts,
     /// Import the file under this marker's name.
@@ -281,7 +283,7 @@ impl From<ScoreError> for ServiceError {
             ScoreError::UnknownSitting(_) => Self::not_found(error.to_string()).remedy(Remedy::ListSittings),
             ScoreError::Propose(error) => error.into(),
             ScoreError::Sealed(why) => Self::forbidden(why),
-            ScoreError::ByMedium { ref exam, .. } => {
+            ScoreError::OnlyInExam { ref exam, .. } => {
                 Self::conflict(error.to_string()).remedy(Remedy::SeeExamResults(exam.clone()))
             }
             ScoreError::NoKey(_) | ScoreError::Key { .. } | ScoreError::Disk(_) | ScoreError::Failed(_) => {

@@ -2,11 +2,14 @@
 //!
 //! No result is stored. Each request computes one from the parsed sheets, which stay in memory while officers work with them.
 
+mod adjustments;
 mod difference;
 mod explain;
 mod handler;
 mod inputs;
 mod lists;
+mod named;
+mod order_list;
 mod orders;
 mod progress;
 mod publications;
@@ -20,6 +23,9 @@ mod undelivered;
 mod view;
 
 pub(crate) use self::{
+    adjustments::preview as preview_adjustment,
+    inputs::adjustments_of,
+    order_list::orders_of_candidate,
     orders::preview as preview_order,
     publications::{
         portal_file::write_portal_file,

@@ -41,7 +41,7 @@ async function theList([first, second], { people }) {
   await first.follow("See 4 cases");
   await first.sees("The end.");
   await first.look("cases");
-  assert.ok(await first.page.getByLabel("Withhold the result").isDisabled(), "the exam is not closed yet");
+  assert.ok(await first.page.getByLabel("Withhold the result").isEnabled(), "an order need not wait for the closing");
   await first.fill({ Illness: true, "Power cut": true, "A resit": true });
   await first.follow("Go on");
   const numbers = [0, 5, 10, 15, 20, 25].map((place) => people[place].number).join(" ");

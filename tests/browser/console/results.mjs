@@ -11,6 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { FULL } from "../full.mjs";
 import { withDevices } from "../page.mjs";
 import { afterTheClosing, afterTheOrders, beforeTheClosing, inTheHall } from "./cases.mjs";
+import { theDebarred } from "./debarred.mjs";
 import { MARKUP, findings } from "./desk.mjs";
 import { firstOfficers, giveCode } from "./people.mjs";
 import { reckon } from "./reckoning.mjs";
@@ -176,6 +177,29 @@ async function order(officers, exam, kind, people) {
   }
 }
 
+/** Each order is revoked again, so the final list must be as without them. */
+async function theCourt(officers, exam) {
+  const [first, second] = officers;
+  const [one, other] = exam.people.slice(1, 3).map(({ number }) => number);
+  const orders = [
+    ["annul", "Annul attempts…", { "I type their numbers": true, "Candidate numbers": `${one} ${other}` }, `Annulment of sitting ${exam.sitting}: 2 candidates`],
+    ["award", "Award marks…", { "I have a file": true, File: file("petitioners.csv", ["number,marks", `${one},1`, `${other},2.5`]) }, "Award of 1 to 2.5 marks: 2 candidates"],
+  ];
+  for (const [index, [name, link, whom, heading]] of orders.entries()) {
+    await first.page.goto(`/exams/${exam.name}/orders`);
+    await first.follow(link);
+    await first.fill({ ...whom, Reason: `High Court ${MARKUP}` });
+    await first.press("Show what would change");
+    await decide(officers, exam, { words: [heading], name });
+    await first.page.goto(`/exams/${exam.name}/orders`);
+    await first.follow(`Revoke order ${2 * index + 1}…`);
+    await first.fill({ Reason: "Set aside" });
+    await first.press("Show what would change");
+    await decide(officers, exam, { words: [`Revocation of order ${2 * index + 1}`], name: index === 0 && "revoke" });
+    await second.sees("It is revoked.", "#orders");
+  }
+}
+
 /** Three are too few to equate, so nothing can be published until the rules say how their paper counts. */
 async function theResit(officers, exam) {
   const [first, second] = officers;
@@ -184,12 +208,21 @@ async function theResit(officers, exam) {
   await first.page.goto(`/sittings/${exam.sitting}/trouble`);
   await first.fill({ "Candidate numbers": people.map(({ number }) => number).join(" "), Paper: paper.id, ...times, Reason: "No power" });
   await first.press("Show what would change");
-  await decide(officers, exam, { words: [String(people[0].number)] });
+  await decide(officers, exam, { words: [String(people[0].number), "a first attempt still counts", "Annul the first attempts"] });
+  await ctl("venue", "import", file("resit-venues.csv", ["district,venue,hall,seats,accessible", "Mumbai,Harbour School,Lab,10,yes"]));
+  await first.page.goto(`/exams/${exam.name}`);
+  await first.follow("Draw seats for Morning (resit)…", "#page");
+  await first.fill({ "Harbour School": true });
+  await first.press("Show the draw");
+  await first.sees("Harbour School", ".result");
+  await look(first, exam, "resit-seats");
+  await first.follow("Draw 1 seat");
   await first.page.goto(`/exams/${exam.name}`);
   await first.follow("Admit cards for Morning (resit)…", "#page");
   await first.fill({ "Files of access codes": path(`${exam.name}-codes.csv`) });
   await first.press("Show the cards");
   await first.sees("Cards 1 to 3 of 3");
+  await first.sees("Harbour School");
   await first.page.goto(`/papers/${paper.id}`);
   await first.press("Release it now…");
   await first.follow("Ask to release it now");
@@ -207,6 +240,10 @@ async function theResit(officers, exam) {
   await first.sees(`3 sat paper ${paper.id}`);
   await look(first, exam, "result-blocked");
   await first.follow("Change the rules", ".note.bad");
+  await first.fill({ [`Paper ${paper.id}`]: "equate" });
+  await first.press("Show what would change");
+  for (const words of ["is equated although 3 sat it", "Largest loss", "Fail only by equating"]) await first.sees(words, ".result");
+  await look(first, exam, "rules-equating");
   // The form has all the other rules, which the final list shows.
   await first.fill({ [`Paper ${paper.id}`]: "as-scored" });
   await first.press("Show what would change");
@@ -229,7 +266,8 @@ async function theBoardsFiles(officer, exam) {
   assert.ok(workbook(await officer.download("Excel")).length > 0);
   await officer.fill({ "A page to print for": "Pune", "Without names": true });
   const page = readFileSync(await officer.download("Download the page"), "utf8");
-  assert.ok(page.includes("<th>Number</th><th>Medium</th>"));
+  assert.ok(page.includes("<th>Number</th><th>Exam centre</th><th>Medium</th>"));
+  assert.match(readFileSync(await officer.download("Counts to print"), "utf8"), /<td>Mumbai: Harbour School<\/td><td>1<\/td>/u);
   for (const { number, district } of exam.people.slice(5, 15)) assert.equal(page.includes(String(number)), district === "Pune", `${number} of ${district}`);
 }
 
@@ -297,6 +335,7 @@ async function theCycle(officers, exam) {
   await order(officers, exam, "Withhold", exam.people.slice(10, 30));
   await order(officers, exam, "Reinstate", exam.people.slice(10, 25));
   await order(officers, exam, "Disqualify", [exam.people[7]]);
+  if (exam === EXAMS[0]) await theCourt(officers, exam);
   await look(second, exam, "orders");
   if (exam === EXAMS[0]) await afterTheOrders(officers, exam);
   await theResit(officers, exam);
@@ -329,6 +368,7 @@ test("two officers declare the results of two exams, and another program comes t
   await (FULL ? theCycle : theShortCycle)(officers, EXAMS[1]);
   await allIsUnderTheExam(officers[0], EXAMS[0]);
   await theScreening(officers);
+  await theDebarred(officers);
 }));
 
 test("every page passes axe, shows markup as text, and fits a phone", () => {

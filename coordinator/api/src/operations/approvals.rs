@@ -9,7 +9,7 @@ use super::{
     changes::Preview,
     closings::{ClosingPreview, Confirmation, ExceptionPreview},
     publications::PublicationPreview,
-    results::{OrderPreview, RulesPreview},
+    results::{AdjustmentPreview, OrderPreview, RulesPreview},
 };
 use crate::{
     ActKind, Decided, KeyChange, KeyEffect, KeyPreview, OutstandingSite, SharesMade, operation::operations,
@@ -106,6 +106,9 @@ pub struct PendingRequest {
     /// For an order to withhold, disqualify or reinstate, whom it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub order: Option<Box<OrderPreview>>,
+    /// For an annulment, an award or a revocation, whom it concerns.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub adjustment: Option<Box<AdjustmentPreview>>,
     /// For a publication, what it declares and how that differs from the one before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub publication: Option<Box<PublicationPreview>>,
@@ -124,4 +127,7 @@ pub struct PendingRequest {
     /// A risk that the second officer should weigh.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warning: Option<String>,
+    /// For a change of the debarred, whom it concerns.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub debarment: Option<Box<super::debarments::DebarmentPreview>>,
 }

@@ -1,7 +1,6 @@
 //! All that the centre holds about one person, for a request under the data protection law. It is made to be handed to that person, so it
 //! has no other candidate's rows and no secret of the board.
 
-use exams::Hold;
 use protocol::{
     audit::{AuditOutcome, ValueChange},
     ids::{CandidateId, ItemNo, SittingId},
@@ -111,7 +110,10 @@ pub struct ExamData {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OwnOrder {
     /// What the order did.
-    pub kind: Hold,
+    pub kind: super::results::OrderKind,
+    /// The same in English, such as `award of 1 mark`.
+    #[serde(default)]
+    pub what: String,
     /// The reason that the first officer gave.
     pub reason: String,
     /// The officers who approved it.

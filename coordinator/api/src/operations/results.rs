@@ -1,16 +1,19 @@
 //! The result of a closed exam, and what officers decide about it. It is computed whenever it is asked for. `publication` asks for the
 //! result that a publication declared; without it, it is the one that would be declared now.
 
-use std::collections::BTreeSet;
+mod adjustments;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 pub use exams::Hold;
 use protocol::ids::{CandidateId, ItemNo, SittingId};
 pub use results::{
     OutOf, PaperGroup, Points, Rules, Status,
-    summary::{Counts, PassMark, Summary},
+    summary::{Counts, EquatedMarks, EquatingEffect, PassMark, Summary, VenueCounts},
 };
 use serde::{Deserialize, Serialize};
 
+pub use self::adjustments::{NamedInOrder, NewAdjustment, NewAnnulment, NewAward, NewEffect, OrderKind};
 use crate::{Decided, Download, operation::operations};
 
 /// The rows of one [`ListExamResults`].
@@ -21,7 +24,7 @@ pub const FIRST_COLUMNS: [&str; 8] = [
     "number", "name", "category", "total", "max", "needed", "status", "rank",
 ];
 
-/// `raw_total` and `raw_max` are the marks on the candidate's own paper. They differ from `total` and `max` only where it was equated.
+/// `raw_total` and `raw_max` are the marks on the candidate's own paper. They differ from `total` and `max` only by equating and awards.
 pub const LAST_COLUMNS: [&str; 9] = [
     "roll",
     "district",
@@ -33,6 +36,9 @@ pub const LAST_COLUMNS: [&str; 9] = [
     "percentile",
     "remark",
 ];
+
+/// The columns that follow [`LAST_COLUMNS`] in an extended list. `awarded` is the part of `total` that orders have given.
+pub const EXTENDED_COLUMNS: [&str; 2] = ["venue", "awarded"];
 
 operations! {
     /// Lists the rules that officers have set for an exam, the oldest first. The last count.
@@ -47,7 +53,7 @@ operations! {
     Post "/api/v1/exams/{exam}/rules", Officers,
     SetRules { exam: String } with Rules => Decided;
 
-    /// Lists the orders that withheld, disqualified or reinstated candidates, the oldest first.
+    /// Lists an exam's orders of every kind, the oldest first.
     Get "/api/v1/exams/{exam}/orders", Records,
     ListOrders { exam: String } => Vec<OrderRow>;
 
@@ -55,11 +61,19 @@ operations! {
     Post "/api/v1/exams/{exam}/orders/preview", Manage [Shows("preview of an order")],
     PreviewOrder { exam: String } with NewOrder => OrderPreview;
 
-    /// Withholds, disqualifies or reinstates up to 40,000 candidates of a closed exam.
+    /// Withholds, disqualifies or reinstates up to 40,000 candidates, before or after the closing.
     Post "/api/v1/exams/{exam}/orders", Officers [Quotes],
     GiveOrder { exam: String } with NewOrder => Decided;
 
-    /// Counts an exam's results by status, district, category and medium, and says what blocks them.
+    /// Says whom an annulment, an award or a revocation would name and, once the exam is closed, who gains and loses. Changes nothing.
+    Post "/api/v1/exams/{exam}/adjustments/preview", Manage [Shows("preview of an order")],
+    PreviewAdjustment { exam: String } with NewAdjustment => AdjustmentPreview;
+
+    /// Annuls attempts or awards marks for up to 40,000 candidates, or revokes one such order, before or after the closing.
+    Post "/api/v1/exams/{exam}/adjustments", Officers [Quotes],
+    GiveAdjustment { exam: String } with NewAdjustment => Decided;
+
+    /// Counts an exam's results by status, district, exam centre, category and medium, and says what blocks them.
     Get "/api/v1/exams/{exam}/summary", Records,
     SummariseExam { exam: String, publication: Option<u32> } => Summary;
 
@@ -69,7 +83,12 @@ operations! {
 
     /// Gives every registration's result, by number.
     Get "/api/v1/exams/{exam}/results", Records [Shows("results of an exam")],
-    ExportExamResults { exam: String, publication: Option<u32> } => Download as [CSV];
+    ExportExamResults {
+        exam: String,
+        publication: Option<u32>,
+        /// Adds the columns `venue` and `awarded` at the end. Without them, `remark` names an award.
+        extended: Option<bool>,
+    } => Download as [CSV];
 
     /// Gives 100 results by rank. Those without a declared rank come last, by number.
     Get "/api/v1/exams/{exam}/ranking", Records [Shows("ranking of an exam")],
@@ -204,6 +223,9 @@ pub struct NewOrder {
     pub applications: BTreeSet<String>,
     /// One line of at most 390 bytes. Each of the candidates, and the auditor, may read it.
     pub reason: String,
+    /// Those of the preview's `other_exams` that get the same order, each as a request of its own.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub also: BTreeSet<String>,
 }
 
 /// Whom an order would concern.
@@ -224,6 +246,31 @@ pub struct OrderPreview {
     /// Every case of its candidates that it decides or leaves open, the gravest first.
     #[serde(default)]
     pub cases: Vec<OrderCase>,
+    /// Whether the exam is still open. `difference` is then empty, because marks would tell the key.
+    #[serde(default)]
+    pub is_open: bool,
+    /// The first 1,000 whom the order names, while the exam is open.
+    #[serde(default)]
+    pub people: Vec<NamedInOrder>,
+    /// The other exams in which this disqualification or reinstatement would change something too.
+    #[serde(default)]
+    pub other_exams: Vec<crate::people::OtherExam>,
+}
+
+/// What an annulment, an award or a revocation would do.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct AdjustmentPreview {
+    /// The order in English, such as `award of 1 mark`.
+    pub what: String,
+    /// How many candidates it concerns.
+    pub named: u32,
+    /// The first 1,000 of them. The largest awards come first.
+    pub people: Vec<NamedInOrder>,
+    /// What the officers should know before they approve, in English.
+    pub warnings: Vec<String>,
+    /// Who gains and loses. It is null while the exam is open, because marks would tell the key.
+    pub difference: Option<ResultDifference>,
 }
 
 /// Somebody who is disqualified until a reinstatement.
@@ -259,10 +306,19 @@ pub struct OrderCase {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OrderRow {
     /// What it did.
-    pub kind: Hold,
-    /// Whom it named.
+    pub kind: OrderKind,
+    /// The number of an annulment, an award or a revocation. The other orders have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub number: Option<u32>,
+    /// A numbered order in English, such as `award of 1 mark`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub what: String,
+    /// The marks that an award orders for each candidate.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub marks: BTreeMap<CandidateId, Points>,
+    /// Whom it named. A revocation has the candidates of the order that it ended.
     pub candidates: BTreeSet<CandidateId>,
-    /// For how many of them no later order has replaced it.
+    /// For how many of them no later order has replaced or revoked it.
     pub standing: u32,
     /// In the first officer's words.
     pub reason: String,
@@ -270,6 +326,14 @@ pub struct OrderRow {
     pub by: String,
     /// When the second of them did.
     pub at: i64,
+}
+
+impl OrderRow {
+    /// The number that a revocation can name, if this is an annulment or an award that stands.
+    pub fn revocable_number(&self) -> Option<u32> {
+        self.number
+            .filter(|_| self.kind != OrderKind::Revoke && self.standing > 0)
+    }
 }
 
 /// One line of the list. The withheld, the disqualified and those without an attempt have no marks.
@@ -288,12 +352,18 @@ pub struct ExamResult {
     pub disability: bool,
     /// The name of the district in which they sat.
     pub district: String,
+    /// The exam centre at which they sat, or else were to sit; empty without a seat.
+    #[serde(default)]
+    pub venue: String,
     /// The code of a language.
     pub medium: String,
     /// What is declared of everybody.
     pub status: Status,
-    /// What the pass mark and the rank go by: the equated marks, if their paper was equated.
+    /// What the pass mark and the rank go by: the equated marks, if their paper was equated, with any award.
     pub marks: Option<OutOf>,
+    /// The part of `marks` that orders have awarded.
+    #[serde(default)]
+    pub awarded: Option<Points>,
     /// The marks on their own paper.
     pub raw_marks: Option<OutOf>,
     /// That paper, such as `1v1`.

@@ -7,7 +7,6 @@ use ops_api::operations::{
         CASES_AT_ONCE, Case, CaseKind, CaseList, CaseOutcome, DismissCases, Dismissal, GetCase, ListCases,
         OpenCases,
     },
-    exams::{ExamAction, ListExams},
     overview::{GetOverview, Overview},
 };
 use protocol::ids::{CandidateId, SittingId};
@@ -145,11 +144,9 @@ async fn named(cx: &Context) -> Result<Vec<Case>, ServiceError> {
     Ok(cases)
 }
 
-/// Whether the exam of any of these cases takes orders now.
-async fn can_withhold(cx: &Context, cases: &[Case]) -> Result<bool, ServiceError> {
-    let exams = cx.call(ListExams {}).await?;
-    let mut closed = exams.iter().filter(|exam| exam.can(ExamAction::Results));
-    Ok(closed.any(|exam| cases.iter().any(|case| case.exam.as_ref() == Some(&exam.name))))
+/// Only an exam's results can be withheld.
+fn can_withhold(cases: &[Case]) -> bool {
+    cases.iter().any(|case| case.exam.is_some())
 }
 
 pub(crate) async fn list(cx: Context) -> Outcome {
@@ -180,7 +177,7 @@ pub(crate) async fn list(cx: Context) -> Outcome {
     Reply::page(
         t("cases.cases"),
         &ListPage {
-            can_withhold: can_withhold(&cx, &list.cases).await?,
+            can_withhold: can_withhold(&list.cases),
             cx: &cx,
             list,
             candidate: request.candidate,
@@ -197,7 +194,7 @@ pub(crate) async fn page(cx: Context) -> Outcome {
             case: cx.form.text("case"),
         })
         .await?;
-    let can_withhold = can_withhold(&cx, std::slice::from_ref(case)).await?;
+    let can_withhold = can_withhold(std::slice::from_ref(case));
     Ok(Reply::Page(Page {
         title: case.kind.name().into(),
         html: render(&CasePage {

@@ -1,5 +1,6 @@
 //! A closed exam's result in figures: the one that would be declared now, or with `publication` the one that was.
 
+pub(crate) mod adjustments;
 pub(crate) mod list;
 pub(crate) mod marking;
 pub(crate) mod orders;
@@ -81,6 +82,14 @@ impl Chosen {
 }
 
 impl SummaryFragment<'_> {
+    fn venue_count(&self) -> usize {
+        self.summary
+            .venues
+            .iter()
+            .filter(|one| !one.venue.is_empty())
+            .count()
+    }
+
     fn sittings(&self, group: &PaperGroup) -> Vec<&SittingRow> {
         let all = self.chosen.exam.sittings.iter();
         all.filter(|row| row.paper == group.paper && row.is_closed && !row.cancelled)

@@ -1,13 +1,127 @@
-//! The candidates of an order to withhold, disqualify or reinstate, as a file. The console and the command line both read it here.
+//! The candidates of an order, as a file. The console and the command line both read it here.
 
-use import::roster::applications::numbers;
+use std::collections::BTreeMap;
+
 pub use import::roster::applications::numbers::Numbers;
-use ops_api::InputError;
+use import::{
+    RowError,
+    mapping::ColumnMapping,
+    roster::{
+        applications::numbers,
+        people::{self, Person},
+    },
+};
+use ops_api::{
+    Call, InputError,
+    operations::registrations::{CHUNK_MAX, CompareRegistrations, ListedPerson},
+    operations::results::{NewAward, Points},
+};
+use protocol::wording::and_more;
+
+/// The most doubtful rows that are named.
+const DOUBTS_MAX: usize = 50;
+
+/// The file of an order, without errors.
+#[derive(Debug, Default)]
+pub struct OrderFile {
+    /// Each has a candidate number, or else an application number. Either all have marks, or none.
+    pub rows: Vec<Person>,
+}
+
+impl OrderFile {
+    /// Reads the file as [`read`] does, with what the person says its columns are.
+    pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Result<Self, Vec<InputError>> {
+        let rows = people::ordered(bytes, mapping).map_err(refused)?;
+        Ok(Self { rows })
+    }
+
+    /// Reads the file of an award, which may have a column `marks`.
+    pub fn with_marks(bytes: &[u8], mapping: &ColumnMapping) -> Result<Self, Vec<InputError>> {
+        let rows = people::awarded(bytes, mapping).map_err(refused)?;
+        let mut firsts = BTreeMap::new();
+        for row in &rows {
+            let first = *firsts.entry(row.number.ok_or(&row.application)).or_insert(row);
+            let problem = if row.marks.is_some() != rows[0].marks.is_some() {
+                "only some sheets have this column; add it to the others".to_owned()
+            } else if row.marks != first.marks {
+                format!(
+                    "line {} gives this person other marks; keep one of the two rows",
+                    first.line
+                )
+            } else {
+                continue;
+            };
+            return Err(vec![row.error("marks", problem).into()]);
+        }
+        Ok(Self { rows })
+    }
+
+    /// Whom the order names.
+    pub fn numbers(&self) -> Numbers {
+        Numbers::of(&self.rows)
+    }
+
+    /// Adds the rows to an award, each with its own marks if the file has that column.
+    pub fn add_to(&self, award: &mut NewAward) {
+        for row in &self.rows {
+            let marks = row.marks.map(|marks| Points::of(marks.decimal()));
+            match row.number {
+                Some(id) => award.candidates.insert(id, marks),
+                None => award.applications.insert(row.application.clone(), marks),
+            };
+        }
+    }
+
+    /// Warns of each row whose number, application and name are not one person's in this exam.
+    pub async fn doubts<E>(
+        &self,
+        exam: &str,
+        centre: &impl Call<CompareRegistrations, E>,
+    ) -> Result<Vec<InputError>, E> {
+        let mut rows: Vec<&Person> = self.rows.iter().collect();
+        rows.retain(|row| !row.name.is_empty() || (row.number.is_some() && !row.application.is_empty()));
+        let mut doubts: Vec<InputError> = Vec::new();
+        for chunk in rows.chunks(CHUNK_MAX) {
+            let body = chunk
+                .iter()
+                .map(|row| ListedPerson {
+                    number: row.number,
+                    application: row.application.clone(),
+                    name: row.name.clone(),
+                })
+                .collect();
+            let found = centre
+                .run(CompareRegistrations {
+                    exam: exam.to_owned(),
+                    body,
+                })
+                .await?;
+            doubts.extend(
+                chunk
+                    .iter()
+                    .zip(found)
+                    .filter_map(|(row, doubt)| Some(InputError::from(row.error("", doubt?)))),
+            );
+        }
+        if doubts.len() > DOUBTS_MAX + 1 {
+            doubts[DOUBTS_MAX].problem = format!(
+                "this row {} may name the wrong people too",
+                and_more(doubts.len() - DOUBTS_MAX - 1)
+            );
+            doubts.truncate(DOUBTS_MAX + 1);
+        }
+        Ok(doubts)
+    }
+}
+
+fn refused(errors: Vec<RowError>) -> Vec<InputError> {
+    errors.into_iter().map(InputError::from).collect()
+}
 
 /// Reads CSV or a workbook, whole or not at all. A row counts by its candidate number, or else by its application number, and other
 /// columns are ignored. A file without a header has one candidate number on each line.
 pub fn read(bytes: &[u8]) -> Result<Numbers, Vec<InputError>> {
-    numbers::read(bytes).map_err(|errors| errors.into_iter().map(InputError::from).collect())
+    numbers::read(bytes).map_err(refused)
 }
 
 #[cfg(test)]

@@ -11,17 +11,20 @@ use crate::{
 
 impl View for ActPreview {
     fn text(&self) -> String {
-        match self {
+        let own = match self {
+            Self::Debarment(preview) => crate::debarments::preview(preview),
             Self::Change(preview) => sittings::view::preview(preview),
             Self::Key(preview) => paper::key_preview(preview),
             Self::Closing(preview) => closings::view::closing(preview),
             Self::Exception(preview) => closings::view::exception(preview),
             Self::Rules(preview) => results::view::rules_preview(preview),
             Self::Order(preview) => results::view::order_preview(preview),
+            Self::Adjustment(preview) => results::view::adjustment_preview(preview),
             Self::Publication(preview) => publications::view::preview(preview),
             Self::WriteOff(site) => printable(&site.to_string()),
             Self::Marks(marks) => marks.iter().map(changed_mark).collect::<Vec<_>>().join("\n"),
-        }
+        };
+        own + &crate::people::other_exams(self.other_exams())
     }
 
     fn warn(&self, output: &Output) {
@@ -33,6 +36,11 @@ impl View for ActPreview {
                 }
             }
             Self::Key(preview) => output.list("look at these:", &preview.warnings),
+            Self::Adjustment(preview) => {
+                for warning in &preview.warnings {
+                    output.warn(&printable(warning));
+                }
+            }
             _ => {}
         }
     }

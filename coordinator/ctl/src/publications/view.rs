@@ -106,6 +106,11 @@ fn candidate(Candidate { name, declared }: &Candidate) -> String {
     if let Some(result) = &declared.result {
         facts.push(result.marks.to_string());
         facts.extend(result.equated.map(|marks| format!("equated to {marks}")));
+        facts.extend(
+            result
+                .awarded
+                .map(|marks| format!("{marks} awarded by order, together {}", result.total())),
+        );
         facts.extend(result.needed.map(|needed| format!("needed {needed}")));
         facts.push(format!("rank {}", result.rank));
     }

@@ -6,6 +6,7 @@ use clap::{ArgGroup, Subcommand};
 use ops_api::operations::screening::FALSE_LEADS_MAX;
 use protocol::ids::CandidateId;
 
+use super::adjustments::{AnnulOptions, AwardOptions, RevokeOptions};
 use crate::release::OfficerToken;
 
 #[derive(Debug, Subcommand)]
@@ -18,7 +19,17 @@ pub(crate) enum ExamResultCommand {
     Disqualify(OrderOptions),
     /// Ends a withholding or a disqualification; takes two officers
     Reinstate(OrderOptions),
-    /// Lists the orders that withheld, disqualified or reinstated candidates
+    /// Makes the attempts at an exam centre, or of some candidates, count for nobody; takes two officers
+    ///
+    /// Their status is `cancelled` unless a resit follows, which `sitting resit` plans.
+    Annul(AnnulOptions),
+    /// Gives candidates marks, which every result shows separately; takes two officers
+    ///
+    /// The marks are added after equating, and no total passes its maximum.
+    Award(AwardOptions),
+    /// Ends one annulment or award; takes two officers
+    Revoke(RevokeOptions),
+    /// Lists an exam's orders, with the number of each annulment and award
     Orders {
         /// The exam's name, as `exam list` shows it
         exam: String,
@@ -66,9 +77,14 @@ pub(crate) struct OrderOptions {
     /// CSV or a workbook with the column number or application; or one candidate number on each line
     #[arg(long, group = "whom", value_name = "FILE")]
     pub(super) file: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) columns: crate::import_flags::ColumnFlags,
     /// Why. Each of the candidates may read it, and so may the auditor
     #[arg(long, value_name = "TEXT")]
     pub(super) reason: String,
+    /// Disqualify or reinstate them in these other exams too; the preview names theirs
+    #[arg(long, value_name = "EXAMS", value_delimiter = ',')]
+    pub(super) also: Vec<String>,
     /// Only show whom it would concern
     #[arg(long)]
     pub(super) dry_run: bool,
@@ -92,6 +108,9 @@ pub(crate) struct ListOptions {
     /// For a page to print: no names and application numbers, which would show whose answers the auditor's set has
     #[arg(long, requires = "out")]
     pub(super) without_names: bool,
+    /// Count by exam centre. With --out, the file has only these counts, and no candidate's name or number
+    #[arg(long, conflicts_with_all = ["district", "without_names"])]
+    pub(super) by_venue: bool,
 }
 
 #[derive(Debug, clap::Args)]

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use ops_api::operations::results::{
-    Counts, ExplainedQuestion, Explanation, OrderPreview, OrderRow, OutOf, PaperGroup, PassMark,
-    ResultDifference, RulesPreview, RulesRow, StatusChange, Summary,
+    AdjustmentPreview, Counts, EquatedMarks, EquatingEffect, ExplainedQuestion, Explanation, NamedInOrder,
+    OrderPreview, OrderRow, OutOf, PaperGroup, PassMark, ResultDifference, RulesPreview, RulesRow,
+    StatusChange, Summary,
 };
 use protocol::wording::and_more;
 use results::{
@@ -22,6 +23,8 @@ const SHOWN_MAX: usize = 50;
 
 /// Of a question or an answer in a table's cell.
 const CELL_CHARS_MAX: usize = 40;
+
+const NO_MARKS_YET: &str = "the exam is open, so no marks are shown; the order counts once it is closed";
 
 /// As TOML, so that the output can be edited and given back.
 pub(super) fn rules(all: &[RulesRow]) -> String {
@@ -77,7 +80,42 @@ pub(crate) fn order_preview(preview: &OrderPreview) -> String {
             all_of(one.candidates.iter())
         )
     }));
-    lines.push(difference(&preview.difference));
+    if preview.is_open {
+        lines.extend([people(&preview.people, preview.named), NO_MARKS_YET.to_owned()]);
+    } else {
+        lines.push(difference(&preview.difference));
+    }
+    lines.join("\n")
+}
+
+pub(crate) fn adjustment_preview(preview: &AdjustmentPreview) -> String {
+    let whom = papers::plural::counted(preview.named, "candidate", "candidates");
+    let lines = [
+        printable(&format!("{}, for {whom}", preview.what)),
+        people(&preview.people, preview.named),
+        preview
+            .difference
+            .as_ref()
+            .map_or_else(|| NO_MARKS_YET.to_owned(), difference),
+    ];
+    lines.join("\n")
+}
+
+/// The first of the `count` people whom an order names.
+fn people(all: &[NamedInOrder], count: u32) -> String {
+    let line = |one: &NamedInOrder| {
+        let award = one.award.map(|marks| format!(": award of {marks}"));
+        printable(&format!(
+            "  {} {}{}",
+            one.candidate,
+            one.name,
+            award.unwrap_or_default()
+        ))
+    };
+    let mut lines: Vec<_> = all.iter().take(SHOWN_MAX).map(line).collect();
+    if let more @ 1.. = (count as usize).saturating_sub(lines.len()) {
+        lines.push(format!("  and {more} more"));
+    }
     lines.join("\n")
 }
 
@@ -86,14 +124,22 @@ pub(super) fn orders(rows: &[OrderRow]) -> String {
         return "no order was given".to_owned();
     }
     let entry = |row: &OrderRow| {
+        let (what, fate) = match row.number {
+            Some(number) => (
+                format!("order {number}: {}, for", printable(&row.what)),
+                if row.standing == 0 { "; it is revoked" } else { "" }.to_owned(),
+            ),
+            None => (
+                format!("{} of", row.kind),
+                format!("; it still stands for {}", row.standing),
+            ),
+        };
         format!(
-            "{} of {}\n  reason: {}\n  by {}, {}; it still stands for {}",
-            row.kind,
+            "{what} {}\n  reason: {}\n  by {}, {}{fate}",
             some_of(row.candidates.iter()),
             printable(&row.reason),
             row.by,
-            times::shown(row.at),
-            row.standing
+            times::shown(row.at)
         )
     };
     rows.iter().map(entry).collect::<Vec<_>>().join("\n")
@@ -115,6 +161,7 @@ pub(crate) fn summary(summary: &Summary) -> String {
         summary.counts.values().sum::<u32>(),
         counts(&summary.counts)
     )];
+    lines.extend(summary.awards_in_words());
     if !summary.pass_marks.is_empty() {
         let cells = |one: &PassMark| {
             let needed = OutOf {
@@ -143,6 +190,7 @@ pub(crate) fn summary(summary: &Summary) -> String {
     if summary.papers.len() > 1 {
         lines.extend(summary.papers.iter().map(paper));
     }
+    lines.extend(summary.equating.iter().map(equating));
     lines.join("\n")
 }
 
@@ -154,6 +202,45 @@ fn paper(one: &PaperGroup) -> String {
         None => "waits for a decision",
     };
     format!("paper {}, sat by {}: {how}", one.paper, one.candidates)
+}
+
+fn equating(effect: &EquatingEffect) -> String {
+    let largest = |one: Option<EquatedMarks>| {
+        one.map_or_else(
+            || "none".to_owned(),
+            |one| format!("{} ({} becomes {})", one.by, one.from, one.to),
+        )
+    };
+    let who = |all: &[protocol::ids::CandidateId]| match all.len() {
+        0 => "nobody".to_owned(),
+        count => format!(
+            "{count} ({})",
+            protocol::wording::first_few(all.iter().map(ToString::to_string), SHOWN_MAX)
+        ),
+    };
+    format!(
+        "equating paper {}:\n  largest gain: {}\n  largest loss: {}\n  pass only by it: {}\n  fail only by it: {}",
+        effect.paper,
+        largest(effect.largest_gain),
+        largest(effect.largest_loss),
+        who(&effect.lifted),
+        who(&effect.lowered)
+    )
+}
+
+pub(super) fn summary_by_venue(all: &Summary) -> String {
+    use export::declared::by_venue;
+    let header = by_venue::header(all);
+    let header: Vec<_> = header
+        .iter()
+        .map(|name| if name == "venue" { "exam centre" } else { name })
+        .collect();
+    let rows = by_venue::rows(all).map(|cells| cells.iter().map(|cell| printable(cell)).collect());
+    let lines: Vec<_> = [table(&header, rows), summary(all)]
+        .into_iter()
+        .chain(findings(all))
+        .collect();
+    lines.join("\n")
 }
 
 pub(super) fn summary_by_group(all: &Summary) -> String {
@@ -263,12 +350,16 @@ pub(super) fn explanation(explanation: &Explanation) -> String {
     }
     lines.extend(explanation.steps.iter().map(|step| printable(step)));
     let marks = result.marks.map(|marks| format!(", {marks}")).unwrap_or_default();
+    let awarded = result
+        .awarded
+        .map(|marks| format!(" (of these, {marks} awarded)"))
+        .unwrap_or_default();
     let rank = result
         .rank
         .map(|rank| format!(", rank {rank}"))
         .unwrap_or_default();
     lines.push(format!(
-        "{} {}: {}{marks}{rank}",
+        "{} {}: {}{marks}{awarded}{rank}",
         result.candidate,
         printable(&result.name),
         result.status

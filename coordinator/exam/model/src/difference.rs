@@ -19,6 +19,8 @@ pub mod field {
     pub const IN_EXAM: &str = "in the exam";
     /// The candidate's access code, or a hall's one-time code. Its values never tell the code.
     pub const ACCESS_CODE: &str = "access code";
+    /// The sitting that the registration names.
+    pub const SITTING: &str = "sitting";
     /// The extra time in the registration.
     pub const EXTRA_TIME: &str = "extra minutes an hour";
     /// The time that a node has added to an attempt.
@@ -37,7 +39,7 @@ const DISCLOSED: [&str; 16] = [
     field::ATTEMPT,
     "time left at least",
     "district",
-    "sitting",
+    field::SITTING,
     "venue",
     "hall",
     "seat",

@@ -4,9 +4,8 @@
 use std::collections::BTreeMap;
 
 use papers::{
-    AnswerKey,
+    AnswerKey, KeyRules,
     analysis::{Analysis, Groups, ItemOrder, Tally},
-    scoring::score_answers,
 };
 use protocol::ids::{DistrictId, ItemNo, SittingId};
 
@@ -20,7 +19,8 @@ type Cells = [Tally; NO_CHOICE as usize + 1];
 /// Those of one district whom one key scores, with their totals.
 type Group<'a> = Vec<(&'a Entry, &'a Attempt, Points)>;
 
-/// The sums of everybody who sat, each by their medium's key, and how many have each whole number of marks.
+/// The sums of everybody who sat, each by their medium's key, and how many have each whole number of marks. Annulled attempts
+/// are left out.
 pub fn analyse(
     table: &Table,
     inputs: &Inputs,
@@ -31,13 +31,14 @@ pub fn analyse(
     let mut groups = BTreeMap::<(DistrictId, *const AnswerKey), Group<'_>>::new();
     let (mut totals, mut distribution) = (Vec::new(), BTreeMap::new());
     for entry in table.entries() {
-        let Some(attempt) = entry.attempt(sitting) else {
+        let is_annulled = inputs.decisions.annulment(sitting, entry.candidate).is_some();
+        let Some(attempt) = entry.attempt(sitting).filter(|_| !is_annulled) else {
             continue;
         };
         let total = scorer.score(entry, attempt)?.marks.total;
         let group = groups.entry((
             entry.location(Some(attempt.sitting)).district,
-            scorer.form(entry, attempt)?.key,
+            scorer.form(entry, attempt)?.rules.key,
         ));
         group.or_default().push((entry, attempt, total));
         totals.push((total, entry.candidate));
@@ -65,8 +66,8 @@ fn add_group<'a>(
     let Some((entry, attempt, _)) = group.first() else {
         return Ok(());
     };
-    let key = scorer.form(entry, attempt)?.key;
-    let mut cells: Vec<Cells> = vec![[Tally::default(); NO_CHOICE as usize + 1]; key.items.len()];
+    let rules = scorer.form(entry, attempt)?.rules;
+    let mut cells: Vec<Cells> = vec![[Tally::default(); NO_CHOICE as usize + 1]; rules.key.items.len()];
     let (mut omitted, mut omitted_rows) = (Vec::new(), Vec::new());
     for (entry, attempt, total) in group {
         let (form, one) = (
@@ -116,20 +117,16 @@ fn add_group<'a>(
             }
         }
     }
-    add_cells(analysis, (district, key), &cells);
+    add_cells(analysis, (district, rules), &cells);
     Ok(())
 }
 
-fn add_cells(analysis: &mut Analysis, (district, key): (DistrictId, &AnswerKey), cells: &[Cells]) {
-    for ((no, item), cells) in key.items.iter().zip(cells) {
+fn add_cells(analysis: &mut Analysis, (district, rules): (DistrictId, KeyRules<'_>), cells: &[Cells]) {
+    for ((no, rule), cells) in rules.items().zip(cells) {
         for (choice, tally) in (0..).zip(cells).filter(|(_, tally)| !tally.is_empty()) {
             let answers = answers_of(choice);
             let response = answers.first().and_then(Option::as_ref);
-            analysis.add_alike(
-                (*no, district),
-                (&score_answers(item, &answers, None), response),
-                tally,
-            );
+            analysis.add_alike((no, district), (&rule.score(&answers, None), response), tally);
         }
     }
 }

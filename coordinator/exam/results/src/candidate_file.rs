@@ -84,7 +84,7 @@ pub fn make(
 
 impl CandidateFile {
     /// Checks the signature by the key that the manifest names, the sheet and the name, and computes the marks and the status again.
-    /// The rank and equated marks need everybody's sheets, and are taken as they are.
+    /// The rank, equated marks and an award need the auditor's set, and are taken as they are.
     pub fn verify(file: &ProofFile) -> Result<Self, Error> {
         let extra: Extra = parse("a candidate's file", &file.extra)?;
         let (manifest, signed) = Manifest::proved(file, extra.manifest.as_bytes(), &extra.manifest_path)?;
@@ -186,6 +186,7 @@ fn compute_again(
     let mut results = compute(&table, &inputs)?;
     let (rules, row) = (inputs.current_rules(), &mut results.rows[0]);
     row.equated = declared.equated.filter(|_| manifest.papers.len() > 1);
+    row.award(declared.awarded.filter(|_| manifest.format >= 2));
     row.needed = row
         .marks()
         .and_then(|marks| rules.needed(row.relaxation, marks.max));
@@ -205,7 +206,7 @@ fn compute_again(
     });
     let marks = row.score.as_ref().map(|score| score.marks);
     if (marks, row.needed, Some(row.status)) == (Some(declared.marks), declared.needed, status)
-        && row.equated == declared.equated
+        && (row.equated, row.awarded) == (declared.equated, declared.awarded)
         && results.undecided().next().is_none()
         && sections.collect::<BTreeMap<_, _>>() == declared.sections
     {
@@ -213,9 +214,9 @@ fn compute_again(
     }
     Err(Error(format!(
         "the declared result ({}, {}) is not what the sheet, the key and the rules give ({}, {})",
-        declared.marks,
+        declared.marks.plus(declared.awarded),
         status.map(|one| one.to_string()).unwrap_or_default(),
-        marks.unwrap_or_default(),
+        marks.unwrap_or_default().plus(row.awarded),
         row.status
     )))
 }

@@ -13,7 +13,7 @@ use protocol::{
 use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
 
-use crate::{Attempt, Entry, Rules, keys::KeyVersion};
+use crate::{Adjustment, Adjustments, Attempt, Entry, Rules, keys::KeyVersion};
 
 /// What people decided in one exam.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -50,6 +50,12 @@ pub struct Decisions {
     pub sittings: BTreeMap<SittingId, SittingFacts>,
     /// The oldest first.
     pub orders: Vec<Order>,
+    /// When the exam was first closed, if any of `orders` is older than that. Format 1 has no such orders.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub closed_at: Option<Instant>,
+    /// The annulments, awards and revocations. Format 1 has none.
+    #[serde(default, skip_serializing_if = "Adjustments::is_empty")]
+    pub adjustments: Adjustments,
     /// The sites whose answers may be missing from the sheets now. Unlike the other lists it may shrink. Format 1 does not say.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub undelivered: Vec<UndeliveredSite>,
@@ -181,7 +187,8 @@ impl Inputs {
     }
 
     /// Begins the histories with those that were published, and notes which marks have changed since. A centre that was restored from a
-    /// backup so keeps the rules, orders and cancellations that it has published.
+    /// backup so keeps the rules, orders and cancellations that it has published. The adjustments must continue the published
+    /// ones already, because their numbers depend on that.
     pub fn continue_from(&mut self, previous: &Self) {
         fn prepend<T: Clone>(own: &mut Vec<T>, published: &[T], is_same: impl Fn(&T, &T) -> bool) {
             own.retain(|one| !published.iter().any(|other| is_same(one, other)));
@@ -229,12 +236,25 @@ impl Decisions {
         standing
     }
 
+    /// Those whose removal from the exam an order undoes. A reinstatement before the closing undoes none, because the removal may be later.
+    pub(crate) fn readmitted(&self) -> BTreeSet<CandidateId> {
+        let counts = |one: &&Order| {
+            one.kind == Hold::Reinstate && self.closed_at.is_none_or(|closed| closed <= one.at)
+        };
+        self.orders
+            .iter()
+            .filter(counts)
+            .flat_map(|one| &one.candidates)
+            .copied()
+            .collect()
+    }
+
     /// Whether the same site is undelivered in the same sitting, for whatever reason.
     pub(crate) fn lists_site_of(&self, other: &UndeliveredSite) -> bool {
         self.undelivered.iter().any(|one| one.is_same_site(other))
     }
 
-    /// Of the attempts that were not cancelled, the last: a resit comes after all papers of the sitting that it repeats.
+    /// Of the attempts that were neither cancelled nor annulled, the last: a resit comes after all papers of the sitting that it repeats.
     pub fn counting<'a>(&self, entry: &'a Entry) -> Option<&'a Attempt> {
         let order = |one: &&Attempt| {
             let original = self.sittings.get(&one.sitting).and_then(|facts| facts.reserve_of);
@@ -258,8 +278,28 @@ impl Decisions {
         self.cancellation(last, entry)
     }
 
-    /// Why a sitting was cancelled where this candidate began it, or was to sit it.
+    /// Why a sitting does not count for this candidate: it was cancelled at their place, or an order annuls it for them.
     pub fn cancellation(&self, sitting: SittingId, entry: &Entry) -> Option<&str> {
+        self.cancellation_at_place(sitting, entry)
+            .or_else(|| Some(&self.annulment(sitting, entry.candidate)?.reason))
+    }
+
+    /// The standing order that annuls this sitting for a candidate, or the sitting that it is a reserve of.
+    pub fn annulment(&self, sitting: SittingId, candidate: CandidateId) -> Option<&Adjustment> {
+        let original = self.sittings.get(&sitting).and_then(|facts| facts.reserve_of);
+        self.adjustments.annulment(original.unwrap_or(sitting), candidate)
+    }
+
+    /// Whether the candidate has an attempt in a sitting that was not cancelled at their place. An annulled attempt is one too.
+    pub(crate) fn has_sat(&self, entry: &Entry) -> bool {
+        entry
+            .attempts
+            .iter()
+            .any(|one| self.cancellation_at_place(one.sitting, entry).is_none())
+    }
+
+    /// Why a sitting was cancelled where this candidate began it, or was to sit it.
+    fn cancellation_at_place(&self, sitting: SittingId, entry: &Entry) -> Option<&str> {
         let facts = self.sittings.get(&sitting)?;
         if let Some((district, venue)) = facts.began_at.get(&entry.candidate) {
             return facts.cancellation(*district, venue);

@@ -5,6 +5,7 @@
 //!
 //! No clock, no I/O and no randomness.
 
+mod adjustments;
 pub mod analysis;
 pub mod candidate_file;
 pub mod equating;
@@ -24,11 +25,12 @@ mod table;
 mod tests;
 pub mod verify;
 
+pub use adjustments::{Adjustment, Adjustments, Effect, ListedAdjustment};
 pub use inputs::{Decisions, Inputs, Mark, Order, Place, RulesVersion, Ruling, SittingFacts};
 pub use outcome::{PaperGroup, Results, Row, Status, compute};
 pub use points::{OutOf, Points};
 pub use rules::Rules;
-pub use scorer::{Score, ScoredItem, Scorer, SectionScore};
+pub use scorer::{ScaledSection, Score, ScoredItem, Scorer, SectionScore};
 pub use table::{Attempt, Entry, Location, Table, TableBuilder};
 
 /// The version of the rules by which [`compute`] and `papers::scoring::score_answers` work. A publication names it.

@@ -1,6 +1,7 @@
 //! What people changed after the closing, in words. Arithmetic cannot judge these, so the second officer and the auditor both read them.
 //! These lists group what is alike, and never leave a candidate out.
 
+pub mod adjustments;
 pub mod manifests;
 pub mod sheets;
 
@@ -72,6 +73,7 @@ pub fn changes(inputs: &Inputs, editions: &[&Manifest], previous: Option<&Public
         lines.extend(of_venues(*id, facts, before));
     }
     lines.extend(orders(&inputs.decisions, previous.decisions.orders.len()));
+    lines.extend(adjustments::since(&inputs.decisions, &previous.decisions));
     lines.extend(marks(inputs, previous));
     lines.extend(deliveries(&inputs.decisions, &previous.decisions, districts));
     lines
@@ -181,8 +183,8 @@ fn corrections(inputs: &Inputs, previous: &Inputs) -> Vec<String> {
         for change in keys::changes(&before.set, &after.set) {
             let common = change.mediums.is_empty().then_some(None);
             for medium in change.mediums.iter().map(|one| Some(one.as_str())).chain(common) {
-                let keys =
-                    [before, after].map(|one| medium.map_or(&one.set.common, |own| one.set.of_medium(own)));
+                let keys = [before, after]
+                    .map(|one| medium.map_or(one.set.common_rules(), |own| one.set.rules_of(own)));
                 let [old, new] = keys.map(|key| change.place.words(key));
                 let whom = match medium {
                     None => String::new(),

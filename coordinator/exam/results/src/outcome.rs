@@ -1,9 +1,9 @@
 //! From sheets and inputs to each candidate's status, marks and rank. The steps: choose the attempt that counts, score it, equate the
-//! papers, rank, and apply the pass mark.
+//! papers, add the awards, rank, and apply the pass mark.
 
 use std::{
     cmp::Reverse,
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, HashMap},
     fmt,
 };
 
@@ -39,7 +39,7 @@ pub enum Status {
     Scored,
     /// They have no attempt that counts, and did not come to their last sitting.
     Absent,
-    /// Their sitting was cancelled, and no resit has followed.
+    /// Their sitting was cancelled or annulled, and no resit has followed.
     Cancelled,
     /// The board does not declare their result yet.
     Withheld,
@@ -74,12 +74,16 @@ pub struct Row {
     pub score: Option<Score>,
     /// On the base paper's scale, if theirs was equated.
     pub equated: Option<OutOf>,
+    /// What the standing awards add, after the maximum has limited them. `None` without an award, or without marks to add it to.
+    pub awarded: Option<Points>,
     /// The place of the relaxed rule that applies.
     pub relaxation: Option<usize>,
     /// The least of [`Self::marks`] that passes.
     pub needed: Option<Points>,
     /// From 1. Those who are equal share one, and the next ranks are left out.
     pub rank: Option<u32>,
+    /// How many of their answers are wrong. They are counted only if a tie-break asks for that.
+    pub wrong_answers: Option<u32>,
     /// How many of the ranked have at most their share.
     at_most: u32,
 }
@@ -128,6 +132,10 @@ pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
         paper_of: sittings.map(|(id, one)| (*id, one.paper.clone())).collect(),
     };
     let counted = results.equate(&rules);
+    for place in &counted {
+        let ordered = inputs.decisions.adjustments.marks_for(entries[*place].candidate);
+        results.rows[*place].award(ordered);
+    }
     results.rank(table, &counted, &rules.tie_breaks);
     for place in counted {
         results.rows[place].decide(&rules);
@@ -139,19 +147,20 @@ pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
 fn score(entries: &[Entry], inputs: &Inputs, rules: &Rules) -> Result<Vec<Row>, Error> {
     let mut scorer = Scorer::new(inputs);
     let orders = inputs.decisions.standing_orders();
-    let reinstatements = inputs
-        .decisions
-        .orders
-        .iter()
-        .filter(|one| one.kind == Hold::Reinstate);
-    let reinstated: BTreeSet<_> = reinstatements.flat_map(|one| &one.candidates).collect();
+    let reinstated = inputs.decisions.readmitted();
+    let counts_wrong = rules.tie_breaks.contains(&TieBreak::FewerWrong);
     let mut relaxations = HashMap::new();
     let mut rows = Vec::with_capacity(entries.len());
     for entry in entries {
         let attempt = inputs.decisions.counting(entry);
         let status = match (orders.kind(entry.candidate), attempt) {
             (Some(Hold::Disqualify), _) => Status::Disqualified,
-            (_, Some(_)) if entry.removed && !reinstated.contains(&entry.candidate) => Status::Disqualified,
+            _ if entry.removed
+                && inputs.decisions.has_sat(entry)
+                && !reinstated.contains(&entry.candidate) =>
+            {
+                Status::Disqualified
+            }
             (Some(Hold::Withhold), _) => Status::Withheld,
             (_, Some(_)) => Status::Pending,
             (_, None) if inputs.decisions.not_received.contains(&entry.candidate) => Status::NotReceived,
@@ -163,9 +172,14 @@ fn score(entries: &[Entry], inputs: &Inputs, rules: &Rules) -> Result<Vec<Row>, 
             status,
             score: attempt.map(|attempt| scorer.score(entry, attempt)).transpose()?,
             equated: None,
+            awarded: None,
             relaxation: *relaxation.or_insert_with(|| rules.relaxation(&entry.category, entry.disability)),
             needed: None,
             rank: None,
+            wrong_answers: attempt
+                .filter(|_| counts_wrong)
+                .map(|attempt| scorer.wrong_answers(entry, attempt))
+                .transpose()?,
             at_most: 0,
         });
     }
@@ -263,7 +277,7 @@ impl Results {
         }
         let columns = |step: &TieBreak| match step {
             TieBreak::Section(name) => self.sections.iter().position(|one| fold(one) == fold(name)),
-            TieBreak::Older | TieBreak::Younger => None,
+            TieBreak::Older | TieBreak::Younger | TieBreak::FewerWrong | TieBreak::Number => None,
         };
         let steps: Vec<_> = tie_breaks.iter().map(|step| (step, columns(step))).collect();
         self.ranked = counted.len() as u32;
@@ -325,6 +339,8 @@ fn tie_key((step, section): (&TieBreak, Option<usize>), entry: &Entry, row: &Row
     match step {
         TieBreak::Older => born().map(|day| -day),
         TieBreak::Younger => born(),
+        TieBreak::FewerWrong => row.wrong_answers.map(|count| -i128::from(count)),
+        TieBreak::Number => Some(-i128::from(entry.candidate.0)),
         TieBreak::Section(_) => {
             let mut all = row.score.as_ref()?.sections.iter();
             Some(
@@ -337,8 +353,27 @@ fn tie_key((step, section): (&TieBreak, Option<usize>), entry: &Entry, row: &Row
 }
 
 impl Row {
-    /// What the pass mark and the rank go by: the equated marks, or else those of the score.
+    /// What the pass mark and the rank go by: the earned marks and the awarded ones together.
     pub fn marks(&self) -> Option<OutOf> {
+        self.earned().map(|marks| marks.plus(self.awarded))
+    }
+
+    /// Whether the candidate is qualified, and would not be without their awards.
+    pub fn qualifies_only_by_awards(&self) -> bool {
+        let is_short = |(marks, needed): (OutOf, Points)| marks.total < needed;
+        self.status == Status::Qualified && self.earned().zip(self.needed).is_some_and(is_short)
+    }
+
+    /// Adds as much of the ordered marks as the maximum has room for.
+    pub(crate) fn award(&mut self, ordered: Option<Points>) {
+        let room = self.earned().map(|marks| Points(marks.max.0 - marks.total.0));
+        self.awarded = ordered
+            .zip(room)
+            .map(|(ordered, room)| ordered.min(room).max(Points(0)));
+    }
+
+    /// The marks before any award: the equated marks, or else those of the score.
+    pub fn earned(&self) -> Option<OutOf> {
         self.equated.or(self.score.as_ref().map(|score| score.marks))
     }
 

@@ -61,6 +61,12 @@ impl Points {
 }
 
 impl OutOf {
+    /// The same marks with an award added to the total.
+    pub(crate) fn plus(self, awarded: Option<Points>) -> Self {
+        let total = Points(self.total.0 + awarded.unwrap_or_default().0);
+        Self { total, ..self }
+    }
+
     /// Orders shares of different maxima exactly: a maximum is at most 10¹², so two different shares differ in these 24 places.
     pub(crate) fn share(self) -> i128 {
         const SCALE: i128 = 10_i128.pow(24);
@@ -109,12 +115,21 @@ impl Serialize for Points {
 
 impl<'de> Deserialize<'de> for Points {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let text = Cow::<str>::deserialize(deserializer)?;
-        let marks = Decimal::from_str_exact(&text).ok();
+        Cow::<str>::deserialize(deserializer)?
+            .parse()
+            .map_err(D::Error::custom)
+    }
+}
+
+impl std::str::FromStr for Points {
+    type Err = crate::Error;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let marks = Decimal::from_str_exact(text).ok();
         let marks = marks.filter(|marks| marks.scale() <= PLACES && marks.abs() <= Decimal::from(MARKS_MAX));
-        marks
-            .map(Self::of)
-            .ok_or_else(|| D::Error::custom("marks have at most four decimal places"))
+        marks.map(Self::of).ok_or_else(|| {
+            crate::Error("marks are a number such as 1 or 0.5, with at most four decimal places".into())
+        })
     }
 }
 

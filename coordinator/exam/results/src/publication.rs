@@ -166,19 +166,13 @@ impl Publication {
                 names::MARKS
             )));
         }
-        let Decisions {
-            undelivered,
-            not_received,
-            incomplete,
-            ..
-        } = &inputs.decisions;
-        if (manifest.format < 2 && !undelivered.is_empty())
-            || (undelivered.is_empty() && not_received.len() + incomplete.len() > 0)
-        {
-            return Err(Error(format!(
-                "{} has answers that were not received, and the publication cannot have any",
-                names::DECISIONS
-            )));
+        check_decisions(manifest.format, &inputs.decisions)?;
+        let has_newer_rules = inputs.rules.iter().any(|one| one.rules.needs_format_2())
+            || inputs.keys.iter().any(|one| !one.set.cancellations.is_empty());
+        if manifest.format < 2 && has_newer_rules {
+            return Err(Error(
+                "the publication has a tie-break or a cancelled question that format 1 cannot have".into(),
+            ));
         }
         inputs.current_rules().check()?;
         Ok(Self {
@@ -206,6 +200,31 @@ impl Publication {
             note: key.sign(&tree.checkpoint(self.manifest.origin()))?,
         })
     }
+}
+
+/// Refuses decisions that contradict each other, or that the format does not have.
+fn check_decisions(format: u16, decisions: &Decisions) -> Result<(), Error> {
+    let Decisions {
+        undelivered,
+        not_received,
+        incomplete,
+        ..
+    } = decisions;
+    if (format < 2 && !undelivered.is_empty())
+        || (undelivered.is_empty() && not_received.len() + incomplete.len() > 0)
+    {
+        return Err(Error(format!(
+            "{} has answers that were not received, and the publication cannot have any",
+            names::DECISIONS
+        )));
+    }
+    if format < 2 && (!decisions.adjustments.is_empty() || decisions.closed_at.is_some()) {
+        return Err(Error(format!(
+            "{} has orders that format 1 cannot have",
+            names::DECISIONS
+        )));
+    }
+    Ok(())
 }
 
 impl SignedFiles {

@@ -1,10 +1,13 @@
 //! Tests of the whole crate. `exam` builds what a board would sign, and the others use it.
 
+mod adjustments;
 mod agreement;
 mod assertions;
+mod cancellations;
 mod candidate_file;
 mod draft;
 mod exam;
+mod examples;
 mod forgeries;
 mod format_2;
 mod golden;

@@ -131,6 +131,11 @@ pub fn candidate_file(text: &str, evidence: &Evidence) -> Result<Report, Error> 
     report.unchecked.push(
         "the rank, equated marks, the counts, each single mark of a marker, and whether the sheet is the closing's: those take the auditor's set".into(),
     );
+    if leaf.result.as_ref().is_some_and(|one| one.awarded.is_some()) {
+        report
+            .unchecked
+            .push("whether a listed order gives the awarded marks: that takes the auditor's set".into());
+    }
     report.candidate = Some(Candidate {
         name: identity.name,
         declared: leaf,

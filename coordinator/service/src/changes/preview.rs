@@ -25,9 +25,7 @@ pub(crate) async fn of_change(
     venues: &BTreeSet<Site>,
 ) -> Result<Preview, ServiceError> {
     let now = service.now();
-    let plan = service
-        .centre
-        .read(|state| state.plan_change(asked, venues, now))?;
+    let plan = plan(service, asked, venues)?;
     let original = service
         .centre
         .read(|state| state.original_of(plan.original).cloned())?;
@@ -90,6 +88,26 @@ pub(crate) async fn of_change(
         .warnings
         .extend(nodes::warnings(service, &changed, ways).await);
     Ok(preview)
+}
+
+/// Plans a change. If an exam's sitting cannot be cancelled at a venue without nodes, the refusal offers an annulment.
+pub(super) fn plan(
+    service: &Service,
+    asked: &SittingChange,
+    venues: &BTreeSet<Site>,
+) -> Result<ChangePlan, ServiceError> {
+    let now = service.now();
+    service.centre.read(|state| {
+        state.plan_change(asked, venues, now).map_err(|why| {
+            let lacks_nodes = venues.iter().any(|site| !state.has_own_nodes(*site));
+            match state.sitting(asked.sitting).and_then(|one| one.exam_name()) {
+                Some(exam) if lacks_nodes && asked.change == Change::Cancel => {
+                    ServiceError::from(why).remedy(crate::Remedy::Annul(exam.to_owned(), asked.sitting))
+                }
+                _ => why.into(),
+            }
+        })
+    })
 }
 
 /// Where numbers begin again in each section, "question 2" may mean several.
@@ -155,6 +173,7 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Prev
             );
         }
     });
+    warn_of_first_attempts(&mut preview, service).await?;
     warn_of_repeats(&mut preview, service, &sitting, resit.paper).await?;
     if sitting.closes.since_ms(sitting.opens) < sitting.duration_ms.into() {
         warn(
@@ -167,6 +186,42 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Prev
         .warnings
         .extend(nodes::warnings(service, &sites, "a bundle").await);
     Ok(preview)
+}
+
+/// After a leak, those who gained by it would simply stay away from the resit.
+async fn warn_of_first_attempts(preview: &mut Preview, service: &Service) -> Result<(), ServiceError> {
+    let original = service
+        .centre
+        .read(|state| state.original_of(preview.sitting).cloned())?;
+    let Some((exam, name)) = original.exam().zip(original.exam_name().map(str::to_owned)) else {
+        return Ok(());
+    };
+    let (service, named) = (service.clone(), Vec::from_iter(preview.named.clone()));
+    let count = blocking::run(move || {
+        let orders = crate::results::adjustments_of(&service, exam)?;
+        let counts = |state: &State, id| {
+            orders.annulment(original.id, id).is_none()
+                && state
+                    .place_in(&original, id)
+                    .is_some_and(|place| !state.terms(&original, place.venue()).is_cancelled())
+        };
+        let each = named.chunks(crate::query::CANDIDATES_AT_ONCE).map(|some| {
+            service
+                .centre
+                .read(|state| some.iter().filter(|id| counts(state, **id)).count())
+        });
+        Ok::<usize, ServiceError>(each.sum())
+    })
+    .await??;
+    if count > 0 {
+        let text = format!(
+            "for {count} of these candidates, a first attempt still counts if they stay away from the resit; if it must not, as after a \
+             leak, annul it too"
+        );
+        warn(preview, Kind::FirstAttemptCounts, text);
+        preview.annul_in = Some(name);
+    }
+    Ok(())
 }
 
 async fn warn_of_repeats(

@@ -2,7 +2,7 @@
 
 use ops_api::operations::results::{ExplainResult, ExplainedQuestion, Explanation};
 use papers::{
-    answer_key::{question_words, response_words, words},
+    answer_key::{question_words, response_words},
     plural,
 };
 use protocol::paper::{Item, Paper};
@@ -25,6 +25,10 @@ impl Handler for ExplainResult {
                 seat: view.sheets.sheet(service, self.candidate)?.seat,
                 steps: [
                     sheet_steps(service, &view, entry),
+                    attempt
+                        .map(|attempt| spread_steps(&view, entry, attempt))
+                        .transpose()?
+                        .unwrap_or_default(),
                     mark_steps(&view, entry, row),
                     status_steps(&view, entry, row),
                 ]
@@ -69,7 +73,7 @@ fn questions(
                 .collect::<Vec<_>>()
                 .join(" | "),
             response: one.answers.iter().flatten().cloned().collect(),
-            key: words(item, one.key, &languages),
+            key: one.rule.words(item, &languages),
             verdict: format!("{:?}", one.score.verdict).to_lowercase(),
             marks: Points::of(one.score.marks),
             notes,
@@ -84,15 +88,15 @@ fn corrections(
     languages: &[String],
 ) -> Vec<String> {
     let note = |pair: &[&keys::KeyVersion]| {
-        let [old, new] = [pair[0], pair[1]].map(|one| one.set.of_medium(medium).items.get(&item.no));
+        let [old, new] = [pair[0], pair[1]].map(|one| one.set.rules_of(medium).item(item.no));
         let (old, new) = old.zip(new).filter(|(old, new)| old != new)?;
-        let is_own = pair[1].set.common.items.get(&item.no) != Some(new);
+        let is_own = pair[1].set.common_rules().item(item.no) != Some(new);
         let whom = if is_own {
             format!(" for {}", papers::medium_names([medium]))
         } else {
             String::new()
         };
-        let (when, before) = (day(pair[1].at), words(item, old, languages));
+        let (when, before) = (day(pair[1].at), old.words(item, languages));
         Some(format!(
             "Corrected{whom} on {when}, in version {} of the key. Before: {before}.",
             pair[1].version
@@ -140,7 +144,10 @@ fn sheet_steps(service: &Service, view: &View, entry: &Entry) -> Vec<String> {
             "the resit in sitting"
         };
         let fate = match decisions.cancellation(id, entry) {
-            Some(reason) => format!("does not count, because it was cancelled: {reason}"),
+            Some(reason) => match decisions.annulment(id, entry.candidate) {
+                Some(order) => format!("does not count, because it was annulled: {}", order.reason),
+                None => format!("does not count, because it was cancelled: {reason}"),
+            },
             None if counting == Some(id) => "counts.".to_owned(),
             None => "does not count, because a later one replaces it.".to_owned(),
         };
@@ -153,6 +160,22 @@ fn sheet_steps(service: &Service, view: &View, entry: &Entry) -> Vec<String> {
         steps.push("The sheet has no attempt.".into());
     }
     steps
+}
+
+/// Why the questions' marks do not add up to the total, where a dropped question's marks are spread.
+fn spread_steps(view: &View, entry: &Entry, attempt: &Attempt) -> Result<Vec<String>, ServiceError> {
+    let scaled = Scorer::new(&view.inputs).scaled_sections(entry, attempt);
+    let step = |results::ScaledSection { name, from, to }| {
+        let place = name.map(|name| format!(" of section {name}")).unwrap_or_default();
+        format!(
+            "Dropped marks are spread over the other questions{place}: what those bring is multiplied by {to} and divided by {from}."
+        )
+    };
+    Ok(scaled
+        .map_err(ServiceError::fault)?
+        .into_iter()
+        .map(step)
+        .collect())
 }
 
 /// From the total to the pass mark.
@@ -181,6 +204,17 @@ fn mark_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
         row.equated
             .map(|marks| format!("Equated to the base paper, that is worth {marks}.")),
     );
+    if let Some((awarded, marks)) = row.awarded.zip(row.marks()) {
+        let is_limited = Some(awarded) < view.inputs.decisions.adjustments.marks_for(entry.candidate);
+        let limit = if is_limited {
+            " No total passes its maximum."
+        } else {
+            ""
+        };
+        steps.push(format!(
+            "The board's awards add {awarded}, which makes {marks}.{limit}"
+        ));
+    }
     if let (Some(needed), Some(pass), Some(rounding), Some(marks)) = (
         row.needed,
         rules.percent(row.relaxation),
@@ -214,11 +248,12 @@ fn status_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
     if entry.removed {
         steps.push("The candidate had been taken out of the exam before it was closed.".to_owned());
     }
-    for one in view.orders_of(entry.candidate) {
+    for one in super::order_list::naming(&view.inputs.decisions, entry.candidate) {
+        let article = if one.what.starts_with('a') { "An" } else { "A" };
         steps.push(format!(
-            "A {} was ordered on {}, by {}: {}",
-            one.kind,
-            day(one.at),
+            "{article} {} was ordered on {}, by {}: {}",
+            one.what,
+            day(protocol::time::Instant(one.at)),
             one.by,
             one.reason
         ));
@@ -233,6 +268,12 @@ fn status_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
             "The sitting was cancelled, and no resit has been closed since: {reason}"
         ));
     }
+    steps.extend(row.wrong_answers.map(|count| {
+        format!(
+            "The tie-break counts {}.",
+            plural::counted(count, "wrong answer", "wrong answers")
+        )
+    }));
     let rank = row.rank.filter(|_| row.is_declared());
     let rank = rank.map(|rank| format!(", with rank {rank} of {}", view.results.ranked));
     steps.push(format!(

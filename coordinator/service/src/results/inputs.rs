@@ -11,8 +11,14 @@ use protocol::{
     merge::LatePolicy,
     site::Site,
 };
-use results::{Decisions, Inputs, Mark, Order, RulesVersion, Ruling, SittingFacts, keys};
-use state::State;
+use results::{
+    Adjustment, Adjustments, Decisions, Effect, Inputs, Mark, Order, Points, RulesVersion, Ruling,
+    SittingFacts, keys,
+};
+use state::{
+    State,
+    results::{AdjustmentEffect, Approved},
+};
 
 use super::{sheets::Sheets, stored};
 use crate::{Service, ServiceError, lookup, query::CANDIDATES_AT_ONCE, scoring::scripts::Scripts};
@@ -59,6 +65,10 @@ pub(super) fn current(
     if let Some(previous) = previous {
         inputs.continue_from(&previous.inputs);
     }
+    let (closed_at, orders) = (sheets.editions[0].manifest.edition.at, &inputs.decisions.orders);
+    let has_earlier =
+        orders.iter().any(|one| one.at < closed_at) && service.centre.read(State::current_format) >= 2;
+    inputs.decisions.closed_at = has_earlier.then_some(closed_at);
     super::undelivered::add(service, sheets, &mut inputs.decisions);
     Ok(inputs)
 }
@@ -73,6 +83,65 @@ pub(super) fn rules_and_orders(
         inputs.continue_from(&previous.inputs);
     }
     Ok((inputs.rules, inputs.decisions))
+}
+
+/// An exam's annulments, awards and revocations, also while it is open. The published ones come first, so a restored centre keeps them
+/// and their numbers.
+pub(crate) fn adjustments_of(service: &Service, exam: ExamId) -> Result<Adjustments, ServiceError> {
+    let published = stored::last(service, exam)?.map(|one| one.inputs.decisions.adjustments.clone());
+    let own: Vec<_> = service
+        .centre
+        .read(|state| state.adjustments_of(exam).cloned().collect());
+    continued(published.unwrap_or_default(), own)
+}
+
+fn continued(
+    mut all: Adjustments,
+    own: Vec<Approved<state::results::Adjustment>>,
+) -> Result<Adjustments, ServiceError> {
+    for one in own {
+        let one = signed_form(&all, one)?;
+        if !all.as_slice().contains(&one) {
+            all.push(one).map_err(ServiceError::fault)?;
+        }
+    }
+    Ok(all)
+}
+
+/// A stored order as a publication lists it after `earlier`. A revocation gets the number that its order has there.
+pub(super) fn signed_form(
+    earlier: &Adjustments,
+    order: Approved<state::results::Adjustment>,
+) -> Result<Adjustment, ServiceError> {
+    let effect = match order.value.effect {
+        AdjustmentEffect::Annul {
+            sitting,
+            place,
+            candidates,
+        } => Effect::Annul {
+            sitting,
+            place,
+            candidates,
+        },
+        AdjustmentEffect::Award(each) => {
+            Effect::Award(each.into_iter().map(|(id, steps)| (id, Points(steps))).collect())
+        }
+        AdjustmentEffect::Revoke { number, digest } => {
+            let mut likeliest_first = earlier.get(number).into_iter().chain(earlier.all());
+            let ended = likeliest_first.find(|one| one.order.digest() == digest);
+            Effect::Revoke(
+                ended
+                    .ok_or_else(|| ServiceError::fault("a revocation names an order that the exam lacks"))?
+                    .number,
+            )
+        }
+    };
+    Ok(Adjustment {
+        effect,
+        reason: order.value.reason,
+        by: order.by,
+        at: order.at,
+    })
 }
 
 fn decided(service: &Service, exam: ExamId) -> Result<Inputs, ServiceError> {
@@ -106,6 +175,7 @@ fn decided(service: &Service, exam: ExamId) -> Result<Inputs, ServiceError> {
                     .into(),
             ),
             orders: orders.collect(),
+            adjustments: adjustments_of(service, exam)?,
             ..Decisions::default()
         },
         ..Inputs::default()
@@ -279,4 +349,50 @@ fn add_rulings(
         });
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::time::Instant;
+
+    use super::*;
+
+    fn order(effect: AdjustmentEffect) -> Approved<state::results::Adjustment> {
+        let value = state::results::Adjustment {
+            effect,
+            reason: "Court".into(),
+        };
+        Approved {
+            value,
+            by: "ops".into(),
+            at: Instant(1),
+        }
+    }
+
+    #[test]
+    fn a_revocation_keeps_its_order_when_a_restored_centre_takes_a_publication_back() {
+        let award = |id| order(AdjustmentEffect::Award([(CandidateId(id), 10_000)].into()));
+        let revoke = |all: &Adjustments, number| {
+            order(AdjustmentEffect::Revoke {
+                number,
+                digest: all.get(number).unwrap().order.digest(),
+            })
+        };
+        let awarded = |all: &Adjustments| [1, 2, 3].map(|id| all.marks_for(CandidateId(id)).is_some());
+        let published = continued(Adjustments::default(), vec![award(1), award(2)]).unwrap();
+
+        // The backup has only the first award, so the restored centre gives the number 2 again.
+        let mut own = vec![award(1), award(3)];
+        own.push(revoke(
+            &continued(Adjustments::default(), own.clone()).unwrap(),
+            2,
+        ));
+        let taken_back = continued(published, own.clone()).unwrap();
+        assert_eq!(awarded(&taken_back), [true, true, false]);
+        assert_eq!(taken_back.as_slice()[3].effect, Effect::Revoke(3));
+
+        own.push(revoke(&taken_back, 2));
+        let next = continued(taken_back, own).unwrap();
+        assert_eq!((awarded(&next), next.as_slice().len()), ([true, false, false], 5));
+    }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use exams::Hold;
 use ops_api::operations::results::{
-    GiveOrder, LiftedDisqualification, ListOrders, NewOrder, OrderCase, OrderPreview, OrderRow, PreviewOrder,
+    GiveOrder, LiftedDisqualification, NewOrder, OrderCase, OrderPreview, PreviewOrder, ResultDifference,
 };
 use protocol::exam::ExamId;
 use results::{Status, listed::some_of};
@@ -17,37 +17,19 @@ use super::{
     difference,
     handler::{act, on_exam},
     inputs,
-    sheets::Sheets,
+    named::ExamPeople,
     view::View,
 };
-use crate::{Caller, Handler, Service, ServiceError, approvals};
-
-impl Handler for ListOrders {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let (_, decisions) = on_exam(&service, &self.exam, inputs::rules_and_orders).await?;
-        let standing = decisions.standing_orders();
-        let row = |one: &results::Order| OrderRow {
-            kind: one.kind,
-            candidates: one.candidates.clone(),
-            standing: one
-                .candidates
-                .iter()
-                .filter(|id| standing.get(**id).is_some_and(|order| std::ptr::eq(order, one)))
-                .count() as u32,
-            reason: one.reason.clone(),
-            by: one.by.clone(),
-            at: one.at.0,
-        };
-        Ok(decisions.orders.iter().map(row).collect())
-    }
-}
+use crate::{Caller, Handler, Service, ServiceError, approvals, people::other_exams};
 
 impl Handler for PreviewOrder {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        on_exam(&service, &self.exam, |service, exam| {
-            let order = resolved(service, exam, self.body)?;
+        on_exam(&service, &self.exam, move |service, exam| {
+            let order = resolved(service, exam, self.body.clone())?;
             let cases = cases_to_name(service, exam, &order);
-            preview(service, exam, order, cases.as_ref())
+            let mut found = preview(service, exam, order, cases.as_ref())?;
+            other_exams::include(service, &mut found.other_exams, &self.body.also)?;
+            Ok(found)
         })
         .await
     }
@@ -55,10 +37,10 @@ impl Handler for PreviewOrder {
 
 impl Handler for GiveOrder {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let command = on_exam(&service, &self.exam, |service, exam| {
-            let order = resolved(service, exam, self.body)?;
+        let commands = on_exam(&service, &self.exam, move |service, exam| {
+            let order = resolved(service, exam, self.body.clone())?;
             let cases = cases_to_name(service, exam, &order);
-            let found = preview(service, exam, order.clone(), cases.as_ref())?;
+            let mut found = preview(service, exam, order.clone(), cases.as_ref())?;
             // A case that arrived after its candidate was withheld needs the same order again.
             let ends_case = found.cases.iter().any(|one| one.was_open && one.is_decided);
             if found.unchanged == found.named && !ends_case {
@@ -67,12 +49,33 @@ impl Handler for GiveOrder {
                     order.kind
                 )));
             }
-            Ok(match cases {
-                Some(cases) => ResultCommand::OrderWithCases(exam, order, cases),
-                None => ResultCommand::Order(exam, order),
-            })
+            let mut others = Vec::new();
+            for other in other_exams::include(service, &mut found.other_exams, &self.body.also)? {
+                let (exam, named) = (ExamId::of(&other.exam), other.candidates.into_iter().collect());
+                let candidates = ExamPeople::of(service, exam)?.resolve(named, BTreeSet::new())?;
+                let order = Order {
+                    candidates,
+                    ..order.clone()
+                };
+                let cases = cases_to_name(service, exam, &order);
+                others.push((other.exam, command(exam, order, cases)));
+            }
+            Ok((command(exam, order, cases), others))
         });
-        approvals::decide(&service, &caller, act(command.await?)).await
+        let (own, others) = commands.await?;
+        let mut decided = approvals::decide(&service, &caller, act(own)).await?;
+        for (exam, command) in others {
+            let outcome = approvals::decide(&service, &caller, act(command)).await;
+            other_exams::append(&mut decided, &exam, outcome)?;
+        }
+        Ok(decided)
+    }
+}
+
+fn command(exam: ExamId, order: Order, cases: Option<BTreeSet<CaseId>>) -> ResultCommand {
+    match cases {
+        Some(cases) => ResultCommand::OrderWithCases(exam, order, cases),
+        None => ResultCommand::Order(exam, order),
     }
 }
 
@@ -83,44 +86,14 @@ fn cases_to_name(service: &Service, exam: ExamId, order: &Order) -> Option<BTree
 
 /// Refuses a number that is probably mistyped. Blocks.
 fn resolved(service: &Service, exam: ExamId, new: NewOrder) -> Result<Order, ServiceError> {
-    let sheets = Sheets::load(service, exam, None)?;
-    let (mut candidates, mut unknown) = (new.candidates, Vec::new());
-    unknown.extend(
-        candidates
-            .iter()
-            .filter(|id| sheets.table.place_of(**id).is_none())
-            .map(ToString::to_string),
-    );
-    for application in new.applications {
-        let found = service
-            .centre
-            .read(|state| state.number_of_application(&application));
-        match found.filter(|id| sheets.table.place_of(*id).is_some()) {
-            Some(id) => drop(candidates.insert(id)),
-            None => unknown.push(application),
-        }
-    }
-    if !unknown.is_empty() {
-        let (name, whom) = (&sheets.manifest().exam, some_of(unknown.iter()));
-        return Err(ServiceError::not_found(format!(
-            "exam {name} does not have {whom}; correct the list, nothing was done"
-        )));
-    }
-    if candidates.is_empty() {
-        return Err(ServiceError::bad_request("name at least one candidate"));
-    }
+    let people = ExamPeople::of(service, exam)?;
+    let candidates = people.resolve(new.candidates, new.applications)?;
     if new.kind == Hold::Reinstate {
         let (_, decisions) = inputs::rules_and_orders(service, exam)?;
         let standing = decisions.standing_orders();
-        let is_removed = |id| {
-            sheets
-                .table
-                .place_of(id)
-                .is_some_and(|place| sheets.table.entries()[place].removed)
-        };
         let free: Vec<_> = candidates
             .iter()
-            .filter(|id| standing.get(**id).is_none() && !is_removed(**id))
+            .filter(|id| standing.get(**id).is_none() && !people.is_removed_on_sheet(**id))
             .collect();
         if !free.is_empty() {
             let whom = some_of(free.iter());
@@ -136,7 +109,7 @@ fn resolved(service: &Service, exam: ExamId, new: NewOrder) -> Result<Order, Ser
     })
 }
 
-/// Computes the result without the order and with it. Blocks.
+/// Computes the result without the order and with it, once the exam is closed. Blocks.
 pub(crate) fn preview(
     service: &Service,
     exam: ExamId,
@@ -144,6 +117,15 @@ pub(crate) fn preview(
     cases: Option<&BTreeSet<CaseId>>,
 ) -> Result<OrderPreview, ServiceError> {
     let cases = cases_after(service, exam, &order, cases);
+    let people = ExamPeople::of(service, exam)?;
+    let other_exams = other_exams::of_order(service, exam, &order);
+    if people.is_open() {
+        let (_, decisions) = inputs::rules_and_orders(service, exam)?;
+        return Ok(OrderPreview {
+            other_exams,
+            ..preview_while_open(&people, &decisions, &order, cases)
+        });
+    }
     let (kind, before) = (order.kind, View::of(service, exam, None)?);
     let places: Vec<_> = order
         .candidates
@@ -173,13 +155,51 @@ pub(crate) fn preview(
             reason: line.remark,
         });
     Ok(OrderPreview {
+        other_exams,
         lifted: lifted.collect(),
         cases,
         kind,
         named: places.len() as u32,
         unchanged: places.iter().filter(is_unchanged).count() as u32,
         difference: difference::between(&before, &after),
+        is_open: false,
+        people: Vec::new(),
     })
+}
+
+/// Goes by the earlier orders alone, because a status or a total would tell the key.
+fn preview_while_open(
+    people: &ExamPeople<'_>,
+    decisions: &results::Decisions,
+    order: &Order,
+    cases: Vec<OrderCase>,
+) -> OrderPreview {
+    let (kind, standing) = (order.kind, decisions.standing_orders());
+    let unchanged = order
+        .candidates
+        .iter()
+        .filter(|id| standing.kind(**id) == Some(kind) || !standing.would_stand(kind, **id));
+    let lifted = order.candidates.iter().filter_map(|id| {
+        let ended = standing
+            .get(*id)
+            .filter(|one| (one.kind, kind) == (Hold::Disqualify, Hold::Reinstate))?;
+        Some(LiftedDisqualification {
+            candidate: *id,
+            name: people.name(*id)?,
+            reason: ended.reason.clone(),
+        })
+    });
+    OrderPreview {
+        other_exams: Vec::new(),
+        kind,
+        named: order.candidates.len() as u32,
+        unchanged: unchanged.count() as u32,
+        difference: ResultDifference::default(),
+        lifted: lifted.collect(),
+        cases,
+        is_open: true,
+        people: people.listed(&order.candidates, |_| None),
+    }
 }
 
 fn cases_after(

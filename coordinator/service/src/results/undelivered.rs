@@ -81,9 +81,10 @@ fn add_sitting(
     }
     let without_attempt = unfinished.iter().filter(|one| one.counting.is_none());
     let without_attempt = without_attempt.map(|one| one.entry.candidate);
-    decisions
-        .not_received
-        .extend(without_attempt.filter(|id| ids.contains(id.0)));
+    // Annulled answers would count for nothing if they did arrive.
+    let awaited = without_attempt
+        .filter(|id| ids.contains(id.0) && decisions.adjustments.annulment(original.id, *id).is_none());
+    decisions.not_received.extend(awaited);
     let cut_short = begun
         .into_iter()
         .filter(|(id, site)| listed.contains(site) || ids.contains(id.0));

@@ -199,7 +199,7 @@ impl State {
             let name = self.site_name(*site);
             if !self.has_own_nodes(*site) {
                 return Err(Rejection::NotPossible(format!(
-                    "{name} has no exam servers of its own, so it sits as its district does; change the district, give time in the hall, or plan a resit for this exam centre"
+                    "{name} has no exam servers of its own, so it sits as its district does; change the district, give time in the hall, or annul the sitting at this exam centre by an order and plan a resit"
                 )));
             }
             if self.has_exam_since(*site, exam).is_none() {

@@ -46,7 +46,7 @@ pub struct Placement {
 }
 
 impl Placement {
-    fn of(registration: &Registration) -> Option<Self> {
+    pub(crate) fn of(registration: &Registration) -> Option<Self> {
         Some(Self {
             district: registration.district?,
             seat: registration.seat.clone(),
@@ -172,7 +172,7 @@ impl State {
         venue == site || (venue.of_district() == site && !self.nodes_ever_at(venue).any(was_there))
     }
 
-    fn place_without_seat(&self, site: Site) -> Placement {
+    pub(crate) fn place_without_seat(&self, site: Site) -> Placement {
         let hall = Hall {
             centre: self.venue_name(site).unwrap_or_default().to_owned(),
             name: String::new(),

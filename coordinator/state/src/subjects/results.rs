@@ -3,6 +3,7 @@
 //! The state keeps no result, and does not read rules or publications: to it they are text and bytes. A publication's files are too long
 //! for one command, so they are written as the exam's **draft** first. Two officers then approve that draft by its hash.
 
+mod adjustment;
 mod command;
 #[cfg(test)]
 mod golden;
@@ -14,9 +15,12 @@ use exams::{Hold, Stage, StandingOrders};
 use protocol::{exam::ExamId, hash::Hash, ids::CandidateId, time::Instant};
 use serde::{Deserialize, Serialize};
 
-pub use self::command::ResultCommand;
 #[cfg(test)]
 pub(crate) use self::golden::golden;
+pub use self::{
+    adjustment::{Adjustment, AdjustmentEffect},
+    command::ResultCommand,
+};
 use crate::{
     state::State,
     storage::{
@@ -50,6 +54,7 @@ tables! {
         drafts: Table<ExamId, Draft> = Table::new(104_u8),
         /// The cases that each order names. An order from before level 10 has no row.
         order_cases: Table<Numbered, BTreeSet<CaseId>> = Table::new(220_u8),
+        adjustments: Table<Numbered, Approved<Adjustment>> = Table::new(151_u8),
     }
 }
 
@@ -69,7 +74,7 @@ pub struct Approved<T> {
 pub struct Order {
     /// Which of the three.
     pub kind: Hold,
-    /// The proposer has checked that each has a sheet.
+    /// The proposer has checked that each has a sheet, or will get one at the closing.
     pub candidates: BTreeSet<CandidateId>,
     /// In the first officer's words.
     pub reason: String,
@@ -127,6 +132,11 @@ impl State {
     /// An exam's orders, the oldest first.
     pub fn orders_of(&self, exam: ExamId) -> impl Iterator<Item = &Approved<Order>> {
         of_exam(&self.subjects.publications.orders, exam)
+    }
+
+    /// An exam's annulments, awards and revocations, the oldest first. A restored centre's publications may have more.
+    pub fn adjustments_of(&self, exam: ExamId) -> impl Iterator<Item = &Approved<Adjustment>> {
+        of_exam(&self.subjects.publications.adjustments, exam)
     }
 
     /// The order that stands for each candidate of an exam.

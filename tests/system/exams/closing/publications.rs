@@ -111,6 +111,13 @@ pub(super) async fn declare(
     .await?;
     list_is(cluster, "", &expected.with_withheld()).await?;
     a_result_is_explained(cluster, expected).await?;
+    let petitioners = cluster.file("petitioners.csv", format!("number,marks\n{WITHHELD},1.5\n"))?;
+    both(
+        officers,
+        &format!("exam award tet --file {petitioners} --reason Court"),
+    )
+    .await?;
+    both(officers, "exam revoke tet 1 --reason Appeal").await?;
 
     publish(cluster, officers, "final", &mut used_step).await?;
     list_is(cluster, " --publication 2", &expected.with_withheld()).await?;
@@ -121,7 +128,7 @@ pub(super) async fn declare(
         report["number"] == 2 && report["counts"]["withheld"] == 1,
         "{report}"
     );
-    for change in ["question 1", "Documents", "Outage"] {
+    for change in ["question 1", "Documents", "Outage", "award of 1.5 marks"] {
         ensure!(
             report["listed"].to_string().contains(change),
             "{change} is not listed: {report}"
@@ -157,6 +164,13 @@ pub(super) async fn take_back_and_correct(
         &format!("exam reinstate tet {WITHHELD} --reason Arrived"),
     )
     .await?;
+    // The numbers go on after those of the published orders, which the backup lacked.
+    both(
+        officers,
+        &format!("exam annul tet {WITHHELD} --sitting {SITTING} --reason Leak"),
+    )
+    .await?;
+    both(officers, "exam revoke tet 3 --reason Mistake").await?;
     publish(cluster, officers, "correction --note Reinstated", &mut 0).await?;
     list_is(cluster, " --publication 2", &expected.with_withheld()).await?;
     list_is(cluster, " --publication 3", &expected.0).await?;

@@ -8,8 +8,9 @@ use crate::{
     operations::{
         changes::Preview,
         closings::{ClosingPreview, ExceptionPreview},
+        debarments::DebarmentPreview,
         publications::PublicationPreview,
-        results::{OrderPreview, RulesPreview},
+        results::{AdjustmentPreview, OrderPreview, RulesPreview},
     },
 };
 
@@ -69,13 +70,26 @@ previews! {
     Rules(RulesPreview) in rules,
     /// Whom an order concerns.
     Order(OrderPreview) in order,
+    /// Whom an annulment, an award or a revocation concerns.
+    Adjustment(AdjustmentPreview) in adjustment,
     /// What a publication declares.
     Publication(PublicationPreview) in publication,
     /// The site whose answers would be written off.
     WriteOff(OutstandingSite) in write_off,
+    /// Who is debarred, or whose debarment is lifted.
+    Debarment(DebarmentPreview) in debarment,
 }
 
 impl ActPreview {
+    /// The other exams of the people whom the act names, which the first officer can include.
+    pub fn other_exams(&self) -> &[crate::people::OtherExam] {
+        match self {
+            Self::Order(order) => &order.other_exams,
+            Self::Exception(exception) => &exception.other_exams,
+            _ => &[],
+        }
+    }
+
     /// Why the centre would refuse an approval now.
     pub fn obstacle(&self) -> Option<String> {
         match self {
@@ -94,6 +108,7 @@ impl ActPreview {
             Self::Change(change) => change.changes_nothing(),
             Self::Key(key) => key.changes.is_empty(),
             Self::Exception(exception) => exception.changed == 0,
+            Self::Debarment(debarment) => debarment.people.is_empty(),
             _ => false,
         }
     }

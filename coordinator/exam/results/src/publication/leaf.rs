@@ -42,6 +42,9 @@ pub struct Declared {
     /// On the base paper's scale, if theirs was equated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub equated: Option<OutOf>,
+    /// What the board's awards add. Neither `marks` nor `equated` includes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub awarded: Option<Points>,
     /// Absent without a pass mark.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed: Option<Points>,
@@ -72,6 +75,11 @@ pub fn leaves(stage: Stage, table: &Table, results: &Results) -> impl Iterator<I
 }
 
 impl Declared {
+    /// What the pass mark and the rank go by: the equated marks or else the own ones, with the award.
+    pub fn total(&self) -> OutOf {
+        self.equated.unwrap_or(self.marks).plus(self.awarded)
+    }
+
     pub(crate) fn of(results: &Results, row: &Row) -> Option<Self> {
         let score = row.score.as_ref().filter(|_| row.is_declared())?;
         let section = |one: &crate::SectionScore| {
@@ -86,6 +94,7 @@ impl Declared {
             marks: score.marks,
             sections: score.sections.iter().map(section).collect(),
             equated: row.equated,
+            awarded: row.awarded,
             needed: row.needed,
             rank: row.rank?,
             percentile: results.percentile(row)?.text(),

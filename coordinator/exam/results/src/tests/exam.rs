@@ -17,7 +17,8 @@ use serde_json::json;
 
 use super::samples::{absentee, attempt, day, drop_in, ids, item, key_version, plain_key, sheet, with};
 use crate::{
-    Inputs, Mark, Order, Results, Row, Rules, RulesVersion, Ruling, SittingFacts, Table, compute,
+    Adjustment, Effect, Inputs, Mark, Order, Results, Row, Rules, RulesVersion, Ruling, SittingFacts, Table,
+    compute,
     publication::{Heading, json},
 };
 
@@ -237,6 +238,34 @@ impl Exam {
         });
     }
 
+    pub(super) fn annul(&mut self, sitting: u32, numbers: &[u32]) {
+        let (sitting, place) = (SittingId(sitting), "Old School (Pune)".into());
+        self.adjust(Effect::Annul {
+            sitting,
+            place,
+            candidates: ids(numbers),
+        });
+    }
+
+    pub(super) fn award(&mut self, each: &[(u32, &str)]) {
+        let each = each
+            .iter()
+            .map(|(number, marks)| (CandidateId(*number), marks.parse().unwrap()));
+        self.adjust(Effect::Award(each.collect()));
+    }
+
+    /// It also moves the exam to format 2.
+    pub(super) fn adjust(&mut self, effect: Effect) {
+        let order = Adjustment {
+            effect,
+            reason: "High Court".into(),
+            by: OFFICERS.into(),
+            at: day(13),
+        };
+        self.inputs.decisions.adjustments.push(order).unwrap();
+        self.format = 2;
+    }
+
     /// In their first attempt. It replaces an earlier mark, and does not say so.
     pub(super) fn mark(&mut self, (number, item): (u32, u16), answer: Option<u8>, marks: Option<&str>) {
         let mark = Mark {
@@ -300,7 +329,7 @@ impl Exam {
 }
 
 /// Four common questions, two of each elective, and an essay of 3 marks. A wrong answer to question 4 costs a quarter.
-fn rich_key(paper: &str) -> AnswerKey {
+pub(super) fn rich_key(paper: &str) -> AnswerKey {
     with(plain_key(paper, 9), |key| {
         item(key, 4).penalty = "0.25".parse().unwrap();
         *item(key, 9) = ItemKey::new(Key::ByHand, "3".parse().unwrap(), papers::Marks::ZERO);

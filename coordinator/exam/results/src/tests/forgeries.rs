@@ -1,5 +1,6 @@
 //! Publications that the board's own key has signed, and that are false.
 
+mod awards;
 mod candidates;
 mod history;
 mod keys;

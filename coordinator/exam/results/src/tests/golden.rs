@@ -69,25 +69,19 @@ fn building_them_anew_gives_the_same_bytes() {
     assert_same_bytes(Exam::in_both_formats());
 }
 
-fn assert_same_bytes(exam: Exam) {
-    let format = exam.format;
-    let interim = with(exam, |one| one.mark((700_101, 9), None, Some("2")));
-    let mut exam = with(interim.next(Stage::Final), |one| {
-        one.mark((700_101, 9), None, Some("2.5"));
-    });
-    exam.inputs.continue_from(&interim.inputs);
+/// The name and text of each file in the auditor's folder.
+pub(super) fn files_of(set: AuditSet) -> Vec<(String, String)> {
     let AuditSet {
         files,
         results,
         editions,
-    } = exam.publish();
+    } = set;
     let mut all = vec![
         (names::PROOF.to_owned(), files.proof),
         (names::DECISIONS.into(), files.decisions),
         (names::KEYS.into(), files.keys),
         (names::MARKS.into(), files.marks),
         (names::RESULTS.into(), String::from_utf8(results).unwrap()),
-        (CANDIDATE.into(), exam.file_of(700_101).to_string()),
     ];
     for (number, one) in (1..).zip(editions) {
         all.extend(
@@ -96,6 +90,18 @@ fn assert_same_bytes(exam: Exam) {
                 .zip([one.proof, String::from_utf8(one.sheets.unwrap()).unwrap()]),
         );
     }
+    all
+}
+
+fn assert_same_bytes(exam: Exam) {
+    let format = exam.format;
+    let interim = with(exam, |one| one.mark((700_101, 9), None, Some("2")));
+    let mut exam = with(interim.next(Stage::Final), |one| {
+        one.mark((700_101, 9), None, Some("2.5"));
+    });
+    exam.inputs.continue_from(&interim.inputs);
+    let mut all = files_of(exam.publish());
+    all.push((CANDIDATE.into(), exam.file_of(700_101).to_string()));
     for (name, text) in all {
         if std::env::var_os("PARIKSHA_WRITE_GOLDEN").is_some_and(|value| value == "1") {
             fs::create_dir_all(path(format, names::SHEETS)).unwrap();

@@ -1,8 +1,6 @@
 //! Checks that keys, sittings, rules, orders and marks begin with what the board had signed before, and that each change since is listed.
 
-use std::collections::BTreeSet;
-
-use exams::{Hold, Stage};
+use exams::Stage;
 use protocol::hash::Hash;
 
 use super::{
@@ -59,12 +57,7 @@ pub(super) fn check_keys(report: &mut Report, publication: &Publication, edition
 
 /// Names those who have a result only because an order undoes their removal. A long reinstatement would hide them.
 pub(super) fn list_readmitted(report: &mut Report, inputs: &Inputs, table: &Table) {
-    let reinstatements = inputs
-        .decisions
-        .orders
-        .iter()
-        .filter(|one| one.kind == Hold::Reinstate);
-    let reinstated: BTreeSet<_> = reinstatements.flat_map(|one| &one.candidates).collect();
+    let reinstated = inputs.decisions.readmitted();
     for one in table
         .entries()
         .iter()
@@ -78,6 +71,17 @@ pub(super) fn list_readmitted(report: &mut Report, inputs: &Inputs, table: &Tabl
 }
 
 pub(super) fn check_sittings(report: &mut Report, inputs: &Inputs, editions: &[Edition<'_>]) {
+    let closed_at = editions.first().map(|one| one.proof.manifest.edition.at);
+    if inputs
+        .decisions
+        .closed_at
+        .is_some_and(|said| Some(said) != closed_at)
+    {
+        report.fault(
+            FaultKind::UnlistedChange,
+            "the time of the closing is not the one that edition 1 signed".into(),
+        );
+    }
     let own = inputs.decisions.sittings.iter().map(|(id, one)| (id, &one.paper));
     // Against each edition, because the observer may have only the first.
     let fits = |edition: &Edition<'_>| {
@@ -194,6 +198,14 @@ pub(super) fn check_previous(report: &mut Report, own: &Publication, (previous, 
             now.decisions.orders.starts_with(&then.decisions.orders),
             FaultKind::UnlistedChange,
             "orders to withhold, disqualify or reinstate",
+        ),
+        (
+            now.decisions
+                .adjustments
+                .as_slice()
+                .starts_with(then.decisions.adjustments.as_slice()),
+            FaultKind::UnlistedChange,
+            "annulments, awards and revocations",
         ),
         (
             then.decisions.sittings.iter().all(keeps_sitting),

@@ -1,16 +1,18 @@
 //! Computes every result again, and compares it with the one that was published.
 
-use exams::tlog::Tree;
+use exams::{Stage, tlog::Tree};
 
 use super::{
     edition::lines,
     report::{FaultKind, Report},
 };
 use crate::{
-    Error, Table, compute,
+    Error, Table, compute, listed,
     publication::{Declared, Leaf, Publication, counts, json, leaves, names, parse},
     summary,
 };
+
+const AWARDED: &str = "the awarded marks";
 
 pub(super) fn check(
     report: &mut Report,
@@ -19,16 +21,13 @@ pub(super) fn check(
     text: &[u8],
 ) -> Result<(), Error> {
     let (manifest, stage) = (&publication.manifest, publication.manifest.heading.stage);
-    let all = [publication.files.manifest.as_bytes()]
-        .into_iter()
-        .chain(lines(text));
-    if all.map(<[u8]>::to_vec).collect::<Tree>().root() != report.root {
-        report.fault(
-            FaultKind::Altered,
-            format!("{} is not the file that was signed", names::RESULTS),
-        );
-    }
+    check_root(report, publication, text);
     let results = compute(table, &publication.inputs)?;
+    if stage.has_results() {
+        report
+            .listed
+            .extend(listed::adjustments::qualified_by_awards(table, &results));
+    }
     let mut expected = leaves(stage, table, &results).peekable();
     // One raised mark moves many ranks, so those are named only if nothing else is wrong.
     let mut misplaced = Vec::new();
@@ -79,15 +78,28 @@ pub(super) fn check(
             report.fault(FaultKind::WrongResult, text);
         }
     }
-    report.checked.push(if stage.has_results() {
-        format!(
-            "all {} results follow from the sheets, the key, the marks and the rules",
-            results.rows.len()
-        )
+    report.checked.push(what_was_checked(stage, results.rows.len()));
+    Ok(())
+}
+
+fn check_root(report: &mut Report, publication: &Publication, text: &[u8]) {
+    let all = [publication.files.manifest.as_bytes()]
+        .into_iter()
+        .chain(lines(text));
+    if all.map(<[u8]>::to_vec).collect::<Tree>().root() != report.root {
+        report.fault(
+            FaultKind::Altered,
+            format!("{} is not the file that was signed", names::RESULTS),
+        );
+    }
+}
+
+fn what_was_checked(stage: Stage, count: usize) -> String {
+    if stage.has_results() {
+        format!("all {count} results follow from the sheets, the key, the marks and the rules")
     } else {
         "everybody is in it with their own sheet".to_owned()
-    });
-    Ok(())
+    }
 }
 
 fn missing(report: &mut Report, one: &Leaf) {
@@ -117,6 +129,7 @@ fn wrong(published: &Leaf, own: &Leaf) -> String {
         let of = |fact: fn(&Declared) -> Option<String>| leaf.result.as_ref().and_then(fact);
         [
             ("the marks", of(|one| Some(one.marks.to_string()))),
+            (AWARDED, of(|one| Some(one.awarded?.to_string()))),
             ("the status", leaf.status.map(|one| one.to_string())),
             ("the equated marks", of(|one| Some(one.equated?.to_string()))),
             ("the pass mark", of(|one| Some(one.needed?.to_string()))),
@@ -137,11 +150,12 @@ fn wrong(published: &Leaf, own: &Leaf) -> String {
     let each: Vec<_> = differing
         .take(2)
         .map(|((what, said), (_, found))| {
-            format!(
-                "{what} {} where the sheet and the rules give {}",
-                words(said),
-                words(found)
-            )
+            let source = if what == AWARDED {
+                "the listed orders"
+            } else {
+                "the sheet and the rules"
+            };
+            format!("{what} {} where {source} give {}", words(said), words(found))
         })
         .collect();
     format!(

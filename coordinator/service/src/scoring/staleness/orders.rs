@@ -1,12 +1,14 @@
 //! The candidates of a set of scores whom their exam's results treat otherwise. The warning counts them and names nobody, because more
 //! people may read it than may read the orders.
 
+use std::collections::BTreeSet;
+
 use exams::{Hold, StandingOrders};
 use ops_api::{ScoreWarning, WarningKind};
-use protocol::ids::SittingId;
+use protocol::ids::{CandidateId, SittingId};
 use state::{Entrant, State};
 
-/// Counts the scored candidates of one closed sitting who are withheld, disqualified or removed.
+/// Counts the scored candidates of one closed sitting whom an order names, or who were removed.
 #[derive(Debug)]
 pub(super) struct Orders {
     exam: String,
@@ -14,6 +16,9 @@ pub(super) struct Orders {
     withheld: u32,
     disqualified: u32,
     removed: u32,
+    /// Everybody whom an annulment or an award of the exam names.
+    named: BTreeSet<CandidateId>,
+    adjusted: u32,
 }
 
 impl Orders {
@@ -30,11 +35,17 @@ impl Orders {
             withheld: 0,
             disqualified: 0,
             removed: 0,
+            named: state
+                .adjustments_of(sitting.exam()?)
+                .flat_map(|one| one.value.candidates())
+                .collect(),
+            adjusted: 0,
         })
     }
 
     /// Takes note of somebody who has a score.
     pub(super) fn add(&mut self, scored: &Entrant<'_>) {
+        self.adjusted += u32::from(self.named.contains(&scored.id));
         match self.standing.kind(scored.id) {
             Some(Hold::Withhold) => self.withheld += 1,
             Some(Hold::Disqualify) => self.disqualified += 1,
@@ -48,6 +59,7 @@ impl Orders {
             (self.withheld, "withheld"),
             (self.disqualified, "disqualified"),
             (self.removed, "removed"),
+            (self.adjusted, "named in an annulment or an award"),
         ];
         let counts = counts.iter().filter(|(count, _)| *count > 0);
         let counts: Vec<String> = counts.map(|(count, what)| format!("{count} {what}")).collect();

@@ -18,7 +18,7 @@ const TWO_RIGHT: [u8; 3] = [3, 1, 1];
 
 impl Board {
     /// One officer asks, which changes no result, and the other approves.
-    async fn both(&self, path: &str, body: Value) {
+    pub(super) async fn both(&self, path: &str, body: Value) {
         let before = self.statuses().await;
         self.post("asha", &format!("exams/tet/{path}"), body)
             .await
@@ -36,7 +36,7 @@ impl Board {
     }
 
     /// `number total/max needed status rank` of each row.
-    async fn statuses(&self) -> Vec<String> {
+    pub(super) async fn statuses(&self) -> Vec<String> {
         let csv = self.text("exams/tet/results").await;
         let row = |line: &str| {
             let cells: Vec<_> = line.split(',').collect();

@@ -1,5 +1,7 @@
 //! Venues with their own nodes, from a change at one of them to the published result.
 
+mod annulments;
+mod resit_seats;
 mod results;
 
 use exams::{Venue, VenueHall};

@@ -8,7 +8,10 @@ use numbered::numbered;
 use protocol::{exam::ExamId, ids::PaperRef, time::Instant};
 use serde::{Deserialize, Serialize};
 
-use super::{Approved, Draft, ORDER_CASES_MAX, Order, PART_BYTES_MAX, PARTS_MAX, Publication};
+use super::{
+    Adjustment, Approved, Draft, ORDER_CASES_MAX, Order, PART_BYTES_MAX, PARTS_MAX, Publication,
+    adjustment::{NAMED_MAX, candidates_in_words},
+};
 use crate::{
     model::{
         bounds::{REASON_BYTES_MAX, RESIT_CANDIDATES_MAX, count_within, room, size, text},
@@ -29,8 +32,6 @@ use crate::{
 
 /// Of one exam's rules and publications, each.
 const VERSIONS_MAX: usize = 100;
-/// The candidates that a request or an audit entry names. The order itself has all of them.
-const NAMED_MAX: usize = 20;
 const ORDERS_MAX: usize = 2000;
 const JSON_BYTES_MAX: usize = 16 * 1024;
 
@@ -59,6 +60,8 @@ pub enum ResultCommand {
     TakeBackKey(PaperRef, Vec<u8>) = 5,
     /// Two officers give an order, which decides these cases and no other.
     OrderWithCases(ExamId, Order, BTreeSet<CaseId>) = 6,
+    /// Two officers annul attempts, award marks, or revoke one such order.
+    Adjust(ExamId, Adjustment) = 7,
 }
 
 impl ResultCommand {
@@ -75,13 +78,15 @@ impl Rules for ResultCommand {
     fn spec(&self) -> CommandSpec {
         let (name, audit) = match self {
             Self::SetRules(..) => ("set rules of result", Audited),
-            Self::Order(..) | Self::OrderWithCases(..) => ("give order about results", Audited),
+            Self::Order(..) | Self::OrderWithCases(..) | Self::Adjust(..) => {
+                ("give order about results", Audited)
+            }
             Self::Draft { .. } => ("write draft of publication", Unaudited),
             Self::Publish(..) => ("publish", Audited),
             Self::TakeBack(..) => ("take publication back", Audited),
             Self::TakeBackKey(..) => ("take published answer key back", Audited),
         };
-        let level = if matches!(self, Self::OrderWithCases(..)) {
+        let level = if matches!(self, Self::OrderWithCases(..) | Self::Adjust(..)) {
             10
         } else {
             9
@@ -92,7 +97,11 @@ impl Rules for ResultCommand {
     fn needs_two_officers(&self, _: &State) -> bool {
         matches!(
             self,
-            Self::SetRules(..) | Self::Order(..) | Self::OrderWithCases(..) | Self::Publish(..)
+            Self::SetRules(..)
+                | Self::Order(..)
+                | Self::OrderWithCases(..)
+                | Self::Adjust(..)
+                | Self::Publish(..)
         )
     }
 
@@ -134,6 +143,15 @@ impl Rules for ResultCommand {
             }
             Self::Publish(exam, new) | Self::TakeBack(exam, new) => check_publication(state, *exam, new),
             Self::TakeBackKey(..) => Ok(()),
+            Self::Adjust(exam, order) => {
+                state.known_exam(*exam)?;
+                order.check()?;
+                room(
+                    "annulments, awards and revocations in an exam",
+                    state.adjustments_of(*exam).count(),
+                    ORDERS_MAX,
+                )
+            }
         }
     }
 
@@ -194,6 +212,11 @@ impl Rules for ResultCommand {
                     .put(changes, (*exam, Offset(new.number)), approved(new, by, at));
                 tables.drafts.remove(changes, exam);
             }
+            Self::Adjust(exam, order) => {
+                let row = approved(order, &state.signed_by(*exam, by), at);
+                let key = (*exam, Offset(state.adjustments_of(*exam).count() as u32 + 1));
+                state.subjects.publications.adjustments.put(changes, key, row);
+            }
             Self::TakeBackKey(paper, wrapped) => {
                 state.registry.correct_key(*paper, wrapped, at, changes)?;
             }
@@ -206,11 +229,7 @@ impl Rules for ResultCommand {
             Self::SetRules(exam, _) => format!("the rules of exam {}", state.exam_name(*exam)),
             Self::Order(exam, Order { kind, candidates, .. })
             | Self::OrderWithCases(exam, Order { kind, candidates, .. }, _) => {
-                let whom = match candidates.len() {
-                    1 => format!("candidate {}", list(candidates)),
-                    count if count <= NAMED_MAX => format!("{count} candidates ({})", list(candidates)),
-                    count => format!("{count} candidates"),
-                };
+                let whom = candidates_in_words(candidates);
                 let cases = match self.cases().map(|all| (all, all.len())) {
                     None | Some((_, 0)) => String::new(),
                     Some((all, 1)) => format!(", which decides case {}", list(all)),
@@ -227,15 +246,17 @@ impl Rules for ResultCommand {
                 new.number,
                 new.root
             ),
+            Self::Adjust(exam, order) => order.describe(state, *exam),
             Self::TakeBackKey(paper, _) => format!("paper {paper}"),
         }
     }
 
     fn reason(&self) -> Option<&str> {
-        let (Self::Order(_, order) | Self::OrderWithCases(_, order, _)) = self else {
-            return None;
-        };
-        Some(&order.reason)
+        match self {
+            Self::Order(_, order) | Self::OrderWithCases(_, order, _) => Some(&order.reason),
+            Self::Adjust(_, order) => Some(&order.reason),
+            _ => None,
+        }
     }
 
     fn values(&self, state: &State) -> Values {

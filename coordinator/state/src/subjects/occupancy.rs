@@ -1,0 +1,110 @@
+//! Who had a seat where while a sitting ran. An annulment asks this once and stores the numbers, so a later move saves nobody.
+
+use std::collections::BTreeMap;
+
+use exams::Registration;
+use protocol::{
+    choices::Choices,
+    exam::ExamId,
+    hall::{self, EntryId, FullEntry},
+    ids::{CandidateId, SittingId},
+    sitting::Sitting,
+    time::Instant,
+};
+
+use crate::{state::State, subjects::places::Placement, tables::cohorts::Group};
+
+/// The history of one sitting that is not stored by candidate. It is read once, and then candidates are looked up in pieces.
+#[derive(Debug)]
+pub struct Occupancy {
+    exam: ExamId,
+    original: Sitting,
+    /// The sittings that registrations named earlier, each with the time until which it held, the oldest first.
+    former_sittings: BTreeMap<CandidateId, Vec<(Instant, Option<SittingId>)>>,
+    door_entries: BTreeMap<CandidateId, Vec<(EntryId, FullEntry)>>,
+}
+
+impl Occupancy {
+    /// Reads the history of an original sitting of an exam.
+    pub fn of(state: &State, exam: ExamId, original: &Sitting) -> Self {
+        let mut found = Self {
+            exam,
+            original: original.clone(),
+            former_sittings: BTreeMap::new(),
+            door_entries: BTreeMap::new(),
+        };
+        for one in state.differences(exam) {
+            let change = one
+                .changes
+                .iter()
+                .find(|change| change.field == exams::difference::field::SITTING);
+            if let Some((id, change)) = one.candidate.zip(change) {
+                found
+                    .former_sittings
+                    .entry(id)
+                    .or_default()
+                    .push((one.at, change.old.parse().ok()));
+            }
+        }
+        for one in state.door_corrections(original.id) {
+            found
+                .door_entries
+                .entry(one.candidate)
+                .or_default()
+                .push(one.entry);
+        }
+        found
+    }
+
+    /// Every place at which a candidate began the sitting, or had a seat in it between its opening and its end. A place may be repeated.
+    pub fn places(&self, state: &State, id: CandidateId) -> Vec<Placement> {
+        let (original, row) = (&self.original, state.registered(self.exam, id));
+        let mut places = row.map_or_else(Vec::new, |row| {
+            self.registered_places(state, id, &row.registration)
+        });
+        if state.has_begun(original.id, id) {
+            places.extend(state.place_in(original, id));
+            let sites = state
+                .began_twice(original.id, id)
+                .into_iter()
+                .flatten()
+                .chain(state.began_at(original.id, id));
+            places.extend(sites.map(|site| state.place_without_seat(site)));
+        }
+        for entry in self.door_entries.get(&id).into_iter().flatten() {
+            places.extend(state.place_in(original, id).map(|place| Placement {
+                seat: hall::corrected(place.seat, Choices::default(), std::slice::from_ref(entry)).0,
+                district: place.district,
+            }));
+        }
+        places
+    }
+
+    /// Splits a registration's past at each change of its seat or sitting, and keeps the periods that overlap this sitting.
+    fn registered_places(&self, state: &State, id: CandidateId, now: &Registration) -> Vec<Placement> {
+        let seats = state.former_places(self.exam, id);
+        let sittings = self.former_sittings.get(&id).map_or(&[][..], Vec::as_slice);
+        let mut changes = vec![Instant(i64::MIN), Instant(i64::MAX)];
+        changes.extend(seats.iter().map(|(until, _)| *until));
+        changes.extend(sittings.iter().map(|(until, _)| *until));
+        changes.sort_unstable();
+        changes.dedup();
+        let place_during = |period: &[Instant]| {
+            let (from, until) = (period[0], period[1]);
+            let place = held_until(seats, until).cloned().or_else(|| Placement::of(now))?;
+            let sitting = held_until(sittings, until).copied().unwrap_or(now.sitting);
+            let terms = state.selected(&self.original, state.serving(place.venue()));
+            let overlaps = terms.opens() <= until && from < terms.ends();
+            (overlaps && terms.includes(id, Group::Exam(self.exam, sitting))).then_some(place)
+        };
+        changes.windows(2).filter_map(place_during).collect()
+    }
+}
+
+/// The former value that held just before a time, or `None` if the present value did.
+fn held_until<T>(former: &[(Instant, T)], at: Instant) -> Option<&T> {
+    former
+        .iter()
+        .find(|(until, _)| at <= *until)
+        .map(|(_, value)| value)
+}

@@ -1,0 +1,139 @@
+//! The orders that annul attempts, award marks or revoke one such order, as they are stored. The crate `results` says what they do.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use numbered::numbered;
+use protocol::{
+    exam::ExamId,
+    hash::Hash,
+    ids::{CandidateId, SittingId},
+};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        bounds::{CENTRE_BYTES_MAX, REASON_BYTES_MAX, RESIT_CANDIDATES_MAX, count_within, size, text},
+        rejection::Rejection,
+        wording::list,
+    },
+    state::State,
+};
+
+/// The candidates that a request or an audit entry names. The order itself has all of them.
+pub(super) const NAMED_MAX: usize = 20;
+
+/// An award is stored in ten-thousandths of a mark.
+const STEPS_PER_MARK: i64 = 10_000;
+
+/// The most marks that one order gives one candidate.
+const AWARD_MARKS_MAX: i64 = 10_000;
+
+/// Room for the names of a venue, a hall and a district.
+const PLACE_BYTES_MAX: usize = 2 * CENTRE_BYTES_MAX;
+
+/// An annulment, an award or a revocation.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Adjustment {
+    /// What the order does, and to whom.
+    pub effect: AdjustmentEffect,
+    /// The reason in the first officer's words.
+    pub reason: String,
+}
+
+/// What an [`Adjustment`] does. The proposer has checked the sitting, the candidates and the order that it names.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AdjustmentEffect {
+    /// These candidates' attempts in a sitting and in its reserves count for nobody.
+    Annul {
+        /// An original sitting of the exam.
+        sitting: SittingId,
+        /// The venue or hall in words, or empty if the officers gave numbers.
+        place: String,
+        /// The numbers are stored, so that a later change of seat changes nothing.
+        candidates: BTreeSet<CandidateId>,
+    } = 0,
+    /// Each candidate gets so many ten-thousandths of a mark.
+    Award(BTreeMap<CandidateId, i64>) = 1,
+    /// Ends an annulment or an award. After a restore, only a publication may have that order.
+    Revoke {
+        /// The number that the officers saw.
+        number: u32,
+        /// The digest of the order's signed form, which identifies it even if its number changes.
+        digest: Hash,
+    } = 2,
+}
+
+impl Adjustment {
+    /// Checks the bounds. A preview calls this too, so that it refuses what the approval would.
+    pub fn check(&self) -> Result<(), Rejection> {
+        text("the reason", &self.reason, REASON_BYTES_MAX)?;
+        let count = match &self.effect {
+            AdjustmentEffect::Annul {
+                place, candidates, ..
+            } => {
+                size("the place of an annulment", place.len(), PLACE_BYTES_MAX)?;
+                candidates.len()
+            }
+            AdjustmentEffect::Award(each) => {
+                let allowed = 1..=AWARD_MARKS_MAX * STEPS_PER_MARK;
+                if let Some((id, _)) = each.iter().find(|(_, steps)| !allowed.contains(*steps)) {
+                    return Err(Rejection::Invalid(format!(
+                        "the award for candidate {id} must be more than 0 and at most {AWARD_MARKS_MAX} marks; leave out those who get none"
+                    )));
+                }
+                each.len()
+            }
+            AdjustmentEffect::Revoke { .. } => 0,
+        };
+        count_within("candidates of one order", count, RESIT_CANDIDATES_MAX)
+    }
+
+    /// The candidates whom an annulment or an award names.
+    pub fn candidates(&self) -> BTreeSet<CandidateId> {
+        match &self.effect {
+            AdjustmentEffect::Annul { candidates, .. } => candidates.clone(),
+            AdjustmentEffect::Award(each) => each.keys().copied().collect(),
+            AdjustmentEffect::Revoke { .. } => BTreeSet::new(),
+        }
+    }
+
+    pub(super) fn describe(&self, state: &State, exam: ExamId) -> String {
+        let whom = candidates_in_words(&self.candidates());
+        let what = match &self.effect {
+            AdjustmentEffect::Annul { sitting, place, .. } if place.is_empty() => {
+                format!("annulment of sitting {sitting} for {whom}")
+            }
+            AdjustmentEffect::Annul { sitting, place, .. } => {
+                format!("annulment of sitting {sitting} at {place} for {whom}")
+            }
+            AdjustmentEffect::Award(each) => format!("award of {} to {whom}", marks_in_words(each)),
+            AdjustmentEffect::Revoke { number, .. } => format!("revocation of order {number}"),
+        };
+        format!("the {what} in exam {}", state.exam_name(exam))
+    }
+}
+
+/// Names the candidates of any order in the audit chain, or counts them if they are many.
+pub(super) fn candidates_in_words(candidates: &BTreeSet<CandidateId>) -> String {
+    match candidates.len() {
+        1 => format!("candidate {}", list(candidates)),
+        count if count <= NAMED_MAX => format!("{count} candidates ({})", list(candidates)),
+        count => format!("{count} candidates"),
+    }
+}
+
+fn marks_in_words(each: &BTreeMap<CandidateId, i64>) -> String {
+    let most = each.values().max().copied().unwrap_or_default();
+    let bound = if each.values().all(|steps| *steps == most) {
+        ""
+    } else {
+        "up to "
+    };
+    let digits = format!("{}.{:04}", most / STEPS_PER_MARK, most % STEPS_PER_MARK);
+    let noun = if most == STEPS_PER_MARK { "mark" } else { "marks" };
+    format!(
+        "{bound}{} {noun}",
+        digits.trim_end_matches('0').trim_end_matches('.')
+    )
+}

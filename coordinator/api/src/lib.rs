@@ -27,6 +27,7 @@ pub mod operations;
 mod outstanding;
 pub mod paper_file;
 mod parameter;
+pub mod people;
 mod permission;
 mod problem;
 mod release;

@@ -20,6 +20,9 @@ pub struct Decided {
     /// The id by which a second officer approves it, while it waits. Absent until the upgrade to 0.2.0 is finished.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request: Option<String>,
+    /// The outcome in each other exam that the request included.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub also: Vec<Decided>,
 }
 
 /// When a paper is to be released.

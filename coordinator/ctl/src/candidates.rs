@@ -22,6 +22,7 @@ use protocol::{
 
 use super::{
     client::Client,
+    debarments::{self, DebarOptions, DebarredCommand},
     failure::Failure,
     files::NewFile,
     output::{Output, table},
@@ -86,11 +87,20 @@ pub(super) enum CandidateCommand {
         #[arg(long)]
         exam: Option<String>,
     },
+    /// Bars somebody from the board's exams; takes two officers
+    ///
+    /// Imports, closings and publications then name them. It changes no registration and no result.
+    Debar(Box<DebarOptions>),
+    /// Lists, imports and exports the debarred, or lifts a debarment
+    #[command(subcommand)]
+    Debarred(DebarredCommand),
 }
 
 pub(super) async fn run(command: CandidateCommand, client: &Client, output: &Output) -> Result<(), Failure> {
     match command {
         CandidateCommand::List(command) => roster::run_on_list(command, client, output).await,
+        CandidateCommand::Debar(options) => debarments::debar(*options, client, output).await,
+        CandidateCommand::Debarred(command) => debarments::run(command, client, output).await,
         CandidateCommand::Find { text } => {
             let search = client.call(FindCandidates { text: text.join(" ") });
             output.show(&output.spin("searching", search).await?, list)
@@ -222,6 +232,11 @@ fn registration(record: &CandidateRecord) -> String {
     } else {
         format!("candidate {}, {}", row.number, row.name)
     }];
+    parts.extend(record.debarments.iter().map(|one| {
+        let what = if one.has_ended { "was debarred" } else { "DEBARRED" };
+        let (term, reason) = (one.person.term(), &one.person.reason);
+        format!("{what} {term} (entry {}): {reason}", one.entry)
+    }));
     parts.extend(record.registrations.iter().map(|one| in_exam(one, &row.name)));
     parts.join("\n\n")
 }

@@ -157,6 +157,7 @@ async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Res
         })?;
         let (kind, applications) = (Hold::Withhold, BTreeSet::new());
         let body = NewOrder {
+            also: [].into(),
             kind,
             candidates,
             applications,

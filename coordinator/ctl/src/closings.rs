@@ -102,6 +102,7 @@ async fn close(options: &CloseOptions, client: &Client, output: &Output) -> Resu
             output.warn(&why);
         }
         let decided = Decided {
+            also: Vec::new(),
             kind: ActKind::Closing,
             paper: None,
             what: format!("exam {exam} is closed"),

@@ -344,6 +344,7 @@ async fn schedule(paper: String, at: i64, client: &Client, output: &Output) -> R
     output.show(&decided, |decided| {
         let what = format!("{} ({})", decided.what, times::shown(at));
         summary(&Decided {
+            also: Vec::new(),
             what,
             ..decided.clone()
         })
@@ -436,6 +437,11 @@ pub(super) async fn explain_new_officer(client: &Client, output: &Output) {
 
 /// Whether the act is done, or how a second officer approves it.
 pub(super) fn summary(decided: &Decided) -> String {
+    let all = [decided].into_iter().chain(&decided.also);
+    all.map(summary_of_one).collect::<Vec<_>>().join("\n")
+}
+
+fn summary_of_one(decided: &Decided) -> String {
     let Some(first) = &decided.first else {
         return format!("{}: done", decided.what);
     };

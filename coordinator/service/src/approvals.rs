@@ -170,6 +170,7 @@ async fn propose(
         .centre
         .read(|state| act.declare(state, service, caller).facts);
     Ok(Decided {
+        also: Vec::new(),
         kind: facts.kind,
         paper: facts.paper,
         what,

@@ -251,7 +251,10 @@ fn record(
                 .person(exam.sitting, id)
                 .is_some_and(|person| scope.sees(person.district))
     });
+    let mut debarments = crate::debarments::of_candidate(state, id, now);
+    debarments.retain(|_| scope.is_whole_state());
     Some(CandidateRecord {
+        debarments,
         candidate: row(state, &one),
         extra_permille: one.extra_permille,
         needs: state.needs_of(&one),

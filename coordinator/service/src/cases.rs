@@ -107,6 +107,7 @@ impl Handler for DismissCases {
             is_applied.then(|| state.describe(&act))
         });
         Ok(Decided {
+            also: Vec::new(),
             kind: ops_api::ActKind::Dismissal,
             paper: None,
             what: what.await?,

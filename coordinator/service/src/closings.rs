@@ -4,6 +4,7 @@ pub(crate) mod conditions;
 mod differences;
 pub(crate) mod exceptions;
 mod further;
+mod included;
 mod take_back;
 
 use std::collections::BTreeSet;
@@ -83,11 +84,13 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
         .await?;
     let repeats = crate::papers::repeats::of_sittings(service, &sittings).await?;
     let differences = differences::preview(service, exam, &sittings).await?;
+    let people = crate::people::to_check(service, exam).await?;
     Ok(service.centre.read(|state| {
         let own = state
             .irregularities()
             .filter(|one| sittings.contains(&one.sitting));
         ClosingPreview {
+            people,
             differences,
             refusal,
             is_closed: state.is_closing_complete(exam),

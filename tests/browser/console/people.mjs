@@ -33,7 +33,7 @@ const ALLOWED = [
   [/papers/u, "content officer"],
   [/marking/u, "marker officer"],
   [/^Post|^Upload|^Roster/u, "officer"],
-  [/candidates.*export$/u, "officer auditor"],
+  [/candidates.*export$|debarred/u, "officer auditor"],
   [/candidates|trouble/u, "district officer auditor"],
   [/requests|people|results|exams\//u, "officer auditor"],
   [/today|readiness|exams|venues|sittings|machines/u, WATCHERS],

@@ -114,6 +114,9 @@ pub struct CandidateRecord {
     pub registrations: Vec<RegistrationRow>,
     /// The sittings that are or were for them, in the order in which they open.
     pub exams: Vec<CandidateExam>,
+    /// Their entries in the list of the debarred. An account that sees only its districts gets none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub debarments: Vec<super::debarments::DebarmentRow>,
 }
 
 fn yes() -> bool {

@@ -117,6 +117,9 @@ pub struct ClosingPreview {
     /// For a resit's closing, what it would sign differently from the editions before it, besides the new attempts; in English.
     #[serde(default)]
     pub signs_differently: Vec<String>,
+    /// Who is registered despite a debarment or a disqualification, or seems to have applied twice.
+    #[serde(default)]
+    pub people: crate::people::PeopleToCheck,
 }
 
 /// A node that is not heard, or has not delivered everything.
@@ -234,6 +237,9 @@ pub struct NewException {
     pub admit: Admit,
     /// One line of at most 390 bytes. It leaves the board with the observer's file, so name candidates by number.
     pub reason: String,
+    /// Those of the preview's `other_exams` that get the new names and dates of birth too.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub also: BTreeSet<String>,
 }
 
 /// What an exception admits.
@@ -295,6 +301,9 @@ pub struct ExceptionPreview {
     /// What else it would sign differently from the edition before it, such as the exam's title; in English.
     #[serde(default)]
     pub signs_differently: Vec<String>,
+    /// The other exams in which these people would keep another name, date of birth or mother's name.
+    #[serde(default)]
+    pub other_exams: Vec<crate::people::OtherExam>,
 }
 
 /// How one sheet would change.

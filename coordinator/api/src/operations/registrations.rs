@@ -19,6 +19,11 @@ operations! {
     Post "/api/v1/exams/{exam}/registrations/check", Manage [Quotes],
     CheckRegistrations { exam: String } with RegistrationChunk => Vec<EntryChecked>;
 
+    /// Says for each of up to 500 rows why its number, application and name are not one candidate of this exam. The answer is null for a
+    /// row that agrees, or that names nobody. Changes nothing.
+    Post "/api/v1/exams/{exam}/registrations/compare", Manage [Quotes],
+    CompareRegistrations { exam: String } with Vec<ListedPerson> => Vec<Option<String>>;
+
     /// Registers candidates for this exam, or changes their registrations in it. Takes the chunk whole or not at all.
     Post "/api/v1/exams/{exam}/registrations", Manage [Quotes],
     ImportRegistrations { exam: String } with RegistrationChunk => RegistrationsTaken;
@@ -33,11 +38,27 @@ operations! {
 
     /// Lists what the board has said that words in its lists mean.
     Get "/api/v1/meanings", Records,
-    ListMeanings {} => Vec<Meaning>;
+    ListMeanings {
+        /// Also lists the topics beyond districts, mediums, exams and electives, which clients of version 0.5.0 cannot read.
+        all: bool,
+    } => Vec<Meaning>;
 
     /// Remembers up to 500 meanings. Each replaces an earlier one of the same word.
     Post "/api/v1/meanings", Manage,
     SaveMeanings {} with Vec<Meaning> => ();
+}
+
+/// How a row of an order's file names a candidate.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+pub struct ListedPerson {
+    /// The row counts by this number, and without it by its application number.
+    pub number: Option<CandidateId>,
+    /// The application number; may be empty.
+    pub application: String,
+    /// The name as the row has it; may be empty.
+    pub name: String,
 }
 
 /// Some rows of a list.
@@ -96,6 +117,12 @@ pub struct EntryChecked {
     pub seat_label: Option<String>,
     /// Who has that seat at that time now, by exam. The import is refused unless they give it up first, or in the same chunk.
     pub seat_holders: Vec<(String, CandidateId)>,
+    /// Each debarment, and each disqualification elsewhere, that they match; in English. They can be imported all the same.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub sanctions: Vec<String>,
+    /// Up to three other candidates of the exam who seem to be this person, if the entry has a date of birth or a new name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub duplicates: Vec<CandidateId>,
 }
 
 /// One field of a registration, as text.
@@ -122,6 +149,9 @@ pub struct RegistrationsTaken {
     pub unchanged: u64,
     /// Those whose exam is open, and what the change means for it.
     pub concerned: Vec<Concerned>,
+    /// The `sanctions` and `duplicates` that a check of the chunk would have given, in English.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// A correction of one candidate.

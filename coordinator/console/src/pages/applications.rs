@@ -123,6 +123,8 @@ impl Checked {
                 > 0
         };
         summary.replaced_codes.count + summary.for_other_exams > 0
+            || !(self.plan.warnings().is_empty() && self.plan.statuses().is_empty())
+            || summary.sanctioned.len() + summary.applied_twice.len() > 0
             || self.plan.weak_codes().is_some()
             || summary.exams.iter().any(has_effects)
     }
@@ -155,6 +157,7 @@ fn options(form: &Form) -> Result<Options, ServiceError> {
         exams: form.all("exams"),
         columns: columns::mapping(form)?,
         only: columns::only(form)?,
+        conditions: columns::conditions(form)?,
         district: form.get("district")?,
         answers: meanings::answers(form)?,
         replace_codes: form.has("replace"),
@@ -173,7 +176,10 @@ pub(crate) async fn check(cx: Context) -> Outcome {
     let (file, columns) = blocking::run(move || {
         let mapping = options.columns.clone();
         let file = ApplicationFile::read(&bytes, known, options);
-        let asks = wants_columns || !file.as_ref().is_ok_and(|file| file.rows() > 0);
+        let asks = wants_columns
+            || !file
+                .as_ref()
+                .is_ok_and(|file| file.rows() > 0 || !file.doubts.is_empty());
         (
             file,
             asks.then(|| survey::applications(&bytes, &mapping)).flatten(),
@@ -181,13 +187,14 @@ pub(crate) async fn check(cx: Context) -> Outcome {
     })
     .await?;
     if let Some(columns) = columns {
-        let errors = file.map_or_else(|error| columns::whole(error.0), |file| file.errors);
+        let errors = file.map_or_else(|error| columns::whole(error.0), |file| file.own_faults());
         return Reply::fragment(&columns::Step::of_applications(form, columns, errors, exams));
     }
     let (file, carried) = (file?, Carried::of(form)?);
-    if !file.questions.is_empty() {
+    let questions = [&file.questions[..], &file.doubts].concat();
+    if !questions.is_empty() {
         return Reply::fragment(&meanings::Step {
-            questions: &file.questions,
+            questions: &questions,
             exams: &exams,
             carried,
         });

@@ -123,6 +123,7 @@ pub(crate) async fn approve(cx: Context) -> Outcome {
         ActKind::Marking => in_exam("/marking"),
         ActKind::Order => in_exam("/orders"),
         ActKind::Publication => in_exam("/publications"),
+        ActKind::Debarment => super::debarments::ADDRESS.into(),
         ActKind::NodeRemoval => "/machines".into(),
         ActKind::Dismissal if asked.exam.is_some() => in_exam("/cases"),
         ActKind::Dismissal => "/cases".into(),

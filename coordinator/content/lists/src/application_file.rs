@@ -11,15 +11,19 @@
 mod answers;
 mod check;
 mod clashes;
+mod contradictions;
 mod interpret;
 mod interpretation;
 mod patch;
+mod people;
 mod send;
 mod suggest;
 mod summary;
 #[cfg(test)]
 mod tests;
 mod totals;
+
+use std::collections::BTreeMap;
 
 use exams::{Meaning, Patch};
 use import::{
@@ -45,6 +49,7 @@ use self::interpretation::Interpretation;
 pub use self::{
     answers::{Answer, InvalidAnswer, NONE, Question},
     check::Plan,
+    contradictions::AdverseStatus,
     send::Code,
     suggest::elective as similar_elective,
     summary::{ChangedEntry, ExamSummary, OtherName, Summary},
@@ -92,6 +97,8 @@ pub struct Options {
     pub columns: ColumnMapping,
     /// Columns that hold for some exams only, as lines such as `Subject=tet-2`.
     pub only: ColumnMapping,
+    /// Only rows with these values are taken. Each is one line such as `Status=Paid`, and those about one column are alternatives.
+    pub conditions: Vec<ColumnMapping>,
     /// The district of rows that have none, by name.
     pub district: Option<String>,
     /// Of two answers about one value, the later counts.
@@ -109,6 +116,13 @@ pub struct InvalidOptions(pub String);
 pub struct ApplicationFile {
     /// Values that nobody has explained, the exams' first. Their rows count as errors until they are answered.
     pub questions: Vec<Question>,
+    /// Further questions, without whose answers the import can go on. A second spelling is then taken as it is, and the rows with any
+    /// other such value are errors.
+    pub doubts: Vec<Question>,
+    /// What is taken although the file speaks against it, as sentences in English.
+    pub warnings: Vec<String>,
+    /// The skipped columns that say something like `Failed`.
+    pub statuses: Vec<AdverseStatus>,
     /// What is wrong with the file itself, by line.
     pub errors: Vec<InputError>,
     /// What was passed over or inferred, as sentences in English.
@@ -119,6 +133,8 @@ pub struct ApplicationFile {
     known: Known,
     options: Options,
     meant: Interpretation,
+    /// The file, while an answer may mean that it must be read again.
+    bytes: Vec<u8>,
 }
 
 impl Known {
@@ -129,7 +145,7 @@ impl Known {
     {
         let exams = centre.run(ListExams {}).await?;
         let districts = centre.run(ListDistricts {}).await?;
-        let meanings = centre.run(ListMeanings {}).await?;
+        let meanings = centre.run(ListMeanings { all: true }).await?;
         Ok(Self {
             exams,
             districts,
@@ -137,7 +153,8 @@ impl Known {
         })
     }
 
-    fn exam(&self, name: &str) -> Result<&ExamRow, InvalidOptions> {
+    /// The exam of this name, whatever its case.
+    pub fn exam(&self, name: &str) -> Result<&ExamRow, InvalidOptions> {
         let found = self
             .exams
             .iter()
@@ -155,40 +172,95 @@ impl Known {
 impl ApplicationFile {
     /// Reads CSV or a workbook.
     pub fn read(bytes: &[u8], known: Known, options: Options) -> Result<Self, InvalidOptions> {
-        let list = applications::read(bytes, &options.columns, &options.only);
-        let errors = list.errors.iter().cloned().map(InputError::from).collect();
-        let (questions, notes, meant) = Default::default();
-        let mut file = Self {
-            questions,
-            errors,
-            notes,
+        let mut glossary = Glossary::new(&known, &options.answers);
+        let mut has_own_words = false;
+        let (mut list, findings) = applications::read_with(
+            bytes,
+            &options.columns,
+            &options.only,
+            &options.conditions,
+            &mut |column, value, line| {
+                has_own_words = true;
+                glossary.explain(column, value, line)
+            },
+        );
+        let cities = contradictions::find_cities(&mut list, &known, &options);
+        let mut found = interpret::interpret(&list, &known, &options, glossary)?;
+        found.notes.extend((findings.filtered > 0).then(|| {
+            format!(
+                "rows that are left out, because they lack the values that were asked for: {}",
+                findings.filtered
+            )
+        }));
+        let statuses = findings.statuses.into_iter();
+        Ok(Self {
+            bytes: if has_own_words || findings.filtered > 0 {
+                bytes.to_vec()
+            } else {
+                Vec::new()
+            },
+            questions: found.questions,
+            doubts: found.doubts,
+            warnings: [cities, findings.warnings].concat(),
+            statuses: statuses
+                .map(|(header, status)| AdverseStatus::new(header, &status))
+                .collect(),
+            errors: list.errors.iter().cloned().map(InputError::from).collect(),
+            notes: found.notes,
             weak_codes: list.weak_codes(),
             list,
             known,
             options,
-            meant,
-        };
-        file.interpret()?;
-        Ok(file)
+            meant: found.meant,
+        })
     }
 
     /// Takes further answers, and finds the questions that are left. If it fails, none of the answers is taken.
     pub fn answer(&mut self, answers: impl IntoIterator<Item = Answer>) -> Result<(), InvalidOptions> {
-        let before = self.options.answers.len();
-        self.options.answers.extend(answers);
-        self.interpret()
-            .inspect_err(|_| self.options.answers.truncate(before))
+        let mut options = self.options.clone();
+        options.answers.extend(answers);
+        if self.bytes.is_empty() {
+            let found = interpret::interpret(
+                &self.list,
+                &self.known,
+                &options,
+                Glossary::new(&self.known, &options.answers),
+            )?;
+            (self.meant, self.questions, self.doubts, self.notes) =
+                (found.meant, found.questions, found.doubts, found.notes);
+            self.options = options;
+        } else {
+            *self = Self::read(&self.bytes, self.known.clone(), options)?;
+        }
+        Ok(())
+    }
+
+    /// The errors of the file and of these rows, as [`Plan::faults`] has them.
+    fn faults(&self, refused: &BTreeMap<usize, (String, String)>) -> Vec<InputError> {
+        let own = refused
+            .iter()
+            .map(|(row, (column, problem))| self.list.error(&self.list.rows[*row], column, problem.clone()));
+        let mut all: Vec<_> = self.list.errors.iter().cloned().chain(own).collect();
+        all.retain(|error| !self.doubts.iter().any(|doubt| doubt.settles(&error.column)));
+        if self.list.sheets.len() == 1 {
+            all.sort_by_key(|error| error.line);
+        }
+        let mut faults = import::condensed(all, self.rows() - refused.len())
+            .into_iter()
+            .map(InputError::from)
+            .collect();
+        bounded(&mut faults);
+        faults
+    }
+
+    /// The file's own errors, with a fault of the whole file only once.
+    pub fn own_faults(&self) -> Vec<InputError> {
+        self.faults(&BTreeMap::new())
     }
 
     /// How many rows were read without an error.
     pub fn rows(&self) -> usize {
         self.list.rows.len()
-    }
-
-    fn interpret(&mut self) -> Result<(), InvalidOptions> {
-        (self.meant, self.questions, self.notes) =
-            interpret::interpret(&self.list, &self.known, &self.options)?;
-        Ok(())
     }
 
     /// An error in a row, with its sheet.
@@ -203,6 +275,16 @@ pub fn patch_of(
     fields: &[(&str, &str)],
     known: &Known,
     exam: Option<&str>,
+) -> Result<Patch, Vec<InputError>> {
+    answered_patch(fields, known, exam, &[])
+}
+
+/// As [`patch_of`], with what the person says that values mean.
+pub(crate) fn answered_patch(
+    fields: &[(&str, &str)],
+    known: &Known,
+    exam: Option<&str>,
+    answers: &[Answer],
 ) -> Result<Patch, Vec<InputError>> {
     let whole = |problem: String| {
         vec![InputError {
@@ -227,6 +309,7 @@ pub fn patch_of(
     };
     let options = Options {
         exams: vec![exam.name.clone()],
+        answers: answers.to_vec(),
         ..Options::default()
     };
     let known = Known {

@@ -124,6 +124,8 @@ pub(crate) struct AddOptions {
     /// gender, `date_of_birth`, `mothers_name` and medium. An empty cell changes nothing
     #[arg(long, group = "admit", value_name = "DETAILS.csv", conflicts_with = "detail")]
     pub(super) file: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) columns: crate::import_flags::ColumnFlags,
     /// Gives this candidate the details that follow
     #[arg(long, group = "admit", value_name = "NUMBER", requires = "detail")]
     pub(super) candidate: Option<CandidateId>,
@@ -151,6 +153,9 @@ pub(crate) struct AddOptions {
     /// The code of their medium, such as mr
     #[arg(long, group = "detail", value_name = "CODE")]
     pub(super) medium: Option<String>,
+    /// Give them the new name, date of birth and mother's name in these other exams too
+    #[arg(long, value_name = "EXAMS", value_delimiter = ',')]
+    pub(super) also: Vec<String>,
     /// Only show which sheets would change
     #[arg(long)]
     pub(super) dry_run: bool,

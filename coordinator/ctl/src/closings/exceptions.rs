@@ -44,7 +44,8 @@ async fn list(exam: &str, client: &Client, output: &Output) -> Result<(), Failur
 async fn add(options: &AddOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let exam = &options.exam;
     super::check_folder(options.out.as_deref())?;
-    let body = NewException {
+    let mut body = NewException {
+        also: options.also.iter().cloned().collect(),
         admit: admit(options)?,
         reason: options.reason.clone(),
     };
@@ -56,6 +57,7 @@ async fn add(options: &AddOptions, client: &Client, output: &Output) -> Result<(
     let Some(preview) = approver.review(request, "Admit this exception?").await? else {
         return Ok(());
     };
+    crate::people::offer(&preview.other_exams, &mut body.also, output);
     let request = AdmitException {
         exam: exam.clone(),
         body,
@@ -73,7 +75,10 @@ fn admit(options: &AddOptions) -> Result<Admit, Failure> {
             message: "the file has errors; nothing was asked for".to_owned(),
             errors,
         };
-        Admit::Details(lists::details_file::read(&read_input(file)?).map_err(refused)?)
+        Admit::Details(
+            lists::details_file::read_mapped(&read_input(file)?, &options.columns.mapping())
+                .map_err(refused)?,
+        )
     } else if let Some(candidate) = options.candidate {
         Admit::Details(vec![NewDetails {
             candidate,

@@ -68,6 +68,7 @@ pub(crate) fn closing(preview: &ClosingPreview) -> String {
     if lines.len() == 1 {
         lines.push("everybody who began has handed in, and every exam server has delivered".to_owned());
     }
+    lines.extend(crate::people::to_check(&preview.people));
     lines.extend(super::differences::lines(&preview.differences));
     lines.extend(signs_differently(&preview.signs_differently));
     lines.extend(

@@ -23,7 +23,7 @@ use crate::{
 const EXAMPLES_SHOWN_MAX: usize = 10;
 
 #[derive(Debug, clap::Args)]
-#[command(group(clap::ArgGroup::new("about_exams").args(["answers", "only", "district"]).multiple(true).requires("exams")))]
+#[command(group(clap::ArgGroup::new("about_exams").args(["answers", "only", "district", "conditions", "names"]).multiple(true).requires("exams")))]
 pub(crate) struct ExamFlags {
     /// The file is a list of applicants for this exam; may be given several times
     #[arg(long = "exam", value_name = "EXAM", value_delimiter = ',')]
@@ -36,12 +36,18 @@ pub(crate) struct ExamFlags {
     /// The district of applicants who have none in the file
     #[arg(long)]
     district: Option<String>,
+    /// Take only the rows with this value: "Payment Status=Success". Give it again for another value or column; none is an empty cell
+    #[arg(long = "where", value_name = "HEADER=VALUE")]
+    conditions: Vec<ColumnMapping>,
+    /// The file is a class list of up to 500 names, without application numbers. Names that the exam has already are left out
+    #[arg(long, conflicts_with_all = ["only", "conditions"])]
+    pub(super) names: bool,
 }
 
 /// A file, and how to read it.
 pub(super) struct List {
-    path: PathBuf,
-    options: Options,
+    pub(super) path: PathBuf,
+    pub(super) options: Options,
 }
 
 /// What an import did, or would do.
@@ -54,6 +60,8 @@ struct Report<'a> {
     codes_made: usize,
     codes_file: Option<&'a Path>,
     notes: &'a [String],
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
     skipped: &'a [InputError],
     concerned: Vec<Concerned>,
 }
@@ -64,6 +72,7 @@ impl List {
             exams: flags.exams,
             columns: columns.mapping(),
             only: flags.only.into_iter().collect(),
+            conditions: flags.conditions,
             district: flags.district,
             answers: flags.means.answers,
             replace_codes: false,
@@ -83,15 +92,17 @@ impl List {
             Known::fetch(client).await?,
             self.options,
         )?;
-        while !file.questions.is_empty() {
-            let answer =
-                questions::ask(&file.questions, &self.path, output).map_err(|failure| match failure {
-                    Failure::Input { message, errors } => Failure::Input {
-                        message,
-                        errors: [errors, file.errors.clone()].concat(),
-                    },
-                    other => other,
-                })?;
+        loop {
+            let open = [&file.questions[..], &file.doubts].concat();
+            let answer = match questions::ask(&open, &self.path, output) {
+                Ok(answer) => answer,
+                Err(_) if file.questions.is_empty() => break,
+                Err(Failure::Input { message, mut errors }) => {
+                    errors.extend(file.own_faults());
+                    return Err(Failure::Input { message, errors });
+                }
+                Err(other) => return Err(other),
+            };
             if let Err(invalid) = file.answer([answer]) {
                 output.note(&invalid.0);
             }
@@ -101,6 +112,9 @@ impl List {
         let bar = output.bar(Some(file.rows() as u64), "checking registrations");
         let plan = file.check(client, &|done, all| advance(&bar, done, all)).await?;
         bar.finish_and_clear();
+        for warning in warnings(&plan) {
+            output.warn(&warning);
+        }
         Ok(Checked {
             path: self.path,
             plan,
@@ -140,9 +154,17 @@ impl Checked {
 
     /// The exit code tells a file with errors from one that the centre refuses.
     pub(super) fn refusal(self, outcome: &str) -> Failure {
+        let unknown = self
+            .plan
+            .doubts()
+            .iter()
+            .filter(|doubt| !doubt.is_about_spelling());
         let (message, errors) = (
             format!("{} has errors; {outcome}", self.path.display()),
-            self.plan.errors,
+            unknown
+                .map(questions::advice)
+                .chain(self.plan.faults.clone())
+                .collect(),
         );
         if self.plan.is_malformed {
             Failure::Input { message, errors }
@@ -227,14 +249,30 @@ impl Checked {
             codes_made: 0,
             codes_file: None,
             notes,
+            warnings: warnings(&self.plan),
             skipped,
             concerned: Vec::new(),
         }
     }
 }
 
+/// What the import takes although it is in doubt, with the flags that settle it.
+fn warnings(plan: &Plan) -> Vec<String> {
+    let statuses = plan.statuses().iter().map(|status| {
+        let mut conditions = status.conditions();
+        if conditions.is_empty() {
+            conditions.push(format!("{}=VALUE", status.header));
+        }
+        let flags: Vec<String> = conditions.iter().map(|one| questions::flag("--where", one)).collect();
+        format!("{}; to take only the others, add {}. Somebody who is registered already stays so until `candidate remove`", status.warning, flags.join(" "))
+    });
+    let spellings = plan.doubts().iter().filter(|doubt| doubt.is_about_spelling());
+    let all = statuses.chain(spellings.map(|doubt| questions::advice(doubt).problem));
+    all.chain(plan.warnings().iter().cloned()).collect()
+}
+
 /// Returns the file for new access codes, if any are needed. Refuses a file that exists.
-fn new_codes_file(path: Option<&Path>, codes_needed: usize) -> Result<Option<&Path>, Failure> {
+pub(super) fn new_codes_file(path: Option<&Path>, codes_needed: usize) -> Result<Option<&Path>, Failure> {
     match path {
         _ if codes_needed == 0 => Ok(None),
         None => Err(Failure::Usage(format!(
@@ -278,6 +316,7 @@ fn show(report: &Report<'_>, heading: &str, output: &Output) -> Result<(), Failu
         }));
         lines.join("\n")
     })?;
+    crate::people::warn_of_applicants(summary, output);
     if summary.replaced_codes.count > 0 {
         output.warn(&format!(
             "this replaces the access codes of {}, in all their exams",

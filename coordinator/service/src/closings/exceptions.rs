@@ -25,11 +25,12 @@ use state::{
     irregularities::is_material,
 };
 
-use super::{act, further};
+use super::{act, further, included};
 use crate::{
-    Caller, Handler, Service, ServiceError, approvals, districts,
+    Caller, Handler, Service, ServiceError, approvals, blocking, districts,
     logs::reconciliation,
     lookup,
+    people::other_exams,
     query::district_name,
     sheets::{SheetError, Sheets},
 };
@@ -139,23 +140,66 @@ fn with_late_answers(sheets: &Sheets, exam: ExamId) -> Vec<CandidateId> {
 impl Handler for PreviewException {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?.id();
-        preview(&service, exam, resolve(&service, exam, self.body).await?).await
+        let also = self.body.also.clone();
+        let mut found = preview(&service, exam, resolve(&service, exam, self.body).await?).await?;
+        other_exams::include(&service, &mut found.other_exams, &also)?;
+        Ok(found)
     }
 }
 
 impl Handler for AdmitException {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?.id();
+        let also = self.body.also.clone();
         let new = resolve(&service, exam, self.body).await?;
-        let ExceptionPreview { what, changed, .. } = preview(&service, exam, new.clone()).await?;
-        if changed == 0 {
+        let mut found = preview(&service, exam, new.clone()).await?;
+        if found.changed == 0 {
+            let what = found.what;
             return Err(ServiceError::conflict(format!(
                 "{what} would change no answer sheet, so nothing was done; the list of exceptions shows what does not count yet"
             )));
         }
-        let act = act(ClosingCommand::Except(exam, new));
-        approvals::decide(&service, &caller, act).await
+        let others = other_exams::include(&service, &mut found.other_exams, &also)?;
+        let act = act(ClosingCommand::Except(exam, new.clone()));
+        let mut decided = approvals::decide(&service, &caller, act).await?;
+        for other in others {
+            let patches = included::patches(&other, &new.patches);
+            let outcome = if other.is_immediate {
+                included::correct(&service, &caller, &other, &patches).await
+            } else {
+                let act = details_act(&service, ExamId::of(&other.exam), patches, &new.exception.reason);
+                approvals::decide(&service, &caller, act).await
+            };
+            other_exams::append(&mut decided, &other.exam, outcome)?;
+        }
+        Ok(decided)
     }
+}
+
+/// Makes the exception of an included exam that is closed.
+fn details_act(
+    service: &Service,
+    exam: ExamId,
+    mut patches: Vec<(CandidateId, Patch)>,
+    reason: &str,
+) -> state::Act {
+    let (scope, reason) = (details_scope(service, exam, &mut patches), reason.to_owned());
+    let new = NewException {
+        exception: Exception { scope, reason },
+        heads: Heads::default(),
+        patches,
+    };
+    act(ClosingCommand::Except(exam, new))
+}
+
+/// Sorts the patches, and makes each keep a medium that the hall has corrected.
+fn details_scope(service: &Service, exam: ExamId, patches: &mut [(CandidateId, Patch)]) -> Scope {
+    patches.sort_by_key(|(id, _)| *id);
+    for (id, patch) in &mut *patches {
+        let corrected = service.centre.read(|state| corrected_medium(state, exam, *id));
+        patch.medium = patch.medium.take().or(corrected);
+    }
+    Scope::Details(patches.iter().map(|(id, _)| *id).collect())
 }
 
 /// The exception with the logs as they are now.
@@ -165,7 +209,7 @@ async fn resolve(
     asked: api::NewException,
 ) -> Result<NewException, ServiceError> {
     reconciliation::arrived(service).await;
-    let mut patches = Vec::new();
+    let mut patches: Vec<(CandidateId, Patch)> = Vec::new();
     let scope = match asked.admit {
         Admit::Logs(district) => Scope::Logs(districts::find(service, &district)?),
         Admit::Attempts(named) => Scope::Attempts(named),
@@ -177,12 +221,7 @@ async fn resolve(
             patches = normalised
                 .collect::<Result<_, _>>()
                 .map_err(ServiceError::bad_request)?;
-            patches.sort_by_key(|(id, _)| *id);
-            for (id, patch) in &mut patches {
-                let corrected = service.centre.read(|state| corrected_medium(state, exam, *id));
-                patch.medium = patch.medium.take().or(corrected);
-            }
-            Scope::Details(patches.iter().map(|(id, _)| *id).collect())
+            details_scope(service, exam, &mut patches)
         }
     };
     let sittings = service.sheets().bases(exam, None);
@@ -233,6 +272,7 @@ pub(crate) async fn preview(
     exam: ExamId,
     new: NewException,
 ) -> Result<ExceptionPreview, ServiceError> {
+    let (reader, patches) = (service.clone(), new.patches.clone());
     let asked = protocol::codec::encode_large(&(exam, &new.exception.scope, &new.heads, &new.patches));
     let key = Hash::blake3(&asked.map_err(ServiceError::fault)?);
     let found = service
@@ -241,6 +281,7 @@ pub(crate) async fn preview(
         .get(key, service.feed_version(), compare(service, exam, new));
     let mut preview = ExceptionPreview::clone(&*found.await?);
     preview.signs_differently = further::manifest_changes(service, exam)?;
+    preview.other_exams = blocking::run(move || other_exams::of_details(&reader, exam, &patches)).await?;
     Ok(preview)
 }
 
@@ -307,6 +348,7 @@ async fn compare(
         sheets: changes.into_iter().take(unusual + LISTED_MAX).map(row).collect(),
         unusual,
         signs_differently: Vec::new(),
+        other_exams: Vec::new(),
     })
 }
 

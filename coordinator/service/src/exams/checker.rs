@@ -22,6 +22,7 @@ use state::{
 };
 
 use super::district_name;
+use crate::people::Matcher;
 
 /// No candidate has this number, so it stands for a new person in a check.
 pub(super) const NOBODY: CandidateId = CandidateId(0);
@@ -44,6 +45,34 @@ pub(super) struct Accepted {
     pub(super) new: Registration,
     pub(super) checked: EntryChecked,
     pub(super) concerned: Vec<Concerned>,
+}
+
+impl Accepted {
+    /// Adds the sanctions that the entry matches, and who else in the exam seems to be this person.
+    pub(super) fn matched(mut self, state: &State, matcher: &Matcher) -> Self {
+        let (id, patch) = (self.entry.id, &self.entry.patch);
+        if !self.checked.is_removed {
+            self.checked.sanctions = matcher.sanctions(state, id, &self.new);
+            // A seating list repeats the names, and would name every pair from both sides.
+            let is_renamed = self
+                .checked
+                .changes
+                .iter()
+                .any(|change| change.field.ends_with("name"));
+            if self.checked.is_new || is_renamed || patch.date_of_birth.is_some() {
+                self.checked.duplicates = matcher.duplicates(state, id, &self.new);
+            }
+        }
+        self
+    }
+
+    /// Words what [`Self::matched`] has found.
+    pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
+        let duplicates = self.checked.duplicates.iter();
+        let duplicates = duplicates.map(|id| format!("same name and date of birth as candidate {id}"));
+        let all = self.checked.sanctions.iter().cloned().chain(duplicates);
+        all.map(|what| format!("candidate {}: {what}", self.entry.id))
+    }
 }
 
 impl<'a> Checker<'a> {

@@ -11,7 +11,7 @@ use super::{
     problems::{Inspector, is_venue_unknown},
     registrations::correct,
 };
-use crate::{Caller, Handler, Remedy, Service, ServiceError, lookup};
+use crate::{Caller, Handler, Remedy, Service, ServiceError, lookup, people::Matcher};
 
 impl Handler for CorrectRegistration {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
@@ -23,9 +23,13 @@ impl Handler for CorrectRegistration {
                 access_code: asked.access_code.clone(),
                 patch: asked.patch.clone(),
             };
-            let checked = service
-                .centre
-                .read(|state| Checker::new(state, &exam, service.now()).check(entry));
+            let checked = service.centre.read(|state| {
+                let checked = Checker::new(state, &exam, service.now()).check(entry);
+                checked.map(|one| one.matched(state, &Matcher::new(&service, state, exam.id())))
+            });
+            let mut matches: Vec<_> = checked.iter().flat_map(Accepted::warnings).collect();
+            matches.retain(|line| !corrected.warnings.contains(line));
+            corrected.warnings.extend(matches);
             let Accepted {
                 entry,
                 new,

@@ -349,7 +349,7 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
                     district,
                     &one.seat.hall.centre,
                     &one.seat.hall.name,
-                    state.sitting_of(exam, one),
+                    state.seated_for(&inspector.timetable, (exam, id), one),
                 );
             }
             let mut own = inspector.problems(state, id, one);
@@ -373,6 +373,7 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
                 what,
             });
         service.centre.read(|state| ExamDetail {
+            people: ops_api::people::PeopleToCheck::default(),
             exam: ExamRow::default(),
             venues: fill.rows(state),
             categories: categories.counts().into_iter().collect(),
@@ -385,13 +386,16 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
                 .collect(),
             draws: state
                 .draws(exam)
-                .map(|draw| DrawRow {
+                .zip(1..)
+                .map(|(draw, number)| DrawRow {
                     seed: draw.seed,
                     spare_percent: draw.spare_percent,
                     at: draw.at.0,
                     by: draw.by.clone(),
+                    together_with: state.drawn_with(exam, number),
                 })
                 .collect(),
+            draw_with: Vec::new(),
             problems: problems.collect(),
         })
     })

@@ -3,8 +3,8 @@
 use ops_api::{
     InputError,
     operations::registrations::{
-        CHUNK_MAX, CheckRegistrations, EntryChecked, ImportRegistrations, RegistrationEntry,
-        RegistrationsTaken, ReserveNumbers,
+        CHUNK_MAX, CheckRegistrations, CompareRegistrations, EntryChecked, ImportRegistrations, ListedPerson,
+        RegistrationEntry, RegistrationsTaken, ReserveNumbers,
     },
 };
 use protocol::exam::ExamId;
@@ -17,7 +17,7 @@ use super::{
     checker::{Accepted, Checker, Fault, NOBODY},
     command,
 };
-use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
+use crate::{Caller, Handler, Service, ServiceError, blocking, lookup, people::Matcher};
 
 impl Handler for CheckRegistrations {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
@@ -33,11 +33,71 @@ impl Handler for CheckRegistrations {
     }
 }
 
+impl Handler for CompareRegistrations {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let exam = lookup::exam(&service, &self.exam)?.id();
+        if self.body.len() > CHUNK_MAX {
+            return Err(ServiceError::bad_request(format!(
+                "at most {CHUNK_MAX} rows a request; send them in chunks"
+            )));
+        }
+        blocking::run(move || {
+            service.centre.read(|state| {
+                self.body
+                    .iter()
+                    .map(|row| contradiction(state, exam, row))
+                    .collect()
+            })
+        })
+        .await
+    }
+}
+
+/// Says how a row differs from the registration that it counts for. A name may lack words, or have them in another order.
+fn contradiction(state: &State, exam: ExamId, row: &ListedPerson) -> Option<String> {
+    let id = row
+        .number
+        .or_else(|| state.number_of_application(&row.application))?;
+    let held = &state.registered(exam, id)?.registration;
+    let [own, other] = [&held.name, &row.name].map(|name| name.to_lowercase().replace(['.', ','], " "));
+    let is_within = |part: &str, whole: &str| {
+        part.split_whitespace()
+            .all(|word| whole.split_whitespace().any(|full| full.starts_with(word)))
+    };
+    let has_other_application = !row.application.is_empty()
+        && !held.application.is_empty()
+        && state.number_of_application(&row.application).map_or_else(
+            // A spreadsheet drops leading zeros.
+            || {
+                !held
+                    .application
+                    .trim_start_matches('0')
+                    .eq_ignore_ascii_case(&row.application)
+            },
+            |holder| holder != id,
+        );
+    let differs = if has_other_application {
+        format!(
+            "the application {} instead of {}",
+            row.application, held.application
+        )
+    } else if !is_within(&own, &other) && !is_within(&other, &own) {
+        format!("the name {}", row.name)
+    } else {
+        return None;
+    };
+    Some(format!(
+        "this row counts for candidate {id}, {}, but it has {differs}; check who is meant",
+        held.name
+    ))
+}
+
 /// An entry's place in the chunk, from 1, is its line in the errors.
 impl Handler for ImportRegistrations {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
         let (mut entries, mut concerned, mut errors) = (Vec::new(), Vec::new(), Vec::new());
+        let mut warnings = Vec::new();
         for (line, one) in (1..).zip(check(&service, &exam, self.body.entries).await?) {
             let has_number = |one: Accepted| match one.entry.id {
                 NOBODY => Err((
@@ -48,6 +108,7 @@ impl Handler for ImportRegistrations {
             };
             match one.and_then(has_number) {
                 Ok(one) => {
+                    warnings.extend(one.warnings());
                     entries.push(one.entry);
                     concerned.extend(one.concerned);
                 }
@@ -63,6 +124,7 @@ impl Handler for ImportRegistrations {
         }
         Ok(RegistrationsTaken {
             concerned,
+            warnings,
             ..register(&service, &caller, exam.id(), entries).await?
         })
     }
@@ -94,9 +156,10 @@ async fn check(
     blocking::run(move || {
         service.centre.read(|state| {
             let checker = Checker::new(state, &exam, service.now());
+            let matcher = Matcher::new(&service, state, exam.id());
             entries
                 .into_iter()
-                .map(|entry| checker.check_listed(entry))
+                .map(|entry| Ok(checker.check_listed(entry)?.matched(state, &matcher)))
                 .collect()
         })
     })
@@ -170,5 +233,6 @@ async fn write(
         changed: changed.into(),
         unchanged: unchanged.into(),
         concerned: Vec::new(),
+        warnings: Vec::new(),
     })
 }

@@ -152,6 +152,7 @@ impl State {
     pub fn describe(&self, act: &Act) -> String {
         match act {
             Act::Subject(SubjectCommand::Closing(command)) => command.describe(self),
+            Act::Subject(SubjectCommand::Debarments(command)) => command.describe(self),
             Act::Subject(SubjectCommand::Results(command)) => command.describe(self),
             Act::Subject(command) => format!("{act}: {}", command.rules().describe(self)),
             _ => self.registry.describe(act),

@@ -10,6 +10,7 @@ mod frozen;
 #[cfg(test)]
 mod golden;
 mod index;
+mod namesakes;
 mod pages;
 mod registrations;
 mod timetable;
@@ -32,6 +33,7 @@ pub(crate) use self::golden::{GOLDEN_SITTING, golden};
 pub use self::{
     clashes::seat_in_words,
     command::{DrawnSeat, Entry, ExamCommand},
+    namesakes::Namesakes,
     timetable::{Slot, Timetable},
 };
 use self::{index::Index, pages::EntrantsRow};

@@ -94,6 +94,7 @@ pub(crate) async fn admit(cx: Context) -> Outcome {
         other => return Err(unreadable(other)),
     };
     let body = NewException {
+        also: form.all("also").into_iter().collect(),
         admit,
         reason: form.text("reason"),
     };

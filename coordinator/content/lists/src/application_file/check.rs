@@ -12,7 +12,7 @@ use ops_api::{
 };
 use protocol::ids::CandidateId;
 
-use super::{ApplicationFile, Centre, Progress, Summary, bounded, patch::Fault};
+use super::{AdverseStatus, ApplicationFile, Centre, Progress, Question, Summary, bounded, patch::Fault};
 
 /// Changes and other spellings of one exam that are kept whole, as examples.
 pub(super) const EXAMPLES_MAX: usize = 50;
@@ -31,6 +31,8 @@ const PLACE: [&str; 6] = [
 pub struct Plan {
     /// By line. An import leaves these rows out in all exams, so go on only if the person wants a part.
     pub errors: Vec<InputError>,
+    /// The errors as a refusal lists them: a fault of the whole file once, and none that one of [`Self::doubts`] is about.
+    pub faults: Vec<InputError>,
     /// Whether the file itself has errors, whatever the centre says.
     pub is_malformed: bool,
     /// What an import of the good rows would do.
@@ -82,6 +84,8 @@ pub(super) struct Entry {
     pub(super) seat_holders: Vec<(String, CandidateId)>,
     /// The changes and the other name, for the first few.
     pub(super) example: Option<Box<(Vec<FieldChange>, Option<String>)>>,
+    /// The sanctions and the duplicates that the centre has found, if any.
+    pub(super) matches: Option<Box<(Vec<String>, Vec<CandidateId>)>>,
 }
 
 /// People by the keys that rows have.
@@ -100,6 +104,7 @@ impl ApplicationFile {
         let (summary, people, entries, refused, fields) = Default::default();
         let mut plan = Plan {
             errors,
+            faults: Vec::new(),
             is_malformed: false,
             summary,
             file: self,
@@ -115,7 +120,11 @@ impl ApplicationFile {
         for chunk in plan.chunks(&all) {
             let (exam, body) = plan.request(chunk);
             let answers = centre.run(CheckRegistrations { exam, body }).await?;
-            for (place, checked) in chunk.iter().zip(answers) {
+            for (place, mut checked) in chunk.iter().zip(answers) {
+                if !(checked.sanctions.is_empty() && checked.duplicates.is_empty()) {
+                    let matches = (checked.sanctions.split_off(0), checked.duplicates.split_off(0));
+                    plan.entries[*place].matches = Some(matches.into());
+                }
                 let exam = plan.entries[*place].exam;
                 plan.take(*place, checked, &mut examples[exam]);
             }
@@ -124,6 +133,8 @@ impl ApplicationFile {
         plan.spare_other_exams();
         plan.find_clashes();
         plan.sum_up();
+        plan.name_people();
+        plan.faults = plan.file.faults(&plan.refused);
         let refused = std::mem::take(&mut plan.refused);
         plan.errors.extend(
             refused
@@ -277,6 +288,21 @@ impl Plan {
     /// Whether no row is left to import.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
+    }
+
+    /// What is taken although something speaks against it.
+    pub fn warnings(&self) -> &[String] {
+        &self.file.warnings
+    }
+
+    /// The skipped columns that say something like `Failed`.
+    pub fn statuses(&self) -> &[AdverseStatus] {
+        &self.file.statuses
+    }
+
+    /// The questions that nobody has answered; see [`ApplicationFile::doubts`].
+    pub fn doubts(&self) -> &[Question] {
+        &self.file.doubts
     }
 
     /// What was passed over or inferred.

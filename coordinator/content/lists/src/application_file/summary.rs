@@ -19,6 +19,10 @@ pub struct Summary {
     pub replaced_codes: NamedCandidates,
     /// Rows that are skipped, because they are for none of the import's exams.
     pub for_other_exams: usize,
+    /// Each match of a row with the debarred or with a disqualification, in English. The row is imported all the same.
+    pub sanctioned: Vec<String>,
+    /// Each person who seems to have several applications for one exam, in the file or registered; in English.
+    pub applied_twice: Vec<String>,
 }
 
 /// The same in one exam.

@@ -1,5 +1,5 @@
 //! What is derived from the registrations and never stored: who travels in which document, who sits in which hall, and who has extra time.
-//! It takes about 15 bytes a registration, so a seat can be checked without loading anybody else's row.
+//! It takes about 30 bytes a registration, so a seat can be checked without loading anybody else's row.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -16,7 +16,7 @@ use protocol::{
 };
 use roaring::{MultiOps, RoaringBitmap};
 
-use super::{REGISTRATIONS_TAG, RegistrationRow};
+use super::{REGISTRATIONS_TAG, RegistrationRow, namesakes::Namesakes};
 use crate::{
     state::State,
     storage::{
@@ -37,6 +37,7 @@ pub(crate) struct Index {
     removed: BTreeSet<(CandidateId, ExamId)>,
     /// In thousandths of the duration, of those who have any and are not removed.
     extra_times: BTreeMap<(ExamId, CandidateId), u16>,
+    namesakes: Namesakes,
 }
 
 /// It has no rows.
@@ -63,6 +64,7 @@ impl Index {
         row: &RegistrationRow,
     ) {
         let one = &row.registration;
+        self.namesakes.insert(exam, id, one);
         if row.removed.is_some() {
             self.removed.insert((id, exam));
             return;
@@ -102,6 +104,7 @@ impl Index {
         row: &RegistrationRow,
     ) {
         let one = &row.registration;
+        self.namesakes.remove(exam, id, one);
         self.removed.remove(&(id, exam));
         self.extra_times.remove(&(exam, id));
         cohorts.remove(
@@ -187,6 +190,11 @@ impl Index {
 }
 
 impl State {
+    /// Returns the index of all registrations by name and date of birth.
+    pub fn namesakes(&self) -> &Namesakes {
+        &self.subjects.exams.index.namesakes
+    }
+
     /// Indexes a row that was just restored, if it is a registration.
     pub(crate) fn index_exam_row(&mut self, tag: u8, key: &[u8]) {
         let exams = &mut self.subjects.exams;

@@ -1,0 +1,119 @@
+//! The list of the debarred. Two officers change it, and it is in no publication. A match with it warns, and refuses nobody.
+
+use std::collections::BTreeSet;
+
+pub use exams::Debarment;
+use protocol::ids::CandidateId;
+use serde::{Deserialize, Serialize};
+
+use crate::{Decided, Download, Upload, operation::operations};
+
+operations! {
+    /// Gives the newest 100 entries of the debarred that have all the words of `text`.
+    Get "/api/v1/debarments", Records [Shows("list of the debarred")],
+    ListDebarments { text: Option<String> } => DebarmentList;
+
+    /// Gives the whole list of the debarred, as a file that can be imported again.
+    Get "/api/v1/debarments/export", Records [Shows("file of the debarred")],
+    ExportDebarments {} => Download as [CSV];
+
+    /// Says whom a change of the debarred would concern. Changes nothing.
+    Post "/api/v1/debarments/preview", Manage [Shows("preview of a debarment")],
+    PreviewDebarment {} with DebarmentChange => DebarmentPreview;
+
+    /// Debars one person, or lifts debarments. Lifting deletes the entries.
+    Post "/api/v1/debarments", Officers [Quotes],
+    ChangeDebarments {} with DebarmentChange => Decided;
+
+    /// Says whom a file would debar. Changes nothing.
+    Post "/api/v1/debarments/import/preview", Manage [Shows("preview of a debarment")],
+    PreviewDebarmentFile { columns: Option<String>, until: Option<String>, reason: Option<String> } with Upload => DebarmentPreview;
+
+    /// Debars up to 10,000 people from CSV or a workbook, whole or not at all.
+    Post "/api/v1/debarments/import", Officers [Quotes],
+    ImportDebarments {
+        /// What the file's columns are, as lines such as `Seat No=skip`.
+        columns: Option<String>,
+        /// The last day for everybody, such as `2032-01-01`, if the file has none. Without either, they are debarred for life.
+        until: Option<String>,
+        /// The reason for the rows that have none.
+        reason: Option<String>,
+    } with Upload => Decided;
+}
+
+/// A change to the list of the debarred.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum DebarmentChange {
+    /// Debars somebody. Details that are left out are taken from their newest registration.
+    Add(Debarment),
+    /// Deletes entries.
+    Lift(Lifting),
+}
+
+/// Which entries to delete from the list of the debarred.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+pub struct Lifting {
+    /// Lifts every entry of these candidates.
+    pub candidates: BTreeSet<CandidateId>,
+    /// Lifts the entries with these numbers.
+    pub entries: BTreeSet<u32>,
+    /// Deletes the entries whose last day has passed, up to 10,000 at once.
+    pub ended: bool,
+    /// One line of at most 390 bytes. It stays in the audit log, so it should have no name.
+    pub reason: String,
+}
+
+/// A part of the list of the debarred.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct DebarmentList {
+    /// How many entries were found.
+    pub total: usize,
+    /// How many entries of the whole list are past their last day.
+    pub ended: usize,
+    /// The newest 100 that were found.
+    pub rows: Vec<DebarmentRow>,
+}
+
+/// An entry that two officers approved.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct DebarmentRow {
+    /// The entry's number, by which warnings name it.
+    pub entry: u32,
+    /// Who is debarred, for how long and why.
+    pub person: Debarment,
+    /// Whether its last day has passed.
+    pub has_ended: bool,
+    /// The officers who approved it.
+    pub by: String,
+    /// When the second of them did.
+    pub at: i64,
+}
+
+/// Whom a change to the list of the debarred concerns.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct DebarmentPreview {
+    /// Whether the entries are deleted. Otherwise they are added.
+    pub is_lifting: bool,
+    /// Every entry that is added or deleted.
+    pub people: Vec<Debarment>,
+    /// What the officers should know, such as the exams that these people are in; in English.
+    pub warnings: Vec<String>,
+}
+
+impl From<&ImportDebarments> for PreviewDebarmentFile {
+    fn from(import: &ImportDebarments) -> Self {
+        Self {
+            columns: import.columns.clone(),
+            until: import.until.clone(),
+            reason: import.reason.clone(),
+            body: Upload(import.body.0.clone()),
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! What replies say about a person across exams and applications. All of it warns, and none of it refuses, because namesakes exist.
+
+use protocol::ids::CandidateId;
+use serde::{Deserialize, Serialize};
+
+/// The candidates of an exam whose identity an officer should check. Those who are removed or disqualified in it are left out.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct PeopleToCheck {
+    /// Everybody who matches the list of the debarred, or a disqualification in another exam.
+    pub sanctioned: Vec<SanctionMatch>,
+    /// Each group of candidates with the same name and date of birth, unless their mothers' names differ.
+    pub applied_twice: Vec<Vec<CandidateId>>,
+}
+
+/// The candidates who match one debarment or disqualification.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct SanctionMatch {
+    /// Their numbers in this exam.
+    pub candidates: Vec<CandidateId>,
+    /// What they match and by what, with its reason, in English.
+    pub what: String,
+}
+
+/// Another exam in which an order or a change of details would alter something too.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct OtherExam {
+    /// The exam's short name. A request includes the exam by naming it in `also`.
+    pub exam: String,
+    /// The exam's title as candidates read it.
+    pub title: String,
+    /// The named candidates for whom including the exam would change something.
+    pub candidates: Vec<CandidateId>,
+    /// Candidates with another number, and the name and date of birth of a named one. They are never included.
+    pub namesakes: Vec<CandidateId>,
+    /// Whether `also` names the exam, or a request for these candidates waits there.
+    pub is_included: bool,
+    /// Whether the change needs no second approval there. That holds for the details of a candidate in an open exam.
+    pub is_immediate: bool,
+}
+
+impl PeopleToCheck {
+    /// Counts the matches with sanctions. A candidate can have several.
+    pub fn match_count(&self) -> usize {
+        self.sanctioned.iter().map(|one| one.candidates.len()).sum()
+    }
+}

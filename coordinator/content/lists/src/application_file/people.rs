@@ -1,0 +1,86 @@
+//! Names the applicants of a checked file who match a sanction, or who seem to have applied twice. Their rows are imported all the same.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+use exams::Likeness;
+use import::roster::applications::Field;
+use protocol::wording::first_few;
+
+use super::check::{Entry, Plan};
+
+/// The most applications of one person that a warning names.
+const NAMED_MAX: usize = 10;
+
+impl Plan {
+    /// Call it once the refused rows are dropped. A row that is for several exams is named once.
+    pub(super) fn name_people(&mut self) {
+        let (mut sanctioned, mut twice) = (BTreeSet::new(), BTreeMap::<_, BTreeSet<_>>::new());
+        for entries in self.entries.chunk_by(|one, next| one.exam == next.exam) {
+            let active = || entries.iter().filter(|entry| !entry.is_removed);
+            let compared: Vec<_> = active()
+                .filter_map(|entry| Some((self.likeness(entry)?, entry)))
+                .collect();
+            // The file replaces these people's details, so the centre has compared outdated ones.
+            let in_file: HashSet<_> = compared
+                .iter()
+                .filter_map(|(_, entry)| self.people[entry.person].number)
+                .collect();
+            for rows in Likeness::groups(
+                compared
+                    .into_iter()
+                    .map(|(one, entry)| (one, entry.row))
+                    .collect(),
+            ) {
+                twice
+                    .entry(rows[0])
+                    .or_default()
+                    .extend(rows[1..].iter().map(|row| self.application(*row)));
+            }
+            for (row, (sanctions, duplicates)) in
+                active().filter_map(|entry| Some((entry.row, entry.matches.as_deref()?)))
+            {
+                sanctioned.extend(sanctions.iter().map(|what| (row, what)));
+                for id in duplicates.iter().filter(|id| !in_file.contains(id)) {
+                    twice.entry(row).or_default().insert(format!("candidate {id}"));
+                }
+            }
+        }
+        let sanctioned = sanctioned
+            .into_iter()
+            .map(|(row, what)| format!("{}: {what}", self.applicant(row)));
+        self.summary.sanctioned = sanctioned.collect();
+        let twice = twice.into_iter().map(|(row, others)| {
+            format!(
+                "{}: same name and date of birth as {}",
+                self.applicant(row),
+                first_few(others, NAMED_MAX)
+            )
+        });
+        self.summary.applied_twice = twice.collect();
+    }
+
+    fn likeness(&self, entry: &Entry) -> Option<Likeness> {
+        let cell = |field| self.file.cell(entry.row, field);
+        Likeness::new(
+            cell(Field::Name),
+            cell(Field::DateOfBirth),
+            cell(Field::MothersName),
+        )
+    }
+
+    /// Returns words like `A977 (line 4)`.
+    fn application(&self, row: usize) -> String {
+        let number = match self.file.cell(row, Field::Application) {
+            "" => self.file.cell(row, Field::Number),
+            application => application,
+        };
+        format!("{number} ({})", self.file.place(row))
+    }
+
+    fn applicant(&self, row: usize) -> String {
+        match self.file.cell(row, Field::Name) {
+            "" => self.application(row),
+            name => format!("{name}, {}", self.application(row)),
+        }
+    }
+}

@@ -1,0 +1,168 @@
+//! Recognises a person under another number, by the words of their name and their date of birth.
+//!
+//! Namesakes exist, so a match is only ever a warning. Nothing here is stored or decides a command, so the rule may change.
+
+use std::collections::HashMap;
+
+use crate::Registration;
+
+/// Words that one list writes before a name and another leaves out.
+const TITLES: [&str; 12] = [
+    "mr",
+    "mrs",
+    "ms",
+    "miss",
+    "dr",
+    "shri",
+    "smt",
+    "sau",
+    "श्री",
+    "श्रीमती",
+    "सौ",
+    "डॉ",
+];
+
+/// A hash that is equal for the same date of birth and the same words of a name, in any order and case.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct PersonKey(u64);
+
+/// What tells whether two applications for one exam are one person's.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct Likeness {
+    key: PersonKey,
+    /// The hash of the mother's given name, which is her first word that the applicant's name lacks.
+    mother: Option<u64>,
+}
+
+impl PersonKey {
+    /// Returns `None` without a name or a date of birth. It allocates nothing, because every write of a registration calls it.
+    pub fn new(name: &str, date_of_birth: &str) -> Option<Self> {
+        let born = (!date_of_birth.is_empty()).then(|| hash(date_of_birth))?;
+        Some(Self(words(name).reduce(u64::wrapping_add)? ^ born))
+    }
+
+    /// Returns the key of a registration's name and date of birth.
+    pub fn of(one: &Registration) -> Option<Self> {
+        Self::new(&one.name, &one.details.date_of_birth)
+    }
+
+    /// Returns half of the hash, for an index whose hits are compared again.
+    pub fn short(self) -> u32 {
+        (self.0 >> 32) as u32
+    }
+}
+
+impl Likeness {
+    /// Returns `None` without a name or a date of birth. The mother's name may be empty.
+    pub fn new(name: &str, date_of_birth: &str, mothers_name: &str) -> Option<Self> {
+        Some(Self {
+            key: PersonKey::new(name, date_of_birth)?,
+            mother: words(mothers_name).find(|word| words(name).all(|own| own != *word)),
+        })
+    }
+
+    /// Returns the likeness of a registration.
+    pub fn of(one: &Registration) -> Option<Self> {
+        Self::new(&one.name, &one.details.date_of_birth, &one.details.mothers_name)
+    }
+
+    /// Whether both have the same [`PersonKey`], and do not name two different mothers.
+    pub fn matches(self, other: Self) -> bool {
+        self.key == other.key
+            && self
+                .mother
+                .zip(other.mother)
+                .is_none_or(|(own, theirs)| own == theirs)
+    }
+
+    /// Finds the applicants who match another, in linear time. Each group keeps the given order, and the groups are sorted.
+    pub fn groups<T: Ord>(all: Vec<(Self, T)>) -> Vec<Vec<T>> {
+        let mut seen = HashMap::<PersonKey, (u32, bool)>::with_capacity(all.len());
+        for (one, _) in &all {
+            let (count, lacks_mother) = seen.entry(one.key).or_default();
+            *count += 1;
+            *lacks_mother |= one.mother.is_none();
+        }
+        let mut groups = HashMap::<Self, Vec<T>>::new();
+        for (mut one, applicant) in all {
+            if let (2.., lacks_mother) = seen[&one.key] {
+                // Somebody without a mother's name matches all their namesakes.
+                one.mother.take_if(|_| lacks_mother);
+                groups.entry(one).or_default().push(applicant);
+            }
+        }
+        let mut groups: Vec<_> = groups.into_values().filter(|group| group.len() > 1).collect();
+        groups.sort();
+        groups
+    }
+}
+
+fn words(name: &str) -> impl Iterator<Item = u64> {
+    name.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ',' | '-'))
+        .filter(|word| !word.is_empty() && !TITLES.iter().any(|title| title.eq_ignore_ascii_case(word)))
+        .map(hash)
+}
+
+/// Hashes with FNV-1a and then mixes the bits, because words' hashes are added. Apostrophes and zero-width joiners do not count.
+fn hash(word: &str) -> u64 {
+    let letters = word
+        .chars()
+        .filter(|letter| !matches!(letter, '\'' | '’' | '\u{200c}' | '\u{200d}'));
+    let sum = letters
+        .flat_map(char::to_lowercase)
+        .fold(0xcbf2_9ce4_8422_2325, |sum: u64, letter| {
+            (sum ^ u64::from(letter)).wrapping_mul(0x0100_0000_01b3)
+        });
+    let mixed = (sum ^ (sum >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    mixed ^ (mixed >> 31)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BORN: &str = "1988-05-06";
+
+    #[test]
+    fn order_case_and_titles_do_not_count_but_every_word_and_the_date_do() {
+        let asha = PersonKey::new("Asha Suresh Patil", BORN);
+        for name in ["PATIL, ASHA  SURESH", "Smt.Asha Suresh-Patil"] {
+            assert_eq!(PersonKey::new(name, BORN), asha, "{name}");
+        }
+        assert_eq!(
+            PersonKey::new("सौ. आशा पाटील", BORN),
+            PersonKey::new("पाटील आशा", BORN)
+        );
+        for (name, born) in [
+            ("Asha Patil", BORN),
+            ("Usha Suresh Patil", BORN),
+            ("Asha Suresh Patil", "1988-06-05"),
+        ] {
+            assert_ne!(PersonKey::new(name, born), asha, "{name}");
+        }
+        assert_eq!(
+            PersonKey::new("Asha Patil", "").or(PersonKey::new("Mr.", BORN)),
+            None
+        );
+    }
+
+    #[test]
+    fn another_mother_tells_namesakes_apart_and_an_unknown_one_does_not() {
+        let of = |mother: &&str| Likeness::new("Asha Patil", BORN, mother).unwrap();
+        let groups = |mothers: &[&str]| Likeness::groups(mothers.iter().map(of).zip(0..).collect());
+        assert_eq!(groups(&["Lata", "Patil Mira", "PATIL LATA"]), [[0, 2]]);
+        assert_eq!(groups(&["Lata", "Mira", ""]), [[0, 1, 2]]);
+        assert!(of(&"Lata").matches(of(&"")) && !of(&"Lata Patil").matches(of(&"Mira Patil")));
+    }
+
+    #[test]
+    fn a_states_list_has_only_the_pairs_that_were_put_in() {
+        let one = |row: u32| {
+            let person = row % 475_000;
+            let name = format!("Given{} Family{}", person % 700, person / 700);
+            (Likeness::new(&name, BORN, "Lata").unwrap(), row)
+        };
+        let pairs: Vec<_> = (0..669).map(|row| vec![row, row + 475_000]).collect();
+        assert_eq!(Likeness::groups((0..475_669).map(one).collect()), pairs);
+    }
+}

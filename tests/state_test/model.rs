@@ -121,6 +121,16 @@ pub(crate) struct Answer {
 /// The last answer to each of a candidate's questions, in the paper's order.
 pub(crate) struct Sheet(pub [Answer; QUESTIONS as usize]);
 
+/// A court annuls the attempts of one candidate in 50.
+pub(crate) fn is_annulled(index: u32) -> bool {
+    index % 50 == 7
+}
+
+/// A court awards a mark to one candidate in 10, none of whom is annulled.
+pub(crate) fn is_awarded(index: u32) -> bool {
+    index % 10 == 3
+}
+
 // === impl Model ===
 
 impl Model {
@@ -178,9 +188,10 @@ impl Model {
         index.is_multiple_of(WITHHELD_EVERY) && index / WITHHELD_EVERY < self.scaled(WITHHELD)
     }
 
-    pub(crate) fn withheld_csv(self) -> Result<String, std::fmt::Error> {
+    /// The file of an order for the candidates whose index `is_named` accepts.
+    pub(crate) fn order_csv(self, is_named: impl Fn(u32) -> bool) -> Result<String, std::fmt::Error> {
         let mut csv = String::from("number\n");
-        for index in self.everybody().filter(|index| self.is_withheld(*index)) {
+        for index in self.everybody().filter(|index| is_named(*index)) {
             writeln!(csv, "{}", self.candidate(index).id())?;
         }
         Ok(csv)
@@ -416,7 +427,15 @@ mod tests {
         );
         assert!(districts.flatten().eq(0..272_335));
         assert_eq!(model.registered(), 475_669);
-        assert_eq!(model.withheld_csv().unwrap().lines().skip(1).count(), 6_319);
+        assert_eq!(
+            model
+                .order_csv(|index| model.is_withheld(index))
+                .unwrap()
+                .lines()
+                .skip(1)
+                .count(),
+            6_319
+        );
         assert_eq!(MEDIUMS.iter().map(|medium| medium.percent).sum::<u32>(), 100);
         assert!(model.answers(model.everybody()).abs_diff(50_000_000) < 100_000);
     }

@@ -24,6 +24,7 @@ pub(crate) const SCORE: &str = "score";
 pub(crate) const COLD_RESULTS: &str = "results cold";
 pub(crate) const WARM_RESULTS: &str = "results warm";
 pub(crate) const NEW_RESULTS: &str = "results final";
+pub(crate) const REVISED_RESULTS: &str = "results court";
 pub(crate) const ANALYSE: &str = "analyse";
 pub(crate) const PREVIEW: &str = "preview";
 pub(crate) const PUBLISH: &str = "publish";
@@ -49,7 +50,7 @@ const COORDINATOR_BYTES_MAX: u64 = 6_000_000_000;
 const SCORE_SECONDS_MAX: f64 = 120.0;
 
 // Aims of the full size, which fail no run.
-const SECONDS_AIMS: [(&str, f64); 13] = [
+const SECONDS_AIMS: [(&str, f64); 14] = [
     (RELEASE_TO_ALL, 2.0),
     (CHANGE_TO_ALL, 2.0),
     (LEADER_KILLED, 10.0),
@@ -59,6 +60,7 @@ const SECONDS_AIMS: [(&str, f64); 13] = [
     (COLD_RESULTS, 3.0),
     (WARM_RESULTS, 3.0),
     (NEW_RESULTS, 3.0),
+    (REVISED_RESULTS, 3.0),
     (ANALYSE, 3.0),
     (PREVIEW, 3.0),
     (PUBLISH, 60.0),

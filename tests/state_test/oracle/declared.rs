@@ -7,14 +7,15 @@ use serde_json::{Value, json};
 
 use super::tables::each_row;
 use crate::{
-    model::{Candidate, Model, QUESTIONS},
+    model::{Candidate, Model, QUESTIONS, is_annulled, is_awarded},
     report::{Metrics, figures},
 };
 
 const WITHHELD: &str = "withheld";
+const CANCELLED: &str = "cancelled";
 
 /// How far the board has come.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd)]
 pub(crate) enum Phase {
     /// There is no pass mark yet.
     Closed,
@@ -22,6 +23,8 @@ pub(crate) enum Phase {
     Ruled,
     /// Questions are dropped by medium, and some results are withheld.
     Final,
+    /// Some attempts are annulled, some candidates are awarded a mark, and ties go by wrong answers and then by number.
+    Revised,
 }
 
 /// One candidate's result. The withheld have a rank too, which is not declared.
@@ -39,14 +42,16 @@ pub(crate) struct Expected {
 pub(crate) fn expected(model: Model, phase: Phase) -> Vec<Expected> {
     let unranked = |index| {
         let candidate = model.candidate(index);
-        let (total, max) = if phase == Phase::Final {
+        let (total, max) = if phase >= Phase::Final {
             corrected(candidate)
         } else {
             (candidate.sheet().total(), QUESTIONS)
         };
+        let total = max.min(total + u32::from(phase == Phase::Revised && is_awarded(index)));
         let needed = (phase != Phase::Closed).then(|| candidate.pass_percent() * max / 100);
         let status = match needed {
-            _ if phase == Phase::Final && model.is_withheld(index) => WITHHELD,
+            _ if phase >= Phase::Final && model.is_withheld(index) => WITHHELD,
+            _ if phase == Phase::Revised && is_annulled(index) => CANCELLED,
             Some(needed) if total >= needed => "qualified",
             Some(_) => "not-qualified",
             None => "scored",
@@ -61,12 +66,36 @@ pub(crate) fn expected(model: Model, phase: Phase) -> Vec<Expected> {
         }
     };
     let mut all: Vec<_> = model.everybody().map(unranked).collect();
+    if phase == Phase::Revised {
+        rank_with_tie_breaks(&mut all);
+        return all;
+    }
     let mut shares: Vec<_> = all.iter().map(|one| (one.total, one.max)).collect();
     shares.sort_unstable_by(|one, other| (other.0 * one.1).cmp(&(one.0 * other.1)));
     for one in &mut all {
         one.rank = 1 + shares.partition_point(|(total, max)| total * one.max > one.total * max) as u32;
     }
     all
+}
+
+/// The sort is stable, so those who are still equal stay in the order of their numbers.
+fn rank_with_tie_breaks(all: &mut [Expected]) {
+    let wrong = |candidate: Candidate| {
+        let answers = candidate.sheet().0.into_iter();
+        answers
+            .filter(|one| {
+                one.choice.is_some() && !one.is_right() && !candidate.medium().dropped.contains(&one.item.0)
+            })
+            .count()
+    };
+    let ranked = all.iter_mut().filter(|one| !is_annulled(one.candidate.index));
+    let mut ranked: Vec<_> = ranked.map(|one| (wrong(one.candidate), one)).collect();
+    ranked.sort_by(|(own, one), (theirs, other)| {
+        (other.total * one.max, own).cmp(&(one.total * other.max, theirs))
+    });
+    for (rank, (_, one)) in (1..).zip(ranked) {
+        one.rank = rank;
+    }
 }
 
 /// The total and the maximum without the questions that are dropped in their medium.
@@ -101,7 +130,7 @@ pub(crate) fn list(model: Model, phase: Phase, table: impl Read) -> Result<u64> 
                 one.status,
             ];
             let declared = [Some(one.total), Some(one.max), one.needed, Some(one.rank)].map(|figure| {
-                let declared = figure.filter(|_| one.status != WITHHELD);
+                let declared = figure.filter(|_| ![WITHHELD, CANCELLED].contains(&one.status));
                 declared.map(|figure| figure.to_string()).unwrap_or_default()
             });
             ensure!(

@@ -21,7 +21,8 @@ use crate::{
         reports,
     },
     report::{
-        ANALYSE, COLD_RESULTS, DUCKDB, Metrics, NEW_RESULTS, PREVIEW, PUBLISH, VERIFY, WARM_RESULTS, figures,
+        ANALYSE, COLD_RESULTS, DUCKDB, Metrics, NEW_RESULTS, PREVIEW, PUBLISH, REVISED_RESULTS, VERIFY,
+        WARM_RESULTS, figures,
     },
 };
 
@@ -69,7 +70,9 @@ impl Run<'_> {
         })
         .await?;
 
-        let file = centre.cluster.file("withheld.csv", model.withheld_csv()?)?;
+        let file = centre
+            .cluster
+            .file("withheld.csv", model.order_csv(|index| model.is_withheld(index))?)?;
         let command = [
             "exam",
             "withhold",
@@ -88,7 +91,42 @@ impl Run<'_> {
         let compare = duckdb::compare(model, Path::new(&folder));
         self.step(DUCKDB, compare, async |figures| Ok(figures.clone()))
             .await?;
-        Ok(())
+        self.obey_a_court(sitting).await
+    }
+
+    /// Measures the results with all that costs time for each candidate: annulments, awards and tie-breaks.
+    async fn obey_a_court(&mut self, sitting: Sitting) -> Result<()> {
+        let Self { centre, model, .. } = *self;
+        let annulled = centre
+            .cluster
+            .file("annulled.csv", model.order_csv(model::is_annulled)?)?;
+        let awarded = centre
+            .cluster
+            .file("awarded.csv", model.order_csv(model::is_awarded)?)?;
+        for (order, file, what) in [
+            ("annul", annulled, format!("--sitting={}", sitting.id)),
+            ("award", awarded, "--marks=1".into()),
+        ] {
+            self.decide(
+                order,
+                &[
+                    "exam",
+                    order,
+                    EXAM,
+                    &what,
+                    "--file",
+                    &file,
+                    "--reason",
+                    "High Court",
+                ],
+            )
+            .await?;
+        }
+        let rules = format!("tie_breaks = [\"fewer-wrong\", \"number\"]\n{}", model::RULES);
+        let rules = centre.cluster.file("tie-breaks.toml", rules)?;
+        self.decide("tie-breaks", &["exam", "rules", EXAM, &rules])
+            .await?;
+        self.exam_results(REVISED_RESULTS, Phase::Revised).await
     }
 
     /// The results that follow are its check.

@@ -139,6 +139,9 @@ pub struct Preview {
     pub releases: BTreeMap<String, Option<i64>>,
     /// Those whom a resit is for.
     pub named: BTreeSet<CandidateId>,
+    /// The name of the exam in which an order can annul their first attempts, if any of those still counts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub annul_in: Option<String>,
     /// What the officers should know before they approve.
     pub warnings: Vec<PreviewWarning>,
 }
@@ -207,6 +210,8 @@ pub enum PreviewWarningKind {
     OtherNumbering,
     /// Results are hidden until a resit is over.
     ResultsHidden,
+    /// Whoever stays away from a resit keeps their first attempt, unless an order annuls it.
+    FirstAttemptCounts,
     /// A warning of a newer version.
     #[serde(other)]
     Unknown,

@@ -371,10 +371,16 @@ pub(crate) async fn correct_key(cx: Context) -> Outcome {
     let (form, SittingRow { id, paper, exam, .. }) = (&cx.form, sitting(&cx).await?);
     let body = match form.text("how").as_str() {
         "file" => Upload(form.file()?.1),
-        column => {
-            let value = form
-                .get::<Option<String>>("answer")?
-                .unwrap_or_else(|| "yes".into());
+        how => {
+            let (column, value) = match how {
+                "spread" => ("dropped", how.to_owned()),
+                "attempted" => ("bonus", how.to_owned()),
+                column => (
+                    column,
+                    form.get::<Option<String>>("answer")?
+                        .unwrap_or_else(|| "yes".into()),
+                ),
+            };
             let (item, column) = ("item".to_owned(), column.to_owned());
             let table = if form.has("mediums") {
                 spreadsheet::rows([
@@ -388,18 +394,35 @@ pub(crate) async fn correct_key(cx: Context) -> Outcome {
         }
     };
     if !form.has("confirmed") {
-        let preview = cx.call(PreviewKey { paper, body }).await.map_err(|error| {
-            if form.has("item") {
-                error.without_lines()
-            } else {
-                error
-            }
-        })?;
+        let preview = cx
+            .call(PreviewKey {
+                paper,
+                columns: form.get("columns")?,
+                body,
+            })
+            .await
+            .map_err(|error| {
+                if form.has("item") {
+                    error.without_lines()
+                } else {
+                    error
+                }
+            })?;
         return super::approval::offer(&cx, preview).await.map(Reply::Fragment);
     }
     let to = format!("/results/{id}/score");
-    Ok(match cx.call(CorrectKey { paper, body }).await?.waits {
-        Some(waits) => Reply::decided(exam.map_or(to, |exam| format!("/exams/{exam}/result")), &waits),
-        None => key_is_corrected(exam, &to),
-    })
+    Ok(
+        match cx
+            .call(CorrectKey {
+                paper,
+                columns: form.get("columns")?,
+                body,
+            })
+            .await?
+            .waits
+        {
+            Some(waits) => Reply::decided(exam.map_or(to, |exam| format!("/exams/{exam}/result")), &waits),
+            None => key_is_corrected(exam, &to),
+        },
+    )
 }

@@ -1,15 +1,15 @@
 //! One version of a paper's answer key, with the corrections that hold for some mediums only. A translation can spoil a question that is
 //! sound in the other languages.
 //!
-//! It is stored as an [`AnswerKey`] with the further field `mediums`, so [`AnswerKey::from_bytes`] reads the common key of it.
+//! It is stored as an [`AnswerKey`] with the further fields `mediums`, `spread` and `attempted`, so [`AnswerKey::from_bytes`] reads the common key of it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{ids::ItemNo, language::Language};
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    AnswerKey, ItemKey, Marks,
+    AnswerKey, Cancellations, ItemKey, KeyRules, Marks,
     answer_key::{self, AnswerKeyError},
 };
 
@@ -21,6 +21,8 @@ pub struct KeySet {
     pub common: AnswerKey,
     /// By the code of a language. Each has the items, worths and sections of `common`.
     pub mediums: BTreeMap<String, AnswerKey>,
+    /// What refines the dropped and bonus questions of all these keys.
+    pub cancellations: Cancellations,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -36,6 +38,10 @@ struct Stored {
     electives: protocol::choices::ElectiveItems,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     mediums: BTreeMap<String, Overrides>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    spread: BTreeSet<ItemNo>,
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    attempted: BTreeSet<ItemNo>,
 }
 
 /// How one medium's key differs from the common one.
@@ -64,15 +70,36 @@ impl KeySet {
         self.mediums.get(medium).unwrap_or(&self.common)
     }
 
+    /// All that scores a sheet of this medium.
+    pub fn rules_of(&self, medium: &str) -> KeyRules<'_> {
+        KeyRules {
+            key: self.of_medium(medium),
+            ..self.common_rules()
+        }
+    }
+
+    /// All that scores a sheet whose medium has no key of its own.
+    pub fn common_rules(&self) -> KeyRules<'_> {
+        KeyRules {
+            key: &self.common,
+            cancellations: &self.cancellations,
+        }
+    }
+
+    /// Whether the common key alone scores every sheet.
+    pub fn is_plain(&self) -> bool {
+        self.corrected_mediums().next().is_none() && self.cancellations.is_empty()
+    }
+
     /// The mediums whose key differs from the common one.
     pub fn corrected_mediums(&self) -> impl Iterator<Item = &str> {
         let differing = self.mediums.iter().filter(|(_, key)| **key != self.common);
         differing.map(|(medium, _)| medium.as_str())
     }
 
-    /// The stored form. Without corrections by medium it is that of the common key.
+    /// The stored form. For a plain set it is that of the common key.
     pub fn to_bytes(&self) -> Result<Vec<u8>, AnswerKeyError> {
-        if self.corrected_mediums().next().is_none() {
+        if self.is_plain() {
             return self.common.to_bytes();
         }
         answer_key::packed(&serde_json::to_vec(self)?)
@@ -86,8 +113,11 @@ impl KeySet {
 
 impl From<AnswerKey> for KeySet {
     fn from(common: AnswerKey) -> Self {
-        let mediums = BTreeMap::new();
-        Self { common, mediums }
+        Self {
+            common,
+            mediums: BTreeMap::new(),
+            cancellations: Cancellations::default(),
+        }
     }
 }
 
@@ -109,12 +139,26 @@ impl From<Stored> for KeySet {
             (medium, key)
         };
         let mediums = stored.mediums.into_iter().map(whole).collect();
-        Self { common, mediums }
+        let cancellations = Cancellations {
+            spread: stored.spread,
+            attempted: stored.attempted,
+        };
+        Self {
+            common,
+            mediums,
+            cancellations,
+        }
     }
 }
 
 impl From<KeySet> for Stored {
-    fn from(KeySet { common, mediums }: KeySet) -> Self {
+    fn from(
+        KeySet {
+            common,
+            mediums,
+            cancellations,
+        }: KeySet,
+    ) -> Self {
         let overrides = |(medium, mut key): (String, AnswerKey)| {
             key.items.retain(|no, item| common.items.get(no) != Some(item));
             let sections = key
@@ -135,6 +179,8 @@ impl From<KeySet> for Stored {
             sections: common.sections,
             layout: common.layout,
             electives: common.electives,
+            spread: cancellations.spread,
+            attempted: cancellations.attempted,
         }
     }
 }
@@ -184,6 +230,10 @@ mod tests {
         let set = KeySet {
             common: common(),
             mediums: [("ur".into(), urdu.clone()), ("kn".into(), kannada)].into(),
+            cancellations: Cancellations {
+                spread: [ItemNo(2)].into(),
+                ..Cancellations::default()
+            },
         };
         let bytes = set.to_bytes().unwrap();
         assert_eq!(KeySet::from_bytes(&bytes).unwrap(), set);
@@ -197,6 +247,7 @@ mod tests {
         let set = KeySet {
             common: common(),
             mediums: [("ur".into(), common())].into(),
+            cancellations: Cancellations::default(),
         };
         let bytes = set.to_bytes().unwrap();
         assert_eq!(bytes, common().to_bytes().unwrap());

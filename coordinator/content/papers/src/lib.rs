@@ -7,6 +7,7 @@
 
 pub mod analysis;
 pub mod answer_key;
+mod cancellation;
 pub mod difference;
 mod key_set;
 pub mod manual;
@@ -19,6 +20,7 @@ pub mod seal;
 pub mod wrap;
 
 pub use answer_key::{AnswerKey, ItemKey, Key};
+pub use cancellation::{Cancellation, Cancellations, ItemRule, KeyRules};
 pub use card_format as cards;
 pub use key_set::{KeySet, medium_names};
 pub use qti::{

@@ -88,6 +88,8 @@ fn each_decision_becomes_its_remedy() {
         ("--reject", None, vec![]),
         ("--key -2.5", Some(KeyRemedy::Key("-2.5".into())), vec![]),
         ("--also B", Some(KeyRemedy::Also("B".into())), vec![]),
+        ("--spread", Some(KeyRemedy::Spread), vec![]),
+        ("--attempted", Some(KeyRemedy::Attempted), vec![]),
         ("--bonus", Some(KeyRemedy::Bonus), vec![]),
         (
             "--drop --medium Urdu,kn --medium xx",

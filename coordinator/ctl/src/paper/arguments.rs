@@ -6,7 +6,10 @@ use clap::Subcommand;
 use import::{KeepOrder, format::Format};
 
 use super::template::TemplateFormat;
-use crate::{import_flags::PaperFlags, release::ReleaseCommand};
+use crate::{
+    import_flags::{ColumnFlags, PaperFlags},
+    release::ReleaseCommand,
+};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum PaperCommand {
@@ -170,6 +173,9 @@ pub(crate) enum KeyCommand {
     /// The columns are `item` (the question's number), key, also (another accepted key), dropped, bonus (yes or no), marks, penalty,
     /// case, section and minimum. An empty cell changes nothing. `paper template --format key` writes an example.
     ///
+    /// `spread` under dropped spreads a question's marks over the rest of its section. `attempted` under bonus gives them only to those who
+    /// answered it.
+    ///
     /// Write pairs in words (Pune -> Mutha;Nashik -> Godavari), or by their places in the paper's file (1-2;2-1). The key `none` gives an
     /// essay back to its markers. In a closed exam, the column mediums (Urdu, kn) limits a row to candidates of these mediums.
     Correct {
@@ -177,6 +183,8 @@ pub(crate) enum KeyCommand {
         paper: String,
         /// The file
         file: PathBuf,
+        #[command(flatten)]
+        columns: ColumnFlags,
         /// Show what would change, and change nothing
         #[arg(long)]
         dry_run: bool,

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use export::declared::{self, Heading, PageOptions};
+use export::declared::{self, Heading, PageOptions, by_venue};
 use ops_api::operations::{
     exams::GetExam,
     publications::ListPublications,
@@ -37,12 +37,24 @@ pub(super) async fn run(options: &ListOptions, client: &Client, output: &Output)
         publication: options.publication,
     };
     let summary = output.spin("computing the results", client.call(request)).await?;
+    if options.by_venue && summary.venues.is_empty() && !summary.counts.is_empty() {
+        return Err(Failure::Other(
+            "the main server does not count by exam centre yet; upgrade it to 0.6.0".into(),
+        ));
+    }
     if let Some(path) = &options.out {
         output
             .spin("writing the list", write(options, path, &summary, client))
             .await?;
     }
-    output.show(&summary, view::summary_by_group)?;
+    output.show(
+        &summary,
+        if options.by_venue {
+            view::summary_by_venue
+        } else {
+            view::summary_by_group
+        },
+    )?;
     if let Some(path) = &options.out {
         output.note(&format!("{} is written", path.display()));
     }
@@ -74,7 +86,18 @@ async fn write(
     summary: &Summary,
     client: &Client,
 ) -> Result<(), Failure> {
+    if options.by_venue {
+        return if table_file::is_wanted(path) {
+            table_file::create(path, &by_venue::workbook(summary)?)
+        } else if is_page(path) {
+            let page = by_venue::page(&heading(options, client).await?, summary);
+            NewFile::replacing(path, declared::BEGINNING)?.save(&page)
+        } else {
+            NewFile::create(path)?.save(&by_venue::csv(summary)?)
+        };
+    }
     let request = ExportExamResults {
+        extended: Some(true),
         exam: options.exam.clone(),
         publication: options.publication,
     };

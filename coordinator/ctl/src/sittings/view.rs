@@ -119,6 +119,9 @@ pub(crate) fn preview(preview: &Preview) -> String {
             .iter()
             .map(|warning| format!("WARNING: {}", warning.text)),
     );
+    lines.extend(preview.annul_in.iter().map(|exam| {
+format!("to annul the first attempts: parikshactl exam annul {exam} --sitting {} --reason TEXT, with --venue NAME or --file NUMBERS.csv", preview.sitting)
+}));
     lines.join("\n")
 }
 

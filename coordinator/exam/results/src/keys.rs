@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use papers::{
-    AnswerKey, ItemKey, Key, KeySet,
+    AnswerKey, ItemRule, Key, KeyRules, KeySet,
     answer_key::{ItemStatus, stored_json},
     plural,
 };
@@ -98,7 +98,7 @@ pub fn with_previous(all: &[KeyVersion]) -> impl Iterator<Item = (Option<&KeyVer
 /// What differs: first in the common key, and then in the mediums that do not just follow it. A medium that is left out of a common
 /// change is among those.
 pub fn changes(before: &KeySet, after: &KeySet) -> Vec<KeyChange> {
-    let common = differing(&before.common, &after.common);
+    let common = differing(before.common_rules(), after.common_rules());
     let mut by_medium = BTreeMap::<Place, Vec<String>>::new();
     for medium in before
         .mediums
@@ -106,8 +106,11 @@ pub fn changes(before: &KeySet, after: &KeySet) -> Vec<KeyChange> {
         .chain(after.mediums.keys())
         .collect::<BTreeSet<_>>()
     {
-        let (old, new) = (before.of_medium(medium), after.of_medium(medium));
-        let (own_before, own_after) = (differing(&before.common, old), differing(&after.common, new));
+        let (old, new) = (before.rules_of(medium), after.rules_of(medium));
+        let (own_before, own_after) = (
+            differing(before.common_rules(), old),
+            differing(after.common_rules(), new),
+        );
         let changed = &differing(old, new) & &(&own_before | &own_after);
         for place in &changed | &(&own_after - &own_before) {
             by_medium.entry(place).or_default().push(medium.clone());
@@ -133,28 +136,26 @@ pub(crate) fn has_same_shape(one: &AnswerKey, other: &AnswerKey) -> bool {
         && sections(one) == sections(other)
 }
 
-fn differing(one: &AnswerKey, other: &AnswerKey) -> BTreeSet<Place> {
-    let items = one
-        .items
-        .iter()
-        .filter(|(no, item)| other.items.get(no) != Some(item));
+fn differing(one: KeyRules<'_>, other: KeyRules<'_>) -> BTreeSet<Place> {
+    let items = one.items().filter(|(no, rule)| other.item(*no) != Some(*rule));
     let sections = one
+        .key
         .sections
         .iter()
-        .filter(|section| !other.sections.contains(section));
+        .filter(|section| !other.key.sections.contains(section));
     items
-        .map(|(no, _)| Place::Item(*no))
+        .map(|(no, _)| Place::Item(no))
         .chain(sections.map(|section| Place::Minimum(section.name.clone())))
         .collect()
 }
 
 impl Place {
     /// What a key says here, for a reader who lacks the paper.
-    pub fn words(&self, key: &AnswerKey) -> String {
+    pub fn words(&self, rules: KeyRules<'_>) -> String {
         match self {
-            Self::Item(no) => key.items.get(no).map(item_words).unwrap_or_default(),
+            Self::Item(no) => rules.item(*no).map(item_words).unwrap_or_default(),
             Self::Minimum(name) => {
-                let section = key.sections.iter().find(|one| one.name == *name);
+                let section = rules.key.sections.iter().find(|one| one.name == *name);
                 section
                     .and_then(|one| one.minimum)
                     .map_or_else(|| "none".into(), |least| plural::counted(least, "mark", "marks"))
@@ -172,7 +173,12 @@ impl std::fmt::Display for Place {
     }
 }
 
-fn item_words(item: &ItemKey) -> String {
+fn item_words(
+    ItemRule {
+        key: item,
+        cancellation,
+    }: ItemRule<'_>,
+) -> String {
     let words = |key: &Key| match key.itself() {
         Key::Choice(option) => format!("option {option}"),
         Key::ByHand => "marked by hand".into(),
@@ -183,6 +189,12 @@ fn item_words(item: &ItemKey) -> String {
     let penalty = Some(item.penalty).filter(|one| *one != papers::Marks::ZERO);
     let penalty = penalty.map(|one| format!(", penalty {one}")).unwrap_or_default();
     match item.standing {
+        ItemStatus::Dropped if cancellation.is_some() => {
+            format!("spread over the rest of its section (worth {})", item.marks)
+        }
+        ItemStatus::Bonus if cancellation.is_some() => {
+            format!("a bonus for those who attempted it (worth {})", item.marks)
+        }
         ItemStatus::Dropped => "dropped".into(),
         ItemStatus::Bonus => format!("a bonus (worth {})", item.marks),
         ItemStatus::Counts => format!("{} (worth {}{penalty})", accepted.join(" or "), item.marks),

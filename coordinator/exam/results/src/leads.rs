@@ -47,8 +47,14 @@ pub fn screen(
         let (form, marks) = (scorer.form(entry, attempt)?, scorer.score(entry, attempt)?.marks);
         let (sitting, candidates) = by_sitting.entry(attempt.sitting).or_default();
         if candidates.is_empty() {
-            let section = |item| form.key.sections.iter().position(|one| one.items.contains(item));
-            let sections = form.key.items.keys().map(section);
+            let section = |item| {
+                form.rules
+                    .key
+                    .sections
+                    .iter()
+                    .position(|one| one.items.contains(item))
+            };
+            let sections = form.rules.key.items.keys().map(section);
             sitting.sections = sections
                 .map(|place| place.map_or(u16::MAX, |place| place as u16))
                 .collect();

@@ -17,7 +17,8 @@ use crate::{Error, Points};
 
 /// Of the rules as JSON.
 pub const RULES_BYTES_MAX: usize = 16 * 1024;
-const TIE_BREAKS_MAX: usize = 8;
+/// The most tie-breaks that rules can have.
+pub const TIE_BREAKS_MAX: usize = 8;
 
 /// 100 %, in hundredths of a per cent.
 const ALL: i64 = 10_000;
@@ -48,7 +49,8 @@ pub struct Rules {
     /// The categories that need `pass`. Everybody does whom no relaxed rule names, so this only says that they were not forgotten.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub categories: Vec<String>,
-    /// What decides between equal shares, in this order: `older`, `younger` or `section:NAME`. Those who are still equal share a rank.
+    /// What decides between equal shares, in this order: `older`, `younger`, `section:NAME`, `fewer-wrong` or `number`.
+    /// Those who are still equal share a rank.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub tie_breaks: Vec<TieBreak>,
@@ -100,6 +102,10 @@ pub enum TieBreak {
     Younger,
     /// The greater share of this section's marks comes first, and those without the section last.
     Section(String),
+    /// Whoever has fewer answers with the verdict wrong comes first.
+    FewerWrong,
+    /// The lower candidate number comes first, so nobody shares a rank.
+    Number,
 }
 
 /// How the marks on one paper are compared with those on the others.
@@ -177,6 +183,13 @@ impl Rules {
             return Ok(());
         };
         Err(Error(why))
+    }
+
+    /// Whether they have a tie-break that version 0.5 and format 1 do not know.
+    pub fn needs_format_2(&self) -> bool {
+        self.tie_breaks
+            .iter()
+            .any(|step| matches!(step, TieBreak::FewerWrong | TieBreak::Number))
     }
 
     /// The relaxed rule that gives somebody their pass mark, by its place in the list.
@@ -351,9 +364,11 @@ impl TryFrom<String> for TieBreak {
         match (text.trim(), text.trim().strip_prefix("section:").map(str::trim)) {
             ("older" | "age", _) => Ok(Self::Older),
             ("younger", _) => Ok(Self::Younger),
+            ("fewer-wrong", _) => Ok(Self::FewerWrong),
+            ("number", _) => Ok(Self::Number),
             (_, Some(name)) if !name.is_empty() => Ok(Self::Section(name.into())),
             _ => Err(Error(format!(
-                r#"`{text}` is no tie-break; write "older", "younger" or "section:NAME""#
+                r#"`{text}` is no tie-break; write "older", "younger", "fewer-wrong", "number" or "section:NAME""#
             ))),
         }
     }
@@ -364,6 +379,8 @@ impl From<TieBreak> for String {
         match step {
             TieBreak::Older => "older".into(),
             TieBreak::Younger => "younger".into(),
+            TieBreak::FewerWrong => "fewer-wrong".into(),
+            TieBreak::Number => "number".into(),
             TieBreak::Section(name) => format!("section:{name}"),
         }
     }

@@ -3,7 +3,7 @@
 
 use std::{borrow::Cow, collections::HashMap, rc::Rc, sync::Arc};
 
-use papers::{AnswerKey, ItemKey, ItemScore, Verdict, scoring::score_answers};
+use papers::{AnswerKey, ItemRule, ItemScore, KeyRules, Verdict};
 use protocol::{
     choices::Electives,
     ids::{ItemNo, SittingId},
@@ -22,6 +22,8 @@ struct Worths {
     marks: [i128; NO_CHOICE as usize + 1],
     /// A bit for each choice that waits for a person.
     waiting: u64,
+    /// A bit for each choice whose verdict is wrong.
+    wrong: u64,
 }
 
 /// Scores the attempts of one exam by its newest keys.
@@ -35,7 +37,7 @@ pub struct Scorer<'a> {
 
 /// The paper as it is for one medium and one choice of electives.
 pub(crate) struct Form<'a> {
-    pub(crate) key: &'a AnswerKey,
+    pub(crate) rules: KeyRules<'a>,
     /// In the order of the key's items.
     worths: Rc<[Worths]>,
     pub(crate) parts: Vec<Part>,
@@ -50,7 +52,10 @@ pub(crate) struct Part {
     section: Option<u16>,
     /// In ascending order, each with its place in the key.
     pub(crate) items: Vec<(ItemNo, u16)>,
+    /// What the items bring together, including the marks that are spread over them.
     max: Points,
+    /// What the items that are not dropped bring together.
+    unspread_max: Points,
     minimum: Option<Points>,
 }
 
@@ -78,13 +83,24 @@ pub struct SectionScore {
     pub missed: Option<Points>,
 }
 
+/// A section over which the marks of a dropped question are spread.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ScaledSection {
+    /// `None` stands for the questions that are in no section.
+    pub name: Option<String>,
+    /// What its remaining questions bring together.
+    pub from: Points,
+    /// The maximum that they are scaled to.
+    pub to: Points,
+}
+
 /// One question of one attempt.
 #[derive(Debug, Clone)]
 pub struct ScoredItem<'a> {
     /// The question's number in the paper.
     pub item: ItemNo,
     /// For the sheet's medium.
-    pub key: &'a ItemKey,
+    pub rule: ItemRule<'a>,
     /// One, unless none was given, or devices disagree and nobody has decided.
     pub answers: Vec<Option<Response>>,
     /// What people decided about it.
@@ -133,6 +149,7 @@ impl<'a> Scorer<'a> {
                     undecided = u16::from(is_undecided(score)).saturating_add(undecided);
                 }
             }
+            let sum = part.spread(sum);
             total += sum;
             if let Some(section) = part.section {
                 let total = Points::of_fine(sum);
@@ -154,7 +171,39 @@ impl<'a> Scorer<'a> {
         })
     }
 
-    /// Each question that the candidate had, by number. Their sum is [`Self::score`].
+    /// Counts the questions with the verdict wrong. Only a tie-break needs that, so [`Self::score`] does not spend time on it.
+    pub fn wrong_answers(&mut self, entry: &'a Entry, attempt: &'a Attempt) -> Result<u32, Error> {
+        let form = self.form(entry, attempt)?;
+        let marks = self.inputs.marks_of(entry.candidate, attempt.sitting);
+        let special = form.special_items(attempt, marks);
+        let is_wrong = |(no, row): (ItemNo, u16)| {
+            if special.binary_search(&no).is_ok() {
+                return form.score_item(no, attempt, marks).2.verdict == Verdict::Wrong;
+            }
+            (form.worths[usize::from(row)].wrong >> attempt.choice(no)) & 1 == 1
+        };
+        Ok(form.items().map(is_wrong).map(u32::from).sum())
+    }
+
+    /// The candidate's sections that are scaled up because a question's marks are spread.
+    pub fn scaled_sections(
+        &mut self,
+        entry: &'a Entry,
+        attempt: &'a Attempt,
+    ) -> Result<Vec<ScaledSection>, Error> {
+        let form = self.form(entry, attempt)?;
+        let scaled = form.parts.iter().filter(|part| part.max != part.unspread_max);
+        let describe = |part: &Part| ScaledSection {
+            name: part
+                .section
+                .map(|place| self.sections[usize::from(place)].clone()),
+            from: part.unspread_max,
+            to: part.max,
+        };
+        Ok(scaled.map(describe).collect())
+    }
+
+    /// Each question that the candidate had, by number. Their sum is [`Self::score`], unless a section is scaled up.
     pub fn items(&mut self, entry: &'a Entry, attempt: &'a Attempt) -> Result<Vec<ScoredItem<'a>>, Error> {
         let form = self.form(entry, attempt)?;
         let marks = self.inputs.marks_of(entry.candidate, attempt.sitting);
@@ -162,7 +211,7 @@ impl<'a> Scorer<'a> {
             let (answers, ruling, score) = form.score_item(item, attempt, marks);
             ScoredItem {
                 item,
-                key: &form.key.items[&item],
+                rule: form.rule(item),
                 answers: answers.into_owned(),
                 ruling,
                 score,
@@ -190,19 +239,51 @@ impl<'a> Scorer<'a> {
                 attempt.sitting
             ))
         };
-        let key = set.ok_or_else(missing)?.of_medium(&entry.medium);
+        let rules = set.ok_or_else(missing)?.rules_of(&entry.medium);
         let worths = self
             .worths
-            .entry(key)
-            .or_insert_with(|| key.items.values().map(worths_of).collect());
-        let form = Rc::new(Form::new(key, worths.clone(), &attempt.electives, &self.sections));
+            .entry(rules.key)
+            .or_insert_with(|| rules.items().map(|(_, rule)| worths_of(rule)).collect());
+        let form = Rc::new(Form::new(
+            rules,
+            worths.clone(),
+            &attempt.electives,
+            &self.sections,
+        ));
         self.forms.insert(id, form.clone());
         Ok(form)
     }
 }
 
+impl Part {
+    fn new(rules: KeyRules<'_>, items: Vec<(ItemNo, u16)>) -> Self {
+        let numbers = || items.iter().map(|(no, _)| no);
+        Self {
+            section: None,
+            max: Points::of(rules.section_max(numbers())),
+            unspread_max: Points::of(rules.key.max_of(numbers())),
+            minimum: None,
+            items,
+        }
+    }
+
+    /// Scales a sum in the steps of [`fine`] up to the maximum, and rounds a half away from zero. Scaling each question instead would
+    /// add up their rounding errors.
+    fn spread(&self, sum: i128) -> i128 {
+        if self.max == self.unspread_max {
+            return sum;
+        }
+        let (to, from) = (i128::from(self.max.0), i128::from(self.unspread_max.0));
+        // The remainder is scaled apart, so that the product cannot overflow.
+        (sum / from)
+            .saturating_mul(to)
+            .saturating_add((sum % from * to + sum.signum() * (from / 2)) / from)
+    }
+}
+
 impl<'a> Form<'a> {
-    fn new(key: &'a AnswerKey, worths: Rc<[Worths]>, chosen: &Electives, names: &[String]) -> Self {
+    fn new(rules: KeyRules<'a>, worths: Rc<[Worths]>, chosen: &Electives, names: &[String]) -> Self {
+        let key = rules.key;
         let own = key.items.keys().copied().zip(0..=u16::MAX);
         let mut rest: Vec<_> = own
             .filter(|(no, _)| key.electives.includes(chosen, *no))
@@ -211,8 +292,6 @@ impl<'a> Form<'a> {
             .iter()
             .map(|(no, row)| (*no, worths[usize::from(*row)].waiting));
         let doubtful = waiting.filter(|(_, choices)| *choices != 0).collect();
-        let max_of = |items: &[(ItemNo, u16)]| Points::of(key.max_of(items.iter().map(|(no, _)| no)));
-        let max = max_of(&rest);
         let mut parts = Vec::new();
         for section in &key.sections {
             let items: Vec<_> = rest
@@ -223,25 +302,25 @@ impl<'a> Form<'a> {
                     .iter()
                     .position(|name| *name == section.name)
                     .map(|place| place as u16),
-                max: max_of(&items),
                 minimum: section.minimum.map(|least| Points::of(least.decimal())),
-                items,
+                ..Part::new(rules, items)
             });
         }
-        parts.push(Part {
-            section: None,
-            max: max_of(&rest),
-            minimum: None,
-            items: rest,
-        });
+        parts.push(Part::new(rules, rest));
         parts.retain(|part| !part.items.is_empty());
+        let max = Points(parts.iter().map(|part| part.max.0).sum());
         Self {
-            key,
+            rules,
             worths,
             parts,
             doubtful,
             max,
         }
+    }
+
+    /// The item must be one of the key's.
+    fn rule(&self, no: ItemNo) -> ItemRule<'a> {
+        self.rules.cancellations.rule(no, &self.rules.key.items[&no])
     }
 
     /// Section by section, each with its place in the key.
@@ -275,19 +354,24 @@ impl<'a> Form<'a> {
         if let Some(chosen) = ruling.answer.and_then(|place| answers.get(usize::from(place))) {
             answers = vec![chosen.clone()].into();
         }
-        let score = score_answers(&self.key.items[&no], &answers, ruling.marks);
+        let score = self.rule(no).score(&answers, ruling.marks);
         (answers, ruling, score)
     }
 }
 
-fn worths_of(item: &ItemKey) -> Worths {
-    let mut waiting = 0;
+fn worths_of(rule: ItemRule<'_>) -> Worths {
+    let (mut waiting, mut wrong) = (0, 0);
     let marks = std::array::from_fn(|choice| {
-        let score = score_answers(item, &answers_of(choice as u8), None);
+        let score = rule.score(&answers_of(choice as u8), None);
         waiting |= u64::from(is_undecided(score)) << choice;
+        wrong |= u64::from(score.verdict == Verdict::Wrong) << choice;
         fine(score.marks)
     });
-    Worths { marks, waiting }
+    Worths {
+        marks,
+        waiting,
+        wrong,
+    }
 }
 
 fn is_undecided(score: ItemScore) -> bool {

@@ -1,6 +1,8 @@
 //! A result in figures: how many have each status, who needs which marks, and what the board must look at before it declares it.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod equating;
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use exams::fold;
 use papers::plural;
@@ -8,9 +10,10 @@ use protocol::ids::DistrictId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub use self::equating::{EquatedMarks, EquatingEffect};
 pub use crate::outcome::Counts;
 use crate::{
-    Entry, PaperGroup, Points, Results, Rules, Status, Table,
+    Entry, Inputs, Location, PaperGroup, Points, Results, Rules, Status, Table,
     equating::CANDIDATES_MIN,
     listed::some_of,
     rules::{Percent, TieBreak},
@@ -23,6 +26,9 @@ pub struct Summary {
     pub counts: Counts,
     /// By the name of the district in which they sat; an empty name stands for none.
     pub districts: BTreeMap<String, Counts>,
+    /// By the exam centre at which they sat, or else were to sit, in the order of the districts' and centres' names.
+    #[serde(default)]
+    pub venues: Vec<VenueCounts>,
     /// By category, in the board's words.
     pub categories: BTreeMap<String, Counts>,
     /// By the code of the medium.
@@ -31,12 +37,32 @@ pub struct Summary {
     pub pass_marks: Vec<PassMark>,
     /// How the papers are compared.
     pub papers: Vec<PaperGroup>,
+    /// What equating does, for each paper that is equated.
+    #[serde(default)]
+    pub equating: Vec<EquatingEffect>,
+    /// How many declared results have an award.
+    #[serde(default)]
+    pub awarded: u32,
+    /// How many are qualified, and would not be without their awards.
+    #[serde(default)]
+    pub qualified_by_award: u32,
     /// The names of the sections, as the list has its columns.
     pub sections: Vec<String>,
     /// Why no result can be published, in English. Each says what to do.
     pub blockers: Vec<String>,
     /// What may be a slip, in English.
     pub warnings: Vec<String>,
+}
+
+/// How many have each status at one exam centre.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct VenueCounts {
+    /// The district's name; empty for none.
+    pub district: String,
+    /// The exam centre's name; empty for those without a seat.
+    pub venue: String,
+    /// A status that nobody has there is left out.
+    pub counts: Counts,
 }
 
 /// What one group needs out of one maximum.
@@ -61,9 +87,10 @@ impl Summary {
     pub fn new(
         table: &Table,
         results: &Results,
-        rules: &Rules,
+        inputs: &Inputs,
         districts: &BTreeMap<DistrictId, String>,
     ) -> Self {
+        let rules = &inputs.current_rules();
         let district = |entry: &Entry, row: &crate::Row| {
             districts
                 .get(&row.location(entry).district)
@@ -75,8 +102,15 @@ impl Summary {
             .map(|(name, counts)| (name.clone(), counts.values().sum()));
         let mut warnings = category_warnings(rules, &sizes.collect());
         warnings.extend(other_warnings(table, results, rules));
+        let equating = equating::effects(table, results, inputs);
+        warnings.extend(equating.iter().filter_map(|one| one.warning(&results.papers)));
+        let awarded = results.rows.iter().filter(|row| row.awarded.is_some());
         Self {
             counts: results.counts(),
+            venues: venue_counts(table, results, districts),
+            equating,
+            awarded: awarded.clone().map(|row| u32::from(row.is_declared())).sum(),
+            qualified_by_award: awarded.map(|row| u32::from(row.qualifies_only_by_awards())).sum(),
             districts: counts_by(table, results, district),
             mediums: counts_by(table, results, |entry, _| &entry.medium),
             categories,
@@ -87,6 +121,40 @@ impl Summary {
             warnings,
         }
     }
+
+    /// Says in English what awards have done, if anybody has one.
+    pub fn awards_in_words(&self) -> Option<String> {
+        (self.awarded > 0).then(|| {
+            format!(
+                "{} marks that were awarded by an order; {} only by them",
+                plural::counted(self.awarded, "candidate has", "candidates have"),
+                plural::counted(self.qualified_by_award, "qualifies", "qualify")
+            )
+        })
+    }
+}
+
+fn venue_counts(
+    table: &Table,
+    results: &Results,
+    districts: &BTreeMap<DistrictId, String>,
+) -> Vec<VenueCounts> {
+    let mut all = HashMap::<_, (&Location, Counts)>::new();
+    for (entry, row) in table.entries().iter().zip(&results.rows) {
+        let place = row.location(entry);
+        let (_, counts) = all
+            .entry((place.district, &*place.venue))
+            .or_insert((place, Counts::new()));
+        *counts.entry(row.status).or_default() += 1;
+    }
+    let named = all.into_values().map(|(place, counts)| VenueCounts {
+        district: districts.get(&place.district).cloned().unwrap_or_default(),
+        venue: table.venue_name(place).to_owned(),
+        counts,
+    });
+    let mut named: Vec<_> = named.collect();
+    named.sort_by_cached_key(|one| (fold(&one.district), fold(&one.venue)));
+    named
 }
 
 fn counts_by<'a>(
@@ -233,7 +301,7 @@ fn other_warnings(table: &Table, results: &Results, rules: &Rules) -> Vec<String
     let is_by_age = rules
         .tie_breaks
         .iter()
-        .any(|step| !matches!(step, TieBreak::Section(_)));
+        .any(|step| matches!(step, TieBreak::Older | TieBreak::Younger));
     let ageless = all()
         .filter(|(entry, row)| row.rank.is_some() && entry.date_of_birth.is_empty())
         .count();

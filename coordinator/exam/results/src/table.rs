@@ -25,6 +25,8 @@ pub(crate) const NO_CHOICE: u8 = 36;
 #[derive(Debug, Default)]
 pub struct Table {
     entries: Vec<Entry>,
+    /// How the sheets spell each venue, by its district and its folded name.
+    venue_names: BTreeMap<(DistrictId, Arc<str>), Box<str>>,
 }
 
 /// One sheet. `docs/reference/closing.md` explains the fields that it has of it.
@@ -84,6 +86,8 @@ pub struct Attempt {
 pub struct TableBuilder {
     entries: Vec<Entry>,
     words: BTreeSet<Arc<str>>,
+    /// The folded name of each venue, by its district and its spelling.
+    venues: BTreeMap<DistrictId, BTreeMap<Box<str>, Arc<str>>>,
     electives: BTreeSet<Arc<Electives>>,
 }
 
@@ -141,14 +145,24 @@ struct SeatLine<'a>(
 impl Table {
     /// Joins the parts, which may be in any order. No candidate may stand twice.
     pub fn new(parts: impl IntoIterator<Item = TableBuilder>) -> Result<Self, Error> {
-        let mut entries: Vec<_> = parts.into_iter().flat_map(|part| part.entries).collect();
+        let (mut entries, mut venue_names) = (Vec::new(), BTreeMap::new());
+        for part in parts {
+            entries.extend(part.entries);
+            for (district, venues) in part.venues {
+                venue_names.extend(
+                    venues
+                        .into_iter()
+                        .map(|(name, folded)| ((district, folded), name)),
+                );
+            }
+        }
         entries.sort_by_key(|one| one.candidate);
         match entries
             .windows(2)
             .find(|pair| pair[0].candidate == pair[1].candidate)
         {
             Some(pair) => Err(Error(format!("candidate {} has two sheets", pair[0].candidate))),
-            None => Ok(Self { entries }),
+            None => Ok(Self { entries, venue_names }),
         }
     }
 
@@ -162,6 +176,12 @@ impl Table {
     /// All sheets, by ascending number.
     pub fn entries(&self) -> &[Entry] {
         &self.entries
+    }
+
+    /// The name of a location's venue as the sheets spell it. It is empty for somebody without a seat.
+    pub fn venue_name(&self, location: &Location) -> &str {
+        let name = self.venue_names.get(&(location.district, location.venue.clone()));
+        name.map_or("", |name| name)
     }
 
     /// Where a candidate stands in [`Self::entries`], and in the rows of a result.
@@ -185,7 +205,7 @@ impl TableBuilder {
         let mut word = |text: &str| shared(&mut self.words, text, || text.into());
         let mut locate = |district, seat: &SeatLine<'_>| Location {
             district,
-            venue: word(&exams::fold(&seat.0)),
+            venue: folded(self.venues.entry(district).or_default(), &seat.0),
             hall: word(&exams::fold(&seat.1)),
         };
         let registered = locate(sheet.district, &sheet.seat);
@@ -259,6 +279,17 @@ impl Attempt {
 pub(crate) fn answers_of(choice: u8) -> Vec<Option<Response>> {
     let chosen = (choice < NO_CHOICE).then_some(Some(Response::Choice(OptionId(choice))));
     chosen.into_iter().collect()
+}
+
+/// Folds each spelling of a name only once.
+fn folded(known: &mut BTreeMap<Box<str>, Arc<str>>, name: &str) -> Arc<str> {
+    let found = known.get(name).cloned();
+    found.unwrap_or_else(|| {
+        known
+            .entry(name.into())
+            .or_insert(exams::fold(name).into())
+            .clone()
+    })
 }
 
 fn shared<T: Ord + ?Sized>(all: &mut BTreeSet<Arc<T>>, value: &T, new: impl FnOnce() -> Arc<T>) -> Arc<T>

@@ -148,11 +148,17 @@ impl Handler for ExportExam {
         let header = columns.clone();
         let rows = blocking::split(ids, CANDIDATES_AT_ONCE).map(move |ids| {
             let mut rows = Vec::with_capacity(ids.len());
+            let timetable = (list == List::Seating).then(|| service.centre.read(State::timetable));
             walk(&service, exam, &ids, |state, id, one| {
+                // The other lists are made to be imported again, and a registration's own sitting is never a resit.
+                let sitting = match &timetable {
+                    Some(timetable) => state.seated_for(timetable, (exam, id), one),
+                    None => state.sitting_of(exam, one),
+                };
                 rows.push(
                     columns
                         .iter()
-                        .map(|column| cell(state, (exam, id), one, column))
+                        .map(|column| cell(state, (id, sitting), one, column))
                         .collect(),
                 );
             });
@@ -187,6 +193,7 @@ fn select(
     list: List,
     absent: &BTreeSet<CandidateId>,
 ) -> Result<Vec<CandidateId>, ServiceError> {
+    let timetable = service.centre.read(State::timetable);
     let (mut found, mut is_venue_used) = (Vec::new(), false);
     walk(
         service,
@@ -210,7 +217,7 @@ fn select(
                     );
                     Box::new((
                         venue,
-                        state.sitting_of(exam, one),
+                        state.seated_for(&timetable, (exam, id), one),
                         natural(&one.seat.hall.name),
                         natural(&one.seat.label),
                     ))
@@ -284,16 +291,18 @@ fn minutes_per_hour(permille: u16) -> String {
     }
 }
 
-fn cell(state: &State, (exam, id): (ExamId, CandidateId), one: &Registration, column: &str) -> String {
+fn cell(
+    state: &State,
+    (id, sitting): (CandidateId, Option<protocol::ids::SittingId>),
+    one: &Registration,
+    column: &str,
+) -> String {
     match column {
         "number" => id.to_string(),
         "application" => one.application.clone(),
         "name" => one.name.clone(),
         "district" => district_name(state, one.district),
-        "sitting" => state
-            .sitting_of(exam, one)
-            .map(|id| id.to_string())
-            .unwrap_or_default(),
+        "sitting" => sitting.map(|id| id.to_string()).unwrap_or_default(),
         "venue" => one.seat.hall.centre.clone(),
         "hall" => one.seat.hall.name.clone(),
         "seat" => one.seat.label.clone(),

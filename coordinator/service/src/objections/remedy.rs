@@ -5,7 +5,7 @@ use import::{key_correction::correct_set, spreadsheet};
 use ops_api::operations::objections::GivenAnswer;
 use papers::{
     KeySet,
-    answer_key::{ItemStatus, right_answers, words},
+    answer_key::{ItemStatus, right_answers},
 };
 use protocol::{
     ids::{ItemNo, KeyVersion},
@@ -40,6 +40,8 @@ pub(super) fn correction<'a>(
             KeyRemedy::Also(key) => ["", key, "", ""],
             KeyRemedy::Drop => ["", "", "yes", ""],
             KeyRemedy::Bonus => ["", "", "", "yes"],
+            KeyRemedy::Spread => ["", "", "spread", ""],
+            KeyRemedy::Attempted => ["", "", "", "attempted"],
         };
         Some(
             [
@@ -61,12 +63,11 @@ pub(super) fn correction<'a>(
 fn accepts_the_same(item: &Item, one: &KeySet, other: &KeySet) -> bool {
     let mediums = one.mediums.keys().chain(other.mediums.keys());
     mediums.map(String::as_str).chain([""]).all(|medium| {
-        let [Some(one), Some(other)] = [one, other].map(|set| set.of_medium(medium).items.get(&item.no))
-        else {
+        let [Some(one), Some(other)] = [one, other].map(|set| set.rules_of(medium).item(item.no)) else {
             return true;
         };
-        let [ones, others] = [one, other].map(|key| right_answers(item, key));
-        one.standing == other.standing
+        let [ones, others] = [one, other].map(|rule| right_answers(item, rule.key));
+        (one.key.standing, one.cancellation) == (other.key.standing, other.cancellation)
             && ones.iter().all(|answer| others.contains(answer))
             && others.iter().all(|answer| ones.contains(answer))
     })
@@ -113,8 +114,8 @@ impl Keys {
 
     /// What one of a set's keys has as right, in the paper's main language.
     pub(super) fn words(&self, set: &KeySet, item: &Item, medium: &str) -> String {
-        match set.of_medium(medium).items.get(&item.no) {
-            Some(key) => words(item, key, &self.paper.languages),
+        match set.rules_of(medium).item(item.no) {
+            Some(rule) => rule.words(item, &self.paper.languages),
             None => String::new(),
         }
     }

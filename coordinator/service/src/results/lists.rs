@@ -2,7 +2,8 @@
 
 use import::spreadsheet;
 use ops_api::operations::results::{
-    ExamResult, ExportExamResults, FIRST_COLUMNS, LAST_COLUMNS, ListExamResults, RESULTS_PAGE, SummariseExam,
+    EXTENDED_COLUMNS, ExamResult, ExportExamResults, FIRST_COLUMNS, LAST_COLUMNS, ListExamResults,
+    RESULTS_PAGE, SummariseExam,
 };
 use results::Status;
 
@@ -58,10 +59,17 @@ impl Handler for ExportExamResults {
             View::of(service, exam, self.publication)
         })
         .await?;
+        // Version 0.5 of `parikshactl` counts columns from the end, so it must not get more.
+        let extension: &[&str] = if self.extended == Some(true) {
+            &EXTENDED_COLUMNS
+        } else {
+            &[]
+        };
         let is_taken = |name: &str| {
             FIRST_COLUMNS
                 .iter()
                 .chain(&LAST_COLUMNS)
+                .chain(extension)
                 .any(|own| own.eq_ignore_ascii_case(name))
         };
         let sections = view.results.sections.iter();
@@ -76,22 +84,27 @@ impl Handler for ExportExamResults {
             .map(String::from)
             .into_iter()
             .chain(sections)
-            .chain(LAST_COLUMNS.map(String::from));
+            .chain(LAST_COLUMNS.iter().chain(extension).map(ToString::to_string));
         let header = spreadsheet::rows([header]).map_err(ServiceError::fault)?;
         let count = view.results.rows.len();
         let chunks = (0..count).step_by(ROWS_PER_CHUNK).map(move |from| {
             let lines = (from..count.min(from + ROWS_PER_CHUNK)).map(|place| view.line(place));
-            Ok(spreadsheet::rows(
-                lines.map(|line| cells(line, &view.results.sections)),
-            )?)
+            Ok(spreadsheet::rows(lines.map(|line| {
+                cells(line, &view.results.sections, extension.len())
+            }))?)
         });
         Ok(blocking::csv(header, chunks))
     }
 }
 
-fn cells(line: ExamResult, sections: &[String]) -> impl Iterator<Item = String> {
+/// One row, with the first `extended` of [`EXTENDED_COLUMNS`].
+fn cells(mut line: ExamResult, sections: &[String], extended: usize) -> impl Iterator<Item = String> {
     fn text(value: Option<impl ToString>) -> String {
         value.map(|value| value.to_string()).unwrap_or_default()
+    }
+    if let Some(marks) = line.awarded.filter(|_| extended == 0) {
+        let separator = if line.remark.is_empty() { "" } else { "; " };
+        line.remark = format!("{}{separator}the total includes an award of {marks}", line.remark);
     }
     let first: [String; FIRST_COLUMNS.len()] = [
         line.candidate.to_string(),
@@ -118,5 +131,10 @@ fn cells(line: ExamResult, sections: &[String]) -> impl Iterator<Item = String> 
         line.percentile.unwrap_or_default(),
         line.remark,
     ];
-    first.into_iter().chain(own).chain(last)
+    let extension: [String; EXTENDED_COLUMNS.len()] = [line.venue, text(line.awarded)];
+    first
+        .into_iter()
+        .chain(own)
+        .chain(last)
+        .chain(extension.into_iter().take(extended))
 }

@@ -25,7 +25,7 @@ impl Handler for ListRules {
 
 impl Handler for PreviewRules {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let rules = checked(self.body)?;
+        let rules = checked(&service, self.body)?;
         on_exam(&service, &self.exam, move |service, exam| {
             preview(service, exam, rules)
         })
@@ -35,7 +35,7 @@ impl Handler for PreviewRules {
 
 impl Handler for SetRules {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let rules = checked(self.body)?;
+        let rules = checked(&service, self.body)?;
         let command = on_exam(&service, &self.exam, move |service, exam| {
             if rules == present(service, exam)? {
                 return Err(ServiceError::conflict(
@@ -49,7 +49,10 @@ impl Handler for SetRules {
     }
 }
 
-fn checked(rules: Rules) -> Result<Rules, ServiceError> {
+fn checked(service: &Service, rules: Rules) -> Result<Rules, ServiceError> {
+    if rules.needs_format_2() {
+        service.require_level_10("a tie-break by wrong answers or by number")?;
+    }
     rules
         .check()
         .map(|()| rules)
@@ -102,7 +105,7 @@ fn before_closing(service: &Service, exam: ExamId, rules: &Rules) -> Vec<String>
         TieBreak::Section(name) => Some(format!(
             "whether the paper has a section {name} shows once the exam is closed; check its spelling"
         )),
-        TieBreak::Older | TieBreak::Younger => None,
+        TieBreak::Older | TieBreak::Younger | TieBreak::FewerWrong | TieBreak::Number => None,
     });
     unknown
         .map(|name| format!("the rules name paper {name}, which no sitting of this exam has"))

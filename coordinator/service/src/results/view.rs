@@ -64,8 +64,8 @@ impl View {
     }
 
     pub(super) fn summary(&self) -> Summary {
-        let (rules, districts) = (self.inputs.current_rules(), &self.sheets.manifest().districts);
-        Summary::new(&self.sheets.table, &self.results, &rules, districts)
+        let districts = &self.sheets.manifest().districts;
+        Summary::new(&self.sheets.table, &self.results, &self.inputs, districts)
     }
 
     /// The line of the list at this place of the table.
@@ -98,9 +98,11 @@ impl View {
                 .get(&row.location(entry).district)
                 .cloned()
                 .unwrap_or_default(),
+            venue: self.sheets.table.venue_name(row.location(entry)).to_owned(),
             medium: entry.medium.to_string(),
             status: row.status,
             marks: declared.and_then(Row::marks),
+            awarded: declared.and_then(|row| row.awarded),
             raw_marks: score.map(|score| score.marks),
             paper: score.map(|score| self.results.paper(score).to_owned()),
             needed: declared.and_then(|row| row.needed),

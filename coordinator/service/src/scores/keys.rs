@@ -5,7 +5,10 @@
 mod effect;
 
 use cluster::keys::cluster_key::Secret;
-use import::key_correction::{CorrectedSet, correct_paper, correct_sealed, correct_set};
+use import::{
+    key_correction::{self, CorrectedSet, Scope},
+    mapping::ColumnMapping,
+};
 use ops_api::{
     InputError, KeyCorrected, KeyPreview, ScoreAgain,
     operations::papers::{CorrectKey, PreviewKey},
@@ -34,7 +37,7 @@ impl Handler for PreviewKey {
         let work = move || {
             let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
             let texts = publish::opened(&service, paper)?;
-            let corrected = held.correct(&before, &texts, &self.body.0)?;
+            let corrected = held.correct(&service, &before, &texts, &self.body.0, self.columns.as_deref())?;
             let mut preview = compare(
                 &service,
                 &caller,
@@ -63,28 +66,33 @@ struct Held {
 }
 
 impl Held {
-    fn correct(&self, set: &KeySet, texts: &Paper, file: &[u8]) -> Result<CorrectedSet, ServiceError> {
+    fn correct(
+        &self,
+        service: &Service,
+        set: &KeySet,
+        texts: &Paper,
+        file: &[u8],
+        columns: Option<&str>,
+    ) -> Result<CorrectedSet, ServiceError> {
+        let mapping: ColumnMapping = columns
+            .unwrap_or_default()
+            .parse()
+            .map_err(|error| ServiceError::bad_request(format!("columns: {error}")))?;
+        let apply = |scope| key_correction::apply(set, &self.outline, Some(texts), file, &mapping, scope);
         if self.is_open && self.exam.is_some() {
-            return Ok(correct_set(set, texts, file)?);
+            let made = apply(Scope::ByMedium)?;
+            if !made.set.cancellations.is_empty() {
+                service.require_level_10("a key correction with `spread` or `attempted`")?;
+            }
+            return Ok(made);
         }
         // The next version would lose them.
-        if set.corrected_mediums().next().is_some() {
+        if !set.is_plain() {
             return Err(ServiceError::conflict(
-                "there are key corrections by medium, so the key can be corrected only while its exam is closed",
+                "there are key corrections by medium, or with `spread` or `attempted`, so the key can be corrected only while its exam is closed",
             ));
         }
-        let made = if self.is_open {
-            correct_paper(&set.common, texts, file)?
-        } else {
-            correct_sealed(&set.common, &self.outline, file)?
-        };
-        Ok(CorrectedSet {
-            set: made.key.into(),
-            changed: made.changed,
-            dropped: made.dropped,
-            bonus: made.bonus,
-            warnings: made.warnings,
-        })
+        Ok(apply(if self.is_open { Scope::Open } else { Scope::Sealed })?)
     }
 }
 
@@ -95,7 +103,9 @@ impl Handler for CorrectKey {
         let (before, exam) = (held.version, held.exam.clone());
         let file = Hash::sha256(&self.body.0);
         let (worker, bytes) = (service.clone(), self.body.0);
-        let (corrected, wrapped) = blocking::run(move || corrected(&worker, paper, &held, &bytes)).await??;
+        let (corrected, wrapped) =
+            blocking::run(move || corrected(&worker, paper, &held, &bytes, self.columns.as_deref()))
+                .await??;
         if corrected.changed == 0 {
             return Err(ServiceError::conflict(
                 "the file changes nothing of the key that is held; nothing was done",
@@ -114,7 +124,7 @@ impl Handler for CorrectKey {
             Some(approvals::decide(&service, &caller, act).await?).filter(|decided| !decided.done)
         };
         let mediums: Vec<String> = corrected.set.corrected_mediums().map(str::to_owned).collect();
-        let score_again = if mediums.is_empty() {
+        let score_again = if corrected.set.is_plain() {
             score_again(&service, paper)
         } else {
             Vec::new()
@@ -251,9 +261,10 @@ fn corrected(
     paper: PaperRef,
     held: &Held,
     file: &[u8],
+    columns: Option<&str>,
 ) -> Result<(CorrectedSet, Vec<u8>), ServiceError> {
     let before = answer_key::open(&service.cluster_key, paper, &held.wrapped)?;
-    let corrected = held.correct(&before, &publish::opened(service, paper)?, file)?;
+    let corrected = held.correct(service, &before, &publish::opened(service, paper)?, file, columns)?;
     for key in corrected.set.mediums.values().chain([&corrected.set.common]) {
         key.check(&held.outline)
             .map_err(|error| ServiceError::conflict(error.to_string()))?;

@@ -43,16 +43,16 @@ pub enum ScoreError {
     /// Its exam is not closed.
     #[error("{0}")]
     Sealed(String),
-    /// A set of scores has one key for everybody.
+    /// A set of scores has one plain key for everybody.
     #[error(
-        "sitting {sitting} cannot be scored by itself, because it has key corrections for {mediums} alone; the results of \
+        "sitting {sitting} cannot be scored by itself, because it has {corrections}; the results of \
          exam {exam} have them, and need no scoring"
     )]
-    ByMedium {
+    OnlyInExam {
         sitting: SittingId,
         exam: String,
-        /// Their names, with commas between.
-        mediums: String,
+        /// The key corrections that only an exam follows, in words.
+        corrections: String,
     },
     /// The key does not open or is damaged.
     #[error("the answer key of sitting {sitting} cannot be used: {reason}")]
@@ -309,15 +309,14 @@ async fn record(
     centre.propose(by, command).await.map(drop)
 }
 
-/// The latest answer key of a sitting, unless it has corrections by medium.
+/// The latest answer key of a sitting, unless it has corrections that only an exam's results follow.
 pub(super) fn key_for_everybody(
     centre: &Centre,
     cluster_key: &ClusterKey,
     sitting: SittingId,
 ) -> Result<(AnswerKey, KeyVersion), ScoreError> {
     let (set, version) = key_set(centre, cluster_key, sitting, None)?;
-    let mediums = medium_names(set.corrected_mediums());
-    if mediums.is_empty() {
+    if set.is_plain() {
         return Ok((set.common, version));
     }
     let exam = centre.read(|state| {
@@ -326,10 +325,18 @@ pub(super) fn key_for_everybody(
             .unwrap_or_default()
             .to_owned()
     });
-    Err(ScoreError::ByMedium {
+    let corrections = if set.cancellations.is_empty() {
+        format!(
+            "key corrections for {} alone",
+            medium_names(set.corrected_mediums())
+        )
+    } else {
+        "a key correction with `spread` or `attempted`".to_owned()
+    };
+    Err(ScoreError::OnlyInExam {
         sitting,
         exam,
-        mediums,
+        corrections,
     })
 }
 

@@ -82,7 +82,7 @@ impl Staleness {
         Ok(warnings)
     }
 
-    /// A warning if the latest key has corrections by medium. No set is ever scored by such a key.
+    /// A warning if the latest key has corrections by medium, or cancellations. No set is ever scored by such a key.
     fn by_medium(&self, set: ScoreSetKey) -> Result<Option<ScoreWarning>, ScoreError> {
         let may_have = |state: &State| state.is_closed(set.sitting) && newer_key(state, set).is_some();
         if !self.centre.read(may_have) {
@@ -90,9 +90,11 @@ impl Staleness {
         }
         match scorer::key_for_everybody(&self.centre, &self.cluster_key, set.sitting) {
             Ok(_) | Err(ScoreError::Sealed(_)) => Ok(None),
-            Err(ScoreError::ByMedium { exam, mediums, .. }) => {
+            Err(ScoreError::OnlyInExam {
+                exam, corrections, ..
+            }) => {
                 let text = format!(
-                    "its answer key was corrected for {mediums} alone, so these scores are no longer kept up to date; use the \
+                    "it has {corrections}, so these scores are no longer kept up to date; use the \
                      results of exam {exam}"
                 );
                 Ok(Some(ScoreWarning::new(WarningKind::Mediums, text)))

@@ -119,6 +119,8 @@ impl OneQuestion<'_> {
             Some(Some(KeyRemedy::Also(right))) => ("also", right),
             Some(Some(KeyRemedy::Drop)) => ("drop", ""),
             Some(Some(KeyRemedy::Bonus)) => ("bonus", ""),
+            Some(Some(KeyRemedy::Spread)) => ("spread", ""),
+            Some(Some(KeyRemedy::Attempted)) => ("attempted", ""),
         }
     }
 
@@ -178,6 +180,8 @@ fn verdict(given: &GivenAnswer) -> Text {
         Some(KeyRemedy::Also(_)) => t("scores.second_answer_is_right"),
         Some(KeyRemedy::Drop) => t("scores.question_counts_for_nobody"),
         Some(KeyRemedy::Bonus) => t("scores.everybody_gets_its_marks"),
+        Some(KeyRemedy::Spread) => t("scores.marks_are_spread"),
+        Some(KeyRemedy::Attempted) => t("scores.marks_if_attempted"),
     }
 }
 
@@ -274,6 +278,8 @@ fn read_answer(form: &Form) -> Result<QuestionAnswer, ServiceError> {
         "also" => Some(KeyRemedy::Also(form.text("right"))),
         "drop" => Some(KeyRemedy::Drop),
         "bonus" => Some(KeyRemedy::Bonus),
+        "spread" => Some(KeyRemedy::Spread),
+        "attempted" => Some(KeyRemedy::Attempted),
         other => return Err(unreadable(other)),
     };
     let is_for_some = remedy.is_some() && form.text("for") == "some";
@@ -324,15 +330,31 @@ pub(crate) async fn correct(cx: Context) -> Outcome {
     let file = cx.call(request).await?.bytes;
     let (digest, body) = (blake3::hash(&file).to_string(), Upload(file.into()));
     if !form.has("confirmed") {
-        let preview = cx.call(PreviewKey { paper, body }).await?;
+        let preview = cx
+            .call(PreviewKey {
+                paper,
+                columns: None,
+                body,
+            })
+            .await?;
         let offer = crate::pages::approval::offer(&cx, preview).await?;
         return Reply::fragment(&Correction { offer, digest });
     }
     if form.text("digest") != digest {
         return Err(ServiceError::bad_request(t("objections.answers_have_changed")));
     }
-    Ok(match cx.call(CorrectKey { paper, body }).await?.waits {
-        Some(waits) => Reply::decided("", &waits),
-        None => scores::key_is_corrected(Some(form.text("exam")), ""),
-    })
+    Ok(
+        match cx
+            .call(CorrectKey {
+                paper,
+                columns: None,
+                body,
+            })
+            .await?
+            .waits
+        {
+            Some(waits) => Reply::decided("", &waits),
+            None => scores::key_is_corrected(Some(form.text("exam")), ""),
+        },
+    )
 }

@@ -1,6 +1,6 @@
 //! Each candidate's result: in the ranking, in the files for the board, and with how it came about.
 
-use export::declared::{self, Heading, PageOptions};
+use export::declared::{self, Heading, PageOptions, by_venue};
 use ops_api::{
     Download,
     operations::results::{
@@ -84,7 +84,13 @@ pub(crate) async fn file(cx: Context) -> Outcome {
         || format!("{exam}-results"),
         |number| format!("{exam}-results-{number}"),
     );
-    let list = cx.call(ExportExamResults { exam, publication }).await?;
+    let list = cx
+        .call(ExportExamResults {
+            exam,
+            publication,
+            extended: Some(true),
+        })
+        .await?;
     if format == "csv" {
         return Ok(Reply::File(name + ".csv", list));
     }
@@ -93,12 +99,7 @@ pub(crate) async fn file(cx: Context) -> Outcome {
         cx.form.get::<Option<String>>("district")?,
     );
     let without_names = cx.form.get("without_names")?;
-    let heading = Heading {
-        board: chosen.exam.board,
-        title: chosen.exam.title,
-        exam: chosen.exam.name,
-        publication: chosen.publication,
-    };
+    let heading = heading(chosen);
     blocking::run(move || {
         let csv = list
             .chunks
@@ -114,8 +115,36 @@ pub(crate) async fn file(cx: Context) -> Outcome {
         };
         let page = declared::page(&heading, &summary, &csv, options).map_err(ServiceError::fault)?;
         let name = format!("{name} {}", district.unwrap_or_default());
-        let page = Download::new("text/html; charset=utf-8", std::iter::once(Ok(page)));
-        Ok(Reply::File(format!("{}.html", name.trim_end()), page))
+        Ok(page_file(name.trim_end(), page))
     })
     .await?
+}
+
+/// The counts by exam centre, as a workbook or as a page to print.
+pub(crate) async fn venues_file(cx: Context) -> Outcome {
+    let chosen = Chosen::read(&cx).await?;
+    let summary = chosen.summary(&cx).await?;
+    let number = chosen
+        .number()
+        .map(|number| format!("-{number}"))
+        .unwrap_or_default();
+    let name = format!("{}-by-exam-centre{number}", chosen.exam.name);
+    if cx.form.text("format") == "page" {
+        return Ok(page_file(&name, by_venue::page(&heading(chosen), &summary)));
+    }
+    blocking::run(move || Reply::workbook(&name, by_venue::workbook(&summary))).await?
+}
+
+fn heading(chosen: Chosen) -> Heading {
+    Heading {
+        board: chosen.exam.board,
+        title: chosen.exam.title,
+        exam: chosen.exam.name,
+        publication: chosen.publication,
+    }
+}
+
+fn page_file(name: &str, page: Vec<u8>) -> Reply {
+    let page = Download::new("text/html; charset=utf-8", std::iter::once(Ok(page)));
+    Reply::File(format!("{name}.html"), page)
 }

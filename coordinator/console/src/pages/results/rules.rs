@@ -7,7 +7,7 @@ use ops_api::operations::{
     exams::{ExamDetail, ExamRow, GetExam},
     results::{ListRules, PreviewRules, Rules, RulesRow, SetRules, SummariseExam, Summary},
 };
-use results::rules::{Percent, Relaxed, TieBreak};
+use results::rules::{Percent, Relaxed, TIE_BREAKS_MAX, TieBreak};
 use serde::de::{DeserializeOwned, value::StrDeserializer};
 
 use crate::{
@@ -16,7 +16,7 @@ use crate::{
     prelude::*,
 };
 
-/// How many more lower pass marks, and how many more tie-breaks, one request can add.
+/// How many more lower pass marks one request can add.
 const SPARE_ROWS: usize = 3;
 
 #[derive(Template)]
@@ -77,7 +77,9 @@ impl<'a> RulesForm<'a> {
             .map(|one| group(Some(one.pass), &one.categories, one.disability));
         let tie_breaks = rules.tie_breaks.iter().map(|step| match step {
             TieBreak::Section(name) => ("section".into(), name.clone()),
-            TieBreak::Older | TieBreak::Younger => (step.clone().into(), String::new()),
+            TieBreak::Older | TieBreak::Younger | TieBreak::FewerWrong | TieBreak::Number => {
+                (step.clone().into(), String::new())
+            }
         });
         let planned = detail
             .exam
@@ -98,7 +100,8 @@ impl<'a> RulesForm<'a> {
                 .chain((0..SPARE_ROWS).map(|_| group(None, &[], false)))
                 .collect(),
             tie_breaks: tie_breaks
-                .chain(vec![(String::new(), String::new()); SPARE_ROWS])
+                .chain(std::iter::repeat_with(Default::default))
+                .take(TIE_BREAKS_MAX)
                 .collect(),
             sections: summary.sections,
             papers: planned.chain(named).collect(),

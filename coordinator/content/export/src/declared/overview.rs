@@ -42,7 +42,13 @@ impl Heading {
     }
 
     /// The lines below the mark.
-    pub(super) fn facts(&self) -> Vec<String> {
+    pub(super) fn facts(&self, summary: &Summary) -> Vec<String> {
+        let mut lines = self.origin();
+        lines.extend(summary.awards_in_words().map(|words| words + "."));
+        lines
+    }
+
+    fn origin(&self) -> Vec<String> {
         let exam = format!("Exam: {}", self.exam);
         let Some(one) = &self.publication else {
             return vec![
@@ -61,30 +67,60 @@ impl Heading {
     }
 }
 
-/// A column for each status that somebody has.
-pub(super) fn tables(summary: &Summary) -> Vec<Table> {
-    let statuses: Vec<Status> = summary.counts.keys().copied().collect();
-    let row = |name: &str, counts: &Counts| {
-        let each = statuses
-            .iter()
-            .map(|status| counts.get(status).copied().unwrap_or_default());
-        let cells = [counts.values().sum::<u32>()].into_iter().chain(each);
-        (
-            or_none(name).to_owned(),
-            cells.map(|count| count.to_string()).collect(),
-        )
-    };
-    let by = |caption, first, groups: &BTreeMap<String, Counts>, shown: fn(&str) -> String| Table {
+/// The number of the registered, and then a count for each status that somebody in the exam has.
+pub(super) fn count_cells(summary: &Summary, counts: &Counts) -> Vec<String> {
+    let each = summary
+        .counts
+        .keys()
+        .map(|status| counts.get(status).copied().unwrap_or_default());
+    [counts.values().sum::<u32>()]
+        .into_iter()
+        .chain(each)
+        .map(|count| count.to_string())
+        .collect()
+}
+
+fn counts_table<'a>(
+    summary: &Summary,
+    [caption, first]: [&'static str; 2],
+    groups: impl Iterator<Item = (String, &'a Counts)>,
+) -> Table {
+    let row = |name: &str, counts: &Counts| (or_none(name).to_owned(), count_cells(summary, counts));
+    let mut rows: Vec<_> = groups.map(|(name, counts)| row(&name, counts)).collect();
+    if !rows.is_empty() {
+        rows.push(row("All", &summary.counts));
+    }
+    let statuses = summary.counts.keys().copied().map(words_of);
+    Table {
         caption,
-        header: [first, "Registered"]
-            .into_iter()
-            .chain(statuses.iter().copied().map(words_of))
-            .collect(),
-        rows: groups
-            .iter()
-            .map(|(name, counts)| row(&shown(name), counts))
-            .chain((!groups.is_empty()).then(|| row("All", &summary.counts)))
-            .collect(),
+        header: [first, "Registered"].into_iter().chain(statuses).collect(),
+        rows,
+    }
+}
+
+/// Whether anybody had a seat at a named venue.
+pub(super) fn has_venues(summary: &Summary) -> bool {
+    summary.venues.iter().any(|one| !one.venue.is_empty())
+}
+
+pub(super) fn venue_table(summary: &Summary) -> Table {
+    let groups = summary.venues.iter().map(|one| {
+        (
+            format!("{}: {}", or_none(&one.district), or_none(&one.venue)),
+            &one.counts,
+        )
+    });
+    counts_table(summary, ["By exam centre", "District and exam centre"], groups)
+}
+
+/// The tables that stand above every list.
+pub(super) fn tables(summary: &Summary) -> Vec<Table> {
+    let by = |caption, first, groups: &BTreeMap<String, Counts>, shown: fn(&str) -> String| {
+        counts_table(
+            summary,
+            [caption, first],
+            groups.iter().map(|(name, counts)| (shown(name), counts)),
+        )
     };
     let pass_marks = summary.pass_marks.iter().map(|one| {
         let cells = [

@@ -16,14 +16,16 @@ use crate::{Error, proof::html::escaped};
 /// What each [`page`] begins with.
 pub const BEGINNING: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Results: ";
 
-/// The columns that are printed, each with its head. `page.css` aligns them by their places from the end.
-const PRINTED: [(&str, &str); 9] = [
+/// The columns that are printed, each with its head.
+const PRINTED: [(&str, &str); 11] = [
     ("number", "Number"),
     ("roll", "Admit card"),
     ("name", "Name"),
+    ("venue", "Exam centre"),
     ("medium", "Medium"),
     ("status", "Status"),
     ("total", "Marks"),
+    ("awarded", "Of these, awarded"),
     ("max", "Out of"),
     ("rank", "Rank"),
     ("remark", "Remark"),
@@ -48,11 +50,16 @@ pub fn page(
         without_names,
     }: PageOptions<'_>,
 ) -> Result<Vec<u8>, Error> {
-    let is_printed = |(name, _): &(&str, &str)| !(without_names && ["name", "roll"].contains(name));
+    let is_printed = |(name, _): &(&str, &str)| match *name {
+        "name" | "roll" => !without_names,
+        "venue" => overview::has_venues(summary),
+        "awarded" => summary.awarded > 0,
+        _ => true,
+    };
     let (printed, heads): (Vec<_>, Vec<_>) = PRINTED.into_iter().filter(is_printed).unzip();
     let districts = rows_by_district(csv, &printed, district)?;
     let (title, mark) = (escaped(&heading.title), heading.mark());
-    let mut facts = heading.facts();
+    let mut facts = heading.facts(summary);
     if district.is_some() {
         let Some(name) = districts.keys().next() else {
             let known: Vec<_> = summary.districts.keys().map(|name| or_none(name)).collect();
@@ -63,13 +70,7 @@ pub fn page(
             or_none(name)
         ));
     }
-    let facts: Vec<_> = facts.iter().map(|line| escaped(line)).collect();
-    let mut html = format!(
-        "{BEGINNING}{title}</title><style>{}</style>\n<header><p>{}</p><h1>{title}</h1><p class=\"mark\">{mark}</p><p>{}</p></header>\n",
-        include_str!("page.css"),
-        escaped(&heading.board),
-        facts.join("<br>")
-    );
+    let mut html = opening(heading, &facts, &column_styles(&printed));
     // Counts by category would tell the category of whoever is alone with their status.
     let public = Summary {
         categories: BTreeMap::new(),
@@ -90,6 +91,32 @@ pub fn page(
     Ok(html.into_bytes())
 }
 
+/// A page up to the end of its header. `styles` follow those that all pages have.
+pub(super) fn opening(heading: &Heading, facts: &[String], styles: &str) -> String {
+    let (title, mark) = (escaped(&heading.title), heading.mark());
+    let facts: Vec<_> = facts.iter().map(|line| escaped(line)).collect();
+    format!(
+        "{BEGINNING}{title}</title><style>{}{styles}</style>\n<header><p>{}</p><h1>{title}</h1><p class=\"mark\">{mark}</p><p>{}</p></header>\n",
+        include_str!("page.css"),
+        escaped(&heading.board),
+        facts.join("<br>")
+    )
+}
+
+/// Styles the columns by their places, because a class on each cell would add megabytes to a state's list.
+fn column_styles(printed: &[&str]) -> String {
+    let rules = (1..).zip(printed).filter_map(|(place, name)| {
+        let style = match *name {
+            "name" | "venue" => "overflow-wrap: anywhere; min-width: 24mm",
+            "status" => "white-space: nowrap",
+            "total" | "awarded" | "max" | "rank" => "text-align: right",
+            _ => return None,
+        };
+        Some(format!(".list tr > :nth-child({place}) {{ {style}; }}\n"))
+    });
+    rules.collect()
+}
+
 /// Each district's rows as HTML, in the order of the list.
 fn rows_by_district(
     csv: &[u8],
@@ -98,10 +125,13 @@ fn rows_by_district(
 ) -> Result<BTreeMap<String, String>, Error> {
     let (columns, records) = list::read(csv)?;
     let (places, district) = (
-        printed.iter().map(|name| columns.place(name)).collect::<Vec<_>>(),
-        columns.place("district"),
+        printed
+            .iter()
+            .map(|name| columns.place(name))
+            .collect::<Result<Vec<_>, _>>()?,
+        columns.place("district")?,
     );
-    let (status, remark) = (columns.place("status"), columns.place("remark"));
+    let (status, remark) = (columns.place("status")?, columns.place("remark")?);
     let not_qualified = Status::NotQualified.to_string();
     let only = only.map(fold);
     let mut all = BTreeMap::<String, String>::new();
@@ -126,7 +156,7 @@ fn rows_by_district(
     Ok(all)
 }
 
-fn summary_table(table: &Table) -> String {
+pub(super) fn summary_table(table: &Table) -> String {
     let rows = table
         .rows
         .iter()

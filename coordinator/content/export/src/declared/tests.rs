@@ -204,3 +204,48 @@ fn an_order_is_refused_if_a_sheet_of_its_workbook_cannot_be_read() {
     let errors = lists::numbers_file::read(&book.save_to_buffer().unwrap()).unwrap_err();
     assert!(errors[0].problem.contains("\"Sheet2\" has no known column"));
 }
+
+#[test]
+fn exam_centres_and_awards_have_columns_of_their_own() {
+    use ops_api::operations::results::VenueCounts;
+    let old = String::from_utf8(csv()).unwrap();
+    let lines = old.lines().zip([",venue,awarded\n", ",<i>Modern,1.5\n", ",,\n"]);
+    let csv: String = lines.flat_map(|(line, more)| [line, more]).collect();
+    let venue = VenueCounts {
+        district: "Pune".into(),
+        venue: "<i>Modern".into(),
+        counts: [(Status::Qualified, 1)].into(),
+    };
+    let summary = Summary {
+        venues: vec![venue],
+        awarded: 1,
+        qualified_by_award: 1,
+        ..summary()
+    };
+    let html =
+        String::from_utf8(page(&published(), &summary, csv.as_bytes(), PageOptions::default()).unwrap())
+            .unwrap();
+    for wanted in [
+        "<td>&lt;i&gt;Modern</td>",
+        "<td>82.5</td><td>1.5</td><td>150</td>",
+        "1 qualifies only by them",
+    ] {
+        assert!(html.contains(wanted), "{wanted} in {html}");
+    }
+    let bytes = workbook(&published(), &summary, csv.as_bytes()).unwrap();
+    assert_eq!(lists::numbers_file::read(&bytes).unwrap().candidates.len(), 2);
+
+    let table = String::from_utf8(by_venue::csv(&summary).unwrap()).unwrap();
+    assert_eq!(
+        table.lines().collect::<Vec<_>>(),
+        [
+            "district,venue,registered,qualified,withheld",
+            "Pune,<i>Modern,1,1,0"
+        ]
+    );
+    let html = String::from_utf8(by_venue::page(&published(), &summary)).unwrap();
+    assert!(
+        html.contains("<td>Pune: &lt;i&gt;Modern</td><td>1</td><td>1</td><td>0</td>"),
+        "{html}"
+    );
+}

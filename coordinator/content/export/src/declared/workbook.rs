@@ -31,7 +31,7 @@ pub fn workbook(heading: &Heading, summary: &Summary, csv: &[u8]) -> Result<Vec<
     for (column, (name, is_number)) in (0..).zip(columns.all()) {
         let least = match (name, is_number) {
             (_, true) => 10,
-            ("name" | "remark", false) => 32,
+            ("name" | "remark" | "venue", false) => 32,
             (_, false) => 14,
         };
         results.set_column_width(column, name.chars().count().clamp(least, 32) as f64 + 2.0)?;
@@ -61,11 +61,12 @@ fn write_summary(sheet: &mut Worksheet, heading: &Heading, summary: &Summary) ->
         sheet.write_string_with_format(row, 0, line, &bold)?;
         row += 1;
     }
-    for line in heading.facts() {
+    for line in heading.facts(summary) {
         sheet.write_string(row, 0, line)?;
         row += 1;
     }
-    for table in overview::tables(summary) {
+    let venues = overview::has_venues(summary).then(|| overview::venue_table(summary));
+    for table in overview::tables(summary).into_iter().chain(venues) {
         sheet.write_string_with_format(row + 1, 0, table.caption, &bold)?;
         sheet.write_row_with_format(row + 2, 0, table.header, &bold)?;
         row += 3;

@@ -9,12 +9,13 @@
 //! | `section` | the section that the item stands in; where the paper's file numbered each section anew, `item` is that number |
 //! | `key` | what is right, as [`super::key_text`] has it, or options by their numbers or words; for an essay only `none`, which takes a key away |
 //! | `also` | another key that is accepted as well, or what brings a share of the marks, `Delhi=50%`; `none` removes those that were |
-//! | `dropped`, `bonus` | `yes` or `no` |
+//! | `dropped`, `bonus` | `yes` or `no`; [`correct_set`] also takes `spread` in the first and `attempted` in the second |
 //! | `marks`, `penalty` | marks for a right response; taken for a wrong one |
 //! | `case` | whether capitals matter in the row's texts; in a row without any, in all texts of the item |
 //! | `minimum` | the least that the row's section asks for; `none` for nothing |
 //! | `mediums` | the only mediums that the row is for, `Urdu, kn`; [`correct_set`] takes it, and the other functions refuse it |
 
+mod cancellations;
 mod cells;
 mod item;
 mod mediums;
@@ -23,10 +24,13 @@ mod options;
 mod pairs;
 mod question;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::LazyLock,
+};
 
 use papers::{
-    KeySet,
+    Cancellations, KeySet,
     answer_key::{AnswerKey, ItemStatus},
     medium_names,
 };
@@ -41,14 +45,26 @@ use self::{
 };
 use crate::{
     check::rules,
-    fault::{ImportErrors, Problem, RowError},
+    fault::{ImportErrors, Problem, RowError, condensed},
+    mapping::{ColumnMapping, SKIP},
     tables::{
-        names::{self, Usual},
-        table::{self, Row, Table},
+        kind::{COUNTING, Kind, Layout},
+        names::Usual,
+        table::{self, Table},
+        vocabulary::Vocabulary,
     },
 };
 
-const NAMES: &str = "item, key, also, dropped, bonus, marks, penalty, case, section, minimum, mediums";
+static KIND: Kind = Kind {
+    names: "item, key, also, dropped, bonus, marks, penalty, case, section, minimum, mediums",
+    exact: &[&USUAL, &[(SKIP, &["reason", "explanation", "कारण"])]],
+    vocabulary: &VOCABULARY,
+    keys: &["item", "section"],
+    repeatable: &[],
+};
+
+static VOCABULARY: LazyLock<Vocabulary> =
+    LazyLock::new(|| Vocabulary::new(&[], &[(COUNTING, "serial", "no")]));
 
 const BEYOND: &str = "the row has more cells than the header; put quotes around a cell with commas, as in \"Marathi, Kannada\", or empty the cells beyond the last column";
 
@@ -118,7 +134,14 @@ pub struct CorrectedSet {
 ///
 /// A row without mediums corrects the common key and each medium's. The rows with mediums follow, wherever they stand in the file.
 pub fn correct_set(held: &KeySet, paper: &Paper, bytes: &[u8]) -> Result<CorrectedSet, ImportErrors> {
-    apply(held, &paper.outline(), Some(paper), bytes, Scope::ByMedium)
+    apply(
+        held,
+        &paper.outline(),
+        Some(paper),
+        bytes,
+        &ColumnMapping::default(),
+        Scope::ByMedium,
+    )
 }
 
 /// Applies a file to a paper's key. Taken whole or not at all.
@@ -139,11 +162,14 @@ pub fn correct_sealed(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Resu
 }
 
 /// What the caller may know of the key, and change.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Scope {
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Scope {
+    /// The reply must not depend on the key; see [`correct_sealed`].
     Sealed,
+    /// The key may be shown, and all rows are for everybody.
     Open,
-    /// Open, and rows may name mediums.
+    /// Open, and rows may name mediums and cancellations.
     ByMedium,
 }
 
@@ -166,6 +192,10 @@ impl Scope {
                        the cell empty to correct the key for everybody";
             return refused("mediums", why);
         }
+        if let Some((column, _)) = row.cancellation().filter(|_| self != Self::ByMedium) {
+            let why = "`spread` and `attempted` are for closed exams; adopt the sitting into an exam and close that, or write yes";
+            return refused(column, why);
+        }
         if self == Self::Sealed && !row.text("also").is_empty() {
             let why = "can be changed once the paper's last sitting is over; until then leave it empty";
             return refused("also", why);
@@ -181,7 +211,14 @@ fn apply_to_common(
     bytes: &[u8],
     scope: Scope,
 ) -> Result<Corrected, ImportErrors> {
-    let made = apply(&held.clone().into(), outline, paper, bytes, scope)?;
+    let made = apply(
+        &held.clone().into(),
+        outline,
+        paper,
+        bytes,
+        &ColumnMapping::default(),
+        scope,
+    )?;
     Ok(Corrected {
         key: made.set.common,
         changed: made.changed,
@@ -191,31 +228,32 @@ fn apply_to_common(
     })
 }
 
-fn apply(
+/// Applies a file within a scope, with what the person says its columns are. A sealed key is corrected without the paper's texts.
+pub fn apply(
     held: &KeySet,
     outline: &Outline,
     paper: Option<&Paper>,
     bytes: &[u8],
+    mapping: &ColumnMapping,
     scope: Scope,
 ) -> Result<CorrectedSet, ImportErrors> {
-    let mut table = table::read(bytes, scope.rows_max(), &|row| names::are_in(row, &USUAL))?;
-    let columns = columns(table.first()?.0)?;
-    let repeated = ["section", "mediums"].map(|name| columns.get(name).copied());
-    table.repeat(&repeated.into_iter().flatten().collect::<Vec<_>>());
+    let paper = paper.filter(|_| scope != Scope::Sealed);
+    let mut warnings = ImportErrors::default();
+    let (table, columns) = read(bytes, mapping, scope, &mut warnings)?;
     let (first, rows) = table.first()?;
-    let mut errors = unread(&table, first, columns.contains_key("mediums"));
+    let mut errors = unread(&table, &columns);
     let rows: Vec<Cells<'_>> = rows
         .iter()
-        .filter(|row| row.check(&mut errors, |place| names::name_at(&columns, place)))
+        .filter(|row| row.check(&mut errors, |place| columns.name_at(place)))
         .map(|row| Cells::new(row, &columns))
         .collect();
-    let mut warnings = ImportErrors::default();
     let numbering = Numbering::of_file(&held.common, paper, &rows, &mut warnings);
     let common = Correction {
         numbering: &numbering,
         outline,
         paper,
         key: held.common.clone(),
+        cancellations: held.cancellations.clone(),
         item_lines: BTreeMap::new(),
         minimum_lines: BTreeMap::new(),
     };
@@ -233,14 +271,14 @@ fn apply(
     if rows.is_empty() && errors.is_empty() {
         errors.add(first.line, "", &Problem::Empty);
     }
-    let (set, mut warnings) = keys.finish();
+    let (set, mut warnings) = keys.finish(&mut errors);
     for list in [&mut errors, &mut warnings] {
         list.sort();
-        table.place(list, |name| columns.get(name).copied());
+        table.place(list, |name| columns.place_of(name));
     }
-    if !errors.is_empty() {
-        return Err(errors);
-    }
+    let good_rows = rows.len().saturating_sub(errors.count());
+    errors.errors = condensed(errors.errors, good_rows);
+    errors.or(())?;
     let said = |column| {
         rows.iter()
             .filter(|row| matches!(row.yes_or_no(column), Ok(Some(true))))
@@ -265,10 +303,10 @@ fn apply(
 }
 
 /// What of the file would be lost. Files without mediums may have notes beside their rows.
-fn unread(table: &Table, header: &Row, has_mediums: bool) -> ImportErrors {
+fn unread(table: &Table, columns: &Layout) -> ImportErrors {
     let mut errors = table.errors.clone();
     for row in &table.rows {
-        if has_mediums && row.goes_beyond(header) {
+        if columns.place_of("mediums").is_some() && columns.overflow(row).is_some() {
             errors.add(row.line, "", &Problem::Message(BEYOND.into()));
         }
     }
@@ -302,17 +340,26 @@ fn findings(set: &KeySet, paper: Option<&Paper>) -> Vec<RowError> {
     all
 }
 
-/// Where each column stands, by its name.
-fn columns(header: &Row) -> Result<BTreeMap<&'static str, usize>, ImportErrors> {
-    let (columns, mut errors) = names::columns(header, &USUAL, NAMES);
-    if !columns.contains_key("item") && !columns.contains_key("section") {
-        errors.add(header.line, "item", &Problem::MissingColumn(NAMES));
+/// The file's rows, and where its columns stand.
+fn read(
+    bytes: &[u8],
+    mapping: &ColumnMapping,
+    scope: Scope,
+    warnings: &mut ImportErrors,
+) -> Result<(Table, Layout), ImportErrors> {
+    let by_words = mapping.without_positions();
+    let mut table = table::read(bytes, scope.rows_max(), &|row| KIND.is_header(row, &by_words))?;
+    table.pad_header(mapping.last_position());
+    let header = KIND.header(table.first()?.0, mapping);
+    let required = if KIND.has_key(&header) { &[][..] } else { &["item"] };
+    let (mut layout, mut errors) = KIND.check(&header, required, |_, _| false)?;
+    header.check_mapping(&mut errors);
+    layout.width = header.named_width();
+    for name in header.skipped().filter(|name| KIND.read_as(name).is_none()) {
+        warnings.add(header.row.line, "", &Problem::Needless(name.clone()));
     }
-    if errors.is_empty() {
-        Ok(columns)
-    } else {
-        Err(errors)
-    }
+    table.repeat(&layout.places(&["section", "mediums"]));
+    errors.or((table, layout))
 }
 
 /// A key while a file's rows are applied to it.
@@ -321,6 +368,7 @@ struct Correction<'a> {
     outline: &'a Outline,
     paper: Option<&'a Paper>,
     key: AnswerKey,
+    cancellations: Cancellations,
     /// The line that named each item.
     item_lines: BTreeMap<ItemNo, u64>,
     /// The line that first set each section's minimum, by the section's place in the key.
@@ -332,6 +380,7 @@ impl Correction<'_> {
     fn of_key(&self, key: AnswerKey) -> Self {
         Self {
             key,
+            cancellations: self.cancellations.clone(),
             item_lines: BTreeMap::new(),
             minimum_lines: BTreeMap::new(),
             ..*self
@@ -390,7 +439,14 @@ impl Correction<'_> {
         };
         let corrected = question.corrected(row, warnings)?;
         mediums::check_marking(row, held, &corrected)?;
-        let is_changed = corrected != *held;
+        let before = self.cancellations.rule(no, held);
+        if row.yes_or_no("dropped")? == Some(true) || row.yes_or_no("bonus")? == Some(true) {
+            self.cancellations.remove(no);
+        }
+        if let Some((_, cancellation)) = row.cancellation() {
+            self.cancellations.insert(no, cancellation);
+        }
+        let is_changed = self.cancellations.rule(no, &corrected) != before;
         self.key.items.insert(no, corrected);
         Ok(is_changed)
     }

@@ -62,7 +62,7 @@ fn any_keys() -> impl Strategy<Value = KeySet> {
         for (no, item) in urdu {
             own.items.insert(ItemNo(no), ItemKey { marks: common.items[&ItemNo(no)].marks, ..item });
         }
-        KeySet { common, mediums: [("ur".into(), own)].into() }
+        KeySet { mediums: [("ur".into(), own)].into(), ..common.into() }
     })
 }
 

@@ -47,12 +47,7 @@ fn ranks(exam: &Exam) -> Vec<u32> {
 }
 
 fn summary(exam: &Exam) -> Summary {
-    Summary::new(
-        &exam.table(),
-        &exam.results(),
-        &exam.inputs.current_rules(),
-        &BTreeMap::new(),
-    )
+    Summary::new(&exam.table(), &exam.results(), &exam.inputs, &BTreeMap::new())
 }
 
 #[test]
@@ -351,4 +346,40 @@ fn a_restored_centre_continues_what_it_has_published() {
     });
     restored.continue_from(&published);
     assert_eq!(restored, published);
+}
+
+#[test]
+fn equating_small_groups_is_warned_of_and_names_who_crosses_the_pass_mark() {
+    let base = [0, 10, 20, 30, 40, 50, 60, 70, 80, 100, 140, 150].map(|right| (1, right));
+    let resit = [95, 96, 97, 98, 99, 100, 101].map(|right| (2, right));
+    let sheets = (1..)
+        .zip(base.into_iter().chain(resit))
+        .map(|(number, (sitting, right))| scoring(number, sitting, right));
+    let mut exam = Exam::closed(
+        &[&plain_key("1v1", 150), &plain_key("2v1", 150)],
+        sheets.collect(),
+    );
+    let mut under = |papers: &str| {
+        exam.rules(&format!("{TET}\n[papers]\n{papers}"));
+        summary(&exam)
+    };
+    let numbers = |all: &[protocol::ids::CandidateId]| all.iter().map(|id| id.0).collect::<Vec<_>>();
+    let equated = under("2v1 = \"equate\"");
+    assert_says(&equated.warnings, "7 sat it and 12 the base paper");
+    assert_says(&equated.warnings, "turns 95 of 150 into 0.3571 of 150");
+    let effect = &equated.equating[0];
+    assert_eq!(
+        [effect.largest_gain, effect.largest_loss].map(|one| one.unwrap().by.to_string()),
+        ["48.6429", "94.6429"]
+    );
+    assert_eq!(
+        (numbers(&effect.lifted), numbers(&effect.lowered)),
+        (vec![], (13..=17).collect())
+    );
+    assert_eq!(
+        numbers(&under("1v1 = \"equate\"").equating[0].lifted),
+        Vec::from_iter(1..=9)
+    );
+    let as_scored = under("2v1 = \"as-scored\"");
+    assert!(as_scored.equating.is_empty() && as_scored.warnings.iter().all(|one| !one.contains("equated")));
 }

@@ -80,9 +80,9 @@ function rightWords(reader, item, { response, up_to: to, percent }) {
  * @param {KeyView} key
  * @returns {Child}
  */
-export function keyWords(reader, item, { status, right, is_marked_by_hand: isByHand }) {
+export function keyWords(reader, item, { status, cancellation, right, is_marked_by_hand: isByHand }) {
   const { say } = reader;
-  if (status !== "counts") return say(`key.${status}`);
+  if (status !== "counts") return say(`key.${cancellation ?? status}`);
   if (right.length === 0) return say(isByHand ? "key.byHand" : "key.byRules");
   return [
     right.map((one, at) => [at > 0 && h("p", { class: "hint" }, say("key.or")), rightWords(reader, item, one)]),

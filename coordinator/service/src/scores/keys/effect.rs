@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use ops_api::{CHANGES_NAMED_MAX, InputError, KeyChange, KeyEffect, MarksChange};
-use papers::{AnswerKey, ItemKey, Key, KeySet, answer_key::words, medium_names, plural};
+use papers::{AnswerKey, ItemKey, ItemRule, Key, KeyRules, KeySet, medium_names, plural};
 use protocol::{
     exam::ExamId,
     ids::{PaperRef, SittingId},
@@ -24,16 +24,16 @@ pub(super) fn changes(paper: &Paper, before: &KeySet, after: &KeySet) -> Vec<Key
         if mediums.is_empty() {
             let own = after
                 .mediums
-                .iter()
-                .filter(|(_, key)| differs(&place, key, &after.common));
-            let common = change(paper, &place, &before.common, &after.common);
-            all.extend(common.map(|common| limited(common, "except", own.map(|(code, _)| code))));
+                .keys()
+                .filter(|code| differs(&place, after.rules_of(code), after.common_rules()));
+            let common = change(paper, &place, before.common_rules(), after.common_rules());
+            all.extend(common.map(|common| limited(common, "except", own)));
             continue;
         }
         // Mediums that read the same share an entry.
         let mut groups: Vec<(KeyChange, Vec<&String>)> = Vec::new();
         for medium in &mediums {
-            let (old, new) = (before.of_medium(medium), after.of_medium(medium));
+            let (old, new) = (before.rules_of(medium), after.rules_of(medium));
             // A medium that is left out of a correction is named in the common entry.
             let Some(own) = change(paper, &place, old, new).filter(|_| differs(&place, old, new)) else {
                 continue;
@@ -64,15 +64,15 @@ fn limited<'a>(mut change: KeyChange, how: &str, mediums: impl Iterator<Item = &
     change
 }
 
-fn differs(place: &Place, one: &AnswerKey, other: &AnswerKey) -> bool {
+fn differs(place: &Place, one: KeyRules<'_>, other: KeyRules<'_>) -> bool {
     match place {
-        Place::Item(no) => one.items.get(no) != other.items.get(no),
+        Place::Item(no) => one.item(*no) != other.item(*no),
         Place::Minimum(section) => minimum(one, section) != minimum(other, section),
     }
 }
 
-fn minimum(key: &AnswerKey, section: &str) -> String {
-    let section = key.sections.iter().find(|one| one.name == section);
+fn minimum(rules: KeyRules<'_>, section: &str) -> String {
+    let section = rules.key.sections.iter().find(|one| one.name == section);
     match section.and_then(|one| one.minimum) {
         Some(minimum) => format!("at least {}", plural::counted(minimum, "mark", "marks")),
         None => "no minimum".to_owned(),
@@ -80,7 +80,7 @@ fn minimum(key: &AnswerKey, section: &str) -> String {
 }
 
 /// What two keys say in one place.
-fn change(paper: &Paper, place: &Place, before: &AnswerKey, after: &AnswerKey) -> Option<KeyChange> {
+fn change(paper: &Paper, place: &Place, before: KeyRules<'_>, after: KeyRules<'_>) -> Option<KeyChange> {
     let no = match place {
         Place::Item(no) => no,
         Place::Minimum(section) => {
@@ -93,17 +93,17 @@ fn change(paper: &Paper, place: &Place, before: &AnswerKey, after: &AnswerKey) -
         }
     };
     let item = paper.items.iter().find(|item| item.no == *no)?;
-    let (old, new) = (before.items.get(no)?, after.items.get(no)?);
-    let described = |key: &ItemKey| {
-        let words = words(item, key, &paper.languages);
-        if old.penalty == new.penalty {
+    let (old, new) = (before.item(*no)?, after.item(*no)?);
+    let described = |rule: ItemRule<'_>| {
+        let words = rule.words(item, &paper.languages);
+        if old.key.penalty == new.key.penalty {
             words
         } else {
-            format!("{words}, penalty {}", key.penalty)
+            format!("{words}, penalty {}", rule.key.penalty)
         }
     };
     Some(KeyChange {
-        what: match after.number_in_section(item.no) {
+        what: match after.key.number_in_section(item.no) {
             Some(number) => format!("question {no}, number {number} in {}", item.section),
             None => format!("question {no}"),
         },

@@ -195,3 +195,23 @@ async fn a_merit_list_keeps_its_numbers_and_warns_of_one_paper_in_two_small_slot
     assert_eq!(merit(&board, "1").await, [["100.0000000", ""]]);
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn spreading_a_dropped_question_is_shown_explained_and_kept_from_stored_scores() {
+    let board = closed().await;
+    correct(&board, "item,dropped\n1,yes\n").await;
+    let file = "item,dropped\n1,spread\n";
+    let shown = preview(&board, file).await;
+    assert!(column(&shown["changes"], "after")[0].contains("spread over the rest"));
+    assert_eq!(column(&shown["sittings"][0]["candidates"], "to"), ["3"; 3]);
+    assert_eq!(correct(&board, file).await["score_again"], json!([]));
+    let explained = board.get("asha", "exams/tet/results/1").await.unwrap();
+    assert_eq!(explained["result"]["marks"], json!({ "total": "3", "max": "3" }));
+    assert!(
+        explained["steps"]
+            .to_string()
+            .contains("multiplied by 3 and divided by 2")
+    );
+    refused(board.score("asha", 1).await, "with `spread` or `attempted`");
+    board.stop().await;
+}

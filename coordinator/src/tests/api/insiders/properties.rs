@@ -65,6 +65,7 @@ fn bodies(spec: Spec) -> Option<Vec<String>> {
         "PlanSitting" | "PreviewSitting" => [Mode::Batch, Mode::Exam]
             .map(|mode| Board::plan_body(mode, "1v1", "nobody", -900..-800))
             .into(),
+        "CompareRegistrations" => vec![json!([{ "number": 1, "name": "Other" }])],
         "RegisterNames" => vec![json!([{ "name": "Other", "preferences": [1] }])],
         "PlanResit" | "PreviewResit" => vec![resit],
         "PreviewException" | "AdmitException" => {
@@ -77,7 +78,10 @@ fn bodies(spec: Spec) -> Option<Vec<String>> {
         "PreviewPublication" | "Publish" => vec![json!({ "stage": "interim" })],
         "MatchChoices" => vec![json!([{ "topic": "medium", "value": "mr", "means": "en" }])],
         "AdoptSittings" => vec![json!({ "sittings": [1] })],
-        "AllotSeats" | "PreviewAllotment" => vec![json!({ "seed": 1 })],
+        "AllotJointly" | "PreviewJointAllotment" => vec![json!({ "exams": ["tet"], "seed": 1 })],
+        "AllotSeats" | "PreviewAllotment" | "AllotResitSeats" | "PreviewResitSeats" => {
+            vec![json!({ "seed": 1 })]
+        }
         "RemoveCandidate" | "WithdrawPaper" => vec![json!({ "reason": "x" })],
         // Its verdict on a whole key is exempt.
         "ComparePaper" => return None,

@@ -1,4 +1,5 @@
-//! Nobody sits two exams at once, and no seat has two people at once. Extra time counts.
+//! Nobody sits two exams at once, and no seat has two people at once. Extra time counts. The seat of somebody whom a resit names is for that
+//! resit, so it may be one that somebody else had in the first sitting.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +20,9 @@ use crate::{
         registry::{Terms, named},
     },
 };
+
+/// A registration with its exam and number.
+type Keyed<'a> = ((ExamId, CandidateId), &'a Registration);
 
 /// Those who must stay in the only sitting that their exam had so far.
 pub(crate) struct Staying {
@@ -50,6 +54,36 @@ impl Timetable {
 }
 
 impl State {
+    /// Whether the first registration cannot have the seat of the second. A resit's time counts only if the first is in a resit:
+    /// planning a resit checks no seats, and must not block a later change to an ordinary sitting.
+    fn need_seat_at_once(
+        &self,
+        timetable: &Timetable,
+        (key, one): Keyed<'_>,
+        (other_key, other): Keyed<'_>,
+    ) -> bool {
+        let theirs = self.resit_stay(timetable, other_key, other);
+        match self.resit_stay(timetable, key, one) {
+            Some(own) => theirs
+                .or_else(|| timetable.stay(other_key.0, other))
+                .is_some_and(|theirs| own.overlaps(theirs)),
+            None => {
+                timetable.at_once((key.0, one), (other_key.0, other))
+                    && !(theirs.is_some() && self.has_left_seat(timetable, (other_key, other)))
+            }
+        }
+    }
+
+    /// Whether somebody had another seat in their own sitting than they have now.
+    fn has_left_seat(&self, timetable: &Timetable, ((exam, id), one): Keyed<'_>) -> bool {
+        let own = timetable
+            .slot(exam, one)
+            .shift()
+            .and_then(|shift| self.sitting(shift.sitting));
+        own.and_then(|sitting| self.place_in(sitting, id))
+            .is_some_and(|place| place.seat != one.seat)
+    }
+
     /// Who else has the seat of this registration while it sits.
     pub fn seat_holders(
         &self,
@@ -61,10 +95,13 @@ impl State {
         let Some(district) = one.district.filter(|_| one.is_seated()) else {
             return Vec::new();
         };
-        let during = timetable
-            .stay(exam, one)
-            .into_iter()
-            .flat_map(|stay| timetable.exams_during(stay));
+        let resit = self.resit_stay(timetable, key, one);
+        let in_resit =
+            resit.and_then(|stay| Some(self.exams_seated_during(timetable, seated_at(one)?, stay)));
+        let own = timetable.stay(exam, one).filter(|_| resit.is_none()).into_iter();
+        let during = own
+            .flat_map(|stay| timetable.exams_during(stay))
+            .chain(in_resit.into_iter().flatten());
         let (exams, hall) = (
             during.filter(|other| *other != exam).chain([exam]),
             one.seat.hall.id(),
@@ -78,7 +115,7 @@ impl State {
         });
         let holds = |&(other_exam, id): &(ExamId, CandidateId)| {
             self.registered(other_exam, id).is_some_and(|row| {
-                timetable.at_once((exam, one), (other_exam, &row.registration))
+                self.need_seat_at_once(timetable, (key, one), ((other_exam, id), &row.registration))
                     && fold(&row.registration.seat.label) == label
             })
         };
@@ -166,7 +203,11 @@ impl State {
         let mut claimed = BTreeMap::<_, Vec<(CandidateId, &Registration)>>::new();
         for &(id, one) in all {
             self.check_time(timetable, (exam, id), one)?;
-            if !one.is_seated() {
+            let keeps_resit_seat = self.resit_stay(timetable, (exam, id), one).is_some()
+                && self
+                    .registered(exam, id)
+                    .is_some_and(|row| row.removed.is_none() && row.registration == *one);
+            if !one.is_seated() || keeps_resit_seat {
                 continue;
             }
             let stored = self.seat_holders(timetable, (exam, id), one).into_iter();
@@ -174,9 +215,9 @@ impl State {
             let earlier = claimed
                 .entry((one.district, &one.seat.hall, fold(&one.seat.label)))
                 .or_default();
-            let new = earlier
-                .iter()
-                .filter(|(_, other)| timetable.at_once((exam, one), (exam, other)));
+            let new = earlier.iter().filter(|(holder, other)| {
+                self.need_seat_at_once(timetable, ((exam, id), one), ((exam, *holder), other))
+            });
             if let Some((of, holder)) = stored.chain(new.map(|(holder, _)| (exam, *holder))).next() {
                 return Err(Rejection::NotPossible(format!(
                     "candidate {id} of exam {} and candidate {holder} of exam {} would both have {} at one time, extra time counted; give one of them another seat or time",

@@ -1,12 +1,13 @@
 //! When the exams' sittings take place in each district. It is made once for many registrations, and can be given a plan that is not in
 //! the state yet.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use exams::{Registration, Shift, Stay};
 use protocol::{
+    amendment::Replacement,
     exam::{ExamId, default_sitting},
-    ids::SittingId,
+    ids::{CandidateId, SittingId},
     site::Site,
 };
 
@@ -23,6 +24,8 @@ pub struct Timetable {
     shifts: BTreeMap<(ExamId, Site), Vec<(Shift, bool)>>,
     /// From the first opening of each exam to the latest that anybody can write.
     spans: BTreeMap<ExamId, Stay>,
+    /// The numbers of each exam's resits, the oldest first. Below level 10, resits do not count for seats, and this is empty.
+    resits: BTreeMap<ExamId, Vec<SittingId>>,
 }
 
 /// When a registration sits.
@@ -58,7 +61,72 @@ impl State {
                 timetable.put(&self.selected(sitting, terms.site));
             }
         }
+        let is_resit = |id| self.replacement(id).is_some_and(|one| one.candidates().is_some());
+        for resit in self
+            .sittings()
+            .filter(|one| self.level() >= 10 && is_resit(one.id))
+        {
+            if let Some(exam) = resit.exam() {
+                timetable.resits.entry(exam).or_default().push(resit.id);
+            }
+        }
         timetable
+    }
+
+    /// The newest resit that names somebody. A registration has one seat, which is then for that resit.
+    fn resit_naming(&self, timetable: &Timetable, (exam, id): (ExamId, CandidateId)) -> Option<SittingId> {
+        let names = |resit: &SittingId| {
+            self.replacement(*resit)
+                .and_then(Replacement::candidates)
+                .is_some_and(|all| all.contains(&id))
+        };
+        timetable.resits.get(&exam)?.iter().copied().rfind(names)
+    }
+
+    /// The sitting that somebody's seat is for: their newest resit, or else their own.
+    pub fn seated_for(
+        &self,
+        timetable: &Timetable,
+        key: (ExamId, CandidateId),
+        one: &Registration,
+    ) -> Option<SittingId> {
+        self.resit_naming(timetable, key)
+            .or_else(|| self.sitting_of(key.0, one))
+    }
+
+    /// The time in which somebody needs their seat for a resit, if one names them.
+    pub fn resit_stay(
+        &self,
+        timetable: &Timetable,
+        key: (ExamId, CandidateId),
+        one: &Registration,
+    ) -> Option<Stay> {
+        let resit = self.sitting(self.resit_naming(timetable, key)?)?;
+        Some(
+            self.selected(resit, seated_at(one)?)
+                .shift()
+                .stay(one.extra_permille),
+        )
+    }
+
+    /// The exams that may have a sitting or a resit at this site and time.
+    pub fn exams_seated_during(&self, timetable: &Timetable, site: Site, stay: Stay) -> BTreeSet<ExamId> {
+        let overlaps = |id: &SittingId| {
+            self.sitting(*id).is_some_and(|resit| {
+                self.selected(resit, site)
+                    .shift()
+                    .stay(EXTRA_PERMILLE_MAX)
+                    .overlaps(stay)
+            })
+        };
+        let resat = timetable
+            .resits
+            .iter()
+            .filter(|(_, all)| all.iter().any(overlaps));
+        resat
+            .map(|(exam, _)| *exam)
+            .chain(timetable.exams_during(stay))
+            .collect()
     }
 }
 

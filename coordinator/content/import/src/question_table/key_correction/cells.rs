@@ -1,18 +1,20 @@
 //! The cells of one row of a correction, by their columns' names. Printed tables have a dash where there is nothing to say, so a
 //! dash reads as an empty cell.
 
-use std::collections::BTreeMap;
-
+use papers::Cancellation;
 use qti::marks::Marks;
 
-use crate::{fault::Problem, tables::table::Row};
+use crate::{
+    fault::Problem,
+    tables::{kind::Layout, table::Row},
+};
 
 /// What is wrong, and the column that it stands in.
 pub(super) type Fault = (&'static str, Problem);
 
 pub(super) struct Cells<'a> {
     row: &'a Row,
-    columns: &'a BTreeMap<&'static str, usize>,
+    columns: &'a Layout,
 }
 
 fn is_dash(cell: &str) -> bool {
@@ -21,7 +23,7 @@ fn is_dash(cell: &str) -> bool {
 }
 
 impl<'a> Cells<'a> {
-    pub(super) fn new(row: &'a Row, columns: &'a BTreeMap<&'static str, usize>) -> Self {
+    pub(super) fn new(row: &'a Row, columns: &'a Layout) -> Self {
         Self { row, columns }
     }
 
@@ -31,15 +33,11 @@ impl<'a> Cells<'a> {
 
     /// The cell's place, unless the file lacks the column or the cell is a dash.
     fn place(&self, column: &str) -> Option<usize> {
-        self.columns
-            .get(column)
-            .copied()
-            .filter(|_| !self.has_dash(column))
+        self.columns.place_of(column).filter(|_| !self.has_dash(column))
     }
 
     pub(super) fn has_dash(&self, column: &str) -> bool {
-        let place = self.columns.get(column);
-        place.is_some_and(|place| is_dash(self.row.cell(*place)))
+        is_dash(self.columns.cell(self.row, column))
     }
 
     pub(super) fn text(&self, column: &str) -> &'a str {
@@ -56,11 +54,30 @@ impl<'a> Cells<'a> {
         self.text(column).eq_ignore_ascii_case("none")
     }
 
+    /// The cancellation that the row asks for, and the column that says so.
+    pub(super) fn cancellation(&self) -> Option<(&'static str, Cancellation)> {
+        ["dropped", "bonus"]
+            .into_iter()
+            .find_map(|column| Some((column, self.cancellation_in(column)?)))
+    }
+
+    fn cancellation_in(&self, column: &str) -> Option<Cancellation> {
+        match (column, self.text(column).to_ascii_lowercase().as_str()) {
+            ("dropped", "spread") => Some(Cancellation::Spread),
+            ("bonus", "attempted") => Some(Cancellation::Attempted),
+            _ => None,
+        }
+    }
+
+    /// The word for a cancellation counts as yes in its column.
     pub(super) fn yes_or_no(&self, column: &'static str) -> Result<Option<bool>, Fault> {
         match self.text(column).to_ascii_lowercase().as_str() {
             "" => Ok(None),
-            "yes" => Ok(Some(true)),
-            "no" => Ok(Some(false)),
+            "yes" | "y" | "true" => Ok(Some(true)),
+            "no" | "n" | "false" => Ok(Some(false)),
+            _ if self.cancellation_in(column).is_some() => Ok(Some(true)),
+            other if column == "dropped" => Err((column, Problem::not_a(other, "yes, no or spread"))),
+            other if column == "bonus" => Err((column, Problem::not_a(other, "yes, no or attempted"))),
             other => Err((column, Problem::not_a(other, "yes or no"))),
         }
     }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use papers::{AnswerKey, ItemKey, Key, KeySet, medium_names};
 
 use super::{
-    Correction,
+    Correction, cancellations,
     cells::{Cells, Fault},
 };
 use crate::{
@@ -125,7 +125,8 @@ impl<'a> Corrections<'a> {
             let why = format!("at most {MEDIUMS_MAX} mediums can have key corrections of their own");
             return Err(("mediums", Problem::Message(why)));
         }
-        let own = self.common.of_key(held.unwrap_or(&self.common).key.clone());
+        let held = held.unwrap_or(&self.common);
+        let own = held.of_key(held.key.clone());
         self.mediums.insert(code.to_owned(), own);
         self.named.insert(code.to_owned());
         let languages = self.common.paper.map(|paper| &paper.languages);
@@ -141,11 +142,20 @@ impl<'a> Corrections<'a> {
     }
 
     /// The corrected keys, and the rows' warnings.
-    pub(super) fn finish(self) -> (KeySet, ImportErrors) {
+    pub(super) fn finish(self, errors: &mut ImportErrors) -> (KeySet, ImportErrors) {
+        let all: Vec<_> = self.mediums.values().chain([&self.common]).collect();
+        let cancellations = cancellations::merged(&all, errors);
         let common = self.common.key;
         let own = self.mediums.into_iter().map(|(code, own)| (code, own.key));
         let mediums = own.filter(|(_, key)| *key != common).collect();
-        (KeySet { common, mediums }, self.warnings)
+        (
+            KeySet {
+                common,
+                mediums,
+                cancellations,
+            },
+            self.warnings,
+        )
     }
 }
 

@@ -78,7 +78,7 @@ fn a_faulty_correction_is_told_by_line_and_changes_nothing() {
         ),
         (
             "item,dropped\n1,maybe\n",
-            "line 2, column dropped: `maybe` is not yes or no",
+            "line 2, column dropped: `maybe` is not yes, no or spread",
         ),
         ("item,dropped,bonus\n1,yes,yes\n", "either dropped or a bonus"),
         ("item,marks\n1,-1\n", "line 2, column marks: `-1` is not marks"),

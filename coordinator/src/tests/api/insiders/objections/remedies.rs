@@ -217,3 +217,26 @@ async fn the_name_beside_an_option_of_a_shuffled_qti_item_makes_that_option_righ
     }
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_answer_can_spread_a_question_or_give_its_marks_for_attempts() {
+    let board = Board::with_provisional_key(PAPER).await;
+    board
+        .import(vec![board.sealed(1, &[1, 2].map(|item| objection(item, "ur")))])
+        .await;
+    board.answer(1, json!("spread"), &[]).await.unwrap();
+    board.answer(2, json!("bonus"), &[]).await.unwrap();
+    assert!(
+        board
+            .correct_key()
+            .await
+            .to_string()
+            .contains("spread over the rest")
+    );
+    board.answer(2, json!("attempted"), &[]).await.unwrap();
+    assert_eq!(
+        board.correct_key().await[0]["after"],
+        "bonus: only those who answered it have its marks"
+    );
+    board.stop().await;
+}

@@ -189,3 +189,56 @@ fn a_medium_beyond_the_last_column_is_not_lost() {
     );
     assert!(corrected(&["item,bonus,mediums\n1,yes,\"Urdu, Kannada\",\n"]).is_ok());
 }
+
+#[test]
+fn a_cancellation_is_stored_and_stays_until_a_row_names_its_column() {
+    use papers::Cancellation::{Attempted, Spread};
+    let first = "item,dropped,bonus,mediums\n1,Spread,,ur\n3,,attempted,\n";
+    for (second, changed, expected) in [
+        (
+            "item,key\n1,C\n3,Nashik\n",
+            2,
+            [Some(Spread), None, Some(Attempted)],
+        ),
+        (first, 0, [Some(Spread), None, Some(Attempted)]),
+        (
+            "item,dropped\n1,spread\n",
+            1,
+            [Some(Spread), Some(Spread), Some(Attempted)],
+        ),
+        ("item,dropped,bonus,mediums\n1,yes,,ur\n3,,yes,\n", 2, [None; 3]),
+        ("item,dropped,bonus\n1,no,\n3,,no\n", 2, [None; 3]),
+    ] {
+        let made = corrected(&[first, second]).unwrap();
+        let of = |(medium, no)| made.set.rules_of(medium).item(ItemNo(no)).unwrap().cancellation;
+        assert_eq!(
+            (made.changed, [("ur", 1), ("mr", 1), ("mr", 3)].map(of)),
+            (changed, expected),
+            "{second}"
+        );
+        assert_eq!(made.set.cancellations.is_empty(), expected == [None; 3]);
+    }
+}
+
+#[test]
+fn a_cancellation_that_cannot_hold_is_refused() {
+    let spread = "item,dropped,mediums\n1,spread,ur\n";
+    for (second, words) in [
+        (
+            "item,dropped,mediums\n1,yes,kn\n",
+            "line 2, column dropped: question 1 would be spread in one medium",
+        ),
+        (
+            "item,bonus,mediums\n3,yes,\n3,attempted,kn\n",
+            "line 3, column bonus: question 3 would be a bonus",
+        ),
+        ("item,dropped\n2,yes\n", "question 1 cannot be spread"),
+        ("item,bonus\n2,spread\n", "is not yes, no or attempted"),
+    ] {
+        let refusal = corrected(&[spread, second]).unwrap_err();
+        assert!(refusal.contains(words), "{refusal}");
+    }
+    let (set, paper) = held();
+    let refusal = correct_paper(&set.common, &paper, b"item,dropped\n1,spread\n").unwrap_err();
+    assert!(refusal.to_string().contains("for closed exams"));
+}

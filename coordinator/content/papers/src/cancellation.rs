@@ -1,0 +1,126 @@
+//! Two further ways to cancel a question: its marks are spread over its section, or go only to those who attempted it.
+//!
+//! [`ItemStatus`] is released and cannot gain variants, so these refine its `Dropped` and `Bonus`, and are stored beside the key. Only an
+//! exam's results follow them. Code that compares, describes or scores an exam's questions must use [`ItemRule`] instead of [`ItemKey`].
+
+use std::collections::BTreeSet;
+
+use protocol::{ids::ItemNo, paper::Item, response::Response};
+use rust_decimal::Decimal;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    answer_key::{AnswerKey, ItemKey, ItemStatus, words},
+    scoring::{ItemScore, Verdict, is_blank, score_answers},
+};
+
+/// What becomes of the marks of a cancelled question, where it is not simply dropped or a bonus for all.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Cancellation {
+    /// The question is dropped, and the rest of its section is scaled up to the section's former maximum.
+    Spread,
+    /// The question is a bonus, but only for those who answered it.
+    Attempted,
+}
+
+/// The questions of one paper that have a [`Cancellation`]. The lists are the same for all mediums.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Cancellations {
+    /// These questions are spread in each medium in which they are dropped.
+    pub spread: BTreeSet<ItemNo>,
+    /// These questions need an answer in each medium in which they are a bonus.
+    pub attempted: BTreeSet<ItemNo>,
+}
+
+/// The key of one medium together with its paper's cancellations.
+#[derive(Debug, Clone, Copy)]
+pub struct KeyRules<'a> {
+    /// The medium's key, or the common one.
+    pub key: &'a AnswerKey,
+    /// What refines the key's dropped and bonus questions.
+    pub cancellations: &'a Cancellations,
+}
+
+/// All that decides what one question brings in one medium.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ItemRule<'a> {
+    /// What is right, and whether the question counts.
+    pub key: &'a ItemKey,
+    /// What refines the key's status.
+    pub cancellation: Option<Cancellation>,
+}
+
+impl Cancellations {
+    /// Whether the keys alone say everything, as they must for format 1 and for a sitting's stored scores.
+    pub fn is_empty(&self) -> bool {
+        self.spread.is_empty() && self.attempted.is_empty()
+    }
+
+    /// Lists a question under a cancellation.
+    pub fn insert(&mut self, no: ItemNo, cancellation: Cancellation) {
+        match cancellation {
+            Cancellation::Spread => self.spread.insert(no),
+            Cancellation::Attempted => self.attempted.insert(no),
+        };
+    }
+
+    /// Takes a question off both lists.
+    pub fn remove(&mut self, no: ItemNo) {
+        self.spread.remove(&no);
+        self.attempted.remove(&no);
+    }
+
+    /// Combines a question's key with the cancellation that fits its status.
+    pub fn rule<'a>(&self, no: ItemNo, key: &'a ItemKey) -> ItemRule<'a> {
+        let cancellation = match key.standing {
+            ItemStatus::Counts => None,
+            ItemStatus::Dropped => self.spread.contains(&no).then_some(Cancellation::Spread),
+            ItemStatus::Bonus => self.attempted.contains(&no).then_some(Cancellation::Attempted),
+        };
+        ItemRule { key, cancellation }
+    }
+}
+
+impl<'a> KeyRules<'a> {
+    /// The rule for one question, if the paper has it.
+    pub fn item(self, no: ItemNo) -> Option<ItemRule<'a>> {
+        Some(self.cancellations.rule(no, self.key.items.get(&no)?))
+    }
+
+    /// The maximum of a candidate's questions in one section. Without another question that counts, a spread one is simply dropped.
+    pub fn section_max<'n>(self, items: impl Iterator<Item = &'n ItemNo> + Clone) -> Decimal {
+        let counted = self.key.max_of(items.clone());
+        let all = items.filter_map(|no| self.item(*no));
+        let spread = all.filter(|rule| rule.cancellation == Some(Cancellation::Spread) && !counted.is_zero());
+        spread.fold(counted, |sum, rule| sum + rule.key.marks.decimal())
+    }
+
+    /// The rules for all questions, by ascending number.
+    pub fn items(self) -> impl Iterator<Item = (ItemNo, ItemRule<'a>)> {
+        let all = self.key.items.iter();
+        all.map(move |(no, key)| (*no, self.cancellations.rule(*no, key)))
+    }
+}
+
+impl ItemRule<'_> {
+    /// Scores the question like [`score_answers`]. Spreading changes a section's sum, and is left to the caller.
+    pub fn score(self, answers: &[Option<Response>], manual: Option<Decimal>) -> ItemScore {
+        if self.cancellation == Some(Cancellation::Attempted) && answers.iter().flatten().all(is_blank) {
+            return ItemScore {
+                marks: Decimal::ZERO,
+                verdict: Verdict::Omitted,
+            };
+        }
+        score_answers(self.key, answers, manual)
+    }
+
+    /// Says what is right, in the first of these languages that the question has.
+    pub fn words(self, item: &Item, languages: &[String]) -> String {
+        match self.cancellation {
+            Some(Cancellation::Spread) => "dropped: its marks are spread over the rest of its section".into(),
+            Some(Cancellation::Attempted) => "bonus: only those who answered it have its marks".into(),
+            None => words(item, self.key, languages),
+        }
+    }
+}

@@ -91,7 +91,8 @@ inStep("evidence", "somebody who is shown as absent objects, stops her photo, an
 
 async function disputesAnAnswer(phone) {
   const { page } = phone;
-  const { no } = notes()[PEOPLE[0].candidate].find(({ kind }) => kind === "choice");
+  // The paper ends with the electives, which are plain choices.
+  const { no } = notes()[PEOPLE[0].candidate].at(-1);
   await page.evaluate((hash) => location.assign(hash), `#object/tet/${no}`);
   await page.locator("#ground-not-my-answer").tap();
   await page.locator("[data-proposal] .option").last().tap();

@@ -61,7 +61,7 @@ enum First {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 enum Line {
-    Card(String, AdmitCard),
+    Card(String, Box<AdmitCard>),
     End,
 }
 
@@ -86,7 +86,7 @@ impl<W: Write> CardWriter<W> {
 
     /// `file` is a path within the folder, without `.pdf`. A [`Filing::Series`] has none, so there it is empty.
     pub fn card(&mut self, file: String, card: AdmitCard) -> io::Result<()> {
-        line_out(&mut self.0, &Line::Card(file, card))
+        line_out(&mut self.0, &Line::Card(file, card.into()))
     }
 
     /// Says that all cards were written.
@@ -125,7 +125,7 @@ impl<R: BufRead> CardReader<R> {
         let kind = "the cards break off there";
         let next = match &self.sheet {
             Some(sheet) => line_in(&mut self.from, line)?.map_or(Line::End, |card| {
-                Line::Card(String::new(), AdmitCard::of_sheet(sheet, card))
+                Line::Card(String::new(), AdmitCard::of_sheet(sheet, card).into())
             }),
             None => line_in(&mut self.from, line)?.ok_or(JobError::Line { line, kind })?,
         };
@@ -135,7 +135,7 @@ impl<R: BufRead> CardReader<R> {
             Line::Card(..) if self.cards == CARDS_MAX => Err(JobError::TooMany),
             Line::Card(file, card) => {
                 self.cards += 1;
-                Ok(Some((file, card)))
+                Ok(Some((file, *card)))
             }
         }
     }

@@ -5,6 +5,12 @@ use crate::texts::t;
 /// A message ends with its advice, after a semicolon. Only flags that the importer names count, since it also quotes people's cells.
 pub(crate) fn for_console(message: &str) -> String {
     let by_flag = [
+        ("add --names", t("advice.names")),
+        ("with --district NAME", t("advice.district")),
+        ("add --sheets-as-sections", t("advice.sheets")),
+        ("month first with --column", t("advice.month_first")),
+        (", add --column \"", t("advice.other_reading")),
+        ("--where names", t("advice.column_is_gone")),
         ("--column \"", t("advice.column")),
         ("--column names", t("advice.column_is_gone")),
         ("--only names", t("advice.column_is_gone")),

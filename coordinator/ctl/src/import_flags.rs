@@ -5,12 +5,13 @@ use std::io::Read;
 use import::{
     Options,
     decisions::{DECISIONS_BYTES_MAX, Decisions},
-    mapping::ColumnMapping,
+    mapping::{ColumnMapping, SHEETS_AS_SECTIONS},
 };
 
 #[derive(Debug, Default, clap::Args)]
 pub(crate) struct ColumnFlags {
-    /// What a table's column is, or that it is left out: "Gat=section", "Level=skip". #3 means the third column; may be given several times
+    /// What a table's column is, or that it is left out: "Gat=section", "Level=skip". #3 means the third column, and "*=skip" leaves
+    /// out all unknown ones; may be given several times
     #[arg(long = "column", value_name = "HEADER=NAME")]
     columns: Vec<ColumnMapping>,
 }
@@ -20,9 +21,12 @@ pub(crate) struct PaperFlags {
     /// The language of files that name none
     #[arg(long, default_value = "en")]
     pub(crate) language: String,
-    /// In a Word file, take each question's bold or coloured option as its key
+    /// In a Word file, take each question's ticked, starred, bold or coloured option as its key
     #[arg(long)]
     key_from_emphasis: bool,
+    /// In a workbook, read each sheet as a section with the sheet's name
+    #[arg(long)]
+    sheets_as_sections: bool,
     /// What the setter decided about a Word file's doubts, as the console saved it
     #[arg(long, value_name = "FILE", value_parser = read_decisions)]
     decisions: Option<Decisions>,
@@ -45,10 +49,18 @@ impl ColumnFlags {
 }
 
 impl PaperFlags {
+    fn mapping(&self) -> ColumnMapping {
+        let sheets = SHEETS_AS_SECTIONS
+            .parse()
+            .ok()
+            .filter(|_| self.sheets_as_sections);
+        [self.columns.mapping()].into_iter().chain(sheets).collect()
+    }
+
     pub(crate) fn options(&self) -> Options {
         Options {
             key_from_emphasis: self.key_from_emphasis,
-            columns: self.columns.mapping(),
+            columns: self.mapping(),
         }
     }
 
@@ -58,7 +70,7 @@ impl PaperFlags {
 
     /// The API's parameter `columns`.
     pub(crate) fn columns(&self) -> Option<String> {
-        Some(self.columns.mapping().to_string()).filter(|text| !text.is_empty())
+        Some(self.mapping().to_string()).filter(|text| !text.is_empty())
     }
 
     /// The API's parameter `key_from_emphasis`, which earlier coordinators do not know.
@@ -73,6 +85,7 @@ impl Default for PaperFlags {
         Self {
             language: "en".to_owned(),
             key_from_emphasis: false,
+            sheets_as_sections: false,
             decisions: None,
             columns: ColumnFlags::default(),
         }

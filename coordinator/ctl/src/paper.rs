@@ -102,9 +102,20 @@ pub(super) async fn run(command: PaperCommand, client: &Client, output: &Output)
         PaperCommand::Key(KeyCommand::Correct {
             paper,
             file,
+            columns,
             dry_run,
             yes,
-        }) => correct_key(&paper, files::read_input(&file)?, (dry_run, yes), client, output).await,
+        }) => {
+            correct_key(
+                &paper,
+                files::read_input(&file)?,
+                &columns.mapping(),
+                (dry_run, yes),
+                client,
+                output,
+            )
+            .await
+        }
         // Answered before, or before a client is made.
         PaperCommand::Check { .. }
         | PaperCommand::Collect { .. }

@@ -9,8 +9,8 @@ use crate::{failure::Failure, output::Output};
 
 #[derive(Debug, Default, clap::Args)]
 pub(crate) struct MeansFlags {
-    /// What an unknown value means; it is remembered. "Both=tet-1,tet-2", "पुणे=Pune", "Maths & Science=science", "Semi-English=none".
-    /// Begin with district:, medium:, exam:, electives: or electives@EXAM: if the value stands in several columns
+    /// What an unknown value means; it is remembered. "Both=tet-1,tet-2", "पुणे=Pune", "Maths & Science=science", "O.B.C.=OBC", "VI=yes",
+    /// "Semi-English=none". If the value stands in several columns, begin with its column, such as gender: or electives@EXAM:
     #[arg(long = "means", value_name = "VALUE=MEANING")]
     pub(crate) answers: Vec<Answer>,
 }
@@ -63,6 +63,13 @@ fn stated(question: &Question) -> String {
     } else {
         format!("{} rows", question.rows)
     };
+    if question.is_about_spelling() {
+        return format!(
+            "`{}` in {rows} counts as a {} of its own, but may be a second spelling",
+            question.value,
+            question.column()
+        );
+    }
     format!(
         "`{}` in {rows} is not known as {}{exam}",
         question.value,
@@ -74,18 +81,27 @@ fn choices(question: &Question) -> String {
     if question.choices.is_empty() {
         return format!("the name that the paper will give it, or {NONE}");
     }
+    if !question.offers_none() {
+        return question.choices.join(" or ");
+    }
     format!("{}, or {NONE}", question.choices.join(", "))
 }
 
-fn advice(question: &Question) -> InputError {
+/// A flag with its value in quotes, so that a shell passes it on unchanged.
+pub(crate) fn flag(name: &str, value: &str) -> String {
+    if value.contains(['"', '$', '`', '\\', '!']) {
+        format!("{name} '{}'", value.replace('\'', r"'\''"))
+    } else {
+        format!("{name} \"{value}\"")
+    }
+}
+
+/// A question with the flag that answers it.
+pub(crate) fn advice(question: &Question) -> InputError {
     let answer = question
         .answer(question.suggestion.as_deref().unwrap_or("MEANING"))
         .to_string();
-    let flag = if answer.contains(['"', '$', '`', '\\', '!']) {
-        format!("--means '{}'", answer.replace('\'', r"'\''"))
-    } else {
-        format!("--means \"{answer}\"")
-    };
+    let flag = flag("--means", &answer);
     let verb = if question.suggestion.is_some() {
         "if this is right, add"
     } else {

@@ -5,6 +5,7 @@ mod applicants;
 mod arguments;
 mod cards;
 mod check;
+mod class_list;
 pub(super) mod correction;
 mod input;
 mod past;
@@ -90,6 +91,9 @@ pub(super) async fn run(command: RosterCommand, client: &Client, output: &Output
         RosterCommand::Preview { file, columns, exams } if exams.exams.is_empty() => {
             preview(&file, &columns, client, output).await
         }
+        RosterCommand::Preview { file, columns, exams } if exams.names => {
+            class_list::preview(List::new(file, &columns, exams), client, output).await
+        }
         RosterCommand::Preview { file, columns, exams } => List::new(file, &columns, exams)
             .check(client, output)
             .await?
@@ -114,7 +118,20 @@ pub(super) async fn run_on_list(
 }
 
 async fn import_applicants(flags: Import, client: &Client, output: &Output) -> Result<(), Failure> {
+    let has_only_names = flags.exams.names;
     let list = List::new(flags.file, &flags.columns, flags.exams);
+    if has_only_names {
+        return if flags.partial || flags.replace_codes {
+            Err(Failure::Usage(
+                "--names takes a whole list and replaces no code; leave out --partial and --replace-codes"
+                    .into(),
+            ))
+        } else if flags.dry_run {
+            class_list::preview(list, client, output).await
+        } else {
+            class_list::import(list, flags.codes.as_deref(), client, output).await
+        };
+    }
     let list = if flags.replace_codes {
         list.replacing_codes()
     } else {

@@ -32,6 +32,9 @@ pub(super) enum VenueCommand {
         columns: ColumnFlags,
         #[command(flatten)]
         means: MeansFlags,
+        /// The district of a file that has no column for it; not needed if there is only one
+        #[arg(long)]
+        district: Option<String>,
         /// Only say what would change
         #[arg(long)]
         dry_run: bool,
@@ -54,9 +57,18 @@ pub(super) async fn run(command: VenueCommand, client: &Client, output: &Output)
             file,
             columns,
             means,
+            district,
             dry_run,
         } => {
-            let read = read(&file, &columns, means.answers, client, output).await?;
+            let read = read(
+                &file,
+                &columns,
+                district.as_deref(),
+                means.answers,
+                client,
+                output,
+            )
+            .await?;
             let done = if dry_run {
                 read.preview(client).await?
             } else {
@@ -98,6 +110,7 @@ pub(super) async fn run(command: VenueCommand, client: &Client, output: &Output)
 async fn read(
     path: &Path,
     columns: &ColumnFlags,
+    district: Option<&str>,
     mut answers: Vec<Answer>,
     client: &Client,
     output: &Output,
@@ -107,10 +120,10 @@ async fn read(
         Known::fetch(client).await?,
         columns.mapping(),
     );
-    let mut file = VenueFile::read(&bytes, &known, &mapping, &answers)?;
+    let mut file = VenueFile::read(&bytes, &known, &mapping, district, &answers)?;
     while file.errors.is_empty() && !file.questions.is_empty() {
         answers.push(questions::ask(&file.questions, path, output)?);
-        match VenueFile::read(&bytes, &known, &mapping, &answers) {
+        match VenueFile::read(&bytes, &known, &mapping, district, &answers) {
             Ok(answered) => file = answered,
             Err(invalid) => {
                 answers.pop();
@@ -119,6 +132,7 @@ async fn read(
         }
     }
     file.notes.iter().for_each(|note| output.note(note));
+    file.warning.iter().for_each(|warning| output.warn(warning));
     Ok(file)
 }
 

@@ -29,6 +29,7 @@ operations! {
         /// What keeps the file's order: `sections`, `questions` or `all`.
         keep_order: Option<String>,
         /// What a table's columns are: a line `HEADER=NAME` or `HEADER=skip` for each. `#3` means the third column.
+        /// `*=skip` skips all unknown columns, and `#sheet=section` makes each sheet a section.
         columns: Option<String>,
         /// In a Word file, take each question's bold or coloured option as its key.
         key_from_emphasis: Option<bool>,
@@ -59,11 +60,19 @@ operations! {
     /// Corrects the answer key. Takes CSV with the rows that change; results change at the next scoring. Refused if nothing changes,
     /// or if another correction came first. Except with the operators' token, a second officer must approve it.
     Post "/api/v1/papers/{paper}/key", Manage,
-    CorrectKey { paper: String } with Upload => KeyCorrected;
+    CorrectKey {
+        paper: String,
+        /// What the file's columns are, as in the import of a paper.
+        columns: Option<String>,
+    } with Upload => KeyCorrected;
 
     /// Says whose marks a correction would change. It shows nothing of the key until the paper's last sitting is over.
     Post "/api/v1/papers/{paper}/key/preview", Manage [Shows("marks that a key would change")],
-    PreviewKey { paper: String } with Upload => KeyPreview;
+    PreviewKey {
+        paper: String,
+        /// What the file's columns are, as in the import of a paper.
+        columns: Option<String>,
+    } with Upload => KeyPreview;
 
     /// Releases a paper to the districts that sit it.
     Post "/api/v1/papers/{paper}/release", Officers,

@@ -11,7 +11,7 @@ use crate::operation::operations;
 pub const SLIPS_MAX: usize = super::registrations::CHUNK_MAX;
 
 operations! {
-    /// Registers each entry as a new person, and gives their candidate numbers. An entry needs a name and a district, and has no
+    /// Registers each entry as a new person, and gives their candidate numbers. An entry needs a name, and has no
     /// application number. The exam must have slips, or no candidates yet. It takes up to 500 people in this way.
     Post "/api/v1/exams/{exam}/names", Manage [Quotes],
     RegisterNames { exam: String } with Vec<Patch> => Vec<CandidateId>;

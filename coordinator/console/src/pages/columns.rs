@@ -2,7 +2,7 @@
 //! file again with the answers.
 
 use import::{
-    mapping::{ColumnMapping, SKIP},
+    mapping::{ColumnMapping, SKIP, SKIP_UNKNOWN},
     roster::applications,
     survey::Column,
 };
@@ -88,12 +88,15 @@ impl<'a> Step<'a> {
             ("category", t("candidates.category")),
             ("gender", t("candidates.gender")),
             ("date_of_birth", t("candidates.date_of_birth")),
+            (applications::MONTH_FIRST, t("columns.month_first")),
             ("mothers_name", t("candidates.mothers_name")),
             ("sitting", t("common.sitting_2")),
             ("venue", t("columns.centre")),
         ];
         let mut meanings = owned(own.into_iter().chain(of_people()));
-        meanings.retain(|(name, _)| applications::COLUMNS.contains(&name.as_str()));
+        meanings.retain(|(name, _)| {
+            applications::COLUMNS.contains(&name.as_str()) || name == applications::MONTH_FIRST
+        });
         Self {
             exams,
             has_sheets: true,
@@ -156,12 +159,12 @@ impl<'a> Step<'a> {
         self.has_sheets && alike.count() == 1
     }
 
-    /// What was said about the columns of earlier sheets.
+    /// What was said about the columns of earlier sheets, and about all unknown ones.
     fn earlier(&self) -> String {
         let lines = mapping(self.form).unwrap_or_default().to_string();
         let by_header = lines
             .lines()
-            .filter(|line| self.has_sheets && !line.starts_with('#'));
+            .filter(|line| *line == SKIP_UNKNOWN || (self.has_sheets && !line.starts_with('#')));
         by_header.collect::<Vec<_>>().join("\n")
     }
 
@@ -237,7 +240,12 @@ pub(super) fn mapping(form: &Form) -> Result<ColumnMapping, ServiceError> {
             language => format!("{}={name}_{language}", key(form, position)),
         }
     });
-    parse(std::iter::once(form.text("columns")).chain(answers))
+    parse(
+        ["columns", "columns-left", "sheets"]
+            .map(|field| form.text(field))
+            .into_iter()
+            .chain(answers),
+    )
 }
 
 /// The columns that hold for one exam only.
@@ -246,6 +254,16 @@ pub(super) fn only(form: &Form) -> Result<ColumnMapping, ServiceError> {
         form.with_prefix("only-")
             .map(|(position, exam)| format!("{}={exam}", key(form, position))),
     )
+}
+
+/// The values that a row needs to be taken.
+pub(super) fn conditions(form: &Form) -> Result<Vec<ColumnMapping>, ServiceError> {
+    let fields = form.all("where");
+    fields
+        .iter()
+        .flat_map(|text| text.lines())
+        .map(|line| line.parse().map_err(unreadable))
+        .collect()
 }
 
 fn parse(lines: impl Iterator<Item = String>) -> Result<ColumnMapping, ServiceError> {

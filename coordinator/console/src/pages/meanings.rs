@@ -25,10 +25,12 @@ pub(super) struct Carried {
 
 impl Carried {
     pub(super) fn of(form: &Form) -> Result<Self, ServiceError> {
-        let fields = ["column", "header-", "only-"].into_iter().flat_map(|prefix| {
-            form.with_prefix(prefix)
-                .map(move |(rest, value)| (format!("{prefix}{rest}"), value.to_owned()))
-        });
+        let fields = ["column", "header-", "only-", "where"]
+            .into_iter()
+            .flat_map(|prefix| {
+                form.with_prefix(prefix)
+                    .map(move |(rest, value)| (format!("{prefix}{rest}"), value.to_owned()))
+            });
         Ok(Self {
             columns: fields.collect(),
             answers: answers(form)?,
@@ -66,6 +68,12 @@ impl Step<'_> {
             Topic::Medium => t("meanings.as_medium"),
             Topic::Exam => t("meanings.as_exam"),
             Topic::Electives => t("meanings.as_elective"),
+            Topic::Category => t("meanings.as_category"),
+            Topic::Gender => t("meanings.as_gender"),
+            Topic::Disability => t("meanings.as_disability"),
+            Topic::Needs => t("meanings.as_needs"),
+            Topic::YesNo => t("meanings.as_yes_or_no"),
+            Topic::Sitting => t("meanings.as_sitting"),
         };
         text.count(question.rows.grouped())
             .with("exam", self.title(&question.exam))
@@ -80,7 +88,7 @@ impl Step<'_> {
             .iter()
             .cloned()
             .chain(several)
-            .chain([NONE.to_owned()])
+            .chain(question.offers_none().then(|| NONE.to_owned()))
         {
             if !all.contains(&means) {
                 all.push(means);
@@ -95,7 +103,7 @@ impl Step<'_> {
                 .collect::<Vec<_>>()
                 .join(" + "),
             Topic::Medium => medium(means).to_owned(),
-            Topic::District | Topic::Electives => means.to_owned(),
+            _ => means.to_owned(),
         };
         all.iter()
             .map(|means| {

@@ -4,6 +4,7 @@ use exams::Venue;
 use import::survey;
 use lists::{application_file::Known, venue_file::VenueFile};
 use ops_api::operations::{
+    districts::{DistrictRow, ListDistricts},
     exams::ExamAction,
     venues::{ListVenues, RemoveVenue, VenueRow, VenuesImported},
 };
@@ -25,6 +26,8 @@ const EXAMPLE: &str = "district,exam centre,address,hall,seats,accessible\n\
 #[template(path = "venues/page.html")]
 struct List<'a> {
     cx: &'a Context,
+    /// The districts that a file without that column can be for.
+    choices: Vec<DistrictRow>,
     districts: Vec<(&'a str, Capacity, &'a [VenueRow])>,
     all: Capacity,
 }
@@ -35,6 +38,7 @@ struct Checked {
     effects: VenuesImported,
     all: Capacity,
     notes: Vec<String>,
+    warning: Option<String>,
     carried: Carried,
 }
 
@@ -74,11 +78,13 @@ fn capacity(row: &VenueRow) -> Capacity {
 }
 
 pub(crate) async fn list(cx: Context) -> Outcome {
+    let choices = cx.call_if_allowed(ListDistricts {}).await.unwrap_or_default();
     let mut rows = cx.call(ListVenues {}).await?;
     rows.sort_by_cached_key(|row| row.district_name.to_lowercase());
     let districts = rows.chunk_by(|one, next| one.district_name == next.district_name);
     let list = List {
         cx: &cx,
+        choices,
         districts: districts
             .map(|rows| (rows[0].district_name.as_str(), Capacity::of_rows(rows), rows))
             .collect(),
@@ -95,9 +101,10 @@ pub(crate) async fn import(cx: Context) -> Outcome {
     let (form, (_, bytes)) = (&cx.form, cx.form.file()?);
     let known = Known::fetch::<ServiceError, _>(&cx).await?;
     let (mapping, answers) = (columns::mapping(form)?, meanings::answers(form)?);
+    let district: Option<String> = form.get("district")?;
     let wants_columns = form.text("again") == "columns";
     let (file, columns) = blocking::run(move || {
-        let file = VenueFile::read(&bytes, &known, &mapping, &answers)?;
+        let file = VenueFile::read(&bytes, &known, &mapping, district.as_deref(), &answers)?;
         let asks = wants_columns || (file.venues.is_empty() && file.questions.is_empty());
         Ok::<_, ServiceError>((file, asks.then(|| survey::venues(&bytes, &mapping)).flatten()))
     })
@@ -119,6 +126,7 @@ pub(crate) async fn import(cx: Context) -> Outcome {
             effects,
             all: Capacity::of(&file.venues),
             notes: file.notes,
+            warning: file.warning,
             carried,
         });
     }

@@ -1,5 +1,6 @@
 //! Files as offices save them (`clerk-files`), each through the product's own import.
 
+mod doubts;
 mod keys_and_marks;
 mod questions;
 mod real_shapes;
@@ -7,6 +8,7 @@ mod rosters;
 mod rules;
 mod setters;
 mod tables;
+mod variants;
 
 use std::{fmt::Write, path::Path};
 

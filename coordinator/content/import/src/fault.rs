@@ -1,9 +1,12 @@
 //! What can be wrong with an imported file, where, and what to do. The importers collect these; the ops API sends
 //! [`RowError`] as JSON and `parikshactl` prints it.
 
-use std::fmt;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
-use protocol::wording::and_more;
+use protocol::wording::{and_more, first_few};
 use qti::{Refusal, Refusals, Remark};
 use serde::{Deserialize, Serialize};
 
@@ -101,6 +104,11 @@ impl ImportErrors {
         } else {
             self.more += 1;
         }
+    }
+
+    /// Gives the value if nothing is wrong.
+    pub(crate) fn or<T>(self, value: T) -> Result<T, Self> {
+        if self.is_empty() { Ok(value) } else { Err(self) }
     }
 
     pub(crate) fn count(&self) -> usize {
@@ -269,10 +277,6 @@ pub(crate) enum Problem {
     MissingColumn(&'static str),
     #[error("the column is missing, and this candidate is not registered yet; add it")]
     NewWithoutColumn,
-    #[error("`{0}` is not a column of this file; remove it or correct its name ({1})")]
-    UnknownColumn(String, &'static str),
-    #[error("the column stands twice in the first line; remove one")]
-    ColumnTwice,
     // Rows.
     #[error("the row has {held} columns, at most {max} are read; check its commas")]
     RowTooWide { held: usize, max: usize },
@@ -445,6 +449,39 @@ impl Problem {
             expected,
         }
     }
+}
+
+/// Reports a fault of the whole file once, on its first line: a wrong encoding, or the same fault in most rows. `good_rows` counts the
+/// rows without an error.
+pub fn condensed(errors: Vec<RowError>, good_rows: usize) -> Vec<RowError> {
+    let encoding = [Problem::NotUtf8, Problem::WrongLetters].map(|problem| problem.to_string());
+    let rows = good_rows
+        + errors
+            .iter()
+            .map(|error| error.line)
+            .collect::<BTreeSet<_>>()
+            .len();
+    // The errors of a long file are cut off, so they never reach half of its rows.
+    let most = (rows / 2).clamp(2, ERRORS_MAX / 10);
+    let key = |error: &RowError| (error.column.clone(), error.problem.clone());
+    let mut lines: BTreeMap<_, Vec<u64>> = BTreeMap::new();
+    for error in &errors {
+        lines.entry(key(error)).or_default().push(error.line);
+    }
+    lines.retain(|(_, problem), lines| lines.len() > if encoding.contains(problem) { 1 } else { most });
+    let once = errors.into_iter().filter_map(|mut error| {
+        if let Some(lines) = lines.get_mut(&key(&error)).map(std::mem::take) {
+            error.problem = format!("{} (also in {})", error.problem, lines_in_words(lines.get(1..)?));
+        }
+        Some(error)
+    });
+    once.collect()
+}
+
+/// Such as `line 3`, or `lines 3, 4, 9`. Those beyond the tenth are only counted.
+pub fn lines_in_words(lines: &[u64]) -> String {
+    let word = if lines.len() == 1 { "line" } else { "lines" };
+    format!("{word} {}", first_few(lines, 10))
 }
 
 /// The beginning of a cell, short enough to stand in a sentence.

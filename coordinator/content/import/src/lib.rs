@@ -34,7 +34,7 @@ mod text;
 
 pub use documents::{decisions, template};
 pub use exchange::{aiken, exported_paper, gift, moodle, package, qti12};
-pub use fault::{ERRORS_MAX, ImportErrors, RowError};
+pub use fault::{ERRORS_MAX, ImportErrors, RowError, condensed, lines_in_words};
 pub use files::{beside, folder, text_file::TEXT_BYTES_MAX};
 pub use intake::{format, paper, report, review, summary, survey, tagged};
 pub use markup::{formula, sanitise};

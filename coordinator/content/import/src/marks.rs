@@ -65,7 +65,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
     }
     let mut scripts = Vec::with_capacity(rows.len());
     if let [sitting, item, script, marks] = places[..] {
-        let name_at = |place| names::own_name(header.cell(place), &USUAL);
+        let name_at = |place| names::usual_name(header.cell(place), &USUAL);
         let [max, marker, revision] = ["max", "marker", "revision"].map(place_of);
         for row in rows {
             if row.cell(script).is_empty()

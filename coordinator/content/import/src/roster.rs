@@ -13,6 +13,7 @@ mod needs;
 mod one_roster;
 mod sheets;
 mod source;
+pub mod values;
 pub mod venues;
 mod weak_codes;
 
@@ -31,12 +32,13 @@ use protocol::{
 };
 use qti::archive::Archive;
 
+pub use self::applications::people;
+pub(crate) use self::source::Source;
 pub use self::source::{ROSTER_BYTES_MAX, ROSTER_ROWS_MAX, WORKBOOK_ROWS_MAX, is_text};
 use self::{
     cells::{Districts, Faults},
     columns::Columns,
 };
-pub(crate) use self::{sheets::Kind, source::Source};
 use super::{
     fault::{ImportErrors, Problem, RowError, excerpt},
     tables::table::{self, Table},
@@ -305,18 +307,15 @@ impl<'a> Reading<'a> {
         }
         let source = Source::new(bytes)?;
         let (mut table, mut rest) = source.head(archive, mapping)?;
+        table.pad_header(mapping.last_position());
         let header = headers::of_row(table.first()?.0, mapping);
         let columns = Columns::of_header(&header)?;
-        self.seats = columns.place_of("seat").map(|_| HashMap::new());
-        self.roster.passed_over = header
-            .skipped()
-            .filter(|cell| !headers::is_counting(cell))
-            .cloned()
-            .collect();
+        self.seats = columns.layout.place_of("seat").map(|_| HashMap::new());
+        headers::KIND.note_skipped(&header, &mut self.roster.passed_over);
         let hidden = table
             .hidden_columns
             .iter()
-            .filter_map(|place| columns.name_at(*place));
+            .filter_map(|place| columns.layout.name_at(*place));
         self.roster.hidden = hidden.map(str::to_owned).collect();
         self.errors = table.errors.clone();
         let line = header.row.line;
@@ -327,23 +326,26 @@ impl<'a> Reading<'a> {
             self.take_rows(&mut table, &columns);
         }
         self.check_empty(line);
-        table.place(&mut self.errors, |name| columns.place_of(name));
+        table.place(&mut self.errors, |name| columns.layout.place_of(name));
         Ok(())
     }
 
     /// Takes all rows but the first.
     fn take_rows(&mut self, table: &mut Table, columns: &Columns) {
-        let medium = columns.place_of("medium");
-        let repeated = ["district", "batch", "slot", "centre", "hall", "medium"];
-        let repeated: Vec<usize> = repeated
-            .iter()
-            .filter_map(|name| columns.place_of(name))
-            .chain(columns.electives.iter().copied())
-            .collect();
+        let medium = columns.layout.place_of("medium");
+        let repeated = columns.layout.places(&[
+            "district",
+            "batch",
+            "slot",
+            "centre",
+            "hall",
+            "medium",
+            "electives",
+        ]);
         table.check_fonts(&columns.name);
         table.repeat(&repeated);
         for row in &table.rows[1..] {
-            if !row.check(&mut self.errors, |place| columns.name_at(place)) {
+            if !row.check(&mut self.errors, |place| columns.layout.name_at(place)) {
                 continue;
             }
             if columns.is_below_table(row) {

@@ -1,7 +1,7 @@
 //! Other personal details for candidates of a closed exam. They are read by the rules of an exam's list, from a file or from a form.
 
 use import::{
-    mapping::ColumnMapping,
+    mapping::{ColumnMapping, SKIP_UNKNOWN, is_remark},
     roster::applications::{self, ApplicationRow, Applications, Field},
     spreadsheet,
 };
@@ -23,13 +23,25 @@ const COLUMNS: &str =
 
 /// Reads CSV or a workbook, whole or not at all. An empty cell changes nothing, but that of a disability means no.
 pub fn read(bytes: &[u8]) -> Result<Vec<NewDetails>, Vec<InputError>> {
-    let list = applications::read(bytes, &ColumnMapping::default(), &ColumnMapping::default());
-    let mut errors: Vec<InputError> = list.errors.iter().cloned().map(InputError::from).collect();
+    read_mapped(bytes, &ColumnMapping::default())
+}
+
+/// As [`read`], with what the person says the columns are.
+pub fn read_mapped(bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<NewDetails>, Vec<InputError>> {
+    let list = applications::read(bytes, mapping, &ColumnMapping::default());
+    let mut errors: Vec<InputError> = import::condensed(list.errors.clone(), list.rows.len())
+        .into_iter()
+        .map(InputError::from)
+        .collect();
     let columns = list.sheets.iter().flat_map(|sheet| &sheet.columns);
     let others = columns
         .filter(|column| !FIELDS.contains(&column.field))
         .map(|column| &column.header);
-    errors.extend(others.chain(&list.passed_over).map(|header| InputError {
+    let skipped = list
+        .passed_over
+        .iter()
+        .filter(|header| !is_remark(header) && !mapping.has(SKIP_UNKNOWN));
+    errors.extend(others.chain(skipped).map(|header| InputError {
         line: 1,
         column: header.clone(),
         problem: format!("an exception cannot change this; the columns are {COLUMNS}"),

@@ -4,13 +4,16 @@ use std::collections::BTreeMap;
 
 use exams::{Patch, fold};
 use import::roster::names;
-use ops_api::{InputError, input_errors, operations::slips::SLIPS_MAX};
+use ops_api::{
+    InputError, input_errors,
+    operations::slips::{SLIPS_MAX, Slip},
+};
 use protocol::{
     choices::{Electives, listed},
     ids::DistrictId,
 };
 
-use crate::application_file::{Known, patch_of};
+use crate::application_file::{Glossary, Known, Options, answered_patch};
 
 /// The centre's bound for a roll number and a gender. The importer counts characters, which may have three bytes each.
 const SHORT_BYTES_MAX: usize = 64;
@@ -22,7 +25,7 @@ pub struct NamesFile {
     pub people: Vec<Patch>,
     /// Names that several people have, with no roll number to tell them apart.
     pub namesakes: Vec<String>,
-    /// The headers of the columns that are not read.
+    /// The columns and sheets that are not read.
     pub skipped: Vec<String>,
     /// The lines below the list that are left out, such as `Class Teacher`.
     pub footer: Vec<String>,
@@ -33,12 +36,37 @@ pub struct NamesFile {
 impl NamesFile {
     /// Reads a text or a workbook. `offered` are the paper's electives; without any, a column of subjects is ignored.
     pub fn read(bytes: &[u8], district: DistrictId, offered: &Electives) -> Result<Self, Vec<InputError>> {
-        let mut list = names::read(bytes).map_err(input_errors)?;
-        let footer = take_footer(&mut list.rows);
-        if list.rows.is_empty() {
+        let mut file = Self::read_with(bytes, &Known::default(), &Options::default(), offered)?;
+        for person in &mut file.people {
+            person.preferences = Some(vec![district]);
+        }
+        Ok(file)
+    }
+
+    /// As [`Self::read`], with the columns, answers and district that the person gives. Without a district, any will do.
+    pub fn read_with(
+        bytes: &[u8],
+        known: &Known,
+        options: &Options,
+        offered: &Electives,
+    ) -> Result<Self, Vec<InputError>> {
+        let preferences = match (&options.district, &known.districts[..]) {
+            (Some(name), _) => Glossary::new(known, &[])
+                .district(name)
+                .ok_or_else(|| fault("", format!("there is no district `{name}`")))?,
+            (None, [only]) => vec![DistrictId(only.id)],
+            (None, _) => Vec::new(),
+        };
+        let (mut sheets, others) = names::read(bytes, &options.columns).map_err(input_errors)?;
+        let footer = sheets
+            .iter_mut()
+            .flat_map(|sheet| take_footer(&mut sheet.rows))
+            .collect();
+        let count: usize = sheets.iter().map(|sheet| sheet.rows.len()).sum();
+        if count == 0 {
             return Err(fault("", "the list has no name; write one on each line".into()));
         }
-        if list.rows.len() > SLIPS_MAX {
+        if count > SLIPS_MAX {
             return Err(fault(
                 "",
                 format!(
@@ -47,14 +75,53 @@ impl NamesFile {
             ));
         }
         let mut file = Self {
-            skipped: list.skipped,
+            skipped: others.iter().map(|name| format!("sheet \"{name}\"")).collect(),
             footer,
-            without_roll: without_roll(&list.rows),
             ..Self::default()
         };
+        let mut errors = Vec::new();
+        for sheet in sheets {
+            errors.extend(file.add(sheet, |cells| {
+                Ok(Patch {
+                    preferences: Some(preferences.clone()),
+                    ..person(cells, known, options, offered)?
+                })
+            }));
+        }
+        if errors.is_empty() { Ok(file) } else { Err(errors) }
+    }
+
+    /// Removes one person for each slip that has their name and roll number, and gives those slips. So a list that is imported again adds
+    /// only its new lines.
+    pub fn remove_registered<'a>(&mut self, slips: &'a [Slip]) -> Vec<&'a Slip> {
+        let is_same =
+            |own: &Option<String>, theirs: &str| fold(own.as_deref().unwrap_or_default()) == fold(theirs);
+        let registered = slips.iter().filter(|slip| {
+            let place = self
+                .people
+                .iter()
+                .position(|one| is_same(&one.name, &slip.name) && is_same(&one.roll, &slip.roll));
+            place.map(|place| self.people.remove(place)).is_some()
+        });
+        registered.collect()
+    }
+
+    /// Adds the people of one sheet, and gives its errors.
+    fn add(
+        &mut self,
+        mut list: names::Names,
+        person: impl Fn(&names::Cells) -> Result<Patch, Vec<InputError>>,
+    ) -> Vec<InputError> {
+        list.skipped.retain(|header| !self.skipped.contains(header));
+        self.skipped.extend(list.skipped);
+        self.without_roll.extend(without_roll(&list.rows));
+        let sheet = list
+            .sheet
+            .map(|name| format!("Sheet \"{name}\": "))
+            .unwrap_or_default();
         let (mut errors, mut first_lines) = (Vec::new(), BTreeMap::new());
         for (line, cells) in list.rows {
-            let taken = person(&cells, offered).and_then(|patch| {
+            let taken = person(&cells).and_then(|patch| {
                 let [name, roll] = [&patch.name, &patch.roll].map(|text| text.clone().unwrap_or_default());
                 let first = *first_lines.entry((fold(&name), fold(&roll))).or_insert(line);
                 if first != line && !roll.is_empty() {
@@ -63,24 +130,23 @@ impl NamesFile {
                         format!("line {first} has the same name and roll number; remove one of the two"),
                     ));
                 }
-                if first != line && !file.namesakes.contains(&name) {
-                    file.namesakes.push(name);
+                let is_in_other_sheet = self
+                    .people
+                    .iter()
+                    .any(|one| one.name == patch.name && one.roll == patch.roll);
+                if (first != line || is_in_other_sheet) && !self.namesakes.contains(&name) {
+                    self.namesakes.push(name);
                 }
-                file.people.push(Patch {
-                    preferences: Some(vec![district]),
-                    ..patch
-                });
+                self.people.push(patch);
                 Ok(())
             });
-            errors.extend(
-                taken
-                    .err()
-                    .into_iter()
-                    .flatten()
-                    .map(|error| InputError { line, ..error }),
-            );
+            errors.extend(taken.err().into_iter().flatten().map(|error| InputError {
+                line,
+                problem: format!("{sheet}{}", error.problem),
+                ..error
+            }));
         }
-        if errors.is_empty() { Ok(file) } else { Err(errors) }
+        errors
     }
 }
 
@@ -122,12 +188,17 @@ fn take_footer(rows: &mut Vec<(u64, names::Cells)>) -> Vec<String> {
     names
 }
 
-fn person(cells: &names::Cells, offered: &Electives) -> Result<Patch, Vec<InputError>> {
+fn person(
+    cells: &names::Cells,
+    known: &Known,
+    options: &Options,
+    offered: &Electives,
+) -> Result<Patch, Vec<InputError>> {
     let read = cells
         .iter()
         .filter(|(column, _)| *column != "electives" || !offered.is_empty());
     let fields: Vec<_> = read.map(|(column, cell)| (*column, cell.as_str())).collect();
-    let patch = patch_of(&fields, &Known::default(), None)?;
+    let patch = answered_patch(&fields, known, None, &options.answers)?;
     for (column, text) in [("roll", &patch.roll), ("gender", &patch.gender)] {
         if text.as_ref().is_some_and(|text| text.len() > SHORT_BYTES_MAX) {
             return Err(fault(column, "this is too long; shorten it".into()));
@@ -220,6 +291,19 @@ mod tests {
             (4, vec!["Asha Patil".to_owned()])
         );
         assert_eq!(read("1 Ravi\n1 ravi").unwrap_err()[0].line, 2);
+    }
+
+    #[test]
+    fn a_list_that_is_imported_again_adds_only_its_new_lines() {
+        let slip = Slip {
+            number: protocol::ids::CandidateId(1),
+            name: "Asha".into(),
+            roll: String::new(),
+            access_code: None,
+            address: String::new(),
+        };
+        let mut file = read("ASHA\nAsha\n7 Asha").unwrap();
+        assert_eq!((file.remove_registered(&[slip]).len(), file.people.len()), (1, 2));
     }
 
     #[test]

@@ -25,12 +25,14 @@ use crate::application_file::{Answer, Glossary, InvalidOptions, Known, Question}
 pub struct VenueFile {
     /// In the order of the file, without the rows that have an error or a question.
     pub venues: Vec<Venue>,
-    /// Districts that nobody has explained. Nothing is imported while there is one.
+    /// Values that nobody has explained. Nothing is imported while there is one.
     pub questions: Vec<Question>,
     /// By line. Nothing is imported while there is one.
     pub errors: Vec<InputError>,
     /// What was passed over, as sentences in English.
     pub notes: Vec<String>,
+    /// Names the rows of sums, which are left out.
+    pub warning: Option<String>,
     /// The first row of each venue.
     rows: Vec<HallRow>,
     /// Venues by district and folded name.
@@ -40,16 +42,35 @@ pub struct VenueFile {
 }
 
 impl VenueFile {
-    /// Reads CSV or a workbook. The names for `columns` are [`venues::COLUMNS`].
+    /// Reads CSV or a workbook. The names for `columns` are [`venues::COLUMNS`]. `district` is that of a table that names none.
     pub fn read(
         bytes: &[u8],
         known: &Known,
         columns: &ColumnMapping,
+        district: Option<&str>,
         answers: &[Answer],
     ) -> Result<Self, InvalidOptions> {
-        let table = venues::read(bytes, columns);
+        let (mut glossary, mut questions) = (Glossary::new(known, answers), BTreeMap::new());
+        if let Some(name) = district.filter(|name| glossary.district(name).is_none()) {
+            return Err(InvalidOptions(format!("there is no district `{name}`")));
+        }
+        let only = known.districts.first().filter(|_| known.districts.len() == 1);
+        let district = district.or(only.map(|one| one.name.as_str()));
+        let (mut table, sums) = venues::read_with(bytes, columns, district, &mut |column, value, line| {
+            glossary.explain(column, value, line)
+        });
+        let doubts = glossary.doubts();
+        table
+            .errors
+            .retain(|error| !doubts.iter().any(|doubt| doubt.settles(&error.column)));
         let mut file = Self {
             errors: table.errors.into_iter().map(InputError::from).collect(),
+            warning: (!sums.is_empty()).then(|| {
+                format!(
+                    "left out as totals of the rows above: {}",
+                    import::lines_in_words(&sums)
+                )
+            }),
             keep_accessible: !table.says_accessible,
             ..Self::default()
         };
@@ -59,7 +80,6 @@ impl VenueFile {
                 table.passed_over.join(", ")
             ));
         }
-        let (mut glossary, mut questions) = (Glossary::new(known, answers), BTreeMap::new());
         for row in table.rows {
             match glossary.district(&row.district).as_deref() {
                 Some([district, ..]) => file.add(*district, row),
@@ -77,7 +97,7 @@ impl VenueFile {
         let (learnt, unused) = glossary.finish()?;
         file.learnt = learnt;
         file.notes.extend(unused);
-        file.questions = questions.into_values().collect();
+        file.questions = questions.into_values().chain(doubts).collect();
         file.questions.sort_by_key(|question| question.line);
         file.errors.sort_by_key(|error| error.line);
         Ok(file)
@@ -214,7 +234,7 @@ mod tests {
             districts,
             ..Known::default()
         };
-        VenueFile::read(text.as_bytes(), &known, &ColumnMapping::default(), &answers).unwrap()
+        VenueFile::read(text.as_bytes(), &known, &ColumnMapping::default(), None, &answers).unwrap()
     }
 
     #[test]
@@ -235,6 +255,15 @@ mod tests {
             (file.venues[0].address.as_str(), file.learnt.len()),
             ("1, FC Road", 1)
         );
+    }
+
+    #[test]
+    fn the_only_district_needs_no_column_and_a_word_for_yes_is_asked_about() {
+        let text = "venue,seats,accessible\nFort,9,Ramp\nLake,8,ramp\n";
+        let asked = read(text, &[]);
+        assert_eq!((asked.questions[0].rows, asked.errors.len()), (2, 0));
+        let venue = &read(text, &["Ramp=yes"]).venues[1];
+        assert_eq!((venue.district, venue.halls[0].accessible), (DistrictId(4), true));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! `paper key correct`: shows what a correction means before it takes effect.
 
+use import::mapping::ColumnMapping;
 use ops_api::{
     KeyChange, KeyCorrected, KeyEffect, KeyPreview, MarksChange, ScoreAgain, Upload,
     operations::papers::{CorrectKey, PreviewKey},
@@ -15,13 +16,16 @@ const NAMED_MAX: usize = 20;
 pub(crate) async fn correct(
     paper: &str,
     file: Vec<u8>,
+    mapping: &ColumnMapping,
     (dry_run, yes): (bool, bool),
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
     let (paper, body) = (paper.to_owned(), Upload::from(file));
     let approver = Approver::new(client, output).dry_run(dry_run).yes(yes);
+    let columns = (!mapping.is_empty()).then(|| mapping.to_string());
     let preview = PreviewKey {
+        columns: columns.clone(),
         paper: paper.clone(),
         body: body.clone(),
     };
@@ -32,7 +36,10 @@ pub(crate) async fn correct(
     {
         return Ok(());
     }
-    output.show(&approver.approve(CorrectKey { paper, body }).await?, correction)
+    output.show(
+        &approver.approve(CorrectKey { paper, columns, body }).await?,
+        correction,
+    )
 }
 
 fn correction(corrected: &KeyCorrected) -> String {

@@ -17,6 +17,25 @@ pub enum Topic {
     Exam = 2,
     /// For one exam, it means electives with commas between them, or nothing for none.
     Electives = 3,
+    /// It means a category as the board spells it.
+    Category = 4,
+    /// It means a gender as the board spells it.
+    Gender = 5,
+    /// It means `yes` for a disability, or `no`.
+    Disability = 6,
+    /// It means needs with commas between them, or `none`.
+    Needs = 7,
+    /// In any other column of yes or no, it means one of the two.
+    YesNo = 8,
+    /// For one exam, it means a sitting's number or title, or nothing for no sitting.
+    Sitting = 9,
+}
+
+impl Topic {
+    /// The command level from which a meaning of this topic can be stored.
+    pub fn level(self) -> u16 {
+        if self > Self::Electives { 10 } else { 9 }
+    }
 }
 
 /// One word, and what it stands for.
@@ -25,7 +44,7 @@ pub enum Topic {
 pub struct Meaning {
     /// Says what `means` holds.
     pub topic: Topic,
-    /// The name of the exam that it holds for. Empty for districts and mediums, which hold for all.
+    /// The name of the exam that it holds for. Empty if it holds for all, as districts and mediums do.
     #[serde(default)]
     pub exam: String,
     /// As the list has it. Case and spaces do not count.

@@ -56,14 +56,10 @@ impl Handler for RegisterNames {
 
 fn check(state: &State, exam: &Exam, people: &[Patch]) -> Result<(), ServiceError> {
     let (name, registered) = (&exam.name, state.registration_count(exam.id()));
-    let is_complete = |one: &Patch| {
-        one.name.is_some()
-            && one.application.is_none()
-            && one.preferences.as_ref().is_some_and(|all| !all.is_empty())
-    };
+    let is_complete = |one: &Patch| one.name.is_some() && one.application.is_none();
     if people.is_empty() || !people.iter().all(is_complete) {
         return Err(ServiceError::bad_request(
-            "give at least one person, each with a name and a district and without an application number",
+            "give at least one person, each with a name and without an application number",
         ));
     }
     let why = if registered > 0 && state.slips_since(exam.id()).is_none() {

@@ -6,11 +6,12 @@ use super::format::{Format, Recognised, recognise};
 use crate::{
     csv,
     fault::excerpt,
-    mapping::ColumnMapping,
+    mapping::{ColumnMapping, SKIP},
     question_table::columns::Columns,
     roster,
     tables::{
         header::{self, Header},
+        kind::Kind,
         table::Row,
     },
 };
@@ -51,11 +52,14 @@ fn paper_table(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<
     if !matches!(format, Format::Csv | Format::Xlsx) {
         return None;
     }
-    let table = csv::table_of(bytes, mapping).ok()?;
-    let (first, rows) = table.first().ok()?;
-    let is_header =
-        Columns::are_meant_by(first, mapping) || (header::may_be_one(first) && !Columns::are_six_in(first));
-    is_header.then(|| columns(&Columns::header(first, mapping), rows))
+    let (tables, _) = csv::tables_of(bytes, mapping).ok()?;
+    let all = tables.iter().filter_map(|table| {
+        let (first, rows) = table.first().ok()?;
+        let is_header = Columns::are_meant_by(first, mapping)
+            || (header::may_be_one(first) && !Columns::are_six_in(first));
+        is_header.then(|| columns(&Columns::header(first, mapping), rows))
+    });
+    all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
 }
 
 /// The columns of a roster. `None` for a file that is no table, or has no header.
@@ -77,7 +81,7 @@ pub fn venues(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
     of_sheets(bytes, mapping, &roster::venues::KIND)
 }
 
-fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &roster::Kind) -> Option<Vec<Column>> {
+fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &Kind) -> Option<Vec<Column>> {
     let source = roster::Source::new(bytes).ok()?;
     let sheets = kind.open(&source, mapping).ok()?;
     let all = sheets.tables.iter().filter_map(|table| {
@@ -97,25 +101,31 @@ fn columns_with(header: &Header<'_>, rows: &[Row], repeatable: &[&str]) -> Vec<C
     let is_unique = |name: &String| {
         repeatable.contains(&name.as_str()) || header.read().filter(|(_, other)| other == name).count() < 2
     };
-    let column = |(place, cell): (usize, &String)| {
+    let column = |place: usize| {
+        let cell = header.row.cell(place);
+        // A column without a header is skipped between the others, and refuses its rows beyond the last.
+        let name = header
+            .names
+            .get(place)
+            .and_then(|name| name.clone().or(cell.is_empty().then(|| SKIP.to_owned())));
         let values = rows
             .iter()
             .map(|row| row.cell(place))
             .filter(|value| !value.is_empty());
         Column {
             position: place + 1,
-            header: cell.clone(),
-            name: header.names[place].clone().filter(is_unique),
+            header: cell.to_owned(),
+            name: name.filter(is_unique),
             samples: values.take(SAMPLES_MAX).map(excerpt).collect(),
         }
     };
-    header
-        .row
-        .cells
+    let width = rows
         .iter()
-        .enumerate()
-        .filter(|(_, cell)| !cell.is_empty())
+        .map(|row| row.cells.len())
+        .fold(header.names.len(), usize::max);
+    (0..width)
         .map(column)
+        .filter(|one| !(one.header.is_empty() && one.samples.is_empty()))
         .collect()
 }
 

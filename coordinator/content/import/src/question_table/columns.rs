@@ -15,7 +15,7 @@ use crate::{
     mapping::ColumnMapping,
     tables::{
         header::{self, Header},
-        table::Row,
+        table::{Row, Table},
     },
 };
 
@@ -165,16 +165,29 @@ impl Columns {
             columns.plain.insert(Plain::Section, own);
         }
         columns.check_languages(row.line, &mut errors);
-        if errors.is_empty() {
-            Ok(columns)
-        } else {
-            Err(errors)
-        }
+        errors.or(columns)
     }
 
     /// Where a column stands that a file has once.
     pub(crate) fn place(&self, plain: Plain) -> Option<usize> {
         self.plain.get(&plain).copied()
+    }
+
+    /// Gives a sheet without a column of sections one that has the sheet's name.
+    pub(crate) fn add_sheet_as_section(&mut self, table: &mut Table) {
+        let Some(name) = table
+            .sheet
+            .as_ref()
+            .filter(|_| self.place(Plain::Section).is_none())
+        else {
+            return;
+        };
+        for row in &mut table.rows {
+            row.cells.resize(row.cells.len().max(self.count), String::new());
+            row.cells.insert(self.count, name.trim().to_owned());
+        }
+        self.plain.insert(Plain::Section, self.count);
+        self.count += 1;
     }
 
     /// Passes a column over.

@@ -44,8 +44,8 @@ use crate::{
     beside::{self, Beside},
     check,
     drafts::Drafts,
-    fault::{ImportErrors, Problem, RowError},
-    mapping::ColumnMapping,
+    fault::{ImportErrors, Problem, RowError, condensed},
+    mapping::{ColumnMapping, SHEETS_AS_SECTIONS},
     question::questions::{Questions, SectionNames},
     tables::{
         header,
@@ -78,6 +78,9 @@ pub(crate) fn paper_beside(
 ) -> Result<PartlyImported, ImportErrors> {
     check_title(title)?;
     let mut read = read(bytes, language, mapping)?;
+    if read.rows.is_empty() {
+        read.errors.errors = condensed(read.errors.errors, 0);
+    }
     let mut questions = Questions::after(read.errors);
     questions.warnings = read.warnings;
     questions.section_names = read.section_names;
@@ -107,23 +110,17 @@ pub fn drafts(bytes: &[u8]) -> Drafts {
 
 /// The same for a file whose columns that name no language are in this one.
 pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Drafts {
-    let (rows, errors, warnings) = match read(bytes, language, mapping) {
-        Ok(read) => (read.rows, read.errors, read.warnings),
-        Err(errors) => (BTreeMap::new(), errors, ImportErrors::default()),
+    let (rows, errors, mut remarks) = match read(bytes, language, mapping) {
+        Ok(read) => (read.rows, read.errors, read.remarks),
+        Err(errors) => (BTreeMap::new(), errors, BTreeMap::new()),
     };
     let mut drafts = Drafts {
-        drafts: rows.into_values().map(|row| row.draft).collect(),
         more_refused: errors.more,
         ..Drafts::default()
     };
-    for draft in &mut drafts.drafts {
-        let own = warnings
-            .errors
-            .iter()
-            .filter(|warning| warning.line == draft.line);
-        draft
-            .remarks
-            .extend(own.map(|warning| format!("{}{}", column_prefix(warning), warning.problem)));
+    for (no, mut row) in rows {
+        row.draft.remarks.extend(remarks.remove(&no).unwrap_or_default());
+        drafts.drafts.push(row.draft);
     }
     for error in errors.errors {
         drafts.add(Err(error.into()));
@@ -138,11 +135,14 @@ pub(crate) fn section_names_in(bytes: &[u8], language: &str, mapping: &ColumnMap
         .unwrap_or_default()
 }
 
-fn column_prefix(warning: &RowError) -> String {
-    match warning.column.as_str() {
-        "" => String::new(),
-        column => format!("column {column}: "),
-    }
+/// The warnings about one line.
+fn remarks(warnings: &ImportErrors, line: u64) -> Vec<String> {
+    let own = warnings.errors.iter().filter(|warning| warning.line == line);
+    own.map(|warning| match warning.column.as_str() {
+        "" => warning.problem.clone(),
+        column => format!("column {column}: {}", warning.problem),
+    })
+    .collect()
 }
 
 /// Whether a text of which nothing else is known is a table of questions.
@@ -160,29 +160,131 @@ struct Read {
     section_numbers: BTreeMap<ItemNo, String>,
     errors: ImportErrors,
     warnings: ImportErrors,
+    /// The warnings about each question's own row.
+    remarks: BTreeMap<ItemNo, Vec<String>>,
 }
 
-/// The rows of a file from its header on.
-pub(crate) fn table_of(bytes: &[u8], mapping: &ColumnMapping) -> Result<Table, ImportErrors> {
-    // One more for the columns' names.
-    let (rows_max, mapping) = (ITEMS_MAX + 1, mapping.without_positions());
-    let table = table::read(bytes, rows_max, &|row| Columns::are_named_by(row, &mapping))?;
-    if Columns::are_meant_by(table.first()?.0, &mapping) {
-        return Ok(table);
+impl Read {
+    /// Adds the next sheet. If its numbers begin again they are counted on, and the key keeps the sheet's own numbers.
+    fn append(&mut self, mut next: Self) {
+        let last = self.rows.keys().next_back().map_or(0, |no| no.0);
+        let offset = if next.rows.keys().any(|no| no.0 <= last) {
+            last
+        } else {
+            0
+        };
+        for (own, mut row) in next.rows {
+            row.no = ItemNo(own.0.saturating_add(offset));
+            let number = next
+                .section_numbers
+                .remove(&own)
+                .or((offset > 0).then(|| own.0.to_string()));
+            self.section_numbers.extend(number.map(|number| (row.no, number)));
+            self.remarks
+                .insert(row.no, next.remarks.remove(&own).unwrap_or_default());
+            keep(row, &mut self.rows, &mut self.errors);
+        }
+        if !self.section_numbers.is_empty() {
+            for no in self.rows.keys() {
+                self.section_numbers
+                    .entry(*no)
+                    .or_insert_with(|| no.0.to_string());
+            }
+        }
+        self.minimums.extend(next.minimums);
+        self.section_names.extend(next.section_names);
+        for (all, own) in [
+            (&mut self.errors, next.errors),
+            (&mut self.warnings, next.warnings),
+        ] {
+            all.errors.extend(own.errors);
+            all.more += own.more;
+        }
     }
+}
+
+/// The sheets with questions, each from its header on, and the names of the other sheets that have rows.
+pub(crate) fn tables_of(
+    bytes: &[u8],
+    mapping: &ColumnMapping,
+) -> Result<(Vec<Table>, Vec<String>), ImportErrors> {
+    // One more for the columns' names.
+    let (rows_max, by_words) = (ITEMS_MAX + 1, mapping.without_positions());
+    let are_sections = mapping.has(SHEETS_AS_SECTIONS);
+    // A position may name the column that a header lacks, and a section must not be lost because it lacks one.
+    let is_header = if are_sections || mapping.last_position() > 0 {
+        Columns::are_meant_by
+    } else {
+        Columns::are_named_by
+    };
+    let (mut tables, others) = table::read_sheets(bytes, rows_max, &|row| is_header(row, &by_words))?;
+    if let [first, second, ..] = &tables[..]
+        && !are_sections
+    {
+        let [first, second] = [first, second].map(|table| table.sheet.clone().unwrap_or_default());
+        let problem = format!(
+            "{}; if each sheet is a section, add --sheets-as-sections",
+            Problem::SeveralSheets(first, second)
+        );
+        return Err(ImportErrors::only(0, &Problem::Message(problem)));
+    }
+    if !Columns::are_meant_by(tables[0].first()?.0, &by_words) {
+        tables = vec![below_title(tables.swap_remove(0), bytes, rows_max, &by_words)?];
+    }
+    for table in &mut tables {
+        table.pad_header(mapping.last_position());
+    }
+    Ok((tables, others))
+}
+
+/// A table whose header is not recognised, from its first wide row on.
+fn below_title(
+    table: Table,
+    bytes: &[u8],
+    rows_max: usize,
+    mapping: &ColumnMapping,
+) -> Result<Table, ImportErrors> {
     let line = table.first()?.0.line;
     let table = header::from_first_wide_row(table, bytes, rows_max)?;
     let (first, _) = table.first()?;
     // Without a header, what stands above may be a damaged question rather than a title.
-    if first.line != line && Columns::are_six_in(first) && !Columns::are_meant_by(first, &mapping) {
+    if first.line != line && Columns::are_six_in(first) && !Columns::are_meant_by(first, mapping) {
         return Err(ImportErrors::only(line, &Problem::NoHeader(WHAT_IT_NEEDS)));
     }
     Ok(table)
 }
 
 fn read(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Result<Read, ImportErrors> {
-    let mut table = table_of(bytes, mapping)?;
-    let (mut columns, first) = columns_of(&table, language, mapping)?;
+    let (mut tables, others) = tables_of(bytes, mapping)?;
+    let mut all = read_sheet(tables.remove(0), language, mapping)?;
+    for table in tables {
+        let name = table.sheet.clone().unwrap_or_default();
+        let next = read_sheet(table, language, mapping)?;
+        if next.languages != all.languages {
+            let problem = format!(
+                "the sheet `{name}` has other languages than the first; give all sheets the same columns, and name a question's only language in the column `only`"
+            );
+            return Err(ImportErrors::only(0, &Problem::Message(problem)));
+        }
+        all.append(next);
+    }
+    for name in others.iter().filter(|_| mapping.has(SHEETS_AS_SECTIONS)) {
+        let problem = format!(
+            "the sheet `{name}` lacks the columns of questions; name them in its first row, or hide the sheet if it is no section"
+        );
+        all.errors.add(0, "", &Problem::Message(problem));
+    }
+    Ok(all)
+}
+
+fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Result<Read, ImportErrors> {
+    let (mut columns, first) = columns_of(&table, language, mapping).map_err(|mut errors| {
+        table.place(&mut errors, |_| None);
+        errors
+    })?;
+    if mapping.has(SHEETS_AS_SECTIONS) {
+        columns.add_sheet_as_section(&mut table);
+    }
     table.check_unplaced()?;
     let mut warnings = ImportErrors::default();
     Columns::header(table.first()?.0, mapping).check_mapping(&mut warnings);
@@ -223,6 +325,10 @@ fn read(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Result<Read, I
     Ok(Read {
         languages: columns.languages(),
         main: columns.main,
+        remarks: rows
+            .iter()
+            .map(|(no, row)| (*no, remarks(&warnings, row.draft.line)))
+            .collect(),
         rows,
         minimums,
         section_names,
@@ -332,9 +438,7 @@ fn columns_of(
     if Columns::are_six_in(first) {
         return Ok((Columns::six(language), 0));
     }
-    let mut errors = Columns::header(first, mapping).unrecognised(WHAT_IT_NEEDS);
-    table.place(&mut errors, |_| None);
-    Err(errors)
+    Err(Columns::header(first, mapping).unrecognised(WHAT_IT_NEEDS))
 }
 
 fn keep(read: ItemRow, rows: &mut BTreeMap<ItemNo, ItemRow>, errors: &mut ImportErrors) {

@@ -5,17 +5,30 @@ mod columns;
 mod date;
 mod headers;
 pub mod numbers;
+pub mod people;
+mod statuses;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
+
 use protocol::needs::Needs;
 
-use self::columns::Columns;
-pub use self::headers::COLUMNS;
 pub(crate) use self::headers::KIND;
-use super::{Source, cells::Faults, choices, needs, sheets, weak_codes};
+use self::{columns::Columns, date::DateOrder, statuses::Filter};
+pub use self::{
+    headers::{COLUMNS, MONTH_FIRST},
+    statuses::Status,
+};
+use super::{
+    Source,
+    cells::Faults,
+    choices, needs, sheets,
+    values::{self, Explain},
+    weak_codes,
+};
 use crate::{
-    fault::{ImportErrors, Problem, RowError},
+    fault::{ImportErrors, Problem, RowError, lines_in_words},
     mapping::ColumnMapping,
     tables::table::{Batches, Table},
 };
@@ -123,19 +136,63 @@ pub struct ApplicationRow {
     cells: Box<str>,
 }
 
+/// What speaks against rows that were taken, and how many were not asked for.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Findings {
+    /// The skipped columns that say something like `Failed`, by header.
+    pub statuses: BTreeMap<String, Status>,
+    /// Doubts about the dates of birth, in English.
+    pub warnings: Vec<String>,
+    /// How many rows the conditions left out.
+    pub filtered: usize,
+}
+
+/// What the person says about a file, and what was read of it so far.
+struct Reader<'a> {
+    mapping: &'a ColumnMapping,
+    only: &'a ColumnMapping,
+    conditions: &'a [ColumnMapping],
+    explain: Explain<'a>,
+    list: Applications,
+    findings: Findings,
+    /// The dates of birth of the sheet that is being read.
+    dates: DateOrder,
+}
+
 /// Reads CSV or a workbook. `only` has lines such as `Subject=tet-2`: two columns that it names may have one meaning.
 pub fn read(bytes: &[u8], mapping: &ColumnMapping, only: &ColumnMapping) -> Applications {
-    let mut list = Applications::default();
-    match list.read(bytes, mapping, only) {
-        Ok(errors) => list.errors = sheets::joined(errors),
-        Err(errors) => {
-            list = Applications {
-                errors: sheets::joined(vec![errors]),
-                ..Applications::default()
-            }
-        }
-    }
-    list
+    read_with(bytes, mapping, only, &[], &mut |_, _, _| None).0
+}
+
+/// As [`read`], but takes only the rows that meet `conditions`. Each is a line `HEADER=VALUE`, and those about one column are alternatives.
+pub fn read_with(
+    bytes: &[u8],
+    mapping: &ColumnMapping,
+    only: &ColumnMapping,
+    conditions: &[ColumnMapping],
+    explain: Explain<'_>,
+) -> (Applications, Findings) {
+    let (list, findings, dates) = Default::default();
+    let mut reader = Reader {
+        mapping,
+        only,
+        conditions,
+        explain,
+        list,
+        findings,
+        dates,
+    };
+    let errors = reader.read(bytes).unwrap_or_else(|errors| {
+        (reader.list, reader.findings) = Default::default();
+        vec![errors]
+    });
+    reader.list.errors = sheets::joined(errors);
+    reader
+        .findings
+        .statuses
+        .retain(|_, status| !status.adverse.is_empty());
+    (reader.list, reader.findings)
 }
 
 /// Whether a cell says "none" in one of the usual ways.
@@ -183,73 +240,120 @@ impl Applications {
             place: place.unwrap_or_default(),
         }
     }
+}
 
+impl Reader<'_> {
     /// Gives the errors of each sheet's rows. A fault in any header refuses the whole file.
-    fn read(
-        &mut self,
-        bytes: &[u8],
-        mapping: &ColumnMapping,
-        only: &ColumnMapping,
-    ) -> Result<Vec<ImportErrors>, ImportErrors> {
+    fn read(&mut self, bytes: &[u8]) -> Result<Vec<ImportErrors>, ImportErrors> {
         let source = Source::new(bytes)?;
-        let mut sheets = KIND.open(&source, mapping)?;
-        sheets.check_mapping(mapping, "--column")?;
-        sheets.check_mapping(only, "--only")?;
-        self.other_sheets = sheets.others;
+        let mut sheets = KIND.open(&source, self.mapping)?;
+        sheets.check_mapping(self.mapping, "--column")?;
+        sheets.check_mapping(self.only, "--only")?;
+        self.list.other_sheets = sheets.others;
         let tables = sheets.tables.into_iter();
         let errors: Vec<_> = tables
-            .map(|table| self.read_sheet(table, sheets.rest.take(), mapping, only))
+            .map(|table| self.read_sheet(table, sheets.rest.take()))
             .collect::<Result<_, _>>()?;
-        if self.rows.is_empty() && errors.iter().all(ImportErrors::is_empty) {
-            return Err(ImportErrors::only(1, &Problem::Empty));
+        if self.list.rows.is_empty() && errors.iter().all(ImportErrors::is_empty) {
+            let problem = match self.findings.filtered {
+                0 => Problem::Empty,
+                _ => Problem::Message(
+                    "no row has the values that were asked for; copy them from the file".into(),
+                ),
+            };
+            return Err(ImportErrors::only(1, &problem));
         }
         Ok(errors)
     }
 
-    fn read_sheet(
-        &mut self,
-        mut table: Table,
-        mut rest: Option<Batches<'_>>,
-        mapping: &ColumnMapping,
-        only: &ColumnMapping,
-    ) -> Result<ImportErrors, ImportErrors> {
-        let header = KIND.header(table.first()?.0, mapping);
-        let columns = Columns::of_header(&header, only).map_err(|mut errors| {
+    fn read_sheet(&mut self, table: Table, rest: Option<Batches<'_>>) -> Result<ImportErrors, ImportErrors> {
+        let mut header = KIND.header(table.first()?.0, self.mapping);
+        let placed = |mut errors| {
             table.place(&mut errors, |_| None);
             errors
-        })?;
-        KIND.note_skipped(&header, &mut self.passed_over);
+        };
+        let filter = Filter::new(&mut header, self.conditions).map_err(placed)?;
+        let columns = Columns::of_header(&header, self.only).map_err(placed)?;
+        KIND.note_skipped(&header, &mut self.list.passed_over);
         let hidden = table
             .hidden_columns
             .iter()
-            .filter(|place| columns.name_at(**place).is_some());
-        self.hidden
+            .filter(|place| columns.layout.name_at(**place).is_some());
+        self.list
+            .hidden
             .extend(hidden.map(|place| header.row.cell(*place).to_owned()));
-        let mut errors = table.errors.clone();
-        loop {
-            self.take_rows(&mut table, &columns, &mut errors);
-            if !rest
-                .as_mut()
-                .map_or(Ok(false), |rest| rest.advance(&mut table, &mut errors))?
-            {
-                break;
-            }
-        }
-        table.place(&mut errors, |name| columns.place_of(name));
-        self.sheets.push(Sheet {
-            name: table.sheet.unwrap_or_default(),
+        let day_first = columns
+            .layout
+            .place_of("date_of_birth")
+            .map(|place| header.quoted(place));
+        let name = table.sheet.clone().unwrap_or_default();
+        let mut errors = sheets::scan(table, rest, &columns.layout, |table, errors| {
+            self.take_rows(table, &columns, &filter, errors);
+        })?;
+        self.list.sheets.push(Sheet {
+            name,
             columns: columns.into_read(),
         });
+        self.doubt_dates(day_first, &mut errors);
         Ok(errors)
     }
 
+    /// Refuses the last sheet's ambiguous dates if its other dates have the month first. `header` names a column that was read day first.
+    fn doubt_dates(&mut self, header: Option<String>, errors: &mut ImportErrors) {
+        let dates = std::mem::take(&mut self.dates);
+        let Some(header) = header.filter(|_| dates.shows_month_first()) else {
+            self.findings.warnings.extend(dates.was_swapped_on_opening().then(|| format!(
+                "the spreadsheet program may have swapped day and month of birth in {}, because it left every date after the 12th as text; \
+                 compare one with its application, or import the site's own export",
+                lines_in_words(&dates.ambiguous)
+            )));
+            return;
+        };
+        let problem = format!(
+            "line {} has the month before the day, so this date is in doubt; write the day first everywhere, or read the month first \
+             with --column \"{header}={MONTH_FIRST}\"",
+            dates.month_first[0]
+        );
+        for error in &mut errors.errors {
+            if error.column == "date_of_birth" && dates.month_first.binary_search(&error.line).is_ok() {
+                error.problem.clone_from(&problem);
+            }
+        }
+        let sheet = self.list.sheets.len() - 1;
+        let is_doubted =
+            |row: &mut ApplicationRow| row.sheet == sheet && dates.ambiguous.binary_search(&row.line).is_ok();
+        for row in self.list.rows.extract_if(.., is_doubted).collect::<Vec<_>>() {
+            errors
+                .errors
+                .push(self.list.error(&row, "date_of_birth", problem.clone()));
+        }
+    }
+
     /// Takes all rows but the first.
-    fn take_rows(&mut self, table: &mut Table, columns: &Columns, errors: &mut ImportErrors) {
+    fn take_rows(
+        &mut self,
+        table: &mut Table,
+        columns: &Columns,
+        filter: &Filter,
+        errors: &mut ImportErrors,
+    ) {
         columns.prepare(table);
+        let born = columns.layout.places(&["date_of_birth", MONTH_FIRST]);
         let last = table.rows.iter().rposition(|row| columns.names_somebody(row));
-        for (place, row) in table.rows.iter().enumerate().skip(1) {
-            if !row.check(errors, |place| columns.name_at(place)) {
+        for (place, row) in table.rows.iter_mut().enumerate().skip(1) {
+            if let Some(born) = born.first() {
+                self.dates.add(row, *born);
+            }
+            // The cells of a row that is too wide may have shifted, so it is refused below.
+            if !filter.takes(row) && columns.layout.overflow(row).is_none() {
+                self.findings.filtered += 1;
                 continue;
+            }
+            if !row.check(errors, |place| columns.layout.name_at(place)) {
+                continue;
+            }
+            if columns.names_somebody(row) {
+                values::translate(row, &columns.layout, self.explain);
             }
             let mut faults = Faults::new();
             let cells = columns.cells(row, &mut faults);
@@ -261,9 +365,10 @@ impl Applications {
                 errors.add(row.line, column, problem);
             }
             if faults.is_empty() {
-                self.rows.push(ApplicationRow {
+                filter.watch(row, &mut self.findings.statuses);
+                self.list.rows.push(ApplicationRow {
                     line: row.line,
-                    sheet: self.sheets.len(),
+                    sheet: self.list.sheets.len(),
                     cells: cells.join(SEPARATOR.encode_utf8(&mut [0; 4])).into(),
                 });
             }

@@ -7,8 +7,6 @@
 //! `access_code` (empty to have one made), [`needs`], `slot`, `centre`, `hall` and `seat`. `number` is required, and for
 //! candidates who are not registered yet `name` and `district`.
 
-use std::collections::BTreeMap;
-
 use super::{
     Place, Registered, RosterRow,
     cells::{self, CENTRE_CHARS_MAX, Districts, Faults, SHORT_CHARS_MAX},
@@ -19,88 +17,41 @@ use crate::{
     fault::{ImportErrors, Problem},
     tables::{
         header::{self, Header},
-        names,
+        kind::Layout,
         table::Row,
     },
 };
 
-const NAMES: &str = "number, name, roll, district, batch, disability, extra_minutes_per_hour, access_code, slot, centre, hall, seat, needs, medium, electives";
-
 /// The columns that make a name together, in its order.
-const NAME_PARTS: [&str; 3] = ["first_name", "middle_name", "last_name"];
+pub(super) const NAME_PARTS: [&str; 3] = ["first_name", "middle_name", "last_name"];
 
 /// Where everything stands in a row.
 pub(super) struct Columns {
     number: usize,
     /// The whole name, or its parts.
     pub(super) name: Vec<usize>,
-    district: Option<usize>,
-    roll: Option<usize>,
-    batch: Option<usize>,
-    disability: Option<usize>,
-    extra: Option<usize>,
-    access_code: Option<usize>,
-    pub(super) electives: Vec<usize>,
-    count: usize,
-    places: BTreeMap<&'static str, usize>,
+    electives: Vec<usize>,
+    pub(super) layout: Layout,
 }
 
 impl Columns {
     pub(super) fn of_header(header: &Header<'_>) -> Result<Self, ImportErrors> {
-        let (mut places, mut errors) = (BTreeMap::new(), header.check(NAMES));
-        for (place, name) in header.read() {
-            if let Some(first) = headers::interned(name).and_then(|name| places.insert(name, place))
-                && name != headers::ELECTIVES
-            {
-                errors.add(header.row.line, name, &header.twice(first, place));
-            }
-        }
-        if places.is_empty() {
-            return Err(header.unrecognised(NAMES));
-        }
+        let (layout, mut errors) = headers::KIND.check(header, &["number"], |_, _| false)?;
         header.check_mapping(&mut errors);
-        let number = places.get("number").copied().unwrap_or_else(|| {
-            errors.add(header.row.line, "number", &header::missing("number"));
-            0
-        });
         let columns = Self {
-            number,
-            name: name_columns(header, &places, &mut errors),
-            district: places.get("district").copied(),
-            roll: places.get("roll").copied(),
-            batch: places.get("batch").copied(),
-            disability: places.get("disability").copied(),
-            extra: places.get("extra_minutes_per_hour").copied(),
-            access_code: places.get("access_code").copied(),
-            electives: header
-                .read()
-                .filter_map(|(place, name)| (name == headers::ELECTIVES).then_some(place))
-                .collect(),
-            count: header.row.cells.len(),
-            places,
+            number: layout.place_of("number").unwrap_or_default(),
+            name: name_columns(header, &layout, &mut errors),
+            electives: layout.places(&[headers::ELECTIVES]),
+            layout,
         };
-        if errors.is_empty() {
-            Ok(columns)
-        } else {
-            Err(errors)
-        }
+        errors.or(columns)
     }
 
     /// Whether a row is a total or a signature: without a number, and all but empty.
     pub(super) fn is_below_table(&self, row: &Row) -> bool {
         let filled = row.cells.iter().filter(|cell| !cell.is_empty()).count();
         let has_number = row.cell(self.number).contains(|letter| digit(letter).is_some());
-        !has_number && filled < 3 && filled < self.places.len() || row.is_total()
-    }
-
-    /// Where a column stands, by its name here.
-    pub(super) fn place_of(&self, name: &str) -> Option<usize> {
-        self.places.get(name).copied()
-    }
-
-    /// The name here of the column that stands there.
-    pub(super) fn name_at(&self, place: usize) -> Option<&'static str> {
-        names::name_at(&self.places, place).or(self.electives.contains(&place).then_some(headers::ELECTIVES))
+        !has_number && filled < 3 && filled < self.layout.read.len() || row.is_total()
     }
 
     /// A row as a candidate; `None` when something was wrong, which is then in `faults`.
@@ -111,11 +62,7 @@ impl Columns {
         registered: &Registered<'_>,
         faults: &mut Faults,
     ) -> Option<RosterRow> {
-        if row.cells.iter().skip(self.count).any(|cell| !cell.is_empty()) {
-            let (held, named) = (row.cells.len(), self.count);
-            faults.push(("", Problem::TooManyCells { held, named }));
-        }
-        let cell = |column: Option<usize>| column.map_or("", |column| row.cell(column));
+        faults.extend(self.layout.overflow(row));
         let number = cells::number("number", &row.number(self.number), faults);
         let held = number.and_then(registered);
         let parts: Vec<&str> = self.name.iter().map(|column| row.cell(*column)).collect();
@@ -124,19 +71,19 @@ impl Columns {
             ([], None) => missing("name", faults),
             (parts, _) => cells::name("name", &parts.join(" "), faults),
         };
-        let district = match (self.district, &held) {
+        let district = match (self.layout.place_of("district"), &held) {
             (Some(column), _) => cells::district(row.cell(column), districts, faults),
             (None, Some(held)) => Some(held.district),
             (None, None) => missing("district", faults),
         };
-        let mut short = |name, column: Option<usize>, held: Option<&String>| match (column, held) {
+        let mut short = |name: &'static str, held: Option<&String>| match (self.layout.place_of(name), held) {
             (None, Some(held)) => held.clone(),
-            _ => cells::one_line(name, cell(column), SHORT_CHARS_MAX, faults),
+            _ => cells::one_line(name, self.layout.cell(row, name), SHORT_CHARS_MAX, faults),
         };
-        let roll = short("roll", self.roll, held.as_ref().map(|held| &held.roll));
-        let batch = short("batch", self.batch, held.as_ref().map(|held| &held.batch));
+        let roll = short("roll", held.as_ref().map(|held| &held.roll));
+        let batch = short("batch", held.as_ref().map(|held| &held.batch));
         let extra_permille = self.extra(row, held.as_ref().map_or(0, |held| held.extra_permille), faults);
-        let named = |name: &str| self.place_of(name).map(|column| row.cell(column));
+        let named = |name: &str| self.layout.place_of(name).map(|column| row.cell(column));
         let kept = Place::kept(held.as_ref(), district);
         let (had, mut choices) = held.map(|held| (held.needs, held.choices)).unwrap_or_default();
         if let Some(cell) = named("medium") {
@@ -147,7 +94,7 @@ impl Columns {
                 choices::electives(self.electives.iter().map(|place| row.cell(*place)), faults);
         }
         let needs = needs::of_row(named, had, extra_permille, faults);
-        let access_code = cells::access_code(cell(self.access_code), faults);
+        let access_code = cells::access_code(self.layout.cell(row, "access_code"), faults);
         let mut text =
             |name, max, kept| named(name).map_or(kept, |cell| cells::one_line(name, cell, max, faults));
         let place = Place {
@@ -173,9 +120,10 @@ impl Columns {
     /// due, and its end takes that back; other extra time stays.
     fn extra(&self, row: &Row, held: u16, faults: &mut Faults) -> u16 {
         let has_disability = self
-            .disability
+            .layout
+            .place_of("disability")
             .map(|column| cells::yes("disability", row.cell(column), faults));
-        match (self.extra, has_disability) {
+        match (self.layout.place_of("extra_minutes_per_hour"), has_disability) {
             (Some(column), disability) => cells::extra(&row.number(column), disability == Some(true), faults),
             (None, Some(true)) => held.max(cells::extra("", true, faults)),
             (None, Some(false)) if held == cells::extra("", true, faults) => 0,
@@ -185,22 +133,18 @@ impl Columns {
 }
 
 /// Where the name stands. Beside `Surname`, a column `Name` may be the whole or the first name, so the person is asked.
-pub(super) fn name_columns(
-    header: &Header<'_>,
-    places: &BTreeMap<&str, usize>,
-    errors: &mut ImportErrors,
-) -> Vec<usize> {
+pub(super) fn name_columns(header: &Header<'_>, layout: &Layout, errors: &mut ImportErrors) -> Vec<usize> {
     let parts: Vec<usize> = NAME_PARTS
         .iter()
-        .filter_map(|part| places.get(part).copied())
+        .filter_map(|part| layout.place_of(part))
         .collect();
-    match (places.get("name"), parts.first()) {
-        (whole, None) => return whole.into_iter().copied().collect(),
-        (Some(whole), Some(part)) => errors.add(header.row.line, "name", &header.twice(*whole, *part)),
+    match (layout.place_of("name"), parts.first()) {
+        (whole, None) => return whole.into_iter().collect(),
+        (Some(whole), Some(part)) => errors.add(header.row.line, "name", &header.twice(whole, *part)),
         (None, Some(_)) => {
             for part in ["first_name", "last_name"]
                 .into_iter()
-                .filter(|part| !places.contains_key(part))
+                .filter(|part| layout.place_of(part).is_none())
             {
                 errors.add(header.row.line, part, &header::missing(part));
             }

@@ -7,9 +7,10 @@ use crate::{
     mapping::{ColumnMapping, SKIP},
     tables::{
         header::{self, Header},
-        names::{Usual, usual_name},
+        kind::{COUNTING, Kind},
+        names::Usual,
         table::Row,
-        vocabulary::{Rule, Synonyms, Vocabulary, readings, words},
+        vocabulary::{Rule, Synonyms, Vocabulary, words},
     },
 };
 
@@ -72,9 +73,6 @@ pub(super) const SYNONYMS: &[Synonyms] = &[
     ),
 ];
 
-/// The name of a rule for columns that count the rows.
-pub(super) const COUNTING: &str = "counting";
-
 /// The only name that several columns may have: forms ask for each elective apart.
 pub(crate) const ELECTIVES: &str = "electives";
 
@@ -111,9 +109,13 @@ const RULES: &[Rule] = &[
 
 static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(|| Vocabulary::new(SYNONYMS, RULES));
 
-fn name_of(cell: &str) -> Option<&'static str> {
-    readings(cell).find_map(|text| usual_name(text, &EXACT).or_else(|| VOCABULARY.name_of(&words(text))))
-}
+pub(super) static KIND: Kind = Kind {
+    names: "number, name, roll, district, batch, disability, extra_minutes_per_hour, access_code, slot, centre, hall, seat, needs, medium, electives",
+    exact: &[&EXACT],
+    vocabulary: &VOCABULARY,
+    keys: &["number"],
+    repeatable: &[ELECTIVES],
+};
 
 /// `Elective 1`, `Optional Subject II`.
 fn is_numbered_elective(cell: &str) -> bool {
@@ -121,19 +123,6 @@ fn is_numbered_elective(cell: &str) -> bool {
         (last.parse::<u8>().is_ok() || matches!(last.as_str(), "i" | "ii" | "iii" | "iv"))
             && VOCABULARY.name_of(rest) == Some(ELECTIVES)
     })
-}
-
-/// Whether a column only counts the rows, so that skipping it is not worth a word.
-pub(super) fn is_counting(cell: &str) -> bool {
-    name_of(cell) == Some(COUNTING)
-}
-
-/// A name of a [`Header`], for errors that outlive it.
-pub(super) fn interned(name: &str) -> Option<&'static str> {
-    let exact = EXACT.iter().map(|(own, _)| *own);
-    exact
-        .chain(RULES.iter().map(|(own, ..)| *own))
-        .find(|own| *own == name)
 }
 
 /// Looks up every cell of a row.
@@ -144,7 +133,7 @@ pub(crate) fn of_row<'a>(row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a>
         if are_electives_numbered && is_numbered_elective(cell) {
             return Some(ELECTIVES.to_owned());
         }
-        name_of(cell).map(|name| if name == COUNTING { SKIP } else { name }.to_owned())
+        KIND.read_as(cell)
     })
 }
 

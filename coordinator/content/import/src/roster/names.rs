@@ -6,7 +6,11 @@ use crate::{
     digits::digit,
     fault::{ImportErrors, Problem},
     mapping::ColumnMapping,
-    tables::table::{self, Row},
+    tables::{
+        header,
+        kind::Layout,
+        table::{self, Row, Table},
+    },
 };
 
 /// The columns that are read, beside the roll number.
@@ -41,28 +45,36 @@ const ROWS_MAX: usize = 10_000;
 /// One person's cells, each with the name that its column has in a list of applicants.
 pub type Cells = Vec<(&'static str, String)>;
 
-/// A class list that was read. Its cells are not checked yet.
+/// One sheet of a class list. Its cells are not checked yet.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Names {
+    /// The sheet's name, in a workbook.
+    pub sheet: Option<String>,
     /// Each person's line in the file, and their cells.
     pub rows: Vec<(u64, Cells)>,
     /// The headers of the columns that are not read.
     pub skipped: Vec<String>,
 }
 
-/// Reads a text or a workbook.
-pub fn read(bytes: &[u8]) -> Result<Names, ImportErrors> {
-    let mapping: ColumnMapping = CLASS_HEADERS.parse().unwrap_or_default();
-    let is_name = |name: &str| name.ends_with("name");
-    let is_header = |row: &Row| columns(row, &mapping).iter().any(|(_, name)| is_name(name));
-    let mut table = table::read(bytes, ROWS_MAX, &is_header)?;
+/// Reads a text, or every sheet of a workbook that has a column of names. Also gives the names of the other sheets that have rows.
+pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Result<(Vec<Names>, Vec<String>), ImportErrors> {
+    let all = ColumnMapping::from_iter([CLASS_HEADERS.parse().unwrap_or_default(), mapping.clone()]);
+    let by_words = all.without_positions();
+    let (tables, others) = table::read_sheets(bytes, ROWS_MAX, &|row| layout(row, &by_words).is_some())?;
+    let sheets = tables.into_iter().map(|table| read_sheet(table, &all));
+    Ok((sheets.collect::<Result<_, _>>()?, others))
+}
+
+fn is_name(column: &str) -> bool {
+    column.ends_with("name")
+}
+
+fn read_sheet(mut table: Table, mapping: &ColumnMapping) -> Result<Names, ImportErrors> {
+    table.pad_header(mapping.last_position());
     let (first, mut names) = (table.first()?.0.clone(), Names::default());
-    let read = is_header(&first).then(|| columns(&first, &mapping));
-    let name_at = |place: usize| match &read {
-        Some(read) => read.iter().find(|(own, _)| *own == place).map(|(_, name)| *name),
-        None => Some("name"),
-    };
+    let read = layout(&first, mapping);
+    let name_at = |place: usize| read.as_ref().map_or(Some("name"), |layout| layout.name_at(place));
     let of_names: Vec<usize> = (0..first.cells.len())
         .filter(|place| name_at(*place).is_some_and(is_name))
         .collect();
@@ -79,14 +91,14 @@ pub fn read(bytes: &[u8]) -> Result<Names, ImportErrors> {
         }
         let cells = match &read {
             Some(_) if first.cells.len() == 1 => bare(row),
-            Some(_) if row.goes_beyond(&first) => Err(Problem::TooManyCells {
-                held: row.cells.len(),
-                named: first.cells.len(),
-            }),
-            Some(read) => Ok(read
-                .iter()
-                .map(|(place, name)| (*name, row.cell(*place).to_owned()))
-                .collect()),
+            Some(layout) => match layout.overflow(row) {
+                Some((_, problem)) => Err(problem),
+                None => Ok(layout
+                    .read
+                    .iter()
+                    .map(|(place, name)| (*name, row.cell(*place).to_owned()))
+                    .collect()),
+            },
             None => bare(row),
         };
         match cells {
@@ -95,15 +107,13 @@ pub fn read(bytes: &[u8]) -> Result<Names, ImportErrors> {
             Err(problem) => errors.add(row.line, "", &problem),
         }
     }
-    if errors.is_empty() { Ok(names) } else { Err(errors) }
+    table.place(&mut errors, |_| None);
+    names.sheet = table.sheet;
+    errors.or(names)
 }
 
-/// The places and names of the columns that would be read if this row were the header.
-fn columns(row: &Row, mapping: &ColumnMapping) -> Vec<(usize, &'static str)> {
-    // With the wrong separator, a whole line is one cell, and its words may still sound like a header.
-    if row.cells.iter().any(|cell| cell.contains(['\t', ';', '|'])) && row.cells.len() == 1 {
-        return Vec::new();
-    }
+/// The columns that are read, if this row is a header with a column of names.
+fn layout(row: &Row, mapping: &ColumnMapping) -> Option<Layout> {
     let header = KIND.header(row, mapping);
     let roll = ROLLS
         .iter()
@@ -111,7 +121,9 @@ fn columns(row: &Row, mapping: &ColumnMapping) -> Vec<(usize, &'static str)> {
     let known = header
         .read()
         .filter_map(|(place, name)| Some((place, READ.into_iter().find(|own| *own == name)?)));
-    known.chain(roll.map(|(place, _)| (place, "roll"))).collect()
+    let read: Vec<_> = known.chain(roll.map(|(place, _)| (place, "roll"))).collect();
+    let (has_names, width) = (read.iter().any(|(_, name)| is_name(name)), header.named_width());
+    (has_names && !header::is_unsplit(row)).then_some(Layout { read, width })
 }
 
 /// Reads a line without a header. Its last word with a digit is the roll number, because a serial number would come first.

@@ -1,31 +1,17 @@
 //! Tables that may have a sheet for each group: lists of applicants, and venues.
 
-use std::sync::LazyLock;
-
 use protocol::wording::and_more;
 
-use super::{ROSTER_ROWS_MAX, Source, WORKBOOK_ROWS_MAX, headers::COUNTING, source::advise_csv};
+use super::{ROSTER_ROWS_MAX, Source, WORKBOOK_ROWS_MAX, source::advise_csv};
 use crate::{
     fault::{ERRORS_MAX, ImportErrors, Problem, RowError, excerpt},
-    mapping::{ColumnMapping, SKIP},
+    mapping::ColumnMapping,
     tables::{
-        header::{self, Header},
-        names::{Usual, usual_name},
-        table::{self, Batches, COMPOUND, IsHeader, Row, Table},
-        vocabulary::{Vocabulary, readings, words},
+        header,
+        kind::{Kind, Layout},
+        table::{self, Batches, IsHeader, Table},
     },
 };
-
-/// How one kind of table names its columns.
-pub(crate) struct Kind {
-    /// Headers that count only as they are.
-    pub(super) exact: &'static [Usual],
-    pub(super) vocabulary: &'static LazyLock<Vocabulary>,
-    /// A sheet without any of these columns is about something else.
-    pub(super) keys: &'static [&'static str],
-    /// The names that several columns may have.
-    pub(crate) repeatable: &'static [&'static str],
-}
 
 /// The tables of a file, each from its header on.
 pub(crate) struct Sheets<'a> {
@@ -44,11 +30,11 @@ impl Kind {
         mapping: &ColumnMapping,
     ) -> Result<Sheets<'a>, ImportErrors> {
         let by_words = mapping.without_positions();
-        let mut sheets = read(source, &|row| self.is_header(row, &by_words))?;
+        let mut sheets = read(source, mapping, &|row| self.is_header(row, &by_words))?;
         let (first, _) = sheets.tables[0].first()?;
         if !header::is_wide(first) && self.header(first, &by_words).read().count() == 0 {
             drop(sheets);
-            sheets = read(source, &header::is_wide)?;
+            sheets = read(source, mapping, &header::is_wide)?;
         }
         let has_key = |table: &Table| {
             table
@@ -61,40 +47,6 @@ impl Kind {
             sheets.others.extend(others.filter_map(|table| table.sheet));
         }
         Ok(sheets)
-    }
-
-    pub(crate) fn header<'a>(&self, row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a> {
-        Header::new(row, mapping, |cell| {
-            self.name_of(cell)
-                .map(|name| if name == COUNTING { SKIP } else { name }.to_owned())
-        })
-    }
-
-    /// Adds the headers that are skipped and worth a word.
-    pub(super) fn note_skipped(&self, header: &Header<'_>, passed_over: &mut Vec<String>) {
-        for cell in header
-            .skipped()
-            .filter(|cell| self.name_of(cell) != Some(COUNTING))
-        {
-            if !passed_over.contains(cell) {
-                passed_over.push(cell.clone());
-            }
-        }
-    }
-
-    fn name_of(&self, cell: &str) -> Option<&'static str> {
-        readings(cell)
-            .find_map(|text| usual_name(text, self.exact).or_else(|| self.vocabulary.name_of(&words(text))))
-    }
-
-    fn has_key(&self, header: &Header<'_>) -> bool {
-        header.read().any(|(_, name)| self.keys.contains(&name))
-    }
-
-    fn is_header(&self, row: &Row, mapping: &ColumnMapping) -> bool {
-        let header = self.header(row, mapping);
-        let named = header.read().count();
-        named > 1 && (named * 2 > header::filled(row) || self.has_key(&header))
     }
 }
 
@@ -118,30 +70,43 @@ impl Sheets<'_> {
     }
 }
 
-pub(super) fn read<'a>(source: &'a Source<'_>, is_header: IsHeader<'_>) -> Result<Sheets<'a>, ImportErrors> {
-    match source {
+pub(super) fn read<'a>(
+    source: &'a Source<'_>,
+    mapping: &ColumnMapping,
+    is_header: IsHeader<'_>,
+) -> Result<Sheets<'a>, ImportErrors> {
+    let ((mut tables, others), rest) = match source {
         Source::Text(text) => {
             let (table, rest) = Batches::first(text, ROSTER_ROWS_MAX, is_header)?;
-            Ok(Sheets {
-                tables: vec![table],
-                rest: Some(rest),
-                others: Vec::new(),
-            })
+            ((vec![table], Vec::new()), Some(rest))
         }
-        Source::Workbook(bytes) if bytes.starts_with(&COMPOUND) => {
-            Err(ImportErrors::only(0, &table::compound(bytes)))
-        }
-        Source::Workbook(bytes) => {
-            let archive = table::open(bytes, WORKBOOK_ROWS_MAX + 1)?;
-            let (tables, others) =
-                table::read_sheets(archive, WORKBOOK_ROWS_MAX + 1, is_header).map_err(advise_csv)?;
-            Ok(Sheets {
-                tables,
-                rest: None,
-                others,
-            })
-        }
+        Source::Workbook(bytes) => (
+            table::read_sheets(bytes, WORKBOOK_ROWS_MAX + 1, is_header).map_err(advise_csv)?,
+            None,
+        ),
+    };
+    for table in &mut tables {
+        table.pad_header(mapping.last_position());
     }
+    Ok(Sheets { tables, rest, others })
+}
+
+/// Calls `take` for each batch of a sheet, whose first row is not to be taken. Gives the sheet's errors with their places.
+pub(super) fn scan(
+    mut table: Table,
+    mut rest: Option<Batches<'_>>,
+    layout: &Layout,
+    mut take: impl FnMut(&mut Table, &mut ImportErrors),
+) -> Result<ImportErrors, ImportErrors> {
+    let mut errors = table.errors.clone();
+    take(&mut table, &mut errors);
+    while let Some(rest) = &mut rest
+        && rest.advance(&mut table, &mut errors)?
+    {
+        take(&mut table, &mut errors);
+    }
+    table.place(&mut errors, |name| layout.place_of(name));
+    Ok(errors)
 }
 
 /// The errors of all sheets as one bounded list.

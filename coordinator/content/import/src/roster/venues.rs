@@ -1,28 +1,29 @@
 //! A table of exam centres, with a row for each hall. What a district's name stands for is the caller's to find out.
 
-use std::{collections::BTreeMap, sync::LazyLock};
+use std::sync::LazyLock;
 
 use super::{
-    Kind, Source,
+    Source,
     cells::{self, CENTRE_CHARS_MAX, Faults, SHORT_CHARS_MAX},
-    headers::{COUNTING, SYNONYMS},
+    headers::SYNONYMS,
     needs, sheets,
+    values::{self, Explain},
 };
 use crate::{
-    fault::{ImportErrors, Problem, RowError},
+    fault::{ImportErrors, Problem, RowError, condensed},
     mapping::{ColumnMapping, SKIP},
     tables::{
-        header::{self, Header},
-        names,
+        kind::{COUNTING, Kind, Layout},
         table::{Row, Table},
-        vocabulary::{Rule, Synonyms, Vocabulary},
+        vocabulary::{Rule, Synonyms, Vocabulary, words},
     },
 };
 
 /// The names that a person may give a column.
 pub const COLUMNS: [&str; 6] = ["district", "venue", "address", "hall", "seats", "accessible"];
 
-const NAMES: &str = "district, venue, address, hall, seats, accessible";
+/// The words that label a row of sums.
+const TOTAL: [&str; 5] = ["total", "totals", "subtotal", "एकूण", "कुल"];
 
 const ADDRESS_CHARS_MAX: usize = 300;
 
@@ -31,8 +32,9 @@ const MORE_SYNONYMS: &[Synonyms] = &[
     ("centre", "school college institute शाळा शाळे विद्यालय"),
     ("address", "पत्ता पता"),
     ("full", "postal"),
+    ("line", "1 2 3 4 5 i ii iii"),
     ("hall", "lab laboratory"),
-    ("seat", "capacity computer pc terminal क्षमता संगणक"),
+    ("seat", "seating capacity computer pc terminal क्षमता संगणक"),
     ("total", "एकूण कुल"),
     (
         "accessible",
@@ -44,7 +46,7 @@ const RULES: &[Rule] = &[
     ("district", "district", "name exam"),
     ("venue", "centre", "name exam"),
     ("venue", "name", ""),
-    ("address", "address", "centre exam full"),
+    ("address", "address", "centre exam full line"),
     ("hall", "hall", "name no exam"),
     ("seats", "seat", "count total hall"),
     ("accessible", "accessible", "access disability hall"),
@@ -61,10 +63,11 @@ static VOCABULARY: LazyLock<Vocabulary> =
     LazyLock::new(|| Vocabulary::new(&[SYNONYMS, MORE_SYNONYMS].concat(), RULES));
 
 pub(crate) static KIND: Kind = Kind {
+    names: "district, venue, address, hall, seats, accessible",
     exact: &[],
     vocabulary: &VOCABULARY,
     keys: &["venue"],
-    repeatable: &[],
+    repeatable: &["address"],
 };
 
 /// A table of halls that was read.
@@ -103,59 +106,77 @@ pub struct HallRow {
     pub is_accessible: bool,
 }
 
-type Places = BTreeMap<&'static str, usize>;
+/// What was read of a file so far.
+#[derive(Default)]
+struct Reader {
+    halls: Halls,
+    above: HallRow,
+    /// For each hall, the seats of all halls before it.
+    seats_before: Vec<u64>,
+    seats: u64,
+    /// The lines of the rows of sums.
+    sums: Vec<u64>,
+}
 
 /// Reads CSV or a workbook.
 pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Halls {
-    let mut halls = Halls::default();
-    match halls.read(bytes, mapping) {
-        Ok(errors) => halls.errors = sheets::joined(errors),
-        Err(errors) => {
-            halls = Halls {
-                errors: sheets::joined(vec![errors]),
-                ..Halls::default()
-            }
-        }
-    }
-    halls
+    read_with(bytes, mapping, None, &mut |_, _, _| None).0
 }
 
-impl Halls {
-    fn read(&mut self, bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<ImportErrors>, ImportErrors> {
+/// As [`read`], with the district of a table that names none. Also gives the lines that were left out as sums of the rows above them.
+pub fn read_with(
+    bytes: &[u8],
+    mapping: &ColumnMapping,
+    district: Option<&str>,
+    explain: Explain<'_>,
+) -> (Halls, Vec<u64>) {
+    let mut reader = Reader::default();
+    let errors = reader
+        .read(bytes, mapping, district, explain)
+        .unwrap_or_else(|errors| {
+            reader = Reader::default();
+            vec![errors]
+        });
+    reader.halls.errors = condensed(sheets::joined(errors), reader.halls.rows.len());
+    (reader.halls, reader.sums)
+}
+
+impl Reader {
+    fn read(
+        &mut self,
+        bytes: &[u8],
+        mapping: &ColumnMapping,
+        district: Option<&str>,
+        explain: Explain<'_>,
+    ) -> Result<Vec<ImportErrors>, ImportErrors> {
         let source = Source::new(bytes)?;
         let mut sheets = KIND.open(&source, mapping)?;
         sheets.check_mapping(mapping, "--column")?;
         let (has_several, mut all) = (sheets.tables.len() > 1, Vec::new());
-        for mut table in sheets.tables {
+        for table in sheets.tables {
             let header = KIND.header(table.first()?.0, mapping);
-            let required = if has_several {
-                &["venue", "seats"][..]
-            } else {
-                &["district", "venue", "seats"]
-            };
-            let places = places(&header, required)?;
-            KIND.note_skipped(&header, &mut self.passed_over);
-            self.says_accessible |= header.read().any(|(_, name)| name == "accessible");
-            let (count, mut errors) = (header.row.cells.len(), table.errors.clone());
-            let district = table.sheet.clone().filter(|_| !places.contains_key("district"));
-            let mut above = HallRow {
-                district: district.unwrap_or_default(),
+            let (layout, mut errors) = KIND.check(&header, &["venue", "seats"], |_, _| false)?;
+            let lacks_district = layout.place_of("district").is_none();
+            let district = district.or(table.sheet.as_deref().filter(|_| has_several && lacks_district));
+            if lacks_district && district.is_none() {
+                let problem = "the column is missing; name the district of all rows with --district NAME, or say which column has it with --column \"HEADER=district\"";
+                errors.add(header.row.line, "district", &Problem::Message(problem.into()));
+            }
+            errors.or(())?;
+            KIND.note_skipped(&header, &mut self.halls.passed_over);
+            self.halls.says_accessible |= layout.place_of("accessible").is_some();
+            self.above = HallRow {
+                district: district.unwrap_or_default().to_owned(),
                 ..HallRow::default()
             };
-            loop {
-                self.take_rows(&mut table, (&places, count), &mut above, &mut errors);
-                if !sheets
-                    .rest
-                    .as_mut()
-                    .map_or(Ok(false), |rest| rest.advance(&mut table, &mut errors))?
-                {
-                    break;
-                }
-            }
-            table.place(&mut errors, |name| places.get(name).copied());
-            all.push(errors);
+            all.push(sheets::scan(
+                table,
+                sheets.rest.take(),
+                &layout,
+                |table, errors| self.take_rows(table, &layout, explain, errors),
+            )?);
         }
-        if self.rows.is_empty() && all.iter().all(ImportErrors::is_empty) {
+        if self.halls.rows.is_empty() && all.iter().all(ImportErrors::is_empty) {
             return Err(ImportErrors::only(1, &Problem::Empty));
         }
         Ok(all)
@@ -164,83 +185,90 @@ impl Halls {
     fn take_rows(
         &mut self,
         table: &mut Table,
-        (places, count): (&Places, usize),
-        above: &mut HallRow,
+        layout: &Layout,
+        explain: Explain<'_>,
         errors: &mut ImportErrors,
     ) {
-        let repeated = ["district", "venue", "address", "accessible"]
-            .iter()
-            .filter_map(|name| places.get(name).copied());
-        table.repeat(&repeated.collect::<Vec<_>>());
-        for row in &table.rows[1..] {
-            if !row.check(errors, |place| names::name_at(places, place)) {
+        table.repeat(&layout.places(&["district", "venue", "address", "accessible"]));
+        for place in 1..table.rows.len() {
+            let row = &mut table.rows[place];
+            if !row.check(errors, |place| layout.name_at(place)) || self.take_sum(row, layout, errors) {
                 continue;
             }
-            let mut faults = Faults::new();
-            if row.cells.iter().skip(count).any(|cell| !cell.is_empty()) {
-                faults.push((
-                    "",
-                    Problem::TooManyCells {
-                        held: row.cells.len(),
-                        named: count,
-                    },
-                ));
-            }
-            *above = hall(row, places, above, &mut faults);
-            above.place = table
-                .sheet
-                .as_ref()
-                .map(|sheet| format!("Sheet \"{sheet}\", row {}", row.line))
-                .unwrap_or_default();
+            values::translate(row, layout, explain);
+            let row = &table.rows[place];
+            let mut faults = Faults::from_iter(layout.overflow(row));
+            self.above = HallRow {
+                place: table.place_of(row),
+                ..hall(row, layout, &self.above, &mut faults)
+            };
+            self.seats_before.push(self.seats);
+            self.seats += u64::from(self.above.seats);
             for (column, problem) in &faults {
                 errors.add(row.line, column, problem);
             }
-            self.rows.extend(faults.is_empty().then(|| above.clone()));
+            self.halls
+                .rows
+                .extend(faults.is_empty().then(|| self.above.clone()));
         }
+    }
+
+    /// Whether a row is a total. It is left out if the rows above add up to it, and otherwise refused.
+    fn take_sum(&mut self, row: &Row, layout: &Layout, errors: &mut ImportErrors) -> bool {
+        let is_total = |word: &String| TOTAL.contains(&word.as_str());
+        let places = layout.read.iter().map(|(place, _)| *place).chain([0]);
+        let Some(label) = places
+            .map(|place| (place, words(row.cell(place))))
+            .find_map(|(place, label)| {
+                // An address may be `Near Total Mall`.
+                let is_address = layout.name_at(place) == Some("address") && label.len() > 2;
+                (!is_address && label.iter().any(is_total)).then_some(label)
+            })
+        else {
+            return false;
+        };
+        let seats = layout.place_of("seats").and_then(|place| row.count(place));
+        let first = seats.and_then(|seats| {
+            self.seats_before
+                .binary_search(&self.seats.checked_sub(seats)?)
+                .ok()
+        });
+        let names_above = [&self.above.venue, &self.above.district]
+            .iter()
+            .any(|name| !name.is_empty() && label.ends_with(&words(name)));
+        let is_bare = ["hall", "address"]
+            .iter()
+            .map(|name| words(layout.cell(row, name)))
+            .all(|own| own.is_empty() || own == label);
+        let adds_several = first.is_some_and(|first| first + 1 < self.seats_before.len());
+        // `Total Computer Academy` is an exam centre, unless all else speaks for a sum.
+        let is_sum = label.last().is_some_and(is_total)
+            || (is_bare && (adds_several || (names_above && first.is_some())));
+        if is_sum && first.is_some() {
+            self.sums.push(row.line);
+        } else if is_sum {
+            let problem = "looks like a total, but the rows above do not add up to it; delete the row, or correct its name";
+            errors.add(row.line, "", &Problem::Message(problem.into()));
+        }
+        is_sum
     }
 }
 
-fn places(header: &Header<'_>, required: &[&str]) -> Result<Places, ImportErrors> {
-    let (mut places, mut errors) = (Places::new(), header.check(NAMES));
-    for (place, name) in header.read() {
-        if let Some(first) = COLUMNS
+fn hall(row: &Row, layout: &Layout, above: &HallRow, faults: &mut Faults) -> HallRow {
+    let cell = |name: &str| layout.cell(row, name);
+    // An address may have several columns, and each of them several lines.
+    let mut text = |name: &'static str, max| {
+        let mut parts: Vec<&str> = layout
+            .places(&[name])
             .into_iter()
-            .find(|own| *own == name)
-            .and_then(|own| places.insert(own, place))
-        {
-            errors.add(header.row.line, name, &header.twice(first, place));
+            .map(|place| row.cell(place))
+            .collect();
+        if parts.len() > 1 {
+            parts.retain(|part| !needs::is_nothing(part));
         }
-    }
-    if places.is_empty() {
-        return Err(header.unrecognised(NAMES));
-    }
-    for name in required.iter().filter(|name| !places.contains_key(**name)) {
-        errors.add(header.row.line, name, &header::missing(name));
-    }
-    if errors.is_empty() {
-        Ok(places)
-    } else {
-        Err(errors)
-    }
-}
-
-fn hall(row: &Row, places: &Places, above: &HallRow, faults: &mut Faults) -> HallRow {
-    let cell = |name: &str| places.get(name).map_or("", |place| row.cell(*place));
-    // A sum must not become a hall. `Grand School` is a venue all the same.
-    let is_sum = |name: &&str| {
-        matches!(
-            names::compared(cell(name)).as_str(),
-            "total" | "grand total" | "एकूण" | "कुल"
-        )
-    };
-    if COLUMNS.iter().any(is_sum) {
-        faults.push(("", Problem::BelowTheTable));
-        return above.clone();
-    }
-    let mut text = |name, max| {
         cells::one_line(
             name,
-            &cell(name).replace(",\n", "\n").replace('\n', ", "),
+            &parts.join("\n").replace(",\n", "\n").replace('\n', ", "),
             max,
             faults,
         )
@@ -265,9 +293,9 @@ fn hall(row: &Row, places: &Places, above: &HallRow, faults: &mut Faults) -> Hal
     ] {
         faults.extend(text.is_empty().then_some((name, Problem::EmptyCell(advice))));
     }
-    hall.seats = places
-        .get("seats")
-        .and_then(|place| row.number(*place).parse().ok())
+    hall.seats = layout
+        .place_of("seats")
+        .and_then(|place| row.count(place)?.try_into().ok())
         .unwrap_or_default();
     if hall.seats == 0 {
         faults.push((
@@ -278,7 +306,6 @@ fn hall(row: &Row, places: &Places, above: &HallRow, faults: &mut Faults) -> Hal
             ),
         ));
     }
-    hall.is_accessible =
-        !needs::is_nothing(cell("accessible")) && cells::yes("accessible", cell("accessible"), faults);
+    hall.is_accessible = values::is_yes("accessible", cell("accessible"), faults);
     hall
 }

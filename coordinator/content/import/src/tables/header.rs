@@ -1,8 +1,10 @@
-//! The row that names the columns of a paper or a roster, once each cell has been looked up: which columns are unknown or
+//! The row that names the columns of a table, once each cell has been looked up: which columns are unknown or
 //! ambiguous, and how a person settles that.
 
+use protocol::wording::first_few;
+
 use super::{
-    mapping::{self, ColumnMapping, SKIP},
+    mapping::{self, ColumnMapping, SKIP, SKIP_UNKNOWN},
     table::{self, Row, Table},
 };
 use crate::{
@@ -17,7 +19,7 @@ const CELLS_MIN: usize = 3;
 const QUOTED_CHARS_MAX: usize = 60;
 
 /// Unknown headers that one sentence lists.
-const LISTED_MAX: usize = 12;
+const LISTED_MAX: usize = 40;
 
 /// A row with the importer's name for each of its cells.
 pub(crate) struct Header<'a> {
@@ -36,7 +38,10 @@ impl<'a> Header<'a> {
     ) -> Self {
         let name = |(place, cell): (usize, &String)| match mapping.name_of(place, cell) {
             Some(SKIP) => Some(SKIP.to_owned()),
-            given => name_of(given.unwrap_or(cell)),
+            Some(given) => name_of(given),
+            None if cell.is_empty() => None,
+            None => name_of(cell)
+                .or_else(|| (mapping.has(SKIP_UNKNOWN) || mapping::is_remark(cell)).then(|| SKIP.to_owned())),
         };
         let names = row.cells.iter().enumerate().map(name).collect();
         Self { row, mapping, names }
@@ -64,30 +69,64 @@ impl<'a> Header<'a> {
 
     /// Spreadsheets leave columns without a header at the end; those are not unknown.
     pub(crate) fn unknown(&self) -> impl Iterator<Item = usize> {
-        let is_named = |place: usize| !self.row.cell(place).is_empty() || self.given(place).is_some();
-        (0..self.names.len()).filter(move |place| self.names[*place].is_none() && is_named(*place))
+        (0..self.names.len()).filter(move |place| self.names[*place].is_none() && self.is_named(*place))
     }
 
-    /// An error for each unknown column. `known` lists the importer's names.
+    /// How many columns there are up to the last that has a header or was given a name.
+    pub(crate) fn named_width(&self) -> usize {
+        let last = (0..self.names.len()).rfind(|place| self.is_named(*place));
+        last.map_or(0, |place| place + 1)
+    }
+
+    fn is_named(&self, place: usize) -> bool {
+        !self.row.cell(place).is_empty() || self.given(place).is_some()
+    }
+
+    /// One error for all unknown columns, and one for each unknown name that the person gave. `known` lists the importer's names.
     pub(crate) fn check(&self, known: &str) -> ImportErrors {
-        let mut errors = ImportErrors::default();
-        for place in self.unknown() {
-            let (cell, quoted) = (excerpt(self.row.cell(place)), self.quoted(place));
-            let fault = match self.given(place) {
-                Some(name) => format!("`{cell}` cannot be read as `{}`;", excerpt(name)),
-                None => format!("`{cell}` is not a column of this file; rename it,"),
-            };
-            let names = if errors.is_empty() {
-                format!(". The names are {known}")
-            } else {
-                String::new()
-            };
+        let (mut errors, mut unknown) = (ImportErrors::default(), Vec::new());
+        let mut add = |places: &[usize], fault: &str| {
             let problem = format!(
-                "{fault} say what it is with --column \"{quoted}=NAME\", or leave it out with --column \"{quoted}=skip\"{names}"
+                "{} {fault}; {}. The names are {known}",
+                self.listed(places),
+                self.advice(places)
             );
             errors.add(self.row.line, "", &Problem::Message(problem));
+        };
+        for place in self.unknown() {
+            match self.given(place) {
+                Some(name) => add(&[place], &format!("cannot be read as `{}`", excerpt(name))),
+                None => unknown.push(place),
+            }
+        }
+        match unknown.len() {
+            0 => {}
+            1 => add(&unknown, "is not a column of this file"),
+            _ => add(&unknown, "are not columns of this file"),
         }
         errors
+    }
+
+    fn listed(&self, places: &[usize]) -> String {
+        first_few(
+            places
+                .iter()
+                .map(|place| format!("`{}`", excerpt(self.row.cell(*place)))),
+            LISTED_MAX,
+        )
+    }
+
+    /// What to do about these unknown columns, of which there is at least one.
+    fn advice(&self, places: &[usize]) -> String {
+        let quoted = self.quoted(places[0]);
+        if places.len() == 1 {
+            return format!(
+                "say what it is with --column \"{quoted}=NAME\", or leave it out with --column \"{quoted}=skip\""
+            );
+        }
+        format!(
+            "name those that you need, as in --column \"{quoted}=NAME\", and leave out all others with --column \"{SKIP_UNKNOWN}\""
+        )
     }
 
     /// Adds what the person said about columns that the file does not have.
@@ -114,24 +153,16 @@ impl<'a> Header<'a> {
     /// Too little of the row is understood to be sure that it names columns.
     pub(crate) fn unrecognised(&self, needed: &'static str) -> ImportErrors {
         let mut problem = Problem::NoHeader(needed);
-        if may_be_one(self.row)
-            && let Some(first) = self.unknown().next()
-        {
-            let unknown = self.unknown().take(LISTED_MAX);
-            let listed: Vec<_> = unknown
-                .map(|place| format!("`{}`", excerpt(self.row.cell(place))))
-                .collect();
-            problem = Problem::Message(format!(
-                "{problem}. Not known: {}; say what each is with --column \"{quoted}=NAME\", or leave it out with --column \"{quoted}=skip\"",
-                listed.join(", "),
-                quoted = self.quoted(first)
-            ));
+        let unknown: Vec<usize> = self.unknown().collect();
+        if may_be_one(self.row) && !unknown.is_empty() {
+            let (listed, advice) = (self.listed(&unknown), self.advice(&unknown));
+            problem = Problem::Message(format!("{problem}. Not known: {listed}; {advice}"));
         }
         ImportErrors::only(self.row.line, &problem)
     }
 
     /// The column as `--column` takes it: by its header if that is unique, and safe between a shell's double quotes.
-    fn quoted(&self, place: usize) -> String {
+    pub(crate) fn quoted(&self, place: usize) -> String {
         let cell = self.row.cell(place);
         let is_plain = (1..=QUOTED_CHARS_MAX).contains(&cell.chars().count())
             && !cell.contains(['"', '$', '`', '\\', '!', '#', '\n'])
@@ -156,6 +187,11 @@ pub(crate) fn missing(name: &str) -> Problem {
 /// How many cells of a row have a text.
 pub(crate) fn filled(row: &Row) -> usize {
     row.cells.iter().filter(|cell| !cell.is_empty()).count()
+}
+
+/// Whether a row was split at the wrong separator. A whole header is then one cell, whose words may still fit a name.
+pub(crate) fn is_unsplit(row: &Row) -> bool {
+    filled(row) == 1 && row.cells.iter().any(|cell| cell.contains([';', '\t', '|']))
 }
 
 /// Whether a row of unknown words could be a header, rather than the first question or candidate.

@@ -2,10 +2,19 @@
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
+use super::vocabulary::words;
 use crate::fault::excerpt;
 
 /// The name for a column that is not to be read.
 pub const SKIP: &str = "skip";
+
+/// The line of a mapping that skips every unknown column.
+pub const SKIP_UNKNOWN: &str = "*=skip";
+
+/// The line of a mapping that makes each sheet of a workbook a section of the paper.
+pub const SHEETS_AS_SECTIONS: &str = "#sheet=section";
+
+const REMARKS: [&str; 7] = ["remark", "comment", "note", "शेरा", "टीप", "टिप्पणी", "अभिप्राय"];
 
 /// The importer's names for some of a table's columns. As text it has a line `HEADER=NAME` for each. `#3` as a header means the
 /// third column, and of two lines for one header the later counts.
@@ -21,6 +30,26 @@ impl ColumnMapping {
     /// Whether nothing was said.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// Whether some column was given this name.
+    pub fn gives(&self, name: &str) -> bool {
+        self.0.values().any(|own| own == name)
+    }
+
+    /// Whether it has a line such as [`SKIP_UNKNOWN`].
+    pub fn has(&self, line: &str) -> bool {
+        line.split_once('=')
+            .is_some_and(|(header, name)| self.0.get(header).is_some_and(|own| own == name))
+    }
+
+    /// The greatest `N` of its lines `#N=NAME`, or 0.
+    pub(crate) fn last_position(&self) -> usize {
+        self.0
+            .keys()
+            .filter_map(|header| header.strip_prefix('#')?.parse().ok())
+            .max()
+            .unwrap_or(0)
     }
 
     /// The name that was given to the column at this place, from 0.
@@ -50,8 +79,21 @@ impl ColumnMapping {
             names.remove(&position(place));
             names.remove(&folded(header));
         }
+        names.retain(|header, name| {
+            ![SKIP_UNKNOWN, SHEETS_AS_SECTIONS].contains(&format!("{header}={name}").as_str())
+        });
         names.into_keys().collect()
     }
+}
+
+/// Whether a header is that of a column of remarks, which every table may have: `Notes`, `Remarks, if any`, `Officer's comment`.
+pub fn is_remark(header: &str) -> bool {
+    // `New key (see note)` and `Key / Remarks` say more than a remark.
+    let words = words(header.split(['(', '/', '&']).next().unwrap_or_default());
+    [words.first(), words.last()]
+        .into_iter()
+        .flatten()
+        .any(|word| REMARKS.contains(&word.trim_end_matches('s')))
 }
 
 /// How a mapping names the column at this place, from 0.

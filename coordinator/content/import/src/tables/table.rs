@@ -29,7 +29,7 @@ use crate::{
 pub(crate) use batches::Batches;
 pub(crate) use lost::{date_instead, has_lost_letters, is_shortened_number, legacy_font, short_date_instead};
 pub(crate) use text::{decoded, has_columns, read as read_text};
-pub(crate) use workbook::{read as read_workbook, read_sheets};
+pub(crate) use workbook::read as read_workbook;
 
 /// The greatest file that is imported.
 pub const IMPORT_BYTES_MAX: usize = 32 * 1024 * 1024;
@@ -152,10 +152,19 @@ impl Row {
         errors.count() == before
     }
 
-    /// Whether something stands to the right of the last column that `header` names.
-    pub(crate) fn goes_beyond(&self, header: &Self) -> bool {
-        let last = |row: &Self| row.cells.iter().rposition(|cell| !cell.is_empty());
-        last(self) > last(header)
+    /// A cell that counts things, also as `25.0` or `1,200`. `1.000` and `1,20` are ambiguous, and so no counts.
+    pub(crate) fn count(&self, index: usize) -> Option<u64> {
+        let number = self.number(index);
+        let whole = number
+            .strip_suffix(".0")
+            .or(number.strip_suffix(".00"))
+            .unwrap_or(&number);
+        let is_grouped = whole.rsplit_once(',').is_none_or(|(start, end)| {
+            end.len() == 3
+                && !start.starts_with('0')
+                && start.split(',').all(|group| (1..=3).contains(&group.len()))
+        });
+        whole.replace(',', "").parse().ok().filter(|_| is_grouped)
     }
 
     fn is_blank(&self) -> bool {
@@ -193,6 +202,18 @@ pub(crate) fn read(bytes: &[u8], rows_max: usize, is_header: IsHeader<'_>) -> Re
         return read_text(bytes, rows_max, is_header);
     }
     read_workbook(open(bytes, rows_max)?, rows_max, is_header)
+}
+
+/// As [`read`], but gives every sheet that has the columns, and the names of the other sheets that have rows.
+pub(crate) fn read_sheets(
+    bytes: &[u8],
+    rows_max: usize,
+    is_header: IsHeader<'_>,
+) -> Result<(Vec<Table>, Vec<String>), ImportErrors> {
+    if Archive::is_one(bytes) {
+        return workbook::read_sheets(open(bytes, rows_max)?, rows_max, is_header);
+    }
+    Ok((vec![read(bytes, rows_max, is_header)?], Vec::new()))
 }
 
 /// Opens a workbook, or another archive that a table may come in. Only a workbook may be long.
@@ -242,6 +263,25 @@ impl Table {
             }
             Some(_) | None => Err(self.errors.clone()),
         }
+    }
+
+    /// Pads the header to `width` cells as far as any row is that wide, so that `#6` can name a last column without a header.
+    pub(crate) fn pad_header(&mut self, width: usize) {
+        let widest = self.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
+        if let Some(header) = self.rows.first_mut() {
+            header
+                .cells
+                .resize(header.cells.len().max(width.min(widest)), String::new());
+        }
+    }
+
+    /// Where a row stands in a workbook, as [`crate::RowError::place`] says it.
+    pub(crate) fn place_of(&self, row: &Row) -> String {
+        let place = self
+            .sheet
+            .as_ref()
+            .map(|sheet| format!("Sheet \"{sheet}\", row {}", row.line));
+        place.unwrap_or_default()
     }
 
     /// Refuses a sheet on which something lies that may belong to any row.

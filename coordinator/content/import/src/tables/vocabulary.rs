@@ -62,6 +62,10 @@ impl Vocabulary {
         self.rules.iter().find(fits).map(|(name, ..)| *name)
     }
 
+    pub(crate) fn names(&self) -> impl Iterator<Item = &'static str> {
+        self.rules.iter().map(|(name, ..)| *name)
+    }
+
     fn terms_of(&self, mut words: &[String]) -> Option<BTreeSet<&'static str>> {
         let mut terms = BTreeSet::new();
         while let Some(word) = words.first() {

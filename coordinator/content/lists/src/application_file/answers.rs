@@ -1,5 +1,7 @@
 //! Questions about a file's values, their answers, and the lookup of one value: by an answer, by what is remembered, or by its spelling.
 
+mod fixed_values;
+
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt,
@@ -21,11 +23,17 @@ use super::{InvalidOptions, Known, suggest};
 /// The answer that a value stands for no district, medium, exam or elective.
 pub const NONE: &str = "none";
 
-const TOPICS: [(Topic, &str); 4] = [
+const TOPICS: [(Topic, &str); 10] = [
     (Topic::District, "district"),
     (Topic::Medium, "medium"),
     (Topic::Exam, "exam"),
     (Topic::Electives, "electives"),
+    (Topic::Category, "category"),
+    (Topic::Gender, "gender"),
+    (Topic::Disability, "disability"),
+    (Topic::Needs, "needs"),
+    (Topic::YesNo, "yes-no"),
+    (Topic::Sitting, "sitting"),
 ];
 
 /// A value that the centre does not know.
@@ -33,7 +41,7 @@ const TOPICS: [(Topic, &str); 4] = [
 pub struct Question {
     /// The kind of column that it stands in.
     pub topic: Topic,
-    /// For electives the exam's name, and otherwise empty.
+    /// For electives and sittings the exam's name, and otherwise empty.
     pub exam: String,
     /// As the file first has it.
     pub value: String,
@@ -78,6 +86,8 @@ pub(crate) struct Glossary<'a> {
     /// Why the others did not fit where their value stands.
     misfits: BTreeMap<usize, String>,
     learnt: BTreeMap<(Topic, String, String), Meaning>,
+    /// The questions that need no answer, by topic, exam and folded value.
+    doubts: BTreeMap<(Topic, String, String), Question>,
 }
 
 impl Question {
@@ -94,6 +104,21 @@ impl Question {
     /// The name of its kind of column.
     pub fn column(&self) -> &'static str {
         column(self.topic)
+    }
+
+    /// Whether the value can be imported as it stands, and only looks like another spelling of one of the choices.
+    pub fn is_about_spelling(&self) -> bool {
+        matches!(self.topic, Topic::Category | Topic::Gender)
+    }
+
+    /// Whether [`NONE`] is an answer besides the choices.
+    pub fn offers_none(&self) -> bool {
+        !matches!(self.topic, Topic::Disability | Topic::YesNo)
+    }
+
+    /// Whether an answer may settle the errors in this column.
+    pub(crate) fn settles(&self, column: &str) -> bool {
+        fixed_values::topic_of(column) == Some(self.topic)
     }
 
     /// The question for somebody who cannot be asked.
@@ -134,16 +159,25 @@ impl Question {
                 .flat_map(|exam| &exam.electives)
                 .map(ToString::to_string)
                 .collect(),
+            Topic::Disability | Topic::YesNo => vec!["yes".into(), "no".into()],
+            Topic::Needs => ["scribe", "letters", "contrast", "reader"].map(Into::into).into(),
+            Topic::Sitting => exams
+                .iter()
+                .flat_map(|exam| fixed_values::sittings(exam))
+                .collect(),
+            Topic::Category | Topic::Gender => Vec::new(),
         };
         let suggestion = match topic {
             Topic::District => suggest::district(value, &known.districts),
             Topic::Medium => suggest::medium(value),
             Topic::Exam => suggest::exams(value, exams),
-            Topic::Electives => suggest::elective(value, &choices),
+            Topic::Electives | Topic::Needs => suggest::elective(value, &choices),
+            Topic::Disability => Some(suggest::disability(value).to_owned()),
+            Topic::Category | Topic::Gender | Topic::YesNo | Topic::Sitting => None,
         };
         let exam = exams
             .first()
-            .filter(|_| topic == Topic::Electives)
+            .filter(|_| matches!(topic, Topic::Electives | Topic::Sitting))
             .map(|exam| exam.name.clone());
         Self {
             topic,
@@ -218,6 +252,7 @@ impl<'a> Glossary<'a> {
             used: BTreeSet::new(),
             misfits: BTreeMap::new(),
             learnt: BTreeMap::new(),
+            doubts: BTreeMap::new(),
         }
     }
 
@@ -378,7 +413,9 @@ impl<'a> Glossary<'a> {
     ) -> Option<T> {
         let value = fold(value);
         for (place, answer) in self.answers.iter().enumerate().rev() {
-            let is_meant = answer.topic.is_none_or(|own| own == topic)
+            // Any word can be a category or a gender. They are looked up last, and get only the answers that no other column took.
+            let is_free = !(matches!(topic, Topic::Category | Topic::Gender) && self.used.contains(&place));
+            let is_meant = answer.topic.map_or(is_free, |own| own == topic)
                 && (answer.exam.is_empty() || answer.exam.eq_ignore_ascii_case(exam))
                 && fold(&answer.value) == value;
             match is_meant.then(|| read(&answer.means)) {

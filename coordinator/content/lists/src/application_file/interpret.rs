@@ -30,11 +30,19 @@ struct Interpreter<'a> {
     notes: Vec<String>,
 }
 
-pub(super) fn interpret(
-    list: &Applications,
-    known: &Known,
+pub(super) struct Interpreted {
+    pub(super) meant: Interpretation,
+    pub(super) questions: Vec<Question>,
+    pub(super) doubts: Vec<Question>,
+    pub(super) notes: Vec<String>,
+}
+
+pub(super) fn interpret<'a>(
+    list: &'a Applications,
+    known: &'a Known,
     options: &Options,
-) -> Result<(Interpretation, Vec<Question>, Vec<String>), InvalidOptions> {
+    mut glossary: Glossary<'a>,
+) -> Result<Interpreted, InvalidOptions> {
     let mut exams: Vec<&ExamRow> = Vec::new();
     for name in &options.exams {
         let exam = known.exam(name)?;
@@ -45,7 +53,6 @@ pub(super) fn interpret(
     if exams.is_empty() {
         return Err(InvalidOptions("say which exams the list is for".to_owned()));
     }
-    let mut glossary = Glossary::new(known, &options.answers);
     let default = options.district.as_deref().map(|name| {
         glossary
             .district(name)
@@ -126,7 +133,8 @@ impl Interpreter<'_> {
             if column.is_none() && (is_exam || (are_exams && !is_district)) {
                 exams = ExamSource::SheetName;
             }
-            let is_open = !is_exam && self.meant.default_district.is_none();
+            let is_open =
+                !is_exam && self.meant.default_district.is_none() && self.known.districts.len() != 1;
             names_district = district.is_none() && !has_preferences && (is_district || is_open);
         }
         if has_several && matches!(exams, ExamSource::All) && !sheet.is_codes() {
@@ -215,6 +223,13 @@ impl Interpreter<'_> {
                     Field::District | Field::Preference => ((Topic::District, 0), self.districts(cell)),
                     Field::Medium => ((Topic::Medium, 0), self.medium(cell)),
                     Field::Electives => ((Topic::Electives, exam), self.electives(cell, column, exam)),
+                    Field::Sitting => {
+                        let means = self.glossary.sitting(cell, self.exams[exam], row.line);
+                        self.meant
+                            .sittings
+                            .extend(means.map(|means| ((exam, cell.to_owned()), means)));
+                        continue;
+                    }
                     _ => continue,
                 };
                 unknown.extend(values.into_iter().map(|value| (about, value)));
@@ -296,13 +311,27 @@ impl Interpreter<'_> {
         }
     }
 
-    fn finish(mut self) -> Result<(Interpretation, Vec<Question>, Vec<String>), InvalidOptions> {
+    fn finish(mut self) -> Result<Interpreted, InvalidOptions> {
+        let list = self.list;
+        let cells = |field| {
+            list.rows
+                .iter()
+                .filter_map(move |row| Some((list.cell(row, field)?, row.line)))
+        };
+        self.meant.categories = self.glossary.spellings(Topic::Category, cells(Field::Category));
+        self.meant.genders = self.glossary.spellings(Topic::Gender, cells(Field::Gender));
+        let doubts = self.glossary.doubts();
         let (learnt, unused) = self.glossary.finish()?;
         self.meant.learnt = learnt;
         self.notes.extend(unused);
         let mut questions: Vec<Question> = self.questions.into_values().collect();
         questions.sort_by_key(|question| (question.topic != Topic::Exam, question.topic, question.line));
-        Ok((self.meant, questions, self.notes))
+        Ok(Interpreted {
+            meant: self.meant,
+            questions,
+            doubts,
+            notes: self.notes,
+        })
     }
 }
 

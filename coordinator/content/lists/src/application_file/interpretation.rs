@@ -22,6 +22,11 @@ pub(super) struct Interpretation {
     pub(super) mediums: Meant<String>,
     /// One map for each exam, because each paper names its own electives.
     pub(super) electives: Vec<Meant<Electives>>,
+    /// The board's spellings, by folded value.
+    pub(super) categories: HashMap<String, String>,
+    pub(super) genders: HashMap<String, String>,
+    /// The number or title that a cell stands for, by exam and cell.
+    pub(super) sittings: HashMap<(usize, String), String>,
     /// What the centre does not remember yet.
     pub(super) learnt: Vec<Meaning>,
 }

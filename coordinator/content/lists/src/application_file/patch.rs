@@ -1,5 +1,7 @@
 //! One row as the patch of one exam. Patches are made when a chunk is sent, because a row takes a third of their memory.
 
+use std::collections::HashMap;
+
 use exams::{Patch, fold};
 use import::roster::applications::{self, Field};
 use ops_api::SittingRow;
@@ -17,6 +19,7 @@ impl ApplicationFile {
         let (mut patch, mut sitting) = (Patch::default(), None);
         for (column, cell) in self.meant.cells(&self.list, row, exam) {
             let text = || Some(cell.to_owned());
+            let spelt = |all: &HashMap<String, String>| all.get(&fold(cell)).cloned().or_else(text);
             match column.field {
                 Field::Application => patch.application = text().filter(|text| !text.is_empty()),
                 Field::Name => patch.name = text(),
@@ -37,14 +40,14 @@ impl ApplicationFile {
                         .get_or_insert_default()
                         .extend(chosen.iter().cloned());
                 }
-                Field::Category => patch.category = text(),
+                Field::Category => patch.category = spelt(&self.meant.categories),
                 Field::Disability => patch.disability = Some(!cell.is_empty()),
                 Field::ExtraPermille => patch.extra_permille = cell.parse().ok(),
                 Field::Needs => patch
                     .needs
                     .get_or_insert_default()
                     .extend(applications::needs(cell)),
-                Field::Gender => patch.gender = text(),
+                Field::Gender => patch.gender = spelt(&self.meant.genders),
                 Field::DateOfBirth => patch.date_of_birth = text(),
                 Field::MothersName => patch.mothers_name = text(),
                 Field::Sitting => sitting = Some(cell),
@@ -56,15 +59,7 @@ impl ApplicationFile {
             }
         }
         if patch.preferences.as_ref().is_none_or(Vec::is_empty) {
-            let name = self.meant.sheets[row.sheet]
-                .names_district
-                .then(|| &self.list.sheets[row.sheet].name);
-            let of_sheet = name
-                .map(|name| meant(&self.meant.districts, "district", name))
-                .transpose()?;
-            let district = of_sheet
-                .and_then(|all| all.first().copied())
-                .or(self.meant.default_district);
+            let district = self.implied_district(row.sheet, &patch)?;
             patch.preferences = district.map(|district| vec![district]).or(patch.preferences);
         }
         let district = patch.preferences.as_ref().and_then(|all| all.first().copied());
@@ -74,8 +69,31 @@ impl ApplicationFile {
         Ok(patch)
     }
 
+    /// The district of a row that names none. An exam centre needs one, so it is in the only district that there is.
+    fn implied_district(&self, sheet: usize, patch: &Patch) -> Result<Option<DistrictId>, Fault> {
+        let name = self.meant.sheets[sheet]
+            .names_district
+            .then(|| &self.list.sheets[sheet].name);
+        let of_sheet = name
+            .map(|name| meant(&self.meant.districts, "district", name))
+            .transpose()?;
+        let only = match (&self.known.districts[..], &patch.venue) {
+            ([only], Some(venue)) if !venue.is_empty() => Some(DistrictId(only.id)),
+            _ => None,
+        };
+        Ok(of_sheet
+            .and_then(|all| all.first().copied())
+            .or(self.meant.default_district)
+            .or(only))
+    }
+
     /// By its number, or by a title that only one of the exam's sittings in that district has. The centre checks a number.
     fn sitting(&self, cell: &str, exam: usize, district: Option<DistrictId>) -> Result<SittingId, Fault> {
+        let cell = self
+            .meant
+            .sittings
+            .get(&(exam, cell.to_owned()))
+            .map_or(cell, String::as_str);
         if cell.is_empty() {
             return Ok(SittingId(0));
         }

@@ -9,6 +9,21 @@ const ALL: [&str; 5] = ["both", "all", "दोन्ही", "दोनों", 
 
 const ROMAN: [&str; 5] = ["i", "ii", "iii", "iv", "v"];
 
+/// Categories and genders, each with its other usual spellings without signs and spaces.
+const SPELLINGS: [(&str, &str); 8] = [
+    ("sc", "scheduledcaste scheduledcastes अनुसूचितजाती अनुसूचितजाति अजा"),
+    ("st", "scheduledtribe scheduledtribes अनुसूचितजमाती अनुसूचितजनजाति अज"),
+    (
+        "obc",
+        "otherbackwardclass otherbackwardclasses इतरमागासवर्ग इतरमागासप्रवर्ग इमाव ओबीसी",
+    ),
+    ("sbc", "specialbackwardclass विशेषमागासप्रवर्ग विमाप्र"),
+    ("ews", "economicallyweakersection आर्थिकदृष्ट्यादुर्बलघटक"),
+    ("open", "general gen ur unreserved खुला सामान्य अनारक्षित"),
+    ("male", "m पुरुष"),
+    ("female", "f स्त्री महिला"),
+];
+
 /// Letters in which two words must agree to count as one stem.
 const STEM_CHARS: usize = 4;
 
@@ -99,6 +114,25 @@ pub fn elective(value: &str, offered: &[String]) -> Option<String> {
     };
     let best = offered.iter().filter_map(score).max()?;
     only(offered.iter().filter(|name| score(name) == Some(best))).cloned()
+}
+
+/// Forms name the kind of a disability, or deny it.
+pub(super) fn disability(value: &str) -> &'static str {
+    let denials = ["no", "not", "non", "none", "nil", "null", "normal", "नाही", "नहीं"];
+    if words(value).iter().any(|word| denials.contains(&word.as_str())) {
+        "no"
+    } else {
+        "yes"
+    }
+}
+
+/// What the spellings of one category or gender have in common.
+pub(super) fn plain_spelling(value: &str) -> String {
+    let letters = words(value).concat();
+    let usual = SPELLINGS
+        .iter()
+        .find(|(_, others)| others.split(' ').any(|other| other == letters));
+    usual.map_or(letters, |(plain, _)| (*plain).to_owned())
 }
 
 fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {

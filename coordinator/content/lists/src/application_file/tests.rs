@@ -40,7 +40,10 @@ impl State {
     fn namesakes(&self, exam: &str, new: &Registration) -> impl Iterator<Item = CandidateId> {
         let key = exams::PersonKey::of(new);
         let all = self.registrations.iter().take_while(move |_| key.is_some());
-        all.filter(move |((own, _), one)| own == exam && one.name == new.name && exams::PersonKey::of(one) == key).map(|((_, id), _)| *id)
+        all.filter(move |((own, _), one)| {
+            own == exam && one.name == new.name && exams::PersonKey::of(one) == key
+        })
+        .map(|((_, id), _)| *id)
     }
 
     fn check(&self, exam: &str, entry: &RegistrationEntry) -> (Registration, EntryChecked) {
@@ -73,7 +76,10 @@ impl State {
             replaces_code: code
                 .zip(entry.access_code.as_ref())
                 .is_some_and(|(old, new)| old.replace('-', "") != *new),
-            duplicates: self.namesakes(exam, &new).filter(|id| Some(*id) != number).collect(),
+            duplicates: self
+                .namesakes(exam, &new)
+                .filter(|id| Some(*id) != number)
+                .collect(),
             is_new: held.is_none(),
             changes: changes.collect(),
             stay: self.stay,
@@ -437,15 +443,24 @@ fn a_correction_is_read_as_a_row() {
 fn a_second_application_for_the_same_exam_is_named_once_and_imported() {
     let centre = Fake::default();
     let twice = |rows: &str| {
-        let plan = centre.take(&format!("application,name,date_of_birth,exam,district\n{rows}"), BOTH);
+        let plan = centre.take(
+            &format!("application,name,date_of_birth,exam,district\n{rows}"),
+            BOTH,
+        );
         assert!(plan.errors.is_empty(), "{:?}", plan.errors);
         plan.summary.applied_twice
     };
     let first = "A1,Asha Patil,16/05/1988,tet-1,Pune\nA2,Asha Patil,16/05/1988,tet-2,Pune\n";
     let second = "A3,Asha Patil,16/05/1988,tet-1,Nagpur\n";
     assert!(twice(first).is_empty());
-    assert_eq!(twice(second), ["Asha Patil, A3 (line 2): same name and date of birth as candidate 101"]);
+    assert_eq!(
+        twice(second),
+        ["Asha Patil, A3 (line 2): same name and date of birth as candidate 101"]
+    );
     assert!(centre.get("tet-1", 103).is_some());
-    assert_eq!(twice(&[first, second].concat()), ["Asha Patil, A1 (line 2): same name and date of birth as A3 (line 4)"]);
+    assert_eq!(
+        twice(&[first, second].concat()),
+        ["Asha Patil, A1 (line 2): same name and date of birth as A3 (line 4)"]
+    );
     assert!(twice(&[first, &second.replace("1988", "1989")].concat()).is_empty());
 }

@@ -118,7 +118,11 @@ impl Rules for ExamCommand {
             Self::Seat(..) => ("give drawn seats", Idempotent),
             Self::NoteCards(..) => ("make admit cards", Idempotent),
         };
-        CommandSpec::new(name, 9, retry, Audited)
+        let level = match self {
+            Self::SetMeanings(all) => all.iter().map(|one| one.topic.level()).max(),
+            _ => None,
+        };
+        CommandSpec::new(name, level.unwrap_or(9), retry, Audited)
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {

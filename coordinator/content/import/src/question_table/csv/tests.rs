@@ -235,7 +235,8 @@ fn bounds_are_kept() {
     assert!(faults(&rows).contains("at most 1000 rows"));
     let wrong: Vec<&str> = vec!["x,,choice,1,0,E,S,a,b,,"; 300];
     let errors = import(&wrong).unwrap_err();
-    assert_eq!((errors.errors.len(), errors.more), (600, 0));
+    assert_eq!((errors.errors.len(), errors.more), (2, 0));
+    assert!(errors.errors[0].problem.ends_with("and 289 more)"), "{errors}");
 }
 
 proptest! {

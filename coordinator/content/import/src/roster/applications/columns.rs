@@ -1,12 +1,10 @@
 //! Where everything stands in one sheet of a list of applicants, and a row's cells in their normal form.
 
-use std::collections::BTreeMap;
-
 use protocol::needs::{self as need_names, Needs};
 
 use super::{
     Column, Field, date,
-    headers::{FIELDS, KIND},
+    headers::{FIELDS, KIND, MONTH_FIRST},
 };
 use crate::{
     digits::{self, digit},
@@ -16,15 +14,16 @@ use crate::{
         cells::{self, CENTRE_CHARS_MAX, Faults, NAME_CHARS_MAX, SHORT_CHARS_MAX},
         columns::name_columns,
         needs,
+        values::is_yes,
     },
     tables::{
         header::{self, Header},
+        kind::Layout,
         table::{Row, Table, has_lost_letters},
     },
 };
 
-const NAMES: &str = "application, number, name, roll, district, preference, exam, medium, electives, category, disability, \
-                     extra_minutes_per_hour, needs, gender, date_of_birth, mothers_name, access_code, sitting, venue, hall, seat";
+const NO_KEY: &str = "the column is missing; say which it is with --column \"HEADER=application\", or add --names if this is a class list that has only names";
 
 /// Characters of a cell that may list districts or electives.
 const LIST_CHARS_MAX: usize = 500;
@@ -32,120 +31,59 @@ const LIST_CHARS_MAX: usize = 500;
 pub(super) struct Columns {
     /// Each column that is read, with its place in a row and our name for it.
     read: Vec<(usize, &'static str, Column)>,
-    /// The first place of each name.
-    places: BTreeMap<&'static str, usize>,
+    pub(super) layout: Layout,
     /// The whole name, or its parts.
     name: Vec<usize>,
-    count: usize,
 }
 
 impl Columns {
     pub(super) fn of_header(header: &Header<'_>, only: &ColumnMapping) -> Result<Self, ImportErrors> {
-        let (mut places, mut errors) = (BTreeMap::new(), header.check(NAMES));
+        let exams = |place: usize| -> Vec<String> {
+            let exams = only.name_of(place, header.row.cell(place)).into_iter();
+            exams
+                .flat_map(|all| all.split(','))
+                .map(|exam| exam.trim().to_owned())
+                .collect()
+        };
+        let (layout, mut errors) = KIND.check(header, &[], |first, second| {
+            let (first, second) = (exams(first), exams(second));
+            !first.is_empty() && !second.is_empty() && first.iter().all(|exam| !second.contains(exam))
+        })?;
         let mut read: Vec<(usize, &'static str, Column)> = Vec::new();
-        for (place, name) in header.read() {
-            let Some((name, field)) = FIELDS.into_iter().find(|(own, _)| *own == name) else {
-                continue;
-            };
-            let exams = only
-                .name_of(place, header.row.cell(place))
-                .into_iter()
-                .flat_map(|exams| exams.split(','));
-            let only: Vec<String> = exams.map(|exam| exam.trim().to_owned()).collect();
-            let is_apart = |other: &[String]| {
-                !only.is_empty() && !other.is_empty() && only.iter().all(|exam| !other.contains(exam))
-            };
-            let twin = read
-                .iter()
-                .find(|(_, own, other)| *own == name && !is_apart(&other.only));
-            if let Some((first, ..)) = twin.filter(|_| !KIND.repeatable.contains(&name)) {
-                errors.add(header.row.line, name, &header.twice(*first, place));
-            }
-            places.entry(name).or_insert(place);
-            if field != Field::Name || read.iter().all(|(.., other)| other.field != Field::Name) {
-                read.push((
-                    place,
-                    name,
-                    Column {
-                        header: header.row.cell(place).to_owned(),
-                        field,
-                        only,
-                    },
-                ));
+        for &(place, name) in &layout.read {
+            if let Some((_, field)) = FIELDS.into_iter().find(|(own, _)| *own == name)
+                && (field != Field::Name || read.iter().all(|(.., other)| other.field != Field::Name))
+            {
+                let (header, only) = (header.row.cell(place).to_owned(), exams(place));
+                read.push((place, name, Column { header, field, only }));
             }
         }
-        if places.is_empty() {
-            return Err(header.unrecognised(NAMES));
+        if !KIND.has_key(header) {
+            errors.add(header.row.line, "application", &Problem::Message(NO_KEY.into()));
         }
-        if !KIND.keys.iter().any(|key| places.contains_key(key)) {
-            errors.add(header.row.line, "application", &header::missing("application"));
-        }
-        let name = name_columns(header, &places, &mut errors);
-        if !errors.is_empty() {
-            return Err(errors);
-        }
-        Ok(Self {
-            read,
-            places,
-            name,
-            count: header.row.cells.len(),
-        })
+        let name = name_columns(header, &layout, &mut errors);
+        errors.or(Self { read, layout, name })
     }
 
     pub(super) fn into_read(self) -> Vec<Column> {
         self.read.into_iter().map(|(.., column)| column).collect()
     }
 
-    pub(super) fn place_of(&self, name: &str) -> Option<usize> {
-        self.places.get(name).copied()
-    }
-
-    pub(super) fn name_at(&self, place: usize) -> Option<&'static str> {
-        let found = self
-            .read
-            .iter()
-            .find(|(own, ..)| *own == place)
-            .map(|(_, name, _)| *name);
-        found.or(self.name.contains(&place).then_some("name"))
-    }
-
     /// Fills in ditto marks, and finds names in legacy fonts. A date of birth counts whatever its format shows.
     pub(super) fn prepare(&self, table: &mut Table) {
-        use Field::{Batch, Category, District, Electives, Exam, Hall, Medium, Preference, Sitting, Venue};
-        let repeats = |field| {
-            matches!(
-                field,
-                District | Preference | Exam | Batch | Medium | Electives | Category | Sitting | Venue | Hall
-            )
-        };
-        let repeated: Vec<usize> = self
-            .read
-            .iter()
-            .filter(|(.., column)| repeats(column.field))
-            .map(|(place, ..)| *place)
-            .collect();
+        let repeated = "district preference exam batch medium electives category sitting venue hall";
         table.check_fonts(&self.name);
-        table.repeat(&repeated);
-        let Some(born) = self.place_of("date_of_birth") else {
-            return;
-        };
-        for row in table
-            .rows
-            .iter_mut()
-            .filter(|row| row.dates.iter().any(|(place, _)| *place == born))
-        {
-            row.faults
-                .retain(|(place, problem)| *place != born || *problem == Problem::Struck);
+        table.repeat(&self.layout.places(&repeated.split(' ').collect::<Vec<_>>()));
+        let born = self.layout.places(&["date_of_birth", MONTH_FIRST]);
+        for row in &mut table.rows {
+            date::accept_any_format(row, &born);
         }
     }
 
     /// Whether a row has a name or a number where people have theirs.
     pub(super) fn names_somebody(&self, row: &Row) -> bool {
         let mut naming = KIND.keys.iter().chain(&["name", "first_name", "last_name"]);
-        naming.any(|name| {
-            self.place_of(name)
-                .is_some_and(|place| !row.cell(place).is_empty())
-        })
+        naming.any(|name| !self.layout.cell(row, name).is_empty())
     }
 
     /// A cell for each column that is read. They count only if nothing is added to `faults`.
@@ -153,7 +91,7 @@ impl Columns {
         let keys = || {
             KIND.keys
                 .iter()
-                .filter_map(|key| Some((*key, row.cell(self.place_of(key)?))))
+                .filter_map(|key| Some((*key, row.cell(self.layout.place_of(key)?))))
         };
         let filled = header::filled(row);
         let has_digit = keys().any(|(_, cell)| cell.contains(|letter| digit(letter).is_some()));
@@ -165,19 +103,14 @@ impl Columns {
             let advice = "write the application number, or the candidate number";
             faults.extend(keys().next().map(|(key, _)| (key, Problem::EmptyCell(advice))));
         }
-        if row.cells.iter().skip(self.count).any(|cell| !cell.is_empty()) {
-            faults.push((
-                "",
-                Problem::TooManyCells {
-                    held: row.cells.len(),
-                    named: self.count,
-                },
-            ));
-        }
-        let has_disability = self
-            .place_of("disability")
-            .is_some_and(|place| is_yes("disability", row.cell(place), &mut Faults::new()));
+        faults.extend(self.layout.overflow(row));
+        let has_disability = is_yes(
+            "disability",
+            self.layout.cell(row, "disability"),
+            &mut Faults::new(),
+        );
         let minutes = self
+            .layout
             .place_of("extra_minutes_per_hour")
             .map(|place| row.number(place));
         let extra = cells::extra(&minutes.unwrap_or_default(), has_disability, &mut Faults::new());
@@ -199,7 +132,7 @@ impl Columns {
                     let own = |wanted: &str| (wanted == *name).then_some(cell);
                     need_names::listed(&needs::of_row(own, Needs::new(), extra, faults))
                 }
-                Field::DateOfBirth => date::of_birth(row, *place, faults),
+                Field::DateOfBirth => date::read(name, row, *place, faults),
                 Field::AccessCode => cells::access_code(cell, faults).unwrap_or_default(),
                 Field::District | Field::Preference | Field::Electives => {
                     legible(name, &cell.replace('\n', ", "), LIST_CHARS_MAX, faults)
@@ -225,12 +158,8 @@ pub(super) fn application(row: &Row, place: usize, faults: &mut Faults) -> Strin
     cells::one_line("application", &cell, SHORT_CHARS_MAX, faults).to_ascii_uppercase()
 }
 
-fn is_yes(column: &'static str, cell: &str, faults: &mut Faults) -> bool {
-    !needs::is_nothing(cell) && cells::yes(column, cell, faults)
-}
-
 /// Question marks are what is left of Marathi in a file that was not saved as UTF-8. No meaning must be remembered for them.
-fn legible(column: &'static str, cell: &str, max: usize, faults: &mut Faults) -> String {
+pub(super) fn legible(column: &'static str, cell: &str, max: usize, faults: &mut Faults) -> String {
     let text = cells::one_line(column, cell, max, faults);
     if has_lost_letters(&text) {
         faults.push((column, Problem::LostLetters));

@@ -1,5 +1,6 @@
 //! Dates of birth as forms write them. In India the day comes before the month.
 
+use super::headers::MONTH_FIRST;
 use crate::{
     fault::Problem,
     roster::{cells::Faults, needs},
@@ -21,28 +22,120 @@ const MONTHS: [&str; 12] = [
     "december",
 ];
 
+/// A date that can only have the month first counts as a slip if this many others can only have the day first.
+const DATES_PER_SLIP: usize = 20;
+
+type Date = (u16, u8, u8);
+
+/// What the dates of one column show about the order of day and month.
+#[derive(Default)]
+pub(super) struct DateOrder {
+    /// How many written dates can only have the day first.
+    day_first: usize,
+    /// The lines whose written dates can only have the month first.
+    pub(super) month_first: Vec<u64>,
+    /// The lines whose dates would be other dates with day and month swapped.
+    pub(super) ambiguous: Vec<u64>,
+    /// How many of the ambiguous dates the workbook stores as dates.
+    stored_ambiguous: usize,
+    has_stored_late_day: bool,
+}
+
+impl DateOrder {
+    pub(super) fn add(&mut self, row: &Row, place: usize) {
+        let stored = stored(row, place);
+        let Some(date) =
+            stored.or_else(|| written(row.cell(place)).filter(|_| is_swappable(row.cell(place))))
+        else {
+            return;
+        };
+        match (exists(date), exists(swapped(date))) {
+            (true, true) if date != swapped(date) => {
+                self.ambiguous.push(row.line);
+                self.stored_ambiguous += usize::from(stored.is_some());
+            }
+            (true, false) if stored.is_some() => self.has_stored_late_day = true,
+            (true, false) => self.day_first += 1,
+            (false, true) => self.month_first.push(row.line),
+            _ => {}
+        }
+    }
+
+    pub(super) fn shows_month_first(&self) -> bool {
+        self.month_first.len() * DATES_PER_SLIP > self.day_first && !self.has_stored_late_day
+    }
+
+    /// A spreadsheet program that expects the other order swaps each date that it can, and leaves the others as text.
+    pub(super) fn was_swapped_on_opening(&self) -> bool {
+        self.stored_ambiguous > 1
+            && self.stored_ambiguous == self.ambiguous.len()
+            && !self.has_stored_late_day
+            && self.day_first + self.month_first.len() > 0
+    }
+}
+
 /// Such as `1980-01-31`, or empty for none.
-pub(super) fn of_birth(row: &Row, place: usize, faults: &mut Faults) -> String {
-    let cell = row.cell(place);
-    let stored = row
-        .dates
-        .iter()
-        .find(|(own, _)| *own == place)
-        .map(|(_, date)| *date);
+pub(super) fn read(column: &'static str, row: &Row, place: usize, faults: &mut Faults) -> String {
+    let (cell, stored) = (row.cell(place), stored(row, place));
     if stored.is_none() && needs::is_nothing(cell) {
         return String::new();
     }
-    let Some((year, month, day)) = stored.or_else(|| written(cell)).filter(|date| exists(*date)) else {
-        let expected = "a date of birth; write day, month and all of the year, such as 31/01/1980";
-        faults.push(("date_of_birth", Problem::not_a(cell, expected)));
+    let ordered = |date| {
+        if column == MONTH_FIRST && is_swappable(cell) {
+            swapped(date)
+        } else {
+            date
+        }
+    };
+    let Some((year, month, day)) = stored
+        .or_else(|| written(cell).map(ordered))
+        .filter(|date| exists(*date))
+    else {
+        let expected = match column {
+            MONTH_FIRST => "a date of birth; write month, day and all of the year, such as 01/31/1980",
+            "date_of_birth" => "a date of birth; write day, month and all of the year, such as 31/01/1980",
+            _ => "a date; write day, month and all of the year, such as 31/01/2032",
+        };
+        faults.push((column, Problem::not_a(cell, expected)));
         return String::new();
     };
     format!("{year}-{month:02}-{day:02}")
 }
 
+/// Lets a workbook's dates in these columns count, whatever their format shows.
+pub(super) fn accept_any_format(row: &mut Row, places: &[usize]) {
+    for place in places {
+        if stored(row, *place).is_some() {
+            row.faults
+                .retain(|(own, problem)| own != place || *problem == Problem::Struck);
+        }
+    }
+}
+
+fn stored(row: &Row, place: usize) -> Option<Date> {
+    row.dates
+        .iter()
+        .find(|(own, _)| *own == place)
+        .map(|(_, date)| *date)
+}
+
+fn swapped((year, month, day): Date) -> Date {
+    (year, day, month)
+}
+
+/// Whether a date begins with two small numbers, so that only custom says which is the month.
+fn is_swappable(cell: &str) -> bool {
+    words(cell).iter().take(2).all(|part| part.parse::<u8>().is_ok())
+}
+
 /// A time of day may follow.
-fn written(cell: &str) -> Option<(u16, u8, u8)> {
-    let parts = words(cell);
+fn written(cell: &str) -> Option<Date> {
+    let mut parts = words(cell);
+    parts.retain(|part| !matches!(part.as_str(), "st" | "nd" | "rd" | "th"));
+    // `Jan 31, 1980`.
+    if parts.len() > 1 && parts[0].starts_with(char::is_alphabetic) {
+        parts.swap(0, 1);
+    }
     let [first, month, last, time @ ..] = &parts[..] else {
         return None;
     };
@@ -58,7 +151,7 @@ fn written(cell: &str) -> Option<(u16, u8, u8)> {
     (time.is_empty() || cell.contains(':')).then_some((year.parse().ok()?, month, day.parse().ok()?))
 }
 
-fn exists((year, month, day): (u16, u8, u8)) -> bool {
+fn exists((year, month, day): Date) -> bool {
     let days = match month {
         2 => 28 + u8::from(year.is_multiple_of(4)),
         4 | 6 | 9 | 11 => 30,

@@ -5,11 +5,11 @@ use std::sync::LazyLock;
 use super::Field;
 use crate::{
     mapping::SKIP,
-    roster::{
-        Kind,
-        headers::{COUNTING, EXACT, SYNONYMS},
+    roster::headers::{EXACT, SYNONYMS},
+    tables::{
+        kind::{COUNTING, Kind},
+        vocabulary::{Rule, Synonyms, Vocabulary},
     },
-    tables::vocabulary::{Rule, Synonyms, Vocabulary},
 };
 
 /// The names that a person may give a column.
@@ -40,8 +40,11 @@ pub const COLUMNS: [&str; 24] = [
     "seat",
 ];
 
+/// The name for a column of dates of birth that have the month before the day.
+pub const MONTH_FIRST: &str = "date_of_birth_mdy";
+
 /// Every name that a header can get, and what such a column says.
-pub(super) const FIELDS: [(&str, Field); 29] = [
+pub(super) const FIELDS: [(&str, Field); 30] = [
     ("application", Field::Application),
     ("number", Field::Number),
     ("name", Field::Name),
@@ -65,6 +68,7 @@ pub(super) const FIELDS: [(&str, Field); 29] = [
     ("reader", Field::Needs),
     ("gender", Field::Gender),
     ("date_of_birth", Field::DateOfBirth),
+    (MONTH_FIRST, Field::DateOfBirth),
     ("mothers_name", Field::MothersName),
     ("access_code", Field::AccessCode),
     ("sitting", Field::Sitting),
@@ -149,11 +153,13 @@ const RULES: &[Rule] = &[
     ),
 ];
 
-static VOCABULARY: LazyLock<Vocabulary> =
+pub(super) static VOCABULARY: LazyLock<Vocabulary> =
     LazyLock::new(|| Vocabulary::new(&[SYNONYMS, MORE_SYNONYMS].concat(), RULES));
 
 pub(crate) static KIND: Kind = Kind {
-    exact: &EXACT,
+    names: "application, number, name, roll, district, preference, exam, medium, electives, category, disability, \
+            extra_minutes_per_hour, needs, gender, date_of_birth, mothers_name, access_code, sitting, venue, hall, seat",
+    exact: &[&EXACT, &[(MONTH_FIRST, &[])]],
     vocabulary: &VOCABULARY,
     keys: &["application", "number"],
     repeatable: &["electives", "preference"],

@@ -43,18 +43,18 @@ pub(crate) fn read_sheets(
     let (found, others): (Vec<Found>, Vec<Found>) = all(archive, rows_max, is_header)?
         .into_iter()
         .partition(|found| found.1);
+    let filled = others.iter().filter(|(table, _)| table.rows.len() > 1);
+    let mut names: Vec<String> = filled.filter_map(|(table, _)| table.sheet.clone()).collect();
     if found.is_empty() {
-        return Ok((vec![checked(the_one(others)?, rows_max)?], Vec::new()));
+        let table = checked(the_one(others)?, rows_max)?;
+        names.retain(|name| Some(name) != table.sheet.as_ref());
+        return Ok((vec![table], names));
     }
     if found.iter().map(|(table, _)| table.rows.len() - 1).sum::<usize>() >= rows_max {
         return Err(ImportErrors::only(0, &Problem::TooManyRows(rows_max - 1)));
     }
     let tables = found.into_iter().map(|(table, _)| checked(table, rows_max));
-    let others = others.into_iter().filter(|(table, _)| table.rows.len() > 1);
-    Ok((
-        tables.collect::<Result<_, _>>()?,
-        others.filter_map(|(table, _)| table.sheet).collect(),
-    ))
+    Ok((tables.collect::<Result<_, _>>()?, names))
 }
 
 fn checked(table: Table, rows_max: usize) -> Result<Table, ImportErrors> {

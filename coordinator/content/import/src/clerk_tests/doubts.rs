@@ -1,0 +1,183 @@
+//! Rows that contradict their own table, and faults that a whole table has.
+
+use super::variants::{grid, workbook};
+use crate::{
+    beside, csv, key_correction,
+    mapping::{ColumnMapping, SHEETS_AS_SECTIONS},
+    roster::{
+        applications::{self, Field},
+        names, people, venues,
+    },
+};
+
+fn halls(text: &str) -> (venues::Halls, Vec<u64>) {
+    venues::read_with(
+        text.as_bytes(),
+        &ColumnMapping::default(),
+        Some("Pune"),
+        &mut |_, _, _| None,
+    )
+}
+
+#[test]
+fn a_total_never_becomes_a_venue() {
+    for (row, expected) in [
+        ("Haveli Total,,70", "sum"),
+        ("Total for Haveli,,70", "sum"),
+        (",Sub-total,30", "sum"),
+        ("एकूण,,70", "sum"),
+        ("Grand Total,,71", "error"),
+        ("Total Academy,,30", "venue"),
+        ("Total Academy,Lab 1,70", "venue"),
+        ("Grand School,,70", "venue"),
+    ] {
+        let (read, sums) = halls(&format!("venue,hall,seats\nFort,,40\nLake,,30\n{row}\n"));
+        let found = [
+            ("sum", sums == [4]),
+            ("error", !read.errors.is_empty()),
+            ("venue", read.rows.len() == 3),
+        ];
+        assert!(
+            found.iter().all(|(name, is_so)| *is_so == (*name == expected)),
+            "{row}: {found:?}"
+        );
+    }
+}
+
+#[test]
+fn only_counts_may_have_separators() {
+    for (cell, seats) in [
+        ("25.0", Some(25)),
+        ("1,200", Some(1200)),
+        ("1.000", None),
+        ("1,20", None),
+        ("25.5", None),
+    ] {
+        let (read, _) = halls(&format!("venue;seats\nFort;{cell}\n"));
+        assert_eq!(read.rows.first().map(|row| row.seats), seats, "{cell}");
+        assert!(
+            people::ordered(
+                format!("number;name\n{cell};Asha").as_bytes(),
+                &ColumnMapping::default()
+            )
+            .is_err()
+        );
+    }
+}
+
+#[test]
+fn an_address_is_joined_from_its_columns() {
+    let (read, _) = halls("venue,Address 1,Address 2,Address Line 3,seats\nFort,4 Lake Road,-,Haveli,9\n");
+    assert_eq!(read.rows[0].address, "4 Lake Road, Haveli");
+}
+
+#[test]
+fn a_fault_of_the_whole_file_is_reported_once() {
+    for (text, said) in [
+        ("venue,seats,Zone,UPS,Vendor\nFort,9,x,y,z\n", "\"*=skip\""),
+        ("venue,seats\nA,\nB,\nC,\n", "also in lines 3, 4"),
+    ] {
+        let errors = halls(text).0.errors;
+        assert!(
+            errors.len() == 1 && errors[0].problem.contains(said),
+            "{errors:?}"
+        );
+    }
+}
+
+#[test]
+fn a_position_names_no_column_that_is_not_there_and_loses_no_first_row() {
+    let list = applications::read(
+        b"application,name\nA1,Asha\n",
+        &"#3=category".parse().unwrap(),
+        &ColumnMapping::default(),
+    );
+    assert!(list.errors[0].problem.contains("no such column"));
+    for file in ["Asha,7\nRavi,8\n", "Who,Ticket\nAsha,7\nRavi,8\n"] {
+        assert_eq!(
+            people::ordered(file.as_bytes(), &"#2=number".parse().unwrap())
+                .unwrap()
+                .len(),
+            2
+        );
+    }
+}
+
+#[test]
+fn no_date_is_swapped_where_other_rows_have_the_month_first() {
+    let born = |more: &str, mapping: &str| {
+        let file = format!("application,DOB\n1,5/6/1990\n2,7/21/1988\n3,8/8/1991\n4,1992-01-02\n{more}");
+        let list = applications::read(
+            file.as_bytes(),
+            &mapping.parse().unwrap(),
+            &ColumnMapping::default(),
+        );
+        let dates = list
+            .rows
+            .iter()
+            .filter_map(|row| list.cell(row, Field::DateOfBirth));
+        (dates.collect::<Vec<_>>().join(" "), list.errors.len())
+    };
+    assert_eq!(born("", ""), ("1991-08-08 1992-01-02".into(), 2));
+    assert_eq!(
+        born("", "DOB=date_of_birth_mdy"),
+        ("1990-05-06 1988-07-21 1991-08-08 1992-01-02".into(), 0)
+    );
+    assert_eq!(
+        born(&"5,31/1/1980\n".repeat(20), "").1,
+        1,
+        "one slip does not put a long list in doubt"
+    );
+}
+
+#[test]
+fn sheets_become_sections_whose_numbers_a_correction_can_use() {
+    let file = workbook(&[
+        (
+            "Maths",
+            grid("No,Question,A,B,Answer\n1,Which is even?,Six,Nine,A\n2,Which is prime?,Eight,Seven,B"),
+        ),
+        (
+            "Art",
+            grid("No,Answer,Question,A,B,C\n1,C,Which is a colour?,Cup,Pen,Red"),
+        ),
+    ]);
+    assert!(
+        csv::paper(&file, "T")
+            .unwrap_err()
+            .to_string()
+            .contains("--sheets-as-sections")
+    );
+    let read = csv::paper_beside(
+        &file,
+        "T",
+        "en",
+        &beside::nothing,
+        &SHEETS_AS_SECTIONS.parse().unwrap(),
+    );
+    let read = read.unwrap().whole().unwrap();
+    let one_sheet = "section,item,stem,a,b,c,key\nMaths,1,Which is even?,Six,Nine,,A\nMaths,2,Which is prime?,Eight,Seven,,B\nArt,1,Which is a colour?,Cup,Pen,Red,C\n";
+    let plain = csv::paper(one_sheet.as_bytes(), "T").unwrap();
+    assert!(read.paper == plain.paper && read.key == plain.key);
+    assert_eq!(
+        key_correction::correct_paper(&read.key, &read.paper, b"section,item,key\nArt,1,A\n")
+            .unwrap()
+            .changed,
+        1
+    );
+}
+
+#[test]
+fn a_class_list_may_have_a_sheet_for_each_division() {
+    let file = workbook(&[
+        ("A", grid("Name\nAsha\nRavi")),
+        ("Fees", grid("Paid\n3")),
+        ("B", grid("Student\nUma")),
+    ]);
+    let (sheets, others) = names::read(&file, &ColumnMapping::default()).unwrap();
+    assert_eq!(
+        sheets.iter().map(|sheet| sheet.rows.len()).collect::<Vec<_>>(),
+        [2, 1]
+    );
+    assert_eq!(others, ["Fees"]);
+}

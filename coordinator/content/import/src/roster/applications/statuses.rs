@@ -1,0 +1,131 @@
+//! Columns such as `Payment Status`. No exam needs them, but they can say that a row is no valid application.
+
+use std::collections::BTreeMap;
+
+use crate::{
+    fault::{ImportErrors, Problem, excerpt},
+    mapping::{ColumnMapping, SKIP, folded},
+    tables::{header::Header, names::compared, table::Row},
+};
+
+/// Words that speak against an application, at the start or the end of a cell.
+const ADVERSE: &str = "fail,failed,failure,reject,rejected,cancelled,canceled,declined,withdrawn,refunded,unsuccessful,unpaid,not paid,\
+                       ineligible,not eligible,pending,incomplete,अपात्र,अयशस्वी,असफल,अस्वीकृत,नामंजूर,रद्द";
+
+/// The most different values that are kept of one column, of the adverse ones and of the others.
+const VALUES_MAX: usize = 5;
+
+/// A longer cell is an address or a sentence.
+const VALUE_BYTES_MAX: usize = 60;
+
+/// What a filter calls an empty cell.
+const EMPTY: &str = "none";
+
+/// The values of a skipped column in the rows that were taken.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Status {
+    /// The first values such as `Failed`, each with its lines.
+    pub adverse: BTreeMap<String, Vec<u64>>,
+    others: Vec<String>,
+}
+
+/// Which rows of a sheet are taken, and which of its columns may have a status.
+pub(super) struct Filter {
+    /// For each column that was named, the values of which a row needs one.
+    wanted: Vec<(usize, Vec<String>)>,
+    /// The other skipped columns, as a mapping names them.
+    watched: Vec<(usize, String)>,
+}
+
+impl Status {
+    /// The values that select all other rows. There are none if the column has too many.
+    pub fn others(&self) -> &[String] {
+        if self.others.len() > VALUES_MAX {
+            &[]
+        } else {
+            &self.others
+        }
+    }
+
+    fn add(&mut self, value: &str, line: u64) {
+        if self.others.iter().any(|other| other == value) {
+            return;
+        }
+        if value.len() <= VALUE_BYTES_MAX && is_adverse(value) {
+            let has_room = self.adverse.len() < VALUES_MAX || self.adverse.contains_key(value);
+            self.adverse
+                .entry(if has_room { value } else { "…" }.to_owned())
+                .or_default()
+                .push(line);
+        } else if self.others.len() <= VALUES_MAX {
+            self.others.push(value.to_owned());
+        }
+    }
+}
+
+impl Filter {
+    /// Each of `conditions` is a line `HEADER=VALUE`. A column that one names is no longer unknown.
+    pub(super) fn new(header: &mut Header<'_>, conditions: &[ColumnMapping]) -> Result<Self, ImportErrors> {
+        if let Some(name) = conditions
+            .iter()
+            .flat_map(|one| one.unused(&header.row.cells))
+            .next()
+        {
+            let problem = format!(
+                "--where names `{}`, and the table has no such column; copy its header",
+                excerpt(&name)
+            );
+            return Err(ImportErrors::only(header.row.line, &Problem::Message(problem)));
+        }
+        let (mut wanted, mut watched) = (Vec::new(), Vec::new());
+        for (place, cell) in header.row.cells.iter().enumerate() {
+            let values: Vec<String> = conditions
+                .iter()
+                .filter_map(|one| one.name_of(place, cell))
+                .map(str::to_owned)
+                .collect();
+            if !values.is_empty() {
+                header.names[place].get_or_insert_with(|| SKIP.to_owned());
+                wanted.push((place, values));
+            } else if header.names[place].as_deref().is_none_or(|name| name == SKIP) {
+                watched.push((place, header.quoted(place)));
+            }
+        }
+        Ok(Self { wanted, watched })
+    }
+
+    pub(super) fn takes(&self, row: &Row) -> bool {
+        self.wanted
+            .iter()
+            .all(|(place, values)| values.contains(&folded(value(row, *place))))
+    }
+
+    /// Adds a row's skipped cells to the statuses, which go by header.
+    pub(super) fn watch(&self, row: &Row, statuses: &mut BTreeMap<String, Status>) {
+        for (place, header) in &self.watched {
+            statuses
+                .entry(header.clone())
+                .or_default()
+                .add(value(row, *place), row.line);
+        }
+    }
+}
+
+fn value(row: &Row, place: usize) -> &str {
+    Some(row.cell(place))
+        .filter(|cell| !cell.is_empty())
+        .unwrap_or(EMPTY)
+}
+
+fn is_adverse(value: &str) -> bool {
+    let value = compared(value);
+    ADVERSE.split(',').any(|word| {
+        value
+            .strip_prefix(word)
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+            || value
+                .strip_suffix(word)
+                .is_some_and(|rest| rest.ends_with(' ') && !matches!(rest, "not " | "no "))
+    })
+}

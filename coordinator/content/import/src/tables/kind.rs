@@ -1,0 +1,156 @@
+//! From a header to the places of a table's columns. Each importer describes its table as a [`Kind`], and reads rows through the
+//! [`Layout`] that results. Papers name their columns by language, so they use [`Header`] directly.
+
+use std::sync::LazyLock;
+
+use super::{
+    header::{self, Header},
+    mapping::{ColumnMapping, SKIP},
+    names::{Usual, usual_name},
+    table::Row,
+    vocabulary::{Vocabulary, readings, words},
+};
+use crate::fault::{ImportErrors, Problem};
+
+/// The name of a rule for columns that count the rows. They are skipped without a note.
+pub(crate) const COUNTING: &str = "counting";
+
+/// How one kind of table names its columns.
+pub(crate) struct Kind {
+    /// The columns' names, as an error lists them.
+    pub(crate) names: &'static str,
+    /// Headers that count only as they are.
+    pub(crate) exact: &'static [&'static [Usual]],
+    pub(crate) vocabulary: &'static LazyLock<Vocabulary>,
+    /// A sheet without any of these columns is about something else.
+    pub(crate) keys: &'static [&'static str],
+    /// The names that several columns may have.
+    pub(crate) repeatable: &'static [&'static str],
+}
+
+/// Where the columns of one sheet stand.
+pub(crate) struct Layout {
+    /// The place and name of each column that is read, from left to right.
+    pub(crate) read: Vec<(usize, &'static str)>,
+    /// How many cells a row may have.
+    pub(crate) width: usize,
+}
+
+impl Kind {
+    pub(crate) fn header<'a>(&self, row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a> {
+        Header::new(row, mapping, |cell| self.read_as(cell))
+    }
+
+    /// The name under which a column with this header is read, or [`SKIP`].
+    pub(crate) fn read_as(&self, cell: &str) -> Option<String> {
+        self.name_of(cell)
+            .map(|name| if name == COUNTING { SKIP } else { name }.to_owned())
+    }
+
+    /// The known columns of a header, whatever is wrong with it.
+    pub(crate) fn layout(&self, header: &Header<'_>) -> Layout {
+        let read = header.read().filter_map(|(place, name)| {
+            let exact = self.exact.iter().copied().flatten().map(|(own, _)| *own);
+            Some((
+                place,
+                exact.chain(self.vocabulary.names()).find(|own| *own == name)?,
+            ))
+        });
+        Layout {
+            read: read.collect(),
+            width: header.row.cells.len(),
+        }
+    }
+
+    /// The layout, with the errors about unknown, doubled and missing columns. Fails if the row is no header at all. `are_apart` allows
+    /// two places to have one name.
+    pub(crate) fn check(
+        &self,
+        header: &Header<'_>,
+        required: &[&str],
+        are_apart: impl Fn(usize, usize) -> bool,
+    ) -> Result<(Layout, ImportErrors), ImportErrors> {
+        let (layout, mut errors) = (self.layout(header), header.check(self.names));
+        if layout.read.is_empty() {
+            return Err(header.unrecognised(self.names));
+        }
+        for (place, name) in layout
+            .read
+            .iter()
+            .filter(|(_, name)| !self.repeatable.contains(name))
+        {
+            if let Some(first) = layout
+                .places(&[*name])
+                .into_iter()
+                .find(|first| first < place && !are_apart(*first, *place))
+            {
+                errors.add(header.row.line, name, &header.twice(first, *place));
+            }
+        }
+        for name in required.iter().filter(|name| layout.place_of(name).is_none()) {
+            errors.add(header.row.line, name, &header::missing(name));
+        }
+        Ok((layout, errors))
+    }
+
+    /// Adds the headers that are skipped and worth a word.
+    pub(crate) fn note_skipped(&self, header: &Header<'_>, passed_over: &mut Vec<String>) {
+        for cell in header.skipped() {
+            if self.name_of(cell) != Some(COUNTING) && !passed_over.contains(cell) {
+                passed_over.push(cell.clone());
+            }
+        }
+    }
+
+    pub(crate) fn has_key(&self, header: &Header<'_>) -> bool {
+        header.read().any(|(_, name)| self.keys.contains(&name))
+    }
+
+    pub(crate) fn is_header(&self, row: &Row, mapping: &ColumnMapping) -> bool {
+        let header = self.header(row, mapping);
+        let named = header.read().count();
+        named > 1 && (named * 2 > header::filled(row) || self.has_key(&header))
+    }
+
+    fn name_of(&self, cell: &str) -> Option<&'static str> {
+        readings(cell).find_map(|text| {
+            let exact = self.exact.iter().find_map(|known| usual_name(text, known));
+            exact.or_else(|| self.vocabulary.name_of(&words(text)))
+        })
+    }
+}
+
+impl Layout {
+    /// The first column of this name.
+    pub(crate) fn place_of(&self, name: &str) -> Option<usize> {
+        self.read
+            .iter()
+            .find(|(_, own)| *own == name)
+            .map(|(place, _)| *place)
+    }
+
+    /// All columns of these names, from left to right.
+    pub(crate) fn places(&self, names: &[&str]) -> Vec<usize> {
+        let found = self.read.iter().filter(|(_, name)| names.contains(name));
+        found.map(|(place, _)| *place).collect()
+    }
+
+    pub(crate) fn name_at(&self, place: usize) -> Option<&'static str> {
+        self.read
+            .iter()
+            .find(|(own, _)| *own == place)
+            .map(|(_, name)| *name)
+    }
+
+    /// A row's cell, which is empty if the table lacks the column.
+    pub(crate) fn cell<'a>(&self, row: &'a Row, name: &str) -> &'a str {
+        self.place_of(name).map_or("", |place| row.cell(place))
+    }
+
+    /// The fault of a row that has text beyond the last column.
+    pub(crate) fn overflow(&self, row: &Row) -> Option<(&'static str, Problem)> {
+        let (held, named) = (row.cells.len(), self.width);
+        let has_more = row.cells.iter().skip(named).any(|cell| !cell.is_empty());
+        has_more.then_some(("", Problem::TooManyCells { held, named }))
+    }
+}

@@ -168,7 +168,7 @@ impl World {
                 self.add_key(&set);
             }
             Act::Rules { pass } => {
-                self.add_rules(|rules| rules.pass = Some(format!("{pass}%").parse().unwrap()))
+                self.add_rules(|rules| rules.pass = Some(format!("{pass}%").parse().unwrap()));
             }
             Act::Treatment => self.add_rules(|rules| {
                 let how = rules.papers.get_mut("2v1").unwrap();

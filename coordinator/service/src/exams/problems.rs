@@ -345,12 +345,8 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
                 *electives.entry(elective.to_string()).or_default() += 1;
             }
             if let Some(district) = one.district.filter(|_| one.is_seated()) {
-                fill.add(
-                    district,
-                    &one.seat.hall.centre,
-                    &one.seat.hall.name,
-                    state.seated_for(&inspector.timetable, (exam, id), one),
-                );
+                let sitting = state.seated_for(&inspector.timetable, (exam, id), one);
+                fill.add(district, &one.seat.hall.centre, &one.seat.hall.name, sitting);
             }
             let mut own = inspector.problems(state, id, one);
             own.retain(|(kind, _)| *kind != Kind::NoSitting || !resitting.contains(&id));
@@ -384,22 +380,26 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
                 .filter_map(|name| name.parse().ok())
                 .take(PROBLEMS_MAX)
                 .collect(),
-            draws: state
-                .draws(exam)
-                .zip(1..)
-                .map(|(draw, number)| DrawRow {
-                    seed: draw.seed,
-                    spare_percent: draw.spare_percent,
-                    at: draw.at.0,
-                    by: draw.by.clone(),
-                    together_with: state.drawn_with(exam, number),
-                })
-                .collect(),
+            draws: draws(state, exam),
             draw_with: Vec::new(),
             problems: problems.collect(),
         })
     })
     .await
+}
+
+fn draws(state: &State, exam: ExamId) -> Vec<DrawRow> {
+    state
+        .draws(exam)
+        .zip(1..)
+        .map(|(draw, number)| DrawRow {
+            seed: draw.seed,
+            spare_percent: draw.spare_percent,
+            at: draw.at.0,
+            by: draw.by.clone(),
+            together_with: state.drawn_with(exam, number),
+        })
+        .collect()
 }
 
 #[cfg(test)]

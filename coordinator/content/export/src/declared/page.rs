@@ -114,7 +114,10 @@ fn column_styles(printed: &[&str]) -> String {
         };
         Some(format!(".list tr > :nth-child({place}) {{ {style}; }}\n"))
     });
-    rules.collect()
+    // On an upright page, a school's name would make every row four lines high.
+    let landscape = "@page { size: A4 landscape; } body { max-width: 273mm; }";
+    let page = printed.contains(&"venue").then(|| landscape.to_owned());
+    rules.chain(page).collect()
 }
 
 /// Each district's rows as HTML, in the order of the list.

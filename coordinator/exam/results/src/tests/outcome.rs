@@ -378,7 +378,7 @@ fn equating_small_groups_is_warned_of_and_names_who_crosses_the_pass_mark() {
     );
     assert_eq!(
         numbers(&under("1v1 = \"equate\"").equating[0].lifted),
-        Vec::from_iter(1..=9)
+        (1..=9).collect::<Vec<_>>()
     );
     let as_scored = under("2v1 = \"as-scored\"");
     assert!(as_scored.equating.is_empty() && as_scored.warnings.iter().all(|one| !one.contains("equated")));

@@ -191,7 +191,7 @@ async fn a_resit_takes_the_seats_of_the_first_sitting_but_not_those_of_another_r
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_venue_is_drawn_again_although_that_takes_several_commands() {
     let board = board(-300..-240).await;
-    let ids = Vec::from_iter(1001..=1540);
+    let ids: Vec<_> = (1001..=1540).collect();
     for some in ids.chunks(270) {
         let entry = |id| json!({ "number": id, "access_code": protocol::roster::access_code(rand::random()), "patch": { "name": "Teacher", "preferences": [1] } });
         let entries: Vec<_> = some.iter().map(entry).collect();

@@ -155,12 +155,11 @@ async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Res
                 "only an exam's results can be withheld; take the sitting into one with `exam adopt`".into(),
             )
         })?;
-        let (kind, applications) = (Hold::Withhold, BTreeSet::new());
         let body = NewOrder {
             also: [].into(),
-            kind,
+            kind: Hold::Withhold,
             candidates,
-            applications,
+            applications: [].into(),
             reason,
         };
         let preview = PreviewOrder {

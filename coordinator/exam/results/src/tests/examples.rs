@@ -2,7 +2,7 @@
 //!
 //! Their roots are golden, so a change to any result or to any signed byte shows here.
 
-use std::{collections::BTreeSet, fmt::Write as _, fs, path::Path};
+use std::{collections::BTreeSet, fmt::Write as _, fs, path::Path, process::Command};
 
 use exams::{Hold, sheet::SheetAttempt};
 use papers::{Cancellation, answer_key::ItemStatus};
@@ -17,7 +17,7 @@ use super::{
     golden::files_of,
     samples::{absentee, attempt, day, drop_in, item, with},
 };
-use crate::Effect;
+use crate::{Effect, verify::AuditSet};
 
 type Step = fn(&mut Exam);
 
@@ -145,15 +145,63 @@ fn attempted(exam: &mut Exam) {
     }
 }
 
-#[test]
-fn each_example_stands_and_has_its_golden_root() {
+fn examples() -> impl Iterator<Item = (&'static str, Exam)> {
     let everything = STEPS.iter().fold(plain(), |exam, (_, step)| with(exam, step));
     let single = STEPS.map(|(name, step)| (name, with(plain(), step)));
-    let (mut roots, mut lists) = (String::new(), BTreeSet::new());
-    for (name, exam) in single
+    single
         .into_iter()
         .chain([("plain", plain()), ("everything", everything)])
-    {
+}
+
+fn write_folder(set: AuditSet, folder: &Path) {
+    for (file, text) in files_of(set) {
+        let path = folder.join(file);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    }
+}
+
+/// Runs `recompute.py`, which follows the reference pages and shares no code with the product. Returns its exit code and its output.
+fn recompute(set: AuditSet) -> (Option<i32>, String) {
+    let folder = tempfile::tempdir().unwrap();
+    write_folder(set, folder.path());
+    let output = Command::new("python3")
+        .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("src/tests/recompute.py"))
+        .arg(folder.path())
+        .output()
+        .expect("this test needs python3");
+    let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    (output.status.code(), printed)
+}
+
+#[test]
+fn an_independent_program_computes_the_same_results() {
+    let golden = [("format-1", Exam::small()), ("format-2", Exam::in_both_formats())];
+    for (name, exam) in examples().chain(golden) {
+        let (code, printed) = recompute(exam.publish());
+        assert_eq!(code, Some(0), "{name}: {printed}");
+    }
+}
+
+#[test]
+fn the_independent_program_names_a_candidate_whose_result_was_altered() {
+    let mut set = with(plain(), award).publish();
+    let results = String::from_utf8(set.results).unwrap();
+    set.results = results
+        .replace(r#""awarded":"0.3333""#, r#""awarded":"1""#)
+        .into_bytes();
+    let (code, printed) = recompute(set);
+    assert_eq!(code, Some(1), "{printed}");
+    assert_eq!(
+        printed,
+        "the root of the results differs\ncandidate 3: result.awarded is declared as 1, but computed as 0.3333\n"
+    );
+}
+
+#[test]
+fn each_example_stands_and_has_its_golden_root() {
+    let (mut roots, mut lists) = (String::new(), BTreeSet::new());
+    for (name, exam) in examples() {
         let set = exam.publish();
         writeln!(roots, "{} {name}", assert_stands(&set, &exam.kept()).root).unwrap();
         assert!(
@@ -161,11 +209,7 @@ fn each_example_stands_and_has_its_golden_root() {
             "{name} has the results of another example"
         );
         if let Some(folder) = std::env::var_os("PARIKSHA_WRITE_EXAMPLES") {
-            for (file, text) in files_of(set) {
-                let path = Path::new(&folder).join(name).join(file);
-                fs::create_dir_all(path.parent().unwrap()).unwrap();
-                fs::write(path, text).unwrap();
-            }
+            write_folder(set, &Path::new(&folder).join(name));
         }
     }
     let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("golden/example-roots.txt");

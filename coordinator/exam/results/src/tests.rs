@@ -16,3 +16,4 @@ mod outcome;
 mod outside;
 mod rules;
 mod samples;
+mod size;

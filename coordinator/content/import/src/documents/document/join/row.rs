@@ -179,6 +179,9 @@ impl Row<'_> {
                 Some(split) if split.emphasised().next().is_some() => {
                     "if the ticked, starred, bold or coloured option is the right one, ask for that with --key-from-emphasis"
                 }
+                Some(split) if split.starred().is_some() => {
+                    "a star counts only if each question has one and no key is stated, so star the others too, or write `Ans: b` below the options"
+                }
                 _ if options.key_from_emphasis => "make exactly one whole option bold, or write `Ans: b` below the options",
                 _ => "write `Ans: b` below its options, or add it to the list below a line `Answer key`",
             };

@@ -1,0 +1,47 @@
+//! Times the results of the state's larger paper, without the half hour that the whole state's test takes.
+
+use std::{collections::BTreeMap, time::Instant};
+
+use protocol::hash::Hash;
+
+use super::{
+    exam::{Exam, TET},
+    samples::{plain_key, sheet},
+};
+use crate::{Status, Table, compute, summary::Summary};
+
+const CANDIDATES: u32 = 272_335;
+
+/// A sheet with 150 answers, of which about three in five are right.
+fn line(number: u32) -> Vec<u8> {
+    let draws = (0..5).flat_map(|part| Hash::blake3(&(number * 5 + part).to_be_bytes()).0);
+    let choices: String = draws
+        .take(150)
+        .map(|draw| char::from(b"11123"[usize::from(draw % 5)]))
+        .collect();
+    serde_json::to_vec(&sheet(number, 1 + number % 2, &choices)).unwrap()
+}
+
+#[test]
+#[ignore = "prints times, and judges none"]
+#[expect(clippy::disallowed_methods, reason = "a measurement")]
+fn the_states_results_are_timed() {
+    let lines: Vec<_> = (1..=CANDIDATES).map(line).collect();
+    let began = Instant::now();
+    let table = Table::from_lines(lines.iter().map(Vec::as_slice)).unwrap();
+    println!("parsing on one core: {:.2?}", began.elapsed());
+    let timed = |what: &str, exam: &Exam| {
+        let began = Instant::now();
+        let results = compute(&table, &exam.inputs).unwrap();
+        let summary = Summary::new(&table, &results, &exam.inputs, &BTreeMap::new());
+        println!("results and summary {what}: {:.2?}", began.elapsed());
+        (results.counts().get(&Status::Cancelled).copied(), summary.awarded)
+    };
+    let mut exam = Exam::closed(&[&plain_key("1v1", 150), &plain_key("2v1", 150)], Vec::new());
+    exam.rules(TET);
+    assert_eq!(timed("without orders", &exam), (None, 0));
+    exam.rules(&format!("tie_breaks = [\"fewer-wrong\", \"number\"]\n{TET}"));
+    exam.annul(1, &(2..=10_000).step_by(2).collect::<Vec<_>>());
+    exam.award(&(20_000..30_000).map(|number| (number, "1")).collect::<Vec<_>>());
+    assert_eq!(timed("with orders and tie-breaks", &exam), (Some(5_000), 10_000));
+}

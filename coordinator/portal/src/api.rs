@@ -229,6 +229,12 @@ pub struct MyResult {
     pub revisions: Vec<Revision>,
     /// Null unless a final result has ever declared them qualified.
     pub certificate: Option<CertificateStatus>,
+    /// Whether their certificate stands, and an earlier print of it says something else. Left out if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_reprint: bool,
+    /// Whether the key, the answers or the marking of their attempt differ from its first publication. Left out if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_rescored: bool,
 }
 
 /// Declared marks.

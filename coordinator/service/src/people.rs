@@ -98,7 +98,7 @@ impl Matcher {
         (row.removed.is_none() && !self.sanctions.is_disqualified(self.exam, id)).then_some(&row.registration)
     }
 
-    /// Loads only the registrations that an index points to.
+    /// Compares only the suspects, and those whose keys collide.
     fn survey(&self, service: &Service) -> PeopleToCheck {
         let mut suspects = self.sanctions.suspects(service, self.exam);
         suspects.extend(

@@ -44,7 +44,7 @@
  * @typedef {"stands" | "suspended" | "cancelled"} CertificateStatus
  * @typedef {{
  *   publication: Heading, status: Status, reason: string, marks: MyMarks | null, before: {stage: Stage, marks: OutOf} | null,
- *   certificate: CertificateStatus | null, is_incomplete?: boolean, revisions: Revision[],
+ *   certificate: CertificateStatus | null, is_incomplete?: boolean, needs_reprint?: boolean, is_rescored?: boolean, revisions: Revision[],
  * }} MyResult
  * @typedef {{blake3: string, kind: "pdf" | "jpeg" | "png", bytes: number}} PromisedFile
  * @typedef {{

@@ -35,6 +35,7 @@ export function resultOf(view, exam, result) {
     marks ? outcome(TONES[status], h("h2", {}, say(`your.${status}`)), totalOf(view, marks)) : withoutMarks(view, exam, result),
     marks && result.is_incomplete && h("p", { class: "notice" }, say("result.incomplete")),
     isInterim && marks && h("p", { class: "notice" }, say(status === "qualified" ? "result.interimQualified" : "result.interim")),
+    result.needs_reprint && h("p", { class: "notice" }, say("result.reprint")),
     certificate === "stands" && link("certificate", ["certificate", exam.exam], say("result.certificate"), { class: "button main" }),
     certificate && certificate !== "stands" && h("p", { class: "error" }, say(`yourCertificate.${certificate}`)),
     changesOf(view, revisions),
@@ -43,7 +44,7 @@ export function resultOf(view, exam, result) {
     publication.note && h("div", { class: "posted" }, h("p", { class: "hint" }, say("exam.note")), quoted(publication.note)),
     marks && detailsOf(view, marks),
     // The questions come with the paper, which is large; so they are a screen of their own.
-    isNewest && exam.has_sheet && result.before && way("changes", ["sheet", exam.exam, "changed", 1], say("change.questions")));
+    isNewest && exam.has_sheet && result.is_rescored && way("changes", ["sheet", exam.exam, "changed", 1], say("change.questions")));
 }
 
 /**

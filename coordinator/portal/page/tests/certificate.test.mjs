@@ -36,6 +36,11 @@ test("a list is read as spreadsheets save it", () => {
   assert.deepEqual(read("").rows, []);
 });
 
+test("titles above the header are no rows", () => {
+  const { header, rows } = read(`Recruitment 2027,,\nName,Number,Code\nRavi,,\nAsha,${PAIR}`);
+  assert.deepEqual([header, rows.map(({ no }) => no)], [["Name", "Number", "Code"], [3, 4]]);
+});
+
 test("a second certificate in a row is not overlooked, even with a typo", () => {
   const { rows } = read(`Paper 1,Code,Paper 2,Code\n${PAIR},${PAIR}\n${PAIR},${PAIR.slice(0, -1)}\n${PAIR},,`);
   assert.deepEqual(rows.map(({ no, query }) => [no, query]), [[2, QUERY], [2, QUERY], [3, QUERY], [3, null], [4, QUERY]]);

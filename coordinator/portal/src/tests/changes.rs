@@ -180,3 +180,18 @@ fn answers_that_were_missing_are_a_cause_whether_or_not_they_arrive() {
     assert_eq!(exam.last_changes(1)["status"]["causes"], json!(["answers"]));
     assert_eq!(exam.last_changes(2)["status"]["causes"], json!(["delivered"]));
 }
+
+#[test]
+fn an_award_asks_for_a_new_print_and_only_a_key_correction_changes_questions() {
+    let mut exam = Exam::new();
+    let flags =
+        |exam: &Exam, who| ["needs_reprint", "is_rescored"].map(|flag| exam.of(who)["result"][flag] == true);
+    exam.publish(Stage::Final, &[]);
+    exam.publish(Stage::Correction, &[Act::Award(1)]);
+    assert_eq!(
+        [flags(&exam, 1), flags(&exam, 3)],
+        [[true, false], [false, false]]
+    );
+    exam.publish(Stage::Correction, &[FIFTH]);
+    assert_eq!(flags(&exam, 3), [false, true]);
+}

@@ -47,6 +47,39 @@ impl<'a> SignedIn<'a> {
         Ok(all)
     }
 
+    /// Whether an earlier final result gave a certificate with other lines than `result` gives.
+    pub(super) fn needs_reprint(&self, result: &Declaration<'a>) -> Result<bool, Error> {
+        let qualified = Some(results::Status::Qualified);
+        let earlier = self.shown_before(result.live).into_iter();
+        for live in earlier
+            .filter(|one| one.stage().is_final())
+            .take(PUBLICATIONS_MAX)
+        {
+            if result.record.leaf()?.status == qualified
+                && let Some(record) = live.file.record(&self.key, self.candidate)?
+                && record.leaf()?.status == qualified
+                && self.snapshot.particulars(&Declaration { live, record })?
+                    != self.snapshot.particulars(result)?
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Whether the sheet can have changed questions. It compares the same two publications as the sheet does, but scores neither.
+    pub(super) fn is_rescored(&self, result: &Declaration<'a>) -> Result<bool, Error> {
+        let oldest_first = self.shown_before(result.live).into_iter().rev();
+        let Some(first) = self.first_of(oldest_first, |record| record.sitting == result.record.sitting)?
+        else {
+            return Ok(false);
+        };
+        let (was, is) = (Side::new(first)?, Side::new(result.clone())?);
+        Ok(is
+            .marks
+            .is_some_and(|marks| !raw::changed_inputs(&was, &is, marks).is_empty()))
+    }
+
     /// The results from `result` backwards, and then the provisional key that came before the first result.
     fn sides(&self, result: &Declaration<'a>) -> Result<Vec<Side<'a>>, Error> {
         let earlier = self.shown_before(result.live);

@@ -80,6 +80,9 @@ impl SignedIn<'_> {
                 Vec::new()
             }),
             certificate: record.certificate.as_ref().map(|_| status_of(Some(status))),
+            // An earlier publication that cannot be read must not hide the result.
+            needs_reprint: self.needs_reprint(result).unwrap_or(false),
+            is_rescored: self.is_rescored(result).unwrap_or(true),
         })
     }
 

@@ -347,14 +347,20 @@ fn consequences(service: &Service, people: &[Debarment]) -> Vec<String> {
             first_few(again, NAMED_MAX)
         ));
     }
-    let unknown = people
+    let (name_only, numbered): (Vec<_>, Vec<_>) = people
         .iter()
         .filter(|one| PersonKey::new(&one.name, &one.date_of_birth).is_none())
-        .count();
-    if unknown > 0 {
+        .partition(|one| one.number.is_none() && one.application.is_empty());
+    if !name_only.is_empty() {
+        found.push(format!(
+            "a name alone never matches an applicant; add a date of birth or a number for {}",
+            first_few(name_only.iter().map(|one| &one.name), NAMED_MAX)
+        ));
+    }
+    if !numbered.is_empty() {
         found.push(format!(
             "{} a name or a date of birth, and cannot be recognised under a new application number",
-            counted(unknown, "person lacks", "people lack")
+            counted(numbered.len(), "person lacks", "people lack")
         ));
     }
     found

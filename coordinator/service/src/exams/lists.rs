@@ -233,8 +233,11 @@ fn select(
     Ok(found.into_iter().map(|(_, id)| id).collect())
 }
 
-/// Those whose sitting has closed, and who began none of the exam's sittings, as far as the nodes have delivered.
+/// Those whose sitting has closed, and who began none of the exam's sittings, as far as the nodes have delivered. An annulled attempt
+/// does not excuse anybody from a later resit.
 async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateId>, ServiceError> {
+    let (worker, exam_id) = (service.clone(), exam.id());
+    let orders = blocking::run(move || crate::results::adjustments_of(&worker, exam_id)).await??;
     let (now, mut absent, mut begun, mut has_closed) =
         (service.now(), BTreeSet::new(), BTreeSet::new(), false);
     let originals: Vec<Sitting> = service.centre.read(|state| {
@@ -255,7 +258,10 @@ async fn absentees(service: &Service, exam: &Exam) -> Result<BTreeSet<CandidateI
         has_closed |= closed.values().any(|is_closed| *is_closed);
         progress::visit(service, original, |_, sitter| {
             if sitter.begun.is_some() {
-                begun.insert(sitter.id);
+                absent.remove(&sitter.id);
+                if orders.annulment(original.id, sitter.id).is_none() {
+                    begun.insert(sitter.id);
+                }
             } else if closed
                 .get(&sitter.site)
                 .or_else(|| closed.get(&sitter.district.into()))

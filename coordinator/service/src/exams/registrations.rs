@@ -53,6 +53,17 @@ impl Handler for CompareRegistrations {
     }
 }
 
+/// Whether two names can be compared at all. Latin ends at U+024F, and each Indian script has its own block of 128 code points.
+fn share_a_script(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|name| {
+        let letters = name.chars().filter(|letter| letter.is_alphabetic());
+        letters
+            .map(|letter| u32::from(letter).max(0x24f) / 128)
+            .collect::<std::collections::BTreeSet<_>>()
+    });
+    !one.is_disjoint(&other)
+}
+
 /// Says how a row differs from the registration that it counts for. A name may lack words, or have them in another order.
 fn contradiction(state: &State, exam: ExamId, row: &ListedPerson) -> Option<String> {
     let id = row
@@ -81,7 +92,7 @@ fn contradiction(state: &State, exam: ExamId, row: &ListedPerson) -> Option<Stri
             "the application {} instead of {}",
             row.application, held.application
         )
-    } else if !is_within(&own, &other) && !is_within(&other, &own) {
+    } else if share_a_script(&own, &other) && !is_within(&own, &other) && !is_within(&other, &own) {
         format!("the name {}", row.name)
     } else {
         return None;

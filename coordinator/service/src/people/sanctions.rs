@@ -1,7 +1,7 @@
 //! An index of the debarred and of the disqualifications in all exams, so that checking an applicant takes a few lookups.
 
 use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap, HashSet},
     sync::Arc,
 };
 
@@ -30,6 +30,8 @@ pub(super) struct Sanctions {
     pub(super) version: usize,
     /// The numbers of the entries that have each key.
     debarred: HashMap<Key, Vec<u32>>,
+    /// For each of [`word_keys`], the entries that have it, and how many words their names have.
+    by_word: HashMap<PersonKey, Vec<(u32, usize)>>,
     /// Each standing disqualification in words. No inner map is empty.
     disqualified: BTreeMap<ExamId, BTreeMap<CandidateId, Arc<str>>>,
 }
@@ -46,6 +48,13 @@ fn keys(
         .flatten()
 }
 
+/// Returns a key for each word of a name together with the date of birth. Titles have none.
+fn word_keys(name: &str, date_of_birth: &str) -> HashSet<PersonKey> {
+    name.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ',' | '-'))
+        .filter_map(|word| PersonKey::new(word, date_of_birth))
+        .collect()
+}
+
 impl Sanctions {
     pub(super) fn of(state: &State) -> Self {
         let mut all = Self {
@@ -60,6 +69,10 @@ impl Sanctions {
                 PersonKey::new(&one.name, &one.date_of_birth),
             ) {
                 all.debarred.entry(key).or_default().push(entry);
+            }
+            let words = word_keys(&one.name, &one.date_of_birth);
+            for word in &words {
+                all.by_word.entry(*word).or_default().push((entry, words.len()));
             }
         }
         for exam in state.exams() {
@@ -83,6 +96,19 @@ impl Sanctions {
             .is_some_and(|all| all.contains_key(&id))
     }
 
+    /// Returns the entries with the applicant's date of birth where one name has all words of the other, and those are at least two.
+    fn similar(&self, one: &Registration) -> Vec<u32> {
+        let (words, mut shared) = (
+            word_keys(&one.name, &one.details.date_of_birth),
+            BTreeMap::<_, usize>::new(),
+        );
+        for entry in words.iter().filter_map(|word| self.by_word.get(word)).flatten() {
+            *shared.entry(*entry).or_default() += 1;
+        }
+        shared.retain(|(_, length), count| *count >= 2 && *count == words.len().min(*length));
+        shared.into_keys().map(|(entry, _)| entry).collect()
+    }
+
     /// Words the debarments that the applicant matches and that have not ended before `day`.
     pub(super) fn debarments(
         &self,
@@ -97,12 +123,22 @@ impl Sanctions {
             let rows = entries.filter_map(|entry| Some((entry, &state.debarment(*entry)?.value)));
             for (entry, row) in rows.filter(|(_, row)| !row.has_ended(day)).take(NAMED_MAX) {
                 let what = format!("debarred {} ({})", row.term(), row.reason);
-                found.entry(entry).or_insert_with(|| match key {
+                found.entry(*entry).or_insert_with(|| match key {
                     Key::Number(_) => what,
                     Key::Application(_) => format!("same application number as entry {entry}, who is {what}"),
                     Key::Person(_) => format!("same name and date of birth as entry {entry}, who is {what}"),
                 });
             }
+        }
+        let rows = self
+            .similar(one)
+            .into_iter()
+            .filter_map(|entry| Some((entry, &state.debarment(entry)?.value)));
+        for (entry, row) in rows.filter(|(_, row)| !row.has_ended(day)).take(NAMED_MAX) {
+            let what = format!("debarred {} ({})", row.term(), row.reason);
+            found.entry(entry).or_insert_with(|| {
+                format!("similar name and same date of birth as entry {entry}, who is {what}")
+            });
         }
         let mut found: Vec<_> = found.into_values().collect();
         found.dedup();
@@ -150,6 +186,18 @@ impl Sanctions {
             Key::Application(application) => found.extend(state.number_of_application(application)),
             Key::Person(key) => found.extend(state.namesakes().probable(exam, *key)),
         });
+        // The state has no index of parts of names, so this takes one pass over the exam.
+        if !self.by_word.is_empty() {
+            let everybody = service.centre.read(|state| state.candidates_in(exam, None));
+            read_each(service, everybody, |state, id| {
+                if state
+                    .registered(exam, id)
+                    .is_some_and(|row| !self.similar(&row.registration).is_empty())
+                {
+                    found.insert(id);
+                }
+            });
+        }
         for (other_exam, all) in &self.disqualified {
             read_each(service, all.keys(), |state, id| {
                 found.insert(*id);

@@ -159,6 +159,18 @@ fn sheet_steps(service: &Service, view: &View, entry: &Entry) -> Vec<String> {
     if entry.attempts.is_empty() {
         steps.push("The sheet has no attempt.".into());
     }
+    for (id, facts) in &decisions.sittings {
+        let is_in_it =
+            |one: &Attempt| decisions.sittings[&one.sitting].reserve_of.unwrap_or(one.sitting) == *id;
+        if facts.reserve_of.is_none()
+            && facts.resit.contains(&entry.candidate)
+            && !entry.attempts.iter().any(is_in_it)
+        {
+            steps.push(format!(
+                "The candidate was named for the resit in sitting {id}, and has no attempt in it."
+            ));
+        }
+    }
     steps
 }
 

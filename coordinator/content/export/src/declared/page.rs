@@ -19,7 +19,7 @@ pub const BEGINNING: &str = "<!doctype html><html lang=\"en\"><meta charset=\"ut
 /// The columns that are printed, each with its head.
 const PRINTED: [(&str, &str); 11] = [
     ("number", "Number"),
-    ("roll", "Admit card"),
+    ("roll", "Application number"),
     ("name", "Name"),
     ("venue", "Exam centre"),
     ("medium", "Medium"),

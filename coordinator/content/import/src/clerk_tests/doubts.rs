@@ -181,3 +181,58 @@ fn a_class_list_may_have_a_sheet_for_each_division() {
     );
     assert_eq!(others, ["Fees"]);
 }
+
+#[test]
+fn a_courts_annexure_is_read_by_following_the_advice() {
+    let file = b"Writ Petition 1234\nAnnexure A\nPetitioner No.,Name of Petitioner,Seat No.,Marks,Grace Marks\n1,Asha,7,80,2\n";
+    let read = |said: &str| people::awarded(file, &said.parse().unwrap());
+    for (said, advice) in [
+        ("", "\"Seat No.=number\""),
+        (
+            "Seat No.=number",
+            "\"Marks=skip\" or --column \"Grace Marks=skip\"",
+        ),
+    ] {
+        let errors = read(said).unwrap_err();
+        assert!(
+            errors[0].line == 3 && errors[0].problem.contains(advice),
+            "{errors:?}"
+        );
+    }
+    let rows = read("Seat No.=number\nMarks=skip").unwrap();
+    assert_eq!((rows[0].name.as_str(), rows[0].marks), ("Asha", "2".parse().ok()));
+}
+
+#[test]
+fn a_debarment_for_life_can_be_said_in_words() {
+    let read = |until: &str| {
+        people::debarred(
+            format!("name,until\nAsha,{until}\n").as_bytes(),
+            &ColumnMapping::default(),
+        )
+    };
+    for word in ["कायमस्वरूपी", "आजीवन", "Permanently"] {
+        assert_eq!(read(word).unwrap()[0].until, "");
+    }
+    assert!(read("soon").unwrap_err()[0].problem.contains("leave it empty"));
+}
+
+#[test]
+fn a_sheet_with_one_record_and_no_header_is_named() {
+    let file = workbook(&[
+        ("Pune", grid("application,name\n1,Raj")),
+        ("Note", grid("All compulsory")),
+        ("Empty", grid("application,name,dob")),
+        ("Nagpur", grid("603,Jay")),
+    ]);
+    let list = applications::read(&file, &ColumnMapping::default(), &ColumnMapping::default());
+    assert_eq!(list.other_sheets, ["Nagpur"]);
+}
+
+#[test]
+fn a_total_below_a_paper_is_no_question() {
+    for (last, is_taken) in [(",Total,,,,2", true), (",Total of 2 and 3?,,,,2", false)] {
+        let file = format!("item,stem,a,b,key,marks\n1,Which is even?,Six,Nine,A,2\n{last}\n");
+        assert_eq!(csv::paper(file.as_bytes(), "T").is_ok(), is_taken, "{last}");
+    }
+}

@@ -143,9 +143,10 @@ impl<'a> Header<'a> {
     /// Two columns have one meaning, and only the person knows which counts.
     pub(crate) fn twice(&self, first: usize, second: usize) -> Problem {
         Problem::Message(format!(
-            "the column stands twice, as `{}` and as `{}`; remove one, or say what else it is, such as --column \"{}=skip\"",
+            "the column stands twice, as `{}` and as `{}`; decide which one counts, and leave out the other with either --column \"{}=skip\" or --column \"{}=skip\"",
             excerpt(self.row.cell(first)),
             excerpt(self.row.cell(second)),
+            self.quoted(first),
             self.quoted(second)
         ))
     }

@@ -58,7 +58,7 @@ function queriesIn(cells, columns) {
 }
 
 /**
- * Reads CSV with commas, semicolons or tabs, in UTF-8 or Excel's UTF-16. Only a header and empty rows are left out.
+ * Reads CSV with commas, semicolons or tabs, in UTF-8 or Excel's UTF-16. Only titles, a header and empty rows are left out.
  * @param {Uint8Array} bytes
  * @returns {List}
  */
@@ -71,17 +71,19 @@ export function readList(bytes) {
   });
   const found = readings.map((all) => all.filter(({ query }) => query).length);
   const records = readings[found.indexOf(Math.max(...found))];
-  const hasHeader = records.length > 0 && !/\p{Nd}{3}/u.test(records[0].cells.join(""));
+  // A title fills one cell, and a header has no long number.
+  const belowTitles = records.find(({ cells, query }) => query !== null || cells.filter(Boolean).length > 1);
+  const header = [belowTitles, records[0]].find((record) => record && !/\p{Nd}{3}/u.test(record.cells.join("")));
   /** @type {Map<string, Row>} */
   const firsts = new Map();
-  const rows = records.filter(({ no }) => !hasHeader || no > records[0].no).map((record) => {
+  const rows = records.filter(({ no }) => no > (header?.no ?? 0)).map((record) => {
     const key = JSON.stringify(record.query);
     /** @type {Row} */
     const row = { ...record, repeats: firsts.get(key), verdict: record.query ? "unchecked" : "unreadable" };
     if (row.query && !row.repeats) firsts.set(key, row);
     return row;
   });
-  return { header: hasHeader ? records[0].cells : [], rows };
+  return { header: header?.cells ?? [], rows };
 }
 
 /**

@@ -68,7 +68,7 @@ pub(super) fn steps(
     Ok(steps)
 }
 
-fn changed_inputs(was: &Side<'_>, is: &Side<'_>, marks: Marks<'_>) -> Vec<Cause> {
+pub(super) fn changed_inputs(was: &Side<'_>, is: &Side<'_>, marks: Marks<'_>) -> Vec<Cause> {
     let [old, new] = [&was.sheet, &is.sheet].map(|sheet| {
         sheet
             .attempt(marks.sitting)

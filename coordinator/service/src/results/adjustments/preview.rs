@@ -37,6 +37,11 @@ pub(crate) fn preview(
     if let Effect::Annul { sitting, .. } = new.effect {
         found.warnings.extend(while_running(service, sitting));
     }
+    if let (Effect::Revoke(_), Effect::Annul { sitting, .. }) = (&new.effect, target) {
+        found
+            .warnings
+            .extend(later_resits(service, (exam, *sitting), &all, &named));
+    }
     if people.is_open() {
         return Ok(found);
     }
@@ -103,6 +108,33 @@ fn overlaps(all: &Adjustments, effect: &Effect, named: &BTreeSet<CandidateId>) -
             )
         })
         .collect()
+}
+
+/// Warns that revoking an annulment does not undo the resits that followed it.
+fn later_resits(
+    service: &Service,
+    (exam, annulled): (ExamId, SittingId),
+    all: &Adjustments,
+    named: &BTreeSet<CandidateId>,
+) -> Vec<String> {
+    let fact = "an attempt in the resit still counts instead of the earlier one";
+    service.centre.read(|state| {
+        let later = state
+            .originals()
+            .filter(|one| one.exam() == Some(exam) && one.id > annulled);
+        later
+            .filter_map(|one| {
+                let (resit, theirs) = (one.id, state.replacement(one.id)?.candidates()?);
+                let lead = format!("{fact}, unless you annul sitting {resit} for");
+                warning(
+                    &lead,
+                    named
+                        .iter()
+                        .filter(|id| theirs.contains(id) && all.annulment(resit, **id).is_none()),
+                )
+            })
+            .collect()
+    })
 }
 
 fn while_running(service: &Service, id: SittingId) -> Option<String> {

@@ -402,15 +402,44 @@ async fn a_row_of_an_order_that_names_two_people_is_doubted() {
         { "number": 8, "application": "A9" },
         { "application": "A8", "name": "Ravi Kale" },
         { "number": 77, "name": "Nobody" },
+        { "number": 9, "name": "रवी काळे" },
     ]);
     let found = board
         .post("asha", "exams/next/registrations/compare", rows)
         .await
         .unwrap();
     assert_eq!(
-        [0, 1, 2, 3].map(|row| found[row].is_string()),
-        [false, true, true, false],
+        [0, 1, 2, 3, 4].map(|row| found[row].is_string()),
+        [false, true, true, false, false],
         "{found}"
     );
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_middle_name_hides_no_debarred_person_and_a_name_alone_is_warned_of() {
+    let board = Board::with_paper(Mode::Exam, PAPER).await;
+    let file = format!("name,date_of_birth\nMary Patil,{BORN}\nVijay Ramrao Pawar,{BORN}\nAnil Rao,\n");
+    let asked = import(&board, &file).await.unwrap();
+    let warnings = request(&board, &asked).await["debarment"]["warnings"].to_string();
+    assert!(warnings.contains("a number for Anil Rao"), "{warnings}");
+    board.approve().await;
+    let names = [
+        "Mary John Patil",
+        "Pawar Vijay",
+        "Smt. Patil",
+        "Vijay Om Pawar",
+        "Anil Rao",
+    ];
+    let people: Vec<_> = (1..).zip(names).map(|(id, name)| entry(id, name, "")).collect();
+    let taken = register(&board, "tet", &people).await;
+    assert_eq!(taken["warnings"].as_array().unwrap().len(), 2, "{taken}");
+    let found = to_check(&board, "tet").await;
+    let named = found["sanctioned"].as_array().unwrap().iter();
+    assert_eq!(
+        named.map(|one| one["candidates"].clone()).collect::<Value>(),
+        json!([[1], [2]])
+    );
+    assert_eq!(found["applied_twice"], json!([]));
     board.stop().await;
 }

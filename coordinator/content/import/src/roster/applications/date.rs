@@ -94,7 +94,9 @@ pub(super) fn read(column: &'static str, row: &Row, place: usize, faults: &mut F
         let expected = match column {
             MONTH_FIRST => "a date of birth; write month, day and all of the year, such as 01/31/1980",
             "date_of_birth" => "a date of birth; write day, month and all of the year, such as 31/01/1980",
-            _ => "a date; write day, month and all of the year, such as 31/01/2032",
+            _ => {
+                "a date; write day, month and all of the year, such as 31/01/2032, or leave it empty to debar for life"
+            }
         };
         faults.push((column, Problem::not_a(cell, expected)));
         return String::new();

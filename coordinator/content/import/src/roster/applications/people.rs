@@ -14,6 +14,7 @@ use crate::{
         columns::NAME_PARTS,
         headers::EXACT,
         sheets,
+        values::optional_name,
     },
     tables::{
         header::{self, Header},
@@ -31,9 +32,52 @@ const SUMMARY: &str = "Summary";
 
 const REASON_CHARS_MAX: usize = 400;
 
-const FOR_LIFE: [&str; 6] = ["life", "for life", "lifetime", "permanent", "कायम", "आजीवन"];
+const FOR_LIFE: &[&str] = &[
+    "life",
+    "for life",
+    "lifetime",
+    "life time",
+    "lifelong",
+    "permanent",
+    "permanently",
+    "forever",
+    "कायम",
+    "कायमचे",
+    "कायमस्वरूपी",
+    "कायमस्वरुपी",
+    "कायम स्वरूपी",
+    "आजीवन",
+    "आजन्म",
+    "तहहयात",
+    "स्थायी",
+    "स्थाई",
+    "تاحیات",
+    "مستقل",
+];
 
-const USUAL: [Usual; 4] = [
+/// How many rows are searched for a header that names no number.
+const HEADER_ROWS_MAX: usize = 10;
+
+const USUAL: [Usual; 5] = [
+    // `petitioner` is no synonym of `candidate`, because `Petitioner No.` only counts the rows.
+    (
+        "name",
+        &[
+            "name of petitioner",
+            "name of the petitioner",
+            "name of petitioners",
+            "name of the petitioners",
+            "petitioner name",
+            "petitioners name",
+            "petitioner s name",
+            "name of appellant",
+            "name of the appellant",
+            "appellant name",
+            "याचिकाकर्त्याचे नाव",
+            "याचिकाकर्त्यांचे नाव",
+            "याचिकाकर्ता का नाम",
+        ],
+    ),
     ("marks", &["mark", "marks awarded", "grace marks", "गुण", "अंक"]),
     (
         "until",
@@ -211,6 +255,9 @@ impl List {
         let has_digit = |place: &usize| first.cell(*place).contains(|letter| digit(letter).is_some());
         let has_words = self.names_people(&self.header(first, &mapping.without_positions()));
         if !self.names_people(&header) {
+            if let Some(errors) = self.header_without_number(table, mapping) {
+                return Err(errors);
+            }
             let bare = (0..first.cells.len())
                 .find(has_digit)
                 .filter(|_| header::filled(first) == 1);
@@ -229,6 +276,25 @@ impl List {
             table.rows.insert(0, Row::default());
         }
         errors.or(layout)
+    }
+
+    /// The error for the row that looks most like a header, which may stand below titles.
+    fn header_without_number(self, table: &Table, mapping: &ColumnMapping) -> Option<ImportErrors> {
+        let rows = table
+            .rows
+            .iter()
+            .take(HEADER_ROWS_MAX)
+            .filter(|row| header::may_be_one(row));
+        let header = rows
+            .map(|row| self.header(row, mapping))
+            .rev()
+            .max_by_key(|header| header.read().count())?;
+        let likely = header.read().find(|(_, name)| matches!(*name, "seat" | "roll"));
+        let column = likely.map_or_else(|| "HEADER".to_owned(), |(place, _)| header.quoted(place));
+        let problem = format!(
+            "no column is called `number` or `application`; say which has one of them, as in --column \"{column}=number\" for candidate numbers or --column \"{column}=application\" for application numbers"
+        );
+        Some(ImportErrors::only(header.row.line, &Problem::Message(problem)))
     }
 
     fn take_rows(
@@ -306,8 +372,12 @@ impl List {
             if !FOR_LIFE.contains(&compared(cell("until")).as_str()) {
                 person.until = date("until");
             }
-            person.mothers_name =
-                columns::legible("mothers_name", cell("mothers_name"), NAME_CHARS_MAX, faults);
+            person.mothers_name = columns::legible(
+                "mothers_name",
+                optional_name(cell("mothers_name")),
+                NAME_CHARS_MAX,
+                faults,
+            );
             person.reason = columns::legible("reason", cell("reason"), REASON_CHARS_MAX, faults);
         }
         person

@@ -97,12 +97,27 @@ async fn a_leak_at_a_venue_without_nodes_is_annulled_resat_elsewhere_by_half_and
             "9 /  cancelled "
         ]
     );
+    the_order_is_listed_and_its_revocation_warns_of_the_resit(&board).await;
+    board.stop().await;
+}
+
+async fn the_order_is_listed_and_its_revocation_warns_of_the_resit(board: &Board) {
     let listed = board.verified(1).await.listed.join("\n");
     assert!(
         listed.contains("annulment of sitting 1 at Gamma (mumbai), for 4 candidates (6, 7, 8, 9)"),
         "{listed}"
     );
-    board.stop().await;
+    let revocation = json!({ "effect": { "revoke": 1 }, "reason": "Set aside" });
+    let preview = board
+        .post("asha", "exams/tet/adjustments/preview", revocation)
+        .await
+        .unwrap();
+    assert!(
+        preview["warnings"]
+            .to_string()
+            .contains("unless you annul sitting 2"),
+        "{preview}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

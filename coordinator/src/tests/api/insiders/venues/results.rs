@@ -63,6 +63,18 @@ async fn a_cancellation_and_a_reserve_at_single_venues_reach_the_published_resul
             "3 scored"
         ]
     );
+    for (id, has_missed) in [(1, false), (2, true), (4, false)] {
+        let explained = board
+            .get("asha", &format!("exams/tet/results/{id}"))
+            .await
+            .unwrap();
+        assert_eq!(
+            explained["steps"]
+                .to_string()
+                .contains("named for the resit in sitting 3"),
+            has_missed
+        );
+    }
     both_publications_verify(&board).await;
     board.stop().await;
 }

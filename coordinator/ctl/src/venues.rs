@@ -82,6 +82,8 @@ pub(super) async fn run(command: VenueCommand, client: &Client, output: &Output)
                 return Err(if read.errors.is_empty() {
                     Failure::LinesRefused { message, errors }
                 } else {
+                    let asked = read.questions.iter().map(questions::advice);
+                    let errors = read.errors.iter().cloned().chain(asked).collect();
                     Failure::Input { message, errors }
                 });
             }

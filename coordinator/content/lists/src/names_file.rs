@@ -18,6 +18,9 @@ use crate::application_file::{Glossary, Known, Options, answered_patch};
 /// The centre's bound for a roll number and a gender. The importer counts characters, which may have three bytes each.
 const SHORT_BYTES_MAX: usize = 64;
 
+/// Headings that divide a class.
+const GROUPS: [&str; 7] = ["boys", "girls", "मुले", "मुलगे", "मुली", "छात्र", "छात्राएँ"];
+
 /// A class list without errors.
 #[derive(Debug, Default)]
 pub struct NamesFile {
@@ -29,8 +32,8 @@ pub struct NamesFile {
     pub skipped: Vec<String>,
     /// The lines below the list that are left out, such as `Class Teacher`.
     pub footer: Vec<String>,
-    /// The people who lack a roll number although most have one. They may be no candidates.
-    pub without_roll: Vec<String>,
+    /// The lines that are taken, but may be headings or signatures.
+    pub doubted: Vec<String>,
 }
 
 impl NamesFile {
@@ -114,7 +117,7 @@ impl NamesFile {
     ) -> Vec<InputError> {
         list.skipped.retain(|header| !self.skipped.contains(header));
         self.skipped.extend(list.skipped);
-        self.without_roll.extend(without_roll(&list.rows));
+        self.doubted.extend(doubted(&list.rows));
         let sheet = list
             .sheet
             .map(|name| format!("Sheet \"{name}\": "))
@@ -156,16 +159,34 @@ fn has_roll(cells: &names::Cells) -> bool {
         .any(|(column, cell)| *column == "roll" && !cell.is_empty())
 }
 
+fn name(cells: &names::Cells) -> String {
+    let parts = cells
+        .iter()
+        .filter(|(column, cell)| column.ends_with("name") && !cell.is_empty());
+    parts.map(|(_, cell)| cell.as_str()).collect::<Vec<_>>().join(" ")
+}
+
+/// The names that may be headings. Where roll numbers do not tell, these are words such as `Girls`, and the few lines that stand alone.
+fn doubted(rows: &[(u64, names::Cells)]) -> Vec<String> {
+    if rows.iter().filter(|(_, cells)| has_roll(cells)).count() * 2 > rows.len() {
+        return without_roll(rows);
+    }
+    let blocks = rows.chunk_by(|one, next| next.0 == one.0 + 1);
+    let alone: Vec<u64> = blocks
+        .filter(|block| block.len() == 1)
+        .map(|block| block[0].0)
+        .collect();
+    let headings = rows.iter().filter(|(line, cells)| {
+        (alone.len() * 2 < rows.len() && alone.contains(line))
+            || GROUPS.contains(&name(cells).to_lowercase().as_str())
+    });
+    headings.map(|(_, cells)| name(cells)).collect()
+}
+
 /// The names on the rows without a roll number, unless at least half of the rows are like that.
 fn without_roll(rows: &[(u64, names::Cells)]) -> Vec<String> {
     let lacking = rows.iter().filter(|(_, cells)| !has_roll(cells));
-    let names = lacking.map(|(_, cells)| {
-        let parts = cells
-            .iter()
-            .filter(|(column, cell)| column.ends_with("name") && !cell.is_empty());
-        parts.map(|(_, cell)| cell.as_str()).collect::<Vec<_>>().join(" ")
-    });
-    let names: Vec<String> = names.collect();
+    let names: Vec<String> = lacking.map(|(_, cells)| name(cells)).collect();
     if names.len() * 2 < rows.len() {
         names
     } else {
@@ -261,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn a_footer_is_left_out_and_any_other_line_without_a_roll_number_is_named() {
+    fn a_footer_is_left_out_and_a_likely_heading_is_named() {
         for (text, expected) in [
             (
                 "Roll No,Name\n1,Asha\n2,Ravi\n,\n,Class Teacher",
@@ -270,11 +291,13 @@ mod tests {
             ("1 Asha\n2 Ravi\n\nClass Teacher", (2, "Class Teacher", "")),
             ("1 Asha\n2 Ravi\nUma", (3, "", "Uma")),
             ("1 Asha\nUma\n\n2 Ravi", (3, "", "Uma")),
-            ("Asha\nRavi\n\nUma", (3, "", "")),
-            ("1 Asha\n\nRavi\nUma", (3, "", "")),
+            ("Asha\nRavi\n\nUma", (3, "", "Uma")),
+            ("Asha\n\nRavi\n\nUma", (3, "", "")),
+            ("मुले\nRavi\nGirls\nUma", (4, "", "मुलेGirls")),
+            ("Std 9\n\nRavi\nUma", (3, "", "Std")),
         ] {
             let file = read(text).unwrap();
-            let (footer, named) = (file.footer.concat(), file.without_roll.concat());
+            let (footer, named) = (file.footer.concat(), file.doubted.concat());
             assert_eq!(
                 (file.people.len(), footer.as_str(), named.as_str()),
                 expected,

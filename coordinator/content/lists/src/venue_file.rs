@@ -181,7 +181,7 @@ impl VenueFile {
             self.venues.push(Venue {
                 district,
                 name: row.venue.clone(),
-                address: row.address.clone(),
+                address: row.full_address.clone(),
                 halls: vec![hall],
             });
             self.rows.push(row);
@@ -189,9 +189,10 @@ impl VenueFile {
         };
         let first = self.rows[place].line;
         if venue.address.is_empty() {
-            venue.address.clone_from(&row.address);
+            venue.address.clone_from(&row.full_address);
+            self.rows[place].address.clone_from(&row.address);
         }
-        if !row.address.is_empty() && fold(&row.address) != fold(&venue.address) {
+        if !row.address.is_empty() && fold(&row.address) != fold(&self.rows[place].address) {
             let problem = format!(
                 "the exam centre of line {first} has this name and another address; correct it, or give them different names"
             );
@@ -235,6 +236,27 @@ mod tests {
             ..Known::default()
         };
         VenueFile::read(text.as_bytes(), &known, &ColumnMapping::default(), None, &answers).unwrap()
+    }
+
+    #[test]
+    fn taluka_and_pin_code_complete_an_address_and_need_no_repeating() {
+        let ditto = r#""-""-""#;
+        let file = read(
+            &format!(
+                "Taluka,venue,address,पिन कोड,hall,संगणक संख्या\nHaveli,Fort,JM Road,411005,1,20\n,{ditto},{ditto},,2,10\n"
+            ),
+            &[],
+        );
+        assert!(file.errors.is_empty(), "{file:?}");
+        let venue = &file.venues[0];
+        assert_eq!(
+            (venue.address.as_str(), venue.seats()),
+            ("JM Road, Haveli, 411005", 30)
+        );
+        assert_eq!(
+            read("venue,Taluka,seats\nFort,Haveli,9\n", &[]).venues[0].address,
+            ""
+        );
     }
 
     #[test]

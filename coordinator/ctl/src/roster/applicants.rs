@@ -264,7 +264,7 @@ fn warnings(plan: &Plan) -> Vec<String> {
             conditions.push(format!("{}=VALUE", status.header));
         }
         let flags: Vec<String> = conditions.iter().map(|one| questions::flag("--where", one)).collect();
-        format!("{}; to take only the others, add {}. Somebody who is registered already stays so until `candidate remove`", status.warning, flags.join(" "))
+        format!("{}; to take only rows with a good value, add {}. Somebody who is registered already stays so until `candidate remove`", status.warning, flags.join(" "))
     });
     let spellings = plan.doubts().iter().filter(|doubt| doubt.is_about_spelling());
     let all = statuses.chain(spellings.map(|doubt| questions::advice(doubt).problem));

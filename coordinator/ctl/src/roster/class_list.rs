@@ -129,7 +129,7 @@ async fn read<'a>(
         ),
         ("several people have the same name", &file.namesakes),
         ("left out, because it stands below the list", &file.footer),
-        ("taken, though without a roll number", &file.without_roll),
+        ("taken, though perhaps a heading or a signature", &file.doubted),
     ] {
         report
             .warnings

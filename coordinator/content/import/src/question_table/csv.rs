@@ -282,11 +282,14 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
         table.place(&mut errors, |_| None);
         errors
     })?;
+    let mut warnings = ImportErrors::default();
+    if let Some(row) = table.rows.pop_if(|row| is_sum(row, &columns)) {
+        warnings.add(row.line, "", &Problem::Message("left out as a total".into()));
+    }
     if mapping.has(SHEETS_AS_SECTIONS) {
         columns.add_sheet_as_section(&mut table);
     }
     table.check_unplaced()?;
-    let mut warnings = ImportErrors::default();
     Columns::header(table.first()?.0, mapping).check_mapping(&mut warnings);
     let section_numbers = prepare(&mut table, &mut columns, first, &mut warnings);
     let mut errors = table.errors.clone();
@@ -336,6 +339,16 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
         errors,
         warnings,
     })
+}
+
+/// Whether a row has only a short label such as `Total marks`, and at most the marks beside it.
+fn is_sum(row: &Row, columns: &Columns) -> bool {
+    let marks = columns
+        .place(Plain::Marks)
+        .and_then(|place| row.number(place).parse::<f64>().ok());
+    row.is_total()
+        && header::filled(row) == 1 + usize::from(marks.is_some())
+        && row.cells.iter().all(|cell| cell.split_whitespace().count() <= 2)
 }
 
 /// What the rows say together: which letters stand before options, what is repeated from above, whose numbers begin again. Returns

@@ -30,7 +30,11 @@ use super::{
 use crate::{
     fault::{ImportErrors, Problem, RowError, lines_in_words},
     mapping::ColumnMapping,
-    tables::table::{Batches, Table},
+    tables::{
+        header::Header,
+        table::{Batches, Table},
+        vocabulary::words,
+    },
 };
 
 /// Stands between a row's cells. No cell has a control character.
@@ -142,7 +146,7 @@ pub struct ApplicationRow {
 pub struct Findings {
     /// The skipped columns that say something like `Failed`, by header.
     pub statuses: BTreeMap<String, Status>,
-    /// Doubts about the dates of birth, in English.
+    /// Doubts about columns and cells, in English.
     pub warnings: Vec<String>,
     /// How many rows the conditions left out.
     pub filtered: usize,
@@ -192,6 +196,10 @@ pub fn read_with(
         .findings
         .statuses
         .retain(|_, status| !status.adverse.is_empty());
+    reader
+        .findings
+        .warnings
+        .extend(reader.list.decimal_applications());
     (reader.list, reader.findings)
 }
 
@@ -227,6 +235,21 @@ impl Applications {
                 code,
             ))
         }))
+    }
+
+    /// A warning about application numbers such as `8001.0`, which a program has probably written for `8001`.
+    fn decimal_applications(&self) -> Option<String> {
+        let is_decimal = |row: &&ApplicationRow| {
+            let parts = self
+                .cell(row, Field::Application)
+                .and_then(|cell| cell.split_once('.'));
+            matches!(parts, Some((whole, "0" | "00")) if whole.parse::<u64>().is_ok())
+        };
+        let lines: Vec<u64> = self.rows.iter().filter(is_decimal).map(|row| row.line).collect();
+        (!lines.is_empty()).then(|| format!(
+            "the application number ends in `.0` in {}, and is kept as written; if a program added that, remove it in the file",
+            lines_in_words(&lines)
+        ))
     }
 
     /// An error in a row, which names the sheet of a workbook.
@@ -275,6 +298,9 @@ impl Reader<'_> {
         let filter = Filter::new(&mut header, self.conditions).map_err(placed)?;
         let columns = Columns::of_header(&header, self.only).map_err(placed)?;
         KIND.note_skipped(&header, &mut self.list.passed_over);
+        if columns.layout.place_of("disability").is_none() {
+            self.doubt_skipped_disability(&header);
+        }
         let hidden = table
             .hidden_columns
             .iter()
@@ -296,6 +322,21 @@ impl Reader<'_> {
         });
         self.doubt_dates(day_first, &mut errors);
         Ok(errors)
+    }
+
+    /// Warns of a column such as `Type of Disability`, unless the person asked to skip it.
+    fn doubt_skipped_disability(&mut self, header: &Header<'_>) {
+        let is_disability = |word: &String| KIND.read_as(word).as_deref() == Some("disability");
+        for (place, cell) in header.row.cells.iter().enumerate() {
+            if header.skipped().any(|own| own == cell) && words(cell).iter().any(is_disability) {
+                self.list.passed_over.retain(|own| own != cell);
+                self.findings.warnings.push(format!(
+                    "`{cell}` is not read, so it gives nobody extra time; if it says who has a disability, add --column \"{}=disability\"",
+                    header.quoted(place)
+                ));
+            }
+        }
+        self.findings.warnings.dedup();
     }
 
     /// Refuses the last sheet's ambiguous dates if its other dates have the month first. `header` names a column that was read day first.

@@ -140,6 +140,13 @@ pub(super) fn name_columns(header: &Header<'_>, layout: &Layout, errors: &mut Im
         .collect();
     match (layout.place_of("name"), parts.first()) {
         (whole, None) => return whole.into_iter().collect(),
+        (Some(whole), Some(part)) if layout.place_of("first_name").is_none() => {
+            let (whole, part) = (header.quoted(whole), header.quoted(*part));
+            let problem = format!(
+                "beside `{part}`, either `{whole}` is the first name or a part of the name stands twice; read it as the first name with --column \"{whole}=first_name\", or as the whole name with --column \"{part}=skip\""
+            );
+            errors.add(header.row.line, "name", &Problem::Message(problem));
+        }
         (Some(whole), Some(part)) => errors.add(header.row.line, "name", &header.twice(whole, *part)),
         (None, Some(_)) => {
             for part in ["first_name", "last_name"]

@@ -69,7 +69,7 @@ pub(super) const SYNONYMS: &[Synonyms] = &[
         "mobile mob phone contact whatsapp email mail address permanent correspondence pin date birth dob age gender sex \
          marital religion caste nationality category designation qualification udise aadhaar aadhar adhar pan photo signature \
          remark status reason total fee payment timestamp मोबाईल मोबाइल भ्रमणध्वनी ईमेल पत्ता पता जन्म तारीख दिनांक तिथि वय लिंग \
-         जात प्रवर्ग पद आधार युडायस स्वाक्षरी सही शेरा",
+         जात प्रवर्ग पद आधार युडायस स्वाक्षरी सही शेरा पिन",
     ),
 ];
 

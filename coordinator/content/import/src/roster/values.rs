@@ -36,3 +36,12 @@ pub(super) fn translate(row: &mut Row, layout: &Layout, explain: Explain<'_>) {
         }
     }
 }
+
+/// A middle name or a mother's name, without the `NA` or `-` that people type into a required field. `Nil` is also a given name.
+pub(super) fn optional_name(cell: &str) -> &str {
+    if needs::is_nothing(cell) && cell != "Nil" {
+        ""
+    } else {
+        cell
+    }
+}

@@ -13,9 +13,11 @@ use crate::{
     fault::{ImportErrors, Problem, RowError, condensed},
     mapping::{ColumnMapping, SKIP},
     tables::{
+        header::Header,
         kind::{COUNTING, Kind, Layout},
+        names::{Usual, compared},
         table::{Row, Table},
-        vocabulary::{Rule, Synonyms, Vocabulary, words},
+        vocabulary::{Rule, Synonyms, Vocabulary, readings, words},
     },
 };
 
@@ -27,6 +29,24 @@ const TOTAL: [&str; 5] = ["total", "totals", "subtotal", "एकूण", "कु
 
 const ADDRESS_CHARS_MAX: usize = 300;
 
+/// Columns that complete an address, but are none by themselves.
+const LOCALITY: [Usual; 1] = [(
+    "address",
+    &[
+        "village",
+        "city",
+        "taluka",
+        "tehsil",
+        "pin",
+        "pin code",
+        "pincode",
+        "गाव",
+        "तालुका",
+        "पिन कोड",
+        "पिनकोड",
+    ],
+)];
+
 /// These replace what a roster takes the same words for.
 const MORE_SYNONYMS: &[Synonyms] = &[
     ("centre", "school college institute शाळा शाळे विद्यालय"),
@@ -34,7 +54,10 @@ const MORE_SYNONYMS: &[Synonyms] = &[
     ("full", "postal"),
     ("line", "1 2 3 4 5 i ii iii"),
     ("hall", "lab laboratory"),
-    ("seat", "seating capacity computer pc terminal क्षमता संगणक"),
+    (
+        "seat",
+        "seating capacity computer pc terminal क्षमता संगणक संगणकसंख्या संगणकांचीसंख्या",
+    ),
     ("total", "एकूण कुल"),
     (
         "accessible",
@@ -64,7 +87,7 @@ static VOCABULARY: LazyLock<Vocabulary> =
 
 pub(crate) static KIND: Kind = Kind {
     names: "district, venue, address, hall, seats, accessible",
-    exact: &[],
+    exact: &[&LOCALITY],
     vocabulary: &VOCABULARY,
     keys: &["venue"],
     repeatable: &["address"],
@@ -98,6 +121,8 @@ pub struct HallRow {
     pub venue: String,
     /// The postal address for admit cards; may be empty.
     pub address: String,
+    /// The same with columns such as `Taluka` and `Pin Code`, which the rows of one exam centre need not repeat.
+    pub full_address: String,
     /// The hall's name; may be empty for a venue's only hall.
     pub hall: String,
     /// Its computers; at least 1.
@@ -111,6 +136,8 @@ pub struct HallRow {
 struct Reader {
     halls: Halls,
     above: HallRow,
+    /// The places of this sheet's [`LOCALITY`] columns.
+    locality: Vec<usize>,
     /// For each hall, the seats of all halls before it.
     seats_before: Vec<u64>,
     seats: u64,
@@ -154,8 +181,10 @@ impl Reader {
         sheets.check_mapping(mapping, "--column")?;
         let (has_several, mut all) = (sheets.tables.len() > 1, Vec::new());
         for table in sheets.tables {
-            let header = KIND.header(table.first()?.0, mapping);
-            let (layout, mut errors) = KIND.check(&header, &["venue", "seats"], |_, _| false)?;
+            let mut header = KIND.header(table.first()?.0, mapping);
+            self.locality = locality(&mut header);
+            let (mut layout, mut errors) = KIND.check(&header, &["venue", "seats"], |_, _| false)?;
+            layout.read.retain(|(place, _)| !self.locality.contains(place));
             let lacks_district = layout.place_of("district").is_none();
             let district = district.or(table.sheet.as_deref().filter(|_| has_several && lacks_district));
             if lacks_district && district.is_none() {
@@ -190,6 +219,7 @@ impl Reader {
         errors: &mut ImportErrors,
     ) {
         table.repeat(&layout.places(&["district", "venue", "address", "accessible"]));
+        table.repeat(&self.locality);
         for place in 1..table.rows.len() {
             let row = &mut table.rows[place];
             if !row.check(errors, |place| layout.name_at(place)) || self.take_sum(row, layout, errors) {
@@ -202,6 +232,7 @@ impl Reader {
                 place: table.place_of(row),
                 ..hall(row, layout, &self.above, &mut faults)
             };
+            self.above.full_address = full_address(&self.above.address, row, &self.locality);
             self.seats_before.push(self.seats);
             self.seats += u64::from(self.above.seats);
             for (column, problem) in &faults {
@@ -252,6 +283,44 @@ impl Reader {
         }
         is_sum
     }
+}
+
+/// Finds the [`LOCALITY`] columns. Without another column of the address they are skipped, so that they replace no stored address.
+fn locality(header: &mut Header<'_>) -> Vec<usize> {
+    let all = KIND.layout(header).places(&["address"]);
+    let (locality, street): (Vec<usize>, Vec<usize>) = all.into_iter().partition(|place| {
+        readings(header.row.cell(*place)).any(|text| LOCALITY[0].1.contains(&compared(text).as_str()))
+    });
+    if !street.is_empty() {
+        return locality;
+    }
+    for place in locality {
+        if header.given(place).is_none() {
+            header.names[place] = Some(SKIP.to_owned());
+        }
+    }
+    Vec::new()
+}
+
+/// Appends each part that the address does not have yet, as long as it stays valid.
+fn full_address(address: &str, row: &Row, locality: &[usize]) -> String {
+    let mut full = address.to_owned();
+    for part in locality.iter().map(|place| row.cell(*place)) {
+        let mut faults = Faults::new();
+        let longer = cells::one_line(
+            "address",
+            &format!("{full}, {part}"),
+            ADDRESS_CHARS_MAX,
+            &mut faults,
+        );
+        let is_new = !full
+            .split(',')
+            .any(|own| compared(own).ends_with(&compared(part)));
+        if is_new && !full.is_empty() && !needs::is_nothing(part) && faults.is_empty() {
+            full = longer;
+        }
+    }
+    full
 }
 
 fn hall(row: &Row, layout: &Layout, above: &HallRow, faults: &mut Faults) -> HallRow {

@@ -44,11 +44,14 @@ pub(crate) const ROW_CELLS_MAX: usize = 300;
 const TITLE_ROWS_MAX: usize = 10;
 
 /// What people write instead of what stands in the cell above.
-const DITTO: [&str; 10] = [
+const DITTO: [&str; 13] = [
     "\"",
     "\"\"",
     "''",
     "〃",
+    "”",
+    ",,",
+    "--do--",
     "-do-",
     "ditto",
     "same",
@@ -316,7 +319,10 @@ impl Table {
                 return;
             };
             for column in columns {
-                if !DITTO.contains(&row.cell(*column).to_lowercase().as_str()) {
+                let cell = row.cell(*column).to_lowercase();
+                if !DITTO.contains(&cell.as_str())
+                    && !DITTO.contains(&cell.trim_matches(['-', '–', '—', ' ']))
+                {
                     continue;
                 }
                 row.cells[*column] = above.cell(*column).to_owned();

@@ -17,7 +17,7 @@ pub struct AdverseStatus {
     pub header: String,
     /// Its values and their lines, as a sentence in English.
     pub warning: String,
-    /// The values of all other rows; empty if they are too many to offer.
+    /// The other values that seem good; empty if there are too many to offer.
     pub others: Vec<String>,
 }
 
@@ -32,12 +32,12 @@ impl AdverseStatus {
                 "`{header}` says {}, but such rows are imported too",
                 values.collect::<Vec<_>>().join(" and ")
             ),
-            others: status.others().to_vec(),
+            others: status.proposed(),
             header,
         }
     }
 
-    /// The lines for [`Options::conditions`] that take only the other rows.
+    /// The lines for [`Options::conditions`] that take only the rows with those values.
     pub fn conditions(&self) -> Vec<String> {
         self.others
             .iter()

@@ -14,7 +14,7 @@ use crate::{
         cells::{self, CENTRE_CHARS_MAX, Faults, NAME_CHARS_MAX, SHORT_CHARS_MAX},
         columns::name_columns,
         needs,
-        values::is_yes,
+        values::{is_yes, optional_name},
     },
     tables::{
         header::{self, Header},
@@ -118,7 +118,10 @@ impl Columns {
             let cell = row.cell(*place);
             match column.field {
                 Field::Name => {
-                    let parts: Vec<&str> = self.name.iter().map(|place| row.cell(*place)).collect();
+                    let mut parts: Vec<&str> = self.name.iter().map(|place| row.cell(*place)).collect();
+                    if let [_, middle, _] = &mut parts[..] {
+                        *middle = optional_name(middle);
+                    }
                     cells::name("name", &parts.join(" "), faults)
                 }
                 Field::Number if cell.is_empty() => String::new(),
@@ -138,9 +141,8 @@ impl Columns {
                     legible(name, &cell.replace('\n', ", "), LIST_CHARS_MAX, faults)
                 }
                 Field::Venue => legible(name, cell, CENTRE_CHARS_MAX, faults),
-                Field::MothersName | Field::Exam | Field::Medium | Field::Sitting => {
-                    legible(name, cell, NAME_CHARS_MAX, faults)
-                }
+                Field::MothersName => legible(name, optional_name(cell), NAME_CHARS_MAX, faults),
+                Field::Exam | Field::Medium | Field::Sitting => legible(name, cell, NAME_CHARS_MAX, faults),
                 Field::Category | Field::Gender => legible(name, cell, SHORT_CHARS_MAX, faults),
                 Field::Roll | Field::Batch | Field::Hall | Field::Seat => {
                     cells::one_line(name, cell, SHORT_CHARS_MAX, faults)

@@ -116,6 +116,7 @@ const RULES: &[Rule] = &[
         "district centre city exam name no first nth",
     ),
     ("preference", "district nth", "exam"),
+    ("preference", "exam city nth", "name"),
     ("district", "district", "name exam"),
     ("district", "exam city", "name"),
     ("exam", "exam", "name applied"),

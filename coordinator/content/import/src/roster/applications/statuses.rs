@@ -5,12 +5,20 @@ use std::collections::BTreeMap;
 use crate::{
     fault::{ImportErrors, Problem, excerpt},
     mapping::{ColumnMapping, SKIP, folded},
-    tables::{header::Header, names::compared, table::Row},
+    tables::{header::Header, names::compared, table::Row, vocabulary::words},
 };
 
 /// Words that speak against an application, at the start or the end of a cell.
 const ADVERSE: &str = "fail,failed,failure,reject,rejected,cancelled,canceled,declined,withdrawn,refunded,unsuccessful,unpaid,not paid,\
-                       ineligible,not eligible,pending,incomplete,अपात्र,अयशस्वी,असफल,अस्वीकृत,नामंजूर,रद्द";
+                       ineligible,not eligible,pending,incomplete,aborted,initiated,timeout,timed out,\
+                       अपात्र,अयशस्वी,असफल,अस्वीकृत,नामंजूर,रद्द";
+
+/// Whole cells that speak for an application.
+const GOOD: &str = "success,successful,txn success,payment success,payment successful,paid,captured,complete,completed,approved,\
+                    accepted,verified,eligible,exempt,exempted,yes,y,यशस्वी,सफल,पात्र,मंजूर,होय";
+
+/// Under a header with one of these words, `No` speaks against an application.
+const REQUIREMENTS: [&str; 5] = ["paid", "payment", "verified", "approved", "भरले"];
 
 /// The most different values that are kept of one column, of the adverse ones and of the others.
 const VALUES_MAX: usize = 5;
@@ -27,7 +35,8 @@ const EMPTY: &str = "none";
 pub struct Status {
     /// The first values such as `Failed`, each with its lines.
     pub adverse: BTreeMap<String, Vec<u64>>,
-    others: Vec<String>,
+    /// The first other values, each with its number of rows.
+    others: Vec<(String, usize)>,
 }
 
 /// Which rows of a sheet are taken, and which of its columns may have a status.
@@ -39,27 +48,34 @@ pub(super) struct Filter {
 }
 
 impl Status {
-    /// The values that select all other rows. There are none if the column has too many.
-    pub fn others(&self) -> &[String] {
+    /// The values to propose: those known to be good, and the commonest. There are none if the column has too many.
+    pub fn proposed(&self) -> Vec<String> {
         if self.others.len() > VALUES_MAX {
-            &[]
-        } else {
-            &self.others
+            return Vec::new();
         }
+        let is_good = |value: &str| GOOD.split(',').any(|good| good == compared(value));
+        let commonest = self
+            .others
+            .iter()
+            .max_by_key(|(value, rows)| (*rows, is_good(value)));
+        let proposed = self
+            .others
+            .iter()
+            .filter(|one| is_good(&one.0) || Some(*one) == commonest);
+        proposed.map(|(value, _)| value.clone()).collect()
     }
 
-    fn add(&mut self, value: &str, line: u64) {
-        if self.others.iter().any(|other| other == value) {
-            return;
-        }
-        if value.len() <= VALUE_BYTES_MAX && is_adverse(value) {
+    fn add(&mut self, header: &str, value: &str, line: u64) {
+        if let Some((_, rows)) = self.others.iter_mut().find(|(other, _)| other == value) {
+            *rows += 1;
+        } else if value.len() <= VALUE_BYTES_MAX && is_adverse(header, value) {
             let has_room = self.adverse.len() < VALUES_MAX || self.adverse.contains_key(value);
             self.adverse
                 .entry(if has_room { value } else { "…" }.to_owned())
                 .or_default()
                 .push(line);
         } else if self.others.len() <= VALUES_MAX {
-            self.others.push(value.to_owned());
+            self.others.push((value.to_owned(), 1));
         }
     }
 }
@@ -107,7 +123,7 @@ impl Filter {
             statuses
                 .entry(header.clone())
                 .or_default()
-                .add(value(row, *place), row.line);
+                .add(header, value(row, *place), row.line);
         }
     }
 }
@@ -118,8 +134,13 @@ fn value(row: &Row, place: usize) -> &str {
         .unwrap_or(EMPTY)
 }
 
-fn is_adverse(value: &str) -> bool {
+fn is_adverse(header: &str, value: &str) -> bool {
     let value = compared(value);
+    if matches!(value.as_str(), "no" | "n" | "false" | "नाही" | "नहीं") {
+        return words(header)
+            .iter()
+            .any(|word| REQUIREMENTS.contains(&word.as_str()));
+    }
     ADVERSE.split(',').any(|word| {
         value
             .strip_prefix(word)

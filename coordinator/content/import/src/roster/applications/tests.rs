@@ -40,6 +40,8 @@ fn our_own_names_and_the_usual_ones_are_understood() {
         ("Exam Centre Preference 2", "preference"),
         ("1st Choice", "preference"),
         ("District 3", "preference"),
+        ("Exam City 1", "preference"),
+        ("पिन कोड", "skip"),
         ("Applied For", "exam"),
         ("Paper II Subject", "electives"),
         ("D.O.B.", "date_of_birth"),
@@ -143,4 +145,49 @@ fn a_text_is_read_beyond_its_first_batch() {
             .len(),
         lines.len()
     );
+}
+
+fn findings(file: &str, mapping: &str) -> Findings {
+    let (mapping, only) = (mapping.parse().unwrap(), ColumnMapping::default());
+    let (list, findings) = read_with(file.as_bytes(), &mapping, &only, &[], &mut |_, _, _| None);
+    assert_eq!(list.errors, []);
+    findings
+}
+
+#[test]
+fn the_only_column_about_disability_is_not_skipped_silently() {
+    let file = "application,name,Type of Disability\n1,Raj,Blind\n";
+    assert!(findings(file, "").warnings[0].contains("\"Type of Disability=disability\""));
+    assert!(findings(file, "Type of Disability=skip").warnings.is_empty());
+    assert!(
+        findings("application,PwD,Type of Disability\n1,yes,Blind\n", "")
+            .warnings
+            .is_empty()
+    );
+}
+
+#[test]
+fn only_good_or_common_statuses_are_proposed() {
+    let file = "application,name,Status,Fee Paid,Married\n1,A,TXN_SUCCESS,Done,No\n2,B,Aborted,No,No\n3,C,Odd,Done,Yes\n";
+    let all = findings(file, "*=skip").statuses;
+    assert_eq!(all["Status"].proposed(), ["TXN_SUCCESS"]);
+    assert_eq!(all["Fee Paid"].proposed(), ["Done"]);
+    assert_eq!(all.len(), 2);
+}
+
+#[test]
+fn a_placeholder_is_no_name() {
+    let list = plainly(b"application,first_name,middle_name,last_name,mothers_name\n1,Om,NA,Kale,-\n2,Om,.,Rao,N/A\n3,Om,Nil,Sane,Uma\n");
+    assert_eq!(rows(&list), ["1|Om Kale|", "2|Om Rao|", "3|Om Nil Sane|Uma"]);
+}
+
+#[test]
+fn a_first_name_and_a_decimal_application_number_get_advice() {
+    let file = "application,Name,Surname\n8001.0,Raj,Kale\n27.10,Om,More\n";
+    assert!(
+        plainly(file.as_bytes()).errors[0]
+            .problem
+            .contains("\"Name=first_name\"")
+    );
+    assert!(findings(file, "Name=first_name").warnings[0].contains("`.0` in line 2,"));
 }

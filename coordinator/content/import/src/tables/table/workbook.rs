@@ -43,7 +43,14 @@ pub(crate) fn read_sheets(
     let (found, others): (Vec<Found>, Vec<Found>) = all(archive, rows_max, is_header)?
         .into_iter()
         .partition(|found| found.1);
-    let filled = others.iter().filter(|(table, _)| table.rows.len() > 1);
+    // A single row counts if it looks like a record, and not like a note or a header.
+    let filled = others.iter().filter(|(table, _)| match &table.rows[..] {
+        [row] => {
+            let cells = row.cells.iter().filter(|cell| !cell.is_empty()).count();
+            !is_header(row) && (cells > 2 || (cells == 2 && row.cell(0).contains(char::is_numeric)))
+        }
+        rows => !rows.is_empty(),
+    });
     let mut names: Vec<String> = filled.filter_map(|(table, _)| table.sheet.clone()).collect();
     if found.is_empty() {
         let table = checked(the_one(others)?, rows_max)?;

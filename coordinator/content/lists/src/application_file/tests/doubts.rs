@@ -104,7 +104,7 @@ fn failed_rows_are_named_and_the_offered_conditions_leave_them_out() {
         .unwrap();
         (file.rows(), file.statuses.len(), file.errors.len())
     };
-    assert_eq!(read(file.statuses[0].conditions()), (2, 0, 0));
+    assert_eq!(read(file.statuses[0].conditions()), (1, 0, 0));
     for slip in ["Fee=Paid", "Fee Status=Payed"] {
         assert_eq!(read(vec![slip.into()]), (0, 0, 1));
     }

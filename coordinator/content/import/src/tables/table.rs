@@ -325,7 +325,7 @@ impl Table {
                 {
                     continue;
                 }
-                row.cells[*column] = above.cell(*column).to_owned();
+                above.cell(*column).clone_into(&mut row.cells[*column]);
                 let formatted = above.formatted.get(column).cloned();
                 row.formatted.extend(formatted.map(|html| (*column, html)));
                 let number = above.numbers.get(column).cloned();

@@ -19,7 +19,7 @@ use crate::{
 fn exam(marks: &[usize]) -> Exam {
     let sheets = (1..).zip(marks).map(|(number, right)| scoring(number, 1, *right));
     with(Exam::closed(&[&plain_key("1v1", 10)], sheets.collect()), |one| {
-        one.rules(TET)
+        one.rules(TET);
     })
 }
 

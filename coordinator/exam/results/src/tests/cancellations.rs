@@ -46,14 +46,14 @@ fn first_answered(number: u32, choices: &str, answers: &[Option<u8>]) -> Sheet {
         .iter()
         .map(|one| one.map(|option| Response::Choice(OptionId(option))));
     with(sheet(number, 1, choices), |one| {
-        drop(one.attempts[0].other.insert(ItemNo(1), answers.collect()))
+        drop(one.attempts[0].other.insert(ItemNo(1), answers.collect()));
     })
 }
 
 #[test]
 fn spread_marks_keep_the_maximum_exact() {
     let key = with(plain_key("1v1", 10), |key| {
-        item(key, 1).penalty = papers::Marks::ONE
+        item(key, 1).penalty = papers::Marks::ONE;
     });
     let mut exam = Exam::closed(
         &[&key],
@@ -73,7 +73,7 @@ fn each_section_is_scaled_apart_and_the_total_is_rounded_once() {
     let sections =
         json!([{"name": "A", "items": [1, 2, 3, 4], "minimum": "1.3"}, {"name": "B", "items": [5, 6, 7, 8]}]);
     let key = with(plain_key("1v1", 12), |key| {
-        key.sections = serde_json::from_value(sections).unwrap()
+        key.sections = serde_json::from_value(sections).unwrap();
     });
     let urdu = with(sheet(2, 1, "1---1---1"), |one| one.medium = "ur".into());
     let mut exam = Exam::closed(&[&key], vec![sheet(1, 1, "1---1---1"), urdu]);

@@ -31,7 +31,7 @@ const STEPS: [(&str, Step); 8] = [
     ("attempted", attempted),
     ("number", |exam| rules(exam, r#""number""#)),
     ("fewer-wrong", |exam| {
-        rules(exam, r#""fewer-wrong", "section:Pedagogy", "older""#)
+        rules(exam, r#""fewer-wrong", "section:Pedagogy", "older""#);
     }),
 ];
 

@@ -48,7 +48,7 @@ fn an_award_cannot_hide_in_a_total_nor_pass_the_maximum() {
         one.edit(700_101, r#""total":"8.5""#, r#""total":"9""#);
     });
     let beyond = with(exam.draft(), |one| {
-        one.edit(700_101, r#""awarded":"0.5""#, r#""awarded":"3""#)
+        one.edit(700_101, r#""awarded":"0.5""#, r#""awarded":"3""#);
     });
     for mut draft in [hidden, beyond] {
         assert!(

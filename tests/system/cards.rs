@@ -235,21 +235,20 @@ async fn somebody_in_two_exams_has_one_card_and_a_change_outdates_it() -> anyhow
         "Urdu",
     ];
     says(&cluster.path("again/A_1.pdf"), &wanted)?;
+    cards_have_photos_and_the_boards_details(&cluster).await
+}
 
+async fn cards_have_photos_and_the_boards_details(cluster: &Cluster) -> anyhow::Result<()> {
     ctl(
-        &cluster,
+        cluster,
         "board set --name Council --telephone 1950 --email help@council.example --privacy-en Confidential",
     )
     .await?;
-    ctl(
-        &cluster,
-        "portal invite https://results.council.example --offline",
-    )
-    .await?;
+    ctl(cluster, "portal invite https://results.council.example --offline").await?;
     fs::create_dir(cluster.path("photos"))?;
     fs::write(cluster.path("photos/a_1.PNG"), ONE_PIXEL)?;
     fs::write(cluster.path("photos/A_2.jpg"), "no picture")?;
-    let made = cards("@codes-tet-2.csv --photos @photos --each --out @faces").await?;
+    let made = ctl(cluster, "roster cards @codes-tet-1.csv --exam tet-1 --exam tet-2 @codes-tet-2.csv --photos @photos --each --out @faces").await?;
     assert_eq!(
         (&made["cards"], made["without_photo"].as_array().map(Vec::len)),
         (&json!(3), Some(2))

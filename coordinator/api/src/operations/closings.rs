@@ -117,7 +117,7 @@ pub struct ClosingPreview {
     /// For a resit's closing, what it would sign differently from the editions before it, besides the new attempts; in English.
     #[serde(default)]
     pub signs_differently: Vec<String>,
-    /// Who is registered despite a debarment or a disqualification, or seems to have applied twice.
+    /// The candidates who match a debarred or disqualified person, or who seem to have applied twice.
     #[serde(default)]
     pub people: crate::people::PeopleToCheck,
 }
@@ -237,7 +237,7 @@ pub struct NewException {
     pub admit: Admit,
     /// One line of at most 390 bytes. It leaves the board with the observer's file, so name candidates by number.
     pub reason: String,
-    /// Those of the preview's `other_exams` that get the new names and dates of birth too.
+    /// The exams that also get the new names and dates of birth. The preview offers them in `other_exams`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub also: BTreeSet<String>,
 }

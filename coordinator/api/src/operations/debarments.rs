@@ -48,11 +48,11 @@ operations! {
 pub enum DebarmentChange {
     /// Debars somebody. Details that are left out are taken from their newest registration.
     Add(Debarment),
-    /// Deletes entries.
+    /// Ends debarments by deleting their entries.
     Lift(Lifting),
 }
 
-/// Which entries to delete from the list of the debarred.
+/// A request to delete entries from the list of debarred people.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]

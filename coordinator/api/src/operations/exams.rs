@@ -279,7 +279,7 @@ pub struct ExamDetail {
     /// The first 50 electives and mediums that candidates chose and none of its papers has. Empty until it has a sitting, and once it has begun.
     #[serde(default)]
     pub unmatched: Vec<UnmatchedChoice>,
-    /// Who is registered despite a debarment or a disqualification, or seems to have applied twice.
+    /// The candidates who match a debarred or disqualified person, or who seem to have applied twice.
     #[serde(default)]
     pub people: crate::people::PeopleToCheck,
 }

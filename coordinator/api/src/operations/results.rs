@@ -223,7 +223,7 @@ pub struct NewOrder {
     pub applications: BTreeSet<String>,
     /// One line of at most 390 bytes. Each of the candidates, and the auditor, may read it.
     pub reason: String,
-    /// Those of the preview's `other_exams` that get the same order, each as a request of its own.
+    /// The exams that also get this order, each as a request of its own. The preview offers them in `other_exams`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub also: BTreeSet<String>,
 }

@@ -38,7 +38,7 @@ impl Handler for GiveAdjustment {
     }
 }
 
-/// Blocks.
+/// Looks up whom a request names, and returns the order to store. Call it on a blocking thread.
 fn resolved(service: &Service, exam: ExamId, new: NewAdjustment) -> Result<Adjustment, ServiceError> {
     service.require_level_10("an annulment or an award")?;
     let effect = match new.effect {

@@ -76,7 +76,7 @@ previews! {
     Publication(PublicationPreview) in publication,
     /// The site whose answers would be written off.
     WriteOff(OutstandingSite) in write_off,
-    /// Who is debarred, or whose debarment is lifted.
+    /// The people whom the request debars, or whose debarment it lifts.
     Debarment(DebarmentPreview) in debarment,
 }
 

@@ -23,7 +23,7 @@ pub enum OrderKind {
     Reinstate,
     /// Makes attempts count for nobody.
     Annul,
-    /// Adds marks.
+    /// Adds marks to the named candidates' totals, after equating.
     Award,
     /// Ends one annulment or award.
     Revoke,

@@ -243,7 +243,7 @@ fn sheet(diagnostics: &Diagnostics, run: &Run<'_>, passed: bool) -> Result<Strin
     );
     for Step { what, passed, said } in &run.steps {
         let verdict = passed.map_or("not tried", |passed| if passed { "passed" } else { "FAILED" });
-        writeln!(sheet, "{verdict:11}{what:42}{said}")?;
+        writeln!(sheet, "{verdict:11}{what:46} {said}")?;
     }
     let end = match (passed, run.steps.iter().all(|step| step.passed.is_some())) {
         (true, true) => "The drill has passed.",

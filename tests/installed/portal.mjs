@@ -181,6 +181,8 @@ export async function portalAlarms() {
   const machine = machines.portal;
   await machine.do("sudo sed -i '/^\\[http\\]/a connections_max = 16' /var/lib/pariksha-portal/portal.toml");
   await machine.follow("sudo pariksha-portal setup --metrics-listen");
+  // After `allAreLost` the desk is a new machine, without the folders that the installation made.
+  await desk().do("sudo mkdir -p /etc/prometheus");
   await desk().follow("echo '- targets");
   await monitorPortals(desk());
   await eventually(async () => assert.equal((await query('pariksha_portal_live_publication{exam="tet-1"}'))[0]?.value[1], "3"));

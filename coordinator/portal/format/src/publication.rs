@@ -183,12 +183,22 @@ impl PublicationFile {
     /// How many have a rank. A file of 0.5.0 cannot tell while results are withheld, because an absentee's can be withheld too.
     pub fn ranked(&self) -> Option<u32> {
         if !self.head.papers.is_empty() {
-            return Some(self.head.papers.iter().map(|one| one.candidates).sum());
+            return Some(
+                self.head
+                    .papers
+                    .iter()
+                    .map(|one| one.candidates)
+                    .fold(0, u32::saturating_add),
+            );
         }
         let counts = &self.manifest.counts;
         let declared = [Status::Qualified, Status::NotQualified, Status::Scored];
-        (!counts.contains_key(&Status::Withheld))
-            .then(|| declared.iter().filter_map(|one| counts.get(one)).sum())
+        (!counts.contains_key(&Status::Withheld)).then(|| {
+            declared
+                .iter()
+                .filter_map(|one| counts.get(one).copied())
+                .fold(0, u32::saturating_add)
+        })
     }
 
     /// Whether one exam can have both: the later one names the root of the earlier.

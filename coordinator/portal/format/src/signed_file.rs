@@ -65,6 +65,13 @@ pub struct SignedFile {
 }
 
 impl Trailer {
+    fn check_bounds(&self, span: Span) -> Result<(), Error> {
+        if span.offset.saturating_add(span.bytes) > self.bytes {
+            return Err(Error::damaged("a place in it is out of bounds"));
+        }
+        Ok(())
+    }
+
     fn checkpoint(&self, line: &[u8]) -> Checkpoint {
         Checkpoint {
             origin: format!("pariksha-portal/{}", self.name),
@@ -168,6 +175,11 @@ impl SignedFile {
         if trailer.bytes != end - length {
             return Err(Error::damaged("it does not have the length that was signed"));
         }
+        // Readers add to the sections' offsets, which then cannot overflow.
+        trailer
+            .sections
+            .values()
+            .try_for_each(|span| trailer.check_bounds(*span))?;
         Ok(Self { file, trailer })
     }
 
@@ -198,8 +210,9 @@ impl SignedFile {
 
     /// Some bytes of the file.
     pub fn read(&self, span: Span) -> Result<Vec<u8>, Error> {
-        if span.bytes > READ_BYTES_MAX || span.offset.saturating_add(span.bytes) > self.trailer.bytes {
-            return Err(Error::damaged("a place in it is out of bounds"));
+        self.trailer.check_bounds(span)?;
+        if span.bytes > READ_BYTES_MAX {
+            return Err(Error::damaged("a part of it is too long"));
         }
         let mut bytes = vec![0; span.bytes as usize];
         self.file.read_exact_at(&mut bytes, span.offset)?;

@@ -102,12 +102,17 @@ impl Campaign {
 
     /// Lets all candidates begin.
     pub(crate) fn sit(&self) -> Sitting {
+        self.sit_at(|sign_in| crowd::addresses(&self.cluster, sign_in))
+    }
+
+    /// Lets each candidate begin at the nodes whose URLs `nodes` gives.
+    pub(crate) fn sit_at(&self, nodes: impl Fn(&SignIn) -> Vec<String>) -> Sitting {
         let go_on = Arc::new(AtomicBool::new(true));
         let mut candidates = JoinSet::new();
         for sign_in in self.sign_ins.clone() {
             let (sitting, exam, seed) = (self.sitting, Arc::clone(&self.exam), self.seed);
             let (tally, go_on) = (Arc::clone(&self.tally), Arc::clone(&go_on));
-            let addresses = crowd::addresses(&self.cluster, &sign_in);
+            let addresses = nodes(&sign_in);
             candidates.spawn(async move {
                 let sat = async {
                     // As the page does, it leaves a frozen node after a few seconds.

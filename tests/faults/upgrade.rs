@@ -1,10 +1,12 @@
 //! A system that a released version set up is upgraded machine by machine while people sit, goes back, and forward again.
 
+mod exam_day;
 mod old_clients;
 
 use std::{collections::BTreeMap, path::Path, process::Stdio, sync::Arc};
 
 use anyhow::{Context, ensure};
+use local::plan::NodePlan;
 use rustix::process::{Pid, Signal, kill_process};
 use tests::{
     binary::{Release, pariksha},
@@ -33,14 +35,25 @@ const NEEDS: &str = "number,needs\n100001,scribe\n";
 struct Machines<'a> {
     cluster: &'a Cluster,
     running: BTreeMap<&'static str, Child>,
+    /// Nodes that the test has joined itself, which the system does not run.
+    others: Vec<NodePlan>,
 }
 
-impl Machines<'_> {
+impl<'a> Machines<'a> {
+    fn new(cluster: &'a Cluster) -> Self {
+        Self {
+            cluster,
+            running: BTreeMap::new(),
+            others: Vec::new(),
+        }
+    }
+
     /// Stops them as a service manager does, starts `program` on their data, and waits until all is well.
     async fn change(&mut self, names: &[&'static str], program: &Path) -> anyhow::Result<()> {
         for name in names {
             self.stop(name).await?;
             let log = std::fs::File::options()
+                .create(true)
                 .append(true)
                 .open(self.cluster.path(format!("{name}.log")))?;
             let role = if name.starts_with("coordinator") {
@@ -59,7 +72,7 @@ impl Machines<'_> {
             self.running.insert(name, command.spawn()?);
         }
         eventually(&format!("all is well after {names:?}"), PATIENCE, || async {
-            all_is_well(self.cluster)
+            all_is_well(self.cluster, &self.others)
                 .await
                 .map_err(|error| format!("{error:#}"))
         })
@@ -68,6 +81,9 @@ impl Machines<'_> {
 
     async fn stop(&mut self, name: &str) -> anyhow::Result<()> {
         let Some(mut child) = self.running.remove(name) else {
+            if self.others.iter().any(|node| node.name == name) {
+                return Ok(());
+            }
             self.cluster.signal(name, Signal::TERM).await?;
             return eventually("it has stopped", PATIENCE, || async {
                 let running = self.cluster.process_ids().await;
@@ -86,15 +102,15 @@ impl Machines<'_> {
     }
 }
 
-async fn all_is_well(cluster: &Cluster) -> anyhow::Result<()> {
+async fn all_is_well(cluster: &Cluster, others: &[NodePlan]) -> anyhow::Result<()> {
     let status = cluster.ctl(&["status"]).await?;
     let rows = status["coordinators"].as_array().context("coordinators")?;
     ensure!(
         status["leader"].is_u64() && rows.iter().all(|row| row["up"] == true),
         "{rows:?}"
     );
-    for node in cluster.plan.nodes() {
-        let status = cluster.node_status(&node).await?;
+    for node in cluster.plan.nodes().iter().chain(others) {
+        let status = cluster.node_status(node).await?;
         ensure!(status["ready"] == true, "{}: {}", node.name, status["reasons"]);
     }
     Ok(())
@@ -218,15 +234,6 @@ struct Rolled {
     campaign: Campaign,
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn rolling_upgrade_from_the_newest_release() -> anyhow::Result<()> {
-    let folder = tempfile::tempdir()?;
-    let Some(released) = Release::Newest.unpack(folder.path())? else {
-        return Ok(());
-    };
-    roll(&released, async |_| Ok(())).await.map(drop)
-}
-
 /// Exams came with format 4, so only an older release shows that they wait for an upgrade.
 #[tokio::test(flavor = "multi_thread")]
 async fn exams_wait_for_the_upgrade_from_format_3() -> anyhow::Result<()> {
@@ -235,10 +242,7 @@ async fn exams_wait_for_the_upgrade_from_format_3() -> anyhow::Result<()> {
         return Ok(());
     };
     let mut cluster = Cluster::whole().program(&released).start().await?;
-    let mut machines = Machines {
-        cluster: &cluster,
-        running: BTreeMap::new(),
-    };
+    let mut machines = Machines::new(&cluster);
     for names in TURNS {
         machines.change(names, pariksha()).await?;
     }
@@ -249,7 +253,14 @@ async fn exams_wait_for_the_upgrade_from_format_3() -> anyhow::Result<()> {
     let early = cluster.ctl(&["exam", "create", "tet", "--title", "TET"]).await;
     ensure!(format!("{early:?}").contains("upgrade finish"), "{early:?}");
     cluster.ctl_with_retry(&["upgrade", "finish"]).await?;
-    an_old_node_admits_nobody_to_an_exam(Machines { cluster, running }, &released).await
+    an_old_node_admits_nobody_to_an_exam(
+        Machines {
+            running,
+            ..Machines::new(cluster)
+        },
+        &released,
+    )
+    .await
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -261,7 +272,14 @@ async fn rolling_upgrade_from_format_3() -> anyhow::Result<()> {
     };
     let Rolled { campaign, running } = roll(&released, async |_| Ok(())).await?;
     let cluster = &campaign.cluster;
-    an_old_node_admits_nobody_to_an_exam(Machines { cluster, running }, &released).await
+    an_old_node_admits_nobody_to_an_exam(
+        Machines {
+            running,
+            ..Machines::new(cluster)
+        },
+        &released,
+    )
+    .await
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -281,7 +299,14 @@ async fn rolling_upgrade_from_format_1() -> anyhow::Result<()> {
     };
     let Rolled { campaign, running } = roll(&released, needs_are_refused).await?;
     let cluster = &campaign.cluster;
-    needs_wait_for_an_old_node(Machines { cluster, running }, &released).await
+    needs_wait_for_an_old_node(
+        Machines {
+            running,
+            ..Machines::new(cluster)
+        },
+        &released,
+    )
+    .await
 }
 
 /// Forward, back and forward again during an exam. Then the upgrade is finished, and the oracle judges.
@@ -290,10 +315,7 @@ async fn roll(
     before_finish: impl AsyncFnOnce(&Cluster) -> anyhow::Result<()>,
 ) -> anyhow::Result<Rolled> {
     let (mut campaign, later) = begin(released).await?;
-    let mut machines = Machines {
-        cluster: &campaign.cluster,
-        running: BTreeMap::new(),
-    };
+    let mut machines = Machines::new(&campaign.cluster);
     let (cluster, second) = (machines.cluster, Arc::new(Exam::made(9)));
     let sitting = campaign.sit();
     let (mut in_the_middle, mut of_nashik) = (None, crowd::Memories::new());

@@ -9,7 +9,7 @@ mod results;
 
 pub use acknowledged::{Found, is_answer, look_up};
 pub use closing::{edition_files, signed_root};
-pub use logs::{CentralLog, CentralLogs, central_logs, heads_are_equal};
+pub use logs::{CentralLog, CentralLogs, central_logs, heads_are_equal, heads_are_equal_at};
 pub use results::{merged_attempts_are_what_was_told, published, report_balances, scores_are_right};
 
 use std::{fmt, time::Duration};

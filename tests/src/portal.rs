@@ -46,6 +46,8 @@ pub struct Portal {
     pub cores: Option<Cores>,
     /// Environment variables of the processes that are started from now on.
     pub settings: &'static [(&'static str, &'static str)],
+    /// The `pariksha` that is started from now on.
+    pub program: PathBuf,
     http: reqwest::Client,
     child: Option<Child>,
     directory: tempfile::TempDir,
@@ -67,6 +69,7 @@ impl Portal {
             log: directory.path().join(format!("{name}.log")),
             cores: None,
             settings: &[],
+            program: pariksha().clone(),
             // A kept connection could belong to a process that was killed.
             http: reqwest::Client::builder()
                 .no_proxy()
@@ -206,8 +209,8 @@ impl Portal {
     }
 
     fn program(&self, arguments: &[&str]) -> Command {
-        let pinned = self.cores.map(|cores| cores.server_command(pariksha()));
-        let mut command = pinned.unwrap_or_else(|| Command::new(pariksha()));
+        let pinned = self.cores.map(|cores| cores.server_command(&self.program));
+        let mut command = pinned.unwrap_or_else(|| Command::new(&self.program));
         command.arg("as-portal").arg("--data").arg(&self.data);
         command.args(arguments).envs(self.settings.iter().copied());
         command.stdin(Stdio::null());

@@ -1,6 +1,6 @@
 //! The nodes and the `parikshactl` of format 2 beside a centre that has accounts and changes.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::Value;
@@ -31,10 +31,7 @@ async fn old_nodes_and_the_old_token_work_beside_the_new_centre() -> Result<()> 
     let cluster = &Cluster::whole().program(&released).start().await?;
     let (new, mut machines) = (
         Cluster::running_in(&cluster.plan.data).await?,
-        Machines {
-            cluster,
-            running: BTreeMap::new(),
-        },
+        Machines::new(cluster),
     );
     for names in &TURNS[..3] {
         machines.change(names, pariksha()).await?;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, bail, ensure};
+use local::plan::NodePlan;
 use protocol::{
     frame::{Entry, Frame},
     ids::Sequence,
@@ -103,8 +104,17 @@ fn checked(name: &str, frames: Vec<Frame>) -> anyhow::Result<CentralLog> {
 
 /// Every log that lies on a node's disk ends exactly where the centre's copy does, with the same hash: the chains are the same bytes.
 pub async fn heads_are_equal(cluster: &Cluster, logs: &CentralLogs) -> anyhow::Result<()> {
-    for node in cluster.plan.nodes() {
-        let status = cluster.node_status(&node).await?;
+    heads_are_equal_at(cluster, &cluster.plan.nodes(), logs).await
+}
+
+/// Does the check of [`heads_are_equal`] at these nodes, which need not be in the cluster's plan.
+pub async fn heads_are_equal_at(
+    cluster: &Cluster,
+    nodes: &[NodePlan],
+    logs: &CentralLogs,
+) -> anyhow::Result<()> {
+    for node in nodes {
+        let status = cluster.node_status(node).await?;
         let earlier = status["earlier"]
             .as_array()
             .context("a node lists its earlier logs")?;

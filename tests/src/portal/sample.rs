@@ -74,6 +74,11 @@ impl Sample {
                 .concat(),
             )
             .await?;
+        Self::closed_without_board(cluster).await
+    }
+
+    /// Does the same without entering the board's details, for which 0.5.0 has no command.
+    pub async fn closed_without_board(cluster: &Cluster) -> Result<Self> {
         let mut applicants = String::from("number,name,mothers_name,district,category,medium\n");
         for ((name, medium, _), number) in PEOPLE.iter().zip(1..) {
             writeln!(applicants, "{number},{name},{MOTHERS_NAME},pune,OPEN,{medium}")?;

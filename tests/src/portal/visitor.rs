@@ -69,6 +69,11 @@ impl Visitor {
         json(self.request(Method::GET, &format!("/{exam}/certificate"))).await
     }
 
+    /// Gets a path below `/me` as plain JSON, because an older portal's reply can lack today's fields.
+    pub async fn raw(&self, path: &str) -> Result<serde_json::Value, Failure> {
+        json(self.request(Method::GET, path)).await
+    }
+
     /// Makes or changes an objection to the publication with this number. Item 0 is the result.
     pub async fn object(
         &self,

@@ -6,8 +6,10 @@
 
 use std::{
     fs, io,
+    panic::resume_unwind,
     path::{Path, PathBuf},
     sync::{Arc, Mutex, OnceLock, RwLock},
+    thread,
     time::Duration,
 };
 
@@ -342,8 +344,12 @@ fn open_stores(
     may_be_empty: bool,
 ) -> Result<(LogStore, Machine), StartError> {
     let (log_dir, state_dir) = (data.join(LOG_DIRECTORY), data.join(STATE_DIRECTORY));
-    let log = LogStore::open(id, &log_dir, settings.segment_bytes)?;
-    let machine = Machine::open(&state_dir, &settings.store, eviction_policy.clone())?;
+    let (log, machine) = thread::scope(|scope| {
+        let log = scope.spawn(|| LogStore::open(id, &log_dir, settings.segment_bytes));
+        let machine = Machine::open(&state_dir, &settings.store, eviction_policy.clone());
+        (log.join().unwrap_or_else(|panic| resume_unwind(panic)), machine)
+    });
+    let (log, machine) = (log?, machine?);
     // Where only the log is gone, the state has all that counted here, and what was voted is asked of the others.
     if log.is_empty() && machine.last_applied().is_none() && !may_be_empty {
         return Err(StartError::Wiped(log_dir));

@@ -9,6 +9,7 @@
 //! | `f` node, incarnation, first sequence | one frame, or a run of frames ([`run`]), unchanged bytes |
 //! | `z` node, incarnation | the summary of the log's evicted frames ([`evicted`]) |
 //! | `s` set of scores | the sum over its rows ([`sets`]) |
+//! | `t` sitting, part | the tally of an evicted sitting ([`evicted`]) |
 //! | `n` note's number | what a node noted that belongs to no candidate |
 //!
 //! A snapshot's rows are written under a new generation and count from the one commit that names it, so that a crash
@@ -25,12 +26,18 @@ mod sets;
 mod tests;
 mod view;
 
-use std::{collections::BTreeMap, io, path::Path, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    io,
+    path::Path,
+    sync::{Arc, Mutex},
+};
 
 use bytes::Bytes;
 use protocol::{
     codec::{self, CodecError},
     frame::{Frame, FrameError},
+    ids::{LogId, Sequence},
 };
 use serde::{Deserialize, Serialize};
 use state::StoredRow;
@@ -108,6 +115,8 @@ pub(super) struct Manifest {
 pub(super) struct StateDisk {
     store: Durable,
     views: Arc<Views>,
+    /// For each log that was written since the opening, a sequence after which no frame is stored or in a batch.
+    frame_bounds: Arc<Mutex<BTreeMap<LogId, Sequence>>>,
 }
 
 impl StateDisk {
@@ -116,6 +125,7 @@ impl StateDisk {
         let state_disk = Self {
             store: Durable::open(dir, settings)?,
             views: Arc::default(),
+            frame_bounds: Arc::default(),
         };
         let manifest = match state_disk.store.get(MANIFEST)? {
             Some(bytes) => {

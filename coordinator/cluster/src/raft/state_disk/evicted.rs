@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 
 use protocol::{
     codec,
-    ids::{GrantId, Incarnation, LogId, NodeId, Sequence},
+    ids::{GrantId, Incarnation, LogId, NodeId, Sequence, SittingId},
 };
 use state::{EvictedPrefix, EvictedTally};
 use store::durable::Batch;
 
-use super::{COMMIT_BYTES, EVICTED, FRAME, NOTE, TALLY, frames::log_key, run};
+use super::{COMMIT_BYTES, EVICTED, NOTE, TALLY, frames::log_key, rows::PART_BYTES};
 use crate::raft::state_disk::{StateDisk, StateDiskError};
 
 impl StateDisk {
@@ -28,21 +28,40 @@ impl StateDisk {
 
     /// All that was stored by [`Self::put_tallies`] and can be read.
     pub(in crate::raft) fn tallies(&self) -> Result<Vec<EvictedTally>, StateDiskError> {
-        let mut tallies = Vec::new();
+        let encoded = self.encoded_tallies()?.into_values();
+        Ok(encoded
+            .filter_map(|bytes| codec::decode_large(&bytes).ok())
+            .collect())
+    }
+
+    pub(in crate::raft) fn put_tallies(&self, tallies: &[EvictedTally]) -> Result<(), StateDiskError> {
+        for tally in tallies {
+            self.put_encoded_tally(tally.sitting, &codec::encode_large(tally)?)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn encoded_tallies(&self) -> Result<BTreeMap<SittingId, Vec<u8>>, StateDiskError> {
+        let mut tallies = BTreeMap::<_, Vec<u8>>::new();
         for stored in self.store.prefix(&[TALLY]) {
-            tallies.extend(codec::decode_large::<EvictedTally>(&stored?.1).ok());
+            let (key, part) = stored?;
+            if let Some(sitting) = key[1..].first_chunk() {
+                let sitting = SittingId(u32::from_be_bytes(*sitting));
+                tallies.entry(sitting).or_default().extend_from_slice(&part);
+            }
         }
         Ok(tallies)
     }
 
-    pub(in crate::raft) fn put_tallies(&self, tallies: &[EvictedTally]) -> Result<(), StateDiskError> {
+    /// Replaces a tally in one commit. It is stored in parts, because that of a whole state's sitting exceeds the store's longest value.
+    pub(super) fn put_encoded_tally(&self, sitting: SittingId, bytes: &[u8]) -> Result<(), StateDiskError> {
+        let prefix = [&[TALLY][..], &sitting.0.to_be_bytes()].concat();
         let mut batch = Batch::default();
-        for tally in tallies {
-            let key = [&[TALLY][..], &tally.sitting.0.to_be_bytes()].concat();
-            batch.put(&key, &codec::encode_large(tally)?);
-            if batch.bytes() >= COMMIT_BYTES {
-                self.store.commit(std::mem::take(&mut batch))?;
-            }
+        for stored in self.store.prefix(&prefix) {
+            batch.remove(&stored?.0);
+        }
+        for (number, part) in (0_u32..).zip(bytes.chunks(PART_BYTES)) {
+            batch.put(&[&prefix[..], &number.to_be_bytes()].concat(), part);
         }
         Ok(self.store.commit(batch)?)
     }
@@ -92,10 +111,7 @@ impl StateDisk {
 
     /// Whether there are frames of a log up to this sequence, by the last of them.
     pub(in crate::raft) fn has_frames_to(&self, log: LogId, end: Sequence) -> Result<bool, StateDiskError> {
-        match self.store.prefix(&log_key(FRAME, log)).next_back() {
-            Some(stored) => Ok(run::last(&stored?.1)? >= end),
-            None => Ok(end == Sequence(0)),
-        }
+        Ok(self.last_sequence(log)? >= end)
     }
 }
 

@@ -2,6 +2,8 @@
 //! another, so the last row that begins at or before a sequence holds it if any does. Frames may come twice, cut into other
 //! runs (a snapshot's receiver fetches them, and the log may bring them too); the bytes of a sequence are the same then.
 
+use std::{collections::btree_map::Entry, sync::PoisonError};
+
 use protocol::{
     frame::Frame,
     ids::{LogId, Sequence},
@@ -36,12 +38,32 @@ impl StateDisk {
 
     /// Puts frames into a batch.
     pub(super) fn add_frames(&self, batch: &mut Batch, frames: &[Frame]) -> Result<(), StateDiskError> {
-        Run::of(frames)
-            .iter()
-            .try_for_each(|run| self.add_run(batch, run))
+        let mut bounds = self.frame_bounds.lock().unwrap_or_else(PoisonError::into_inner);
+        for run in Run::of(frames) {
+            let bound = match bounds.entry(run.log()) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(unknown) => unknown.insert(self.last_sequence(run.log())?),
+            };
+            if *bound < run.first() {
+                batch.put(&frame_key(run.log(), run.first()), &run.value()?);
+            } else {
+                self.add_overlapping(batch, &run)?;
+            }
+            *bound = run.last().max(*bound);
+        }
+        Ok(())
     }
 
-    fn add_run(&self, batch: &mut Batch, run: &Run) -> Result<(), StateDiskError> {
+    /// The last stored sequence of a log, or 0 if it has no frames.
+    pub(super) fn last_sequence(&self, log: LogId) -> Result<Sequence, StateDiskError> {
+        match self.store.prefix(&log_key(FRAME, log)).next_back() {
+            Some(stored) => run::last(&stored?.1),
+            None => Ok(Sequence(0)),
+        }
+    }
+
+    /// Adds a run of which some frames may be stored already.
+    fn add_overlapping(&self, batch: &mut Batch, run: &Run) -> Result<(), StateDiskError> {
         let prefix = log_key(FRAME, run.log());
         let (key, end) = (
             frame_key(run.log(), run.first()),
@@ -267,6 +289,19 @@ mod tests {
         state_disk.put_frames(&all[..8]).unwrap();
         all_are_there(&state_disk, &all);
         state_disk.put_frames(&all[3..15]).unwrap();
+        all_are_there(&state_disk, &all);
+    }
+
+    #[test]
+    fn frames_that_were_stored_ahead_are_known_after_a_restart() {
+        let dir = tempfile::tempdir().unwrap();
+        let all = frames(log(1), 9);
+        state_disk(dir.path()).put_frames(&all).unwrap();
+        let state_disk = state_disk(dir.path());
+        for some in all[..6].chunks(3) {
+            state_disk.put_frames(some).unwrap();
+        }
+        assert_eq!(rows(&state_disk), 1);
         all_are_there(&state_disk, &all);
     }
 

@@ -1,13 +1,22 @@
 //! A sum for each set of scores, so that a start need not read them. The sums follow from the rows: where they do not add up to the
 //! manifest's, for example because an earlier version wrote here, they are computed anew.
 
-use std::collections::BTreeMap;
+use std::{
+    collections::BTreeMap,
+    panic::resume_unwind,
+    sync::mpsc::{SyncSender, sync_channel},
+    thread,
+};
 
 use protocol::codec;
 use store::durable::Batch;
 
 use super::{Manifest, SET, StateDisk, StateDiskError, StoredRow, rows::Kind};
 use crate::raft::checksum::Checksum;
+
+/// A start reads rows on a second thread, which hands them over in chunks of this size and stays at most so many chunks ahead.
+const CHUNK_BYTES: usize = 64 * 1024;
+const CHUNKS_AHEAD_MAX: usize = 16;
 
 /// The checksum of each set of scores, by its key prefix ([`state::set_of`]).
 type Sums = BTreeMap<Vec<u8>, Checksum>;
@@ -19,11 +28,25 @@ impl StateDisk {
         manifest: &Manifest,
         read: impl FnOnce(&mut dyn Iterator<Item = StoredRow>) -> Result<T, StateDiskError>,
     ) -> Result<(T, Sums), StateDiskError> {
-        let (mut alone, mut outcome) = (Checksum::default(), Ok(()));
-        let rows = self.values_from(Kind::Alone, manifest.generation, &[]);
-        let rows = rows.map_while(|row| row.map_err(|error| outcome = Err(error)).ok());
-        let result = read(&mut rows.inspect(|(key, value)| alone.add(key, value)))?;
-        outcome?;
+        let (sender, chunks) = sync_channel(CHUNKS_AHEAD_MAX);
+        let (result, scanned, alone) = thread::scope(|scope| {
+            let scan = scope.spawn(move || self.send_rows(manifest.generation, &sender));
+            let mut alone = Checksum::default();
+            // The receiver is dropped with this statement, which ends the scan if `read` has given up.
+            let result = read(
+                &mut chunks
+                    .into_iter()
+                    .flatten()
+                    .inspect(|(key, value)| alone.add(key, value)),
+            );
+            (
+                result,
+                scan.join().unwrap_or_else(|panic| resume_unwind(panic)),
+                alone,
+            )
+        });
+        let result = result?;
+        scanned?;
         let whole = |sums: &Sums| sums.values().copied().chain([alone]).sum::<Checksum>();
         let mut sums = self.sums(&[])?;
         if whole(&sums) != manifest.checksum {
@@ -31,6 +54,23 @@ impl StateDisk {
         }
         self.check(whole(&sums), manifest.checksum)?;
         Ok((result, sums))
+    }
+
+    /// Sends the rows that lie in no pack, in order, for as long as they are received.
+    fn send_rows(&self, generation: u64, chunks: &SyncSender<Vec<StoredRow>>) -> Result<(), StateDiskError> {
+        let mut rows = self.values_from(Kind::Alone, generation, &[]).fuse();
+        loop {
+            let (mut chunk, mut bytes) = (Vec::new(), 0);
+            while bytes < CHUNK_BYTES
+                && let Some((key, value)) = rows.next().transpose()?
+            {
+                bytes += key.len() + value.len();
+                chunk.push((key, value));
+            }
+            if chunk.is_empty() || chunks.send(chunk).is_err() {
+                return Ok(());
+            }
+        }
     }
 
     /// The scores whose keys begin so, checked against their sums.

@@ -296,3 +296,31 @@ fn a_view_keeps_its_moment_while_rows_are_added_changed_and_removed() {
         Some(Err(StateDiskError::Replaced))
     ));
 }
+
+#[test]
+fn a_tally_longer_than_a_value_is_stored_and_replaced_whole() {
+    let dir = tempfile::tempdir().unwrap();
+    let (state_disk, _) = open(dir.path());
+    let [one, other] = [1, 2].map(protocol::ids::SittingId);
+    state_disk.put_encoded_tally(other, &[7]).unwrap();
+    for length in [3 * store::durable::VALUE_BYTES_MAX, 5] {
+        let bytes: Vec<u8> = (0..251).cycle().take(length).collect();
+        state_disk.put_encoded_tally(one, &bytes).unwrap();
+        assert_eq!(
+            state_disk.encoded_tallies().unwrap(),
+            BTreeMap::from([(one, bytes), (other, vec![7])])
+        );
+    }
+}
+
+#[test]
+fn a_start_gets_all_rows_in_order_and_may_give_up_early() {
+    let dir = tempfile::tempdir().unwrap();
+    let (state_disk, empty) = open(dir.path());
+    let rows: Vec<StoredRow> = (0..40).map(|key| (vec![b'a', key], vec![key; 50_000])).collect();
+    let manifest = state_disk.replace(&empty, &rows).unwrap();
+    let read = state_disk.without_scores(&manifest, |read| Ok(read.collect::<Vec<_>>()));
+    assert_eq!(read.unwrap().0, rows);
+    let refused = state_disk.without_scores::<()>(&manifest, |_| Err(StateDiskError::Stopped));
+    assert!(matches!(refused, Err(StateDiskError::Stopped)));
+}

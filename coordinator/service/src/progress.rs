@@ -1,5 +1,7 @@
 //! Questions about how far the attempts of a sitting are.
 
+use std::sync::Arc;
+
 use protocol::{
     hall::Hall,
     ids::{AttemptKey, CandidateId, DistrictId, SittingId},
@@ -7,7 +9,7 @@ use protocol::{
     site::Site,
     sitting::Sitting,
 };
-use state::{HallRoll, Milestones, State};
+use state::{HallRoll, Milestones, Stages, State};
 
 use crate::{Service, ServiceError, census::Census, query::CANDIDATES_AT_ONCE};
 
@@ -33,8 +35,26 @@ pub(crate) struct Sitter<'a> {
 pub(crate) async fn visit(
     service: &Service,
     original: &Sitting,
-    mut visit: impl FnMut(&State, Sitter<'_>),
+    visit: impl FnMut(&State, Sitter<'_>),
 ) -> Result<(), ServiceError> {
+    visit_if(service, original, |_, _| true, visit).await.map(drop)
+}
+
+/// As [`visit`], for the candidates who have begun. Returns the census and the halls of all candidates.
+pub(crate) async fn visit_begun(
+    service: &Service,
+    original: &Sitting,
+    visit: impl FnMut(&State, Sitter<'_>),
+) -> Result<(Census, Arc<Vec<HallRoll>>), ServiceError> {
+    visit_if(service, original, |stages, id| stages.begun.contains(id.0), visit).await
+}
+
+async fn visit_if(
+    service: &Service,
+    original: &Sitting,
+    is_wanted: fn(&Stages, CandidateId) -> bool,
+    mut visit: impl FnMut(&State, Sitter<'_>),
+) -> Result<(Census, Arc<Vec<HallRoll>>), ServiceError> {
     let sittings: Vec<SittingId> = service.centre.read(|state| {
         std::iter::once(original)
             .chain(state.reserves_of(original.id))
@@ -45,14 +65,13 @@ pub(crate) async fn visit(
     for &sitting in &sittings {
         loaded.push(service.centre.load(sitting).await?);
     }
-    let halls = Census::of(service, original)
-        .await?
-        .halls(service, original)
-        .await?;
+    let census = Census::of(service, original).await?;
+    let halls = census.halls(service, original).await?;
     let sites: Vec<Site> = halls.iter().map(|roll| site_of(original, roll)).collect();
     let by_hall = halls.iter().enumerate();
     let mut everybody: Vec<_> = by_hall
         .flat_map(|(index, roll)| roll.candidates.iter().map(move |id| (CandidateId(id), index)))
+        .filter(|(id, _)| is_wanted(&census.stages, *id))
         .collect();
     everybody.sort_unstable();
     for piece in everybody.chunks(CANDIDATES_AT_ONCE) {
@@ -89,7 +108,7 @@ pub(crate) async fn visit(
         });
         tokio::task::yield_now().await;
     }
-    Ok(())
+    Ok((census, halls))
 }
 
 /// The site whose terms a hall has.

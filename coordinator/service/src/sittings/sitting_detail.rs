@@ -14,6 +14,7 @@ use ops_api::{
 };
 use protocol::{
     amendment::{Amendment, BoardTime},
+    exam::ExamId,
     ids::DistrictId,
     site::Site,
     sitting::Sitting,
@@ -294,16 +295,16 @@ pub(crate) async fn places(
             .collect()
     });
     let (now, mut deadlines) = (service.now(), Vec::new());
-    progress::visit(service, original, |state, sitter| {
+    let exam = original.exam();
+    let (census, halls) = progress::visit_begun(service, original, |state, sitter| {
         if sitter.begun.is_some() && with_district(sitter.site).any(|site| amendments.contains_key(&site)) {
             let own = with_district(sitter.site).find_map(|site| times.get(&site));
-            let ends = own.and_then(|(time, amended)| deadline(state, &sitter, (*time, amended), now));
+            let ends =
+                own.and_then(|(time, amended)| deadline(state, (exam, &sitter), (*time, amended), now));
             deadlines.push((sitter.site, ends));
         }
     })
     .await?;
-    let census = Census::of(service, original).await?;
-    let halls = census.halls(service, original).await?;
     let mut rows = counted_rows(service, (original, amendments), (&census, &halls));
     for (site, ends) in deadlines
         .iter()
@@ -323,7 +324,7 @@ pub(crate) async fn places(
 /// With the board's time. `None` for somebody who has not begun, or cannot go on.
 fn deadline(
     state: &State,
-    sitter: &Sitter<'_>,
+    (exam, sitter): (Option<ExamId>, &Sitter<'_>),
     (time, amended): (BoardTime, &Sitting),
     now: protocol::time::Instant,
 ) -> Option<i64> {
@@ -331,9 +332,7 @@ fn deadline(
     let ends = if time == BoardTime::default() {
         sitter.milestones?.deadline.filter(|ends| now < *ends)?
     } else {
-        let extra_permille = state
-            .entrant(amended.exam(), sitter.id)
-            .map_or(0, |one| one.extra_permille);
+        let extra_permille = state.extra_permille_of(exam, sitter.id);
         time.due(amended, attempt, attempt.started, extra_permille, now)?
             .1
     };
@@ -373,7 +372,7 @@ async fn notices(
     if rows.is_empty() {
         return Ok(Vec::new());
     }
-    progress::visit(service, original, |state, sitter| {
+    progress::visit_begun(service, original, |state, sitter| {
         let Some(((_, attempt), amendment)) = sitter.begun.zip(
             amendments
                 .get(&sitter.site)

@@ -1,7 +1,7 @@
 //! The state as rows, and back. Merged attempts are not among them: after [`State::restore`] each stored frame goes
 //! through [`State::refold`], log by log in order, and then [`State::unfolded`] must be empty.
 
-use std::sync::Arc;
+use std::{iter, sync::Arc};
 
 use protocol::{
     frame::Frame,
@@ -17,6 +17,7 @@ use crate::{
         row::RowKey,
         table::{RestoreError, Tag},
     },
+    subjects::exam::REGISTRATIONS_TAG,
     tables::ledger::RefoldError,
 };
 
@@ -46,17 +47,11 @@ impl State {
     }
 
     fn with_rows(mut self, rows: impl IntoIterator<Item = StoredRow>) -> Result<Self, RestoreError> {
-        for (key, value) in rows {
-            let (&tag, key) = key.split_first().ok_or(RestoreError::Key { table: 0 })?;
-            self.table_mut(tag)
-                .ok_or(RestoreError::Table(tag))?
-                .load(key, &value)?;
-            // Now, while the row is in memory.
-            match CandidateId::read(key) {
-                Some(id) if tag == Tag::Candidates as u8 => self.registry.index(id),
-                Some(id) if tag == Tag::NumberHistories as u8 => self.roster_history.index(id),
-                Some(_) | None => self.index_exam_row(tag, key),
-            }
+        let mut rows = rows.into_iter().peekable();
+        while let Some((key, _)) = rows.peek() {
+            let tag = *key.first().ok_or(RestoreError::Key { table: 0 })?;
+            let of_table = iter::from_fn(|| rows.next_if(|(key, _)| key.first() == Some(&tag)));
+            self.load_table(tag, of_table)?;
         }
         self.registry.index_empty_pages();
         for id in self.sittings().map(|sitting| sitting.id).collect::<Vec<_>>() {
@@ -67,6 +62,30 @@ impl State {
         }
         self.scores.index();
         Ok(self)
+    }
+
+    /// Takes in rows whose keys begin with this tag. A row is indexed at once, while its page is in memory.
+    fn load_table(&mut self, tag: u8, mut rows: impl Iterator<Item = StoredRow>) -> Result<(), RestoreError> {
+        const CANDIDATES: u8 = Tag::Candidates as u8;
+        const NUMBER_HISTORIES: u8 = Tag::NumberHistories as u8;
+        let id = |key: &[u8]| CandidateId::read(key).ok_or(RestoreError::Key { table: tag });
+        match tag {
+            CANDIDATES => rows.try_for_each(|(key, value)| {
+                self.registry.candidates.load(&key[1..], &value)?;
+                self.registry.index(id(&key[1..])?);
+                Ok(())
+            }),
+            NUMBER_HISTORIES => rows.try_for_each(|(key, value)| {
+                self.roster_history.numbers.load(&key[1..], &value)?;
+                self.roster_history.index(id(&key[1..])?);
+                Ok(())
+            }),
+            REGISTRATIONS_TAG => rows.try_for_each(|(key, value)| self.load_registration(&key[1..], &value)),
+            _ => {
+                let table = self.table_mut(tag).ok_or(RestoreError::Table(tag))?;
+                rows.try_for_each(|(key, value)| table.load(&key[1..], &value))
+            }
+        }
     }
 
     /// Folds a stored frame into the merged attempts, after [`Self::restore`].

@@ -214,6 +214,18 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
     }
 
     fn insert(&mut self, key: K, value: V, checksum: u64) {
+        // Most rows go into a loaded page that keeps its first key and need not be split.
+        if let Some((_, page)) = self.pages.range_mut(..=&key).next_back()
+            && let Some(rows) = page.rows.get_mut()
+            && rows.len() < self.paging.rows
+        {
+            if page.last < key {
+                page.last.clone_from(&key);
+            }
+            page.used_at_tick.store(self.tick.load(Relaxed), Relaxed);
+            self.len += usize::from(rows.insert(key, (value, checksum)).is_none());
+            return;
+        }
         let is_appended = self
             .pages
             .last_key_value()

@@ -49,7 +49,7 @@ use crate::{
     tables::cohorts::Group,
 };
 
-const REGISTRATIONS_TAG: u8 = 73;
+pub(crate) const REGISTRATIONS_TAG: u8 = 73;
 
 tables! {
     pub(crate) struct Exams {

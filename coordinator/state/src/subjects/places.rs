@@ -142,9 +142,14 @@ impl State {
         changes: &mut Changes,
     ) -> Option<Site> {
         let (exam, site) = (self.sitting(original)?.exam()?, self.site_of_node(node)?);
+        let former = self.former_places(exam, id);
+        // Nearly everybody begins at the only venue that they ever had. The index knows that without loading their registration.
+        let seated = self.registry.cohorts.at_venue(site, exam);
+        if former.is_empty() && seated.is_some_and(|ids| ids.contains(id.0)) {
+            self.subjects.places.fixed.remove(changes, &attempt);
+            return None;
+        }
         let current = Placement::of(&self.registered(exam, id)?.registration)?;
-        let former = self.subjects.places.former.get(&(exam, id));
-        let former = former.map_or(&[][..], Vec::as_slice);
         let (earlier, later) = former.split_at(former.partition_point(|(until, _)| *until <= started));
         let mut since = later.iter().map(|(_, place)| place).chain([&current]);
         let registered = since.next()?;

@@ -20,7 +20,7 @@ use crate::{
 };
 
 #[derive(Debug, Default)]
-struct Disk {
+pub(super) struct Disk {
     rows: Mutex<BTreeMap<Vec<u8>, Vec<u8>>>,
     failure: OnceLock<String>,
 }
@@ -73,7 +73,7 @@ fn filled_table() -> (PagedTable<Number, u8>, Arc<Disk>) {
     (table, disk)
 }
 
-fn paged(world: &World) -> (State, Arc<Disk>) {
+pub(super) fn paged(world: &World) -> (State, Arc<Disk>) {
     let disk = Arc::new(Disk {
         rows: world.disk.clone().into(),
         ..Disk::default()

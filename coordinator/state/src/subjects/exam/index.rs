@@ -16,12 +16,13 @@ use protocol::{
 };
 use roaring::{MultiOps, RoaringBitmap};
 
-use super::{REGISTRATIONS_TAG, RegistrationRow, namesakes::Namesakes};
+use super::{RegistrationRow, namesakes::Namesakes};
 use crate::{
     state::State,
     storage::{
         any_table::{AnyTable, Tables},
         row::RowKey,
+        table::RestoreError,
     },
     tables::cohorts::{Cohorts, Group},
 };
@@ -195,15 +196,16 @@ impl State {
         &self.subjects.exams.index.namesakes
     }
 
-    /// Indexes a row that was just restored, if it is a registration.
-    pub(crate) fn index_exam_row(&mut self, tag: u8, key: &[u8]) {
+    /// Takes a stored registration (without its tag) in, and indexes it.
+    pub(crate) fn load_registration(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
         let exams = &mut self.subjects.exams;
-        if tag == REGISTRATIONS_TAG
-            && let Some(key) = RowKey::read(key)
+        exams.registrations.load(key, value)?;
+        if let Some(key) = RowKey::read(key)
             && let Some(row) = exams.registrations.get(&key)
         {
             exams.index.insert(&mut self.registry.cohorts, key, row);
         }
+        Ok(())
     }
 
     /// The extra time of somebody who is in this exam, without loading their row. The leader asks for everybody's after each change,
@@ -211,6 +213,14 @@ impl State {
     pub(crate) fn extra_permille_in(&self, exam: ExamId, id: CandidateId) -> u16 {
         let extra_times = &self.subjects.exams.index.extra_times;
         extra_times.get(&(exam, id)).copied().unwrap_or_default()
+    }
+
+    /// The extra time of an [entrant](Self::entrant), or 0 for a stranger. It loads a registration only if that was removed.
+    pub fn extra_permille_of(&self, exam: Option<ExamId>, id: CandidateId) -> u16 {
+        match exam.filter(|exam| !self.subjects.exams.index.removed.contains(&(id, *exam))) {
+            Some(exam) => self.extra_permille_in(exam, id),
+            None => self.entrant(exam, id).map_or(0, |one| one.extra_permille),
+        }
     }
 
     /// Those of an exam who have a seat in this hall, in any sitting, by number.

@@ -1,7 +1,7 @@
 //! An attempt keeps its place, whenever the registration moves.
 
 use super::{stage::*, *};
-use crate::cases::Kind;
+use crate::{cases::Kind, model::effects::Changes};
 
 fn venue_of(stage: &Stage, who: u32) -> String {
     let place = stage.state().place_in(stage.sitting(), CandidateId(who)).unwrap();
@@ -78,4 +78,14 @@ fn a_start_at_a_site_where_they_never_had_a_seat_names_only_the_venue() {
     );
     stage.deliver(3, (11, OPENS), start(CLOSES));
     assert_eq!(cases(&stage), [(Kind::SatTwice, 11)]);
+}
+
+#[test]
+fn a_start_at_the_registered_venue_and_its_extra_time_load_no_registration() {
+    let (mut state, _) = paging::paged(&Stage::new().world);
+    state.evict_pages(0);
+    let (who, mut changes) = (CandidateId(11), Changes::default());
+    let elsewhere = state.fix_place((EXAM_SITTING, who), (NodeId(3), Instant(OPENS)), &mut changes);
+    assert_eq!(state.extra_permille_of(Some(ExamId::of("tet")), who), 0);
+    assert_eq!((elsewhere, changes.rows.len(), state.loaded_rows()), (None, 0, 0));
 }

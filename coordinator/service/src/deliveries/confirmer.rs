@@ -12,7 +12,7 @@ const PAUSE_MS_MIN: u64 = 500;
 const PAUSE_MS_MAX: u64 = 3_000;
 
 /// The pause is so many times as long as a turn took. That bounds what a large state costs while a sitting is open for months.
-const PAUSE_FACTOR: u64 = 50;
+const PAUSE_FACTOR: u64 = 200;
 
 /// Runs until the token is cancelled.
 pub(crate) async fn run(service: Service, stop: CancellationToken) {

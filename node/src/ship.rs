@@ -41,7 +41,7 @@ pub use shipper::{Deps, start};
 use deliveries::Deliveries;
 
 /// How long a stop waits for the last records to reach the centre. The rest goes after the next start, or by the other node.
-const DRAIN_MAX: Duration = Duration::from_millis(500);
+const DRAIN_MAX: Duration = Duration::from_secs(1);
 
 /// How often it looks meanwhile.
 const DRAIN_POLL: Duration = Duration::from_millis(10);

@@ -21,6 +21,10 @@ pub const LINGER_MS: u64 = 100;
 /// a Raft entry and two syncs, and no candidate waits for it.
 const LINGER_MAX_MS: u64 = 500;
 
+/// New records wait up to so much longer for the acknowledgement of the batch before them, in milliseconds. This is Nagle's algorithm:
+/// a busy centre gets fewer and larger batches. It proposes only one delivery of a node at a time anyway.
+pub const HOLD_MAX_MS: u64 = 1_500;
+
 /// So many records wait for nothing.
 const COMPANY: u64 = 512;
 
@@ -47,6 +51,8 @@ struct Tracked {
     unsent_since_ms: Option<u64>,
     /// When the log last grew.
     grown_ms: u64,
+    /// The last batch took all that the log had, so the unsent records are no backlog.
+    was_drained: bool,
     /// Its own node was linked again after the last batch left here: that node goes on with it.
     is_handed_back: bool,
 }
@@ -65,7 +71,9 @@ impl Tracked {
 
     /// When the unsent records have lingered enough.
     fn due_ms(&self) -> Option<u64> {
-        Some((self.grown_ms + LINGER_MS).min(self.unsent_since_ms? + LINGER_MAX_MS))
+        let lingered = (self.grown_ms + LINGER_MS).min(self.unsent_since_ms? + LINGER_MAX_MS);
+        let is_held = self.was_drained && self.cursor.is_under_way();
+        Some(if is_held { lingered + HOLD_MAX_MS } else { lingered })
     }
 
     fn look(&mut self, before: Sequence, now_ms: u64) {
@@ -155,7 +163,8 @@ impl Deliveries {
         if let Some(tracked) = self.logs.get_mut(&log) {
             tracked.cursor.sent(last);
             tracked.is_handed_back = false;
-            if tracked.cursor.unsent(tracked.head) == 0 {
+            tracked.was_drained = tracked.cursor.unsent(tracked.head) == 0;
+            if tracked.was_drained {
                 tracked.unsent_since_ms = None;
             }
         }
@@ -319,6 +328,21 @@ mod tests {
         }
         assert_eq!(deliveries.wakes_in_ms(LINGER_MAX_MS - 10), Some(10));
         assert_eq!(deliveries.next(LINGER_MAX_MS), Some((OWN, Sequence(1))));
+    }
+
+    #[test]
+    fn new_records_wait_a_while_for_the_last_acknowledgement_and_a_backlog_does_not() {
+        let mut deliveries = deliveries_of(&[(OWN, 2)]);
+        deliveries.sent(OWN, Sequence(1));
+        assert_eq!(deliveries.next(LINGER_MS), Some((OWN, Sequence(2))));
+        deliveries.sent(OWN, Sequence(2));
+        deliveries.head(OWN, Sequence(3), 200);
+        let lingered = 200 + LINGER_MS;
+        assert_eq!(deliveries.next(lingered), None);
+        assert_eq!(deliveries.wakes_in_ms(lingered), Some(HOLD_MAX_MS));
+        assert_eq!(deliveries.next(lingered + HOLD_MAX_MS), Some((OWN, Sequence(3))));
+        deliveries.delivered_to(OWN, mark(2), lingered);
+        assert_eq!(deliveries.next(lingered), Some((OWN, Sequence(3))));
     }
 
     #[test]

@@ -1,9 +1,10 @@
 //! Group commit across nodes. During an exam, each of hundreds of nodes delivers a few answers several times a second. An entry for each
 //! would exceed what Raft can sync, so small deliveries of nodes' own logs share entries.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, iter, time::Duration};
 
 use bytes::Bytes;
+use futures::future::join_all;
 use protocol::{ids::LogId, limits::ENTRY_BYTES_MAX, watermark::Watermark, wire::centre::Refusal};
 use state::{Command, Outcome};
 use tokio::{
@@ -14,13 +15,22 @@ use tokio::{
 use crate::raft::Centre;
 
 /// A longer delivery is a backlog, and gets entries of its own.
-pub(super) const POOLED_BYTES_MAX: usize = 16 * 1024;
+pub(super) const POOLED_BYTES_MAX: usize = 64 * 1024;
 
-/// Deliveries that wait for the next entry. A stream has at most one, and further streams wait their turn.
+/// Deliveries that wait for the next round. A stream has at most one, and further streams wait their turn.
 const WAITING_MAX: usize = 4096;
 
-/// The least time between two entries while several nodes deliver. Nodes let their answers linger for 100 ms anyway.
+/// The most entries that one round proposes at once. With a single one, Raft's latency would limit the rate.
+const ENTRIES_MAX: usize = 8;
+
+/// The least time between two rounds while several nodes deliver. Nodes let their answers linger for 100 ms anyway.
 const PACE: Duration = Duration::from_millis(40);
+
+/// Each delivery of a round adds this to the pace. A node holds its next batch until the last is acknowledged, so a crowd sends fewer.
+const PACE_PER_DELIVERY: Duration = Duration::from_millis(4);
+
+/// The pace of the largest crowd.
+const PACE_MAX: Duration = Duration::from_millis(400);
 
 /// Who brought the frames of a shared entry, should one be kept as a fork.
 const BY: &str = "its own node";
@@ -35,6 +45,9 @@ struct Delivery {
     frames: Vec<Bytes>,
     answer: oneshot::Sender<Result<Watermark, Refusal>>,
 }
+
+/// The deliveries that share a Raft entry.
+type Entry = BTreeMap<LogId, Delivery>;
 
 impl Delivery {
     fn bytes(&self) -> usize {
@@ -61,7 +74,7 @@ impl Pool {
             .unwrap_or_else(|_| Err(Refusal::Busy("this coordinator stops".into())))
     }
 
-    /// Proposes one entry after the other. It never returns.
+    /// Proposes one round after the other. It never returns.
     pub(super) async fn run(&self, centre: &Centre) {
         let mut receiver = self.receiver.lock().await;
         let mut held = None;
@@ -70,27 +83,41 @@ impl Pool {
                 Some(first) => first,
                 None => receiver.recv().await.expect("the pool holds a sender"),
             };
-            let (began, mut bytes) = (Instant::now(), first.bytes());
-            let mut together = BTreeMap::from([(first.log, first)]);
-            while let Ok(next) = receiver.try_recv() {
-                bytes += next.bytes();
-                // An entry has one result for each log, and two machines with a copied disk must each get their own.
-                if bytes > ENTRY_BYTES_MAX || together.contains_key(&next.log) {
-                    held = Some(next);
-                    break;
-                }
-                together.insert(next.log, next);
-            }
-            let is_crowd = together.len() > 1;
-            propose_together(centre, together).await;
-            if is_crowd && held.is_none() {
-                sleep_until(began + PACE).await;
+            let began = Instant::now();
+            let (entries, next) = round(first, iter::from_fn(|| receiver.try_recv().ok()));
+            held = next;
+            let deliveries: usize = entries.iter().map(Entry::len).sum();
+            join_all(entries.into_iter().map(|entry| propose_together(centre, entry))).await;
+            if deliveries > 1 && held.is_none() {
+                sleep_until(began + PACE_MAX.min(PACE + PACE_PER_DELIVERY * deliveries as u32)).await;
             }
         }
     }
 }
 
-async fn propose_together(centre: &Centre, mut together: BTreeMap<LogId, Delivery>) {
+/// Packs deliveries into the entries of one round. Also gives the delivery that must begin the next round, if there is one.
+fn round(first: Delivery, waiting: impl Iterator<Item = Delivery>) -> (Vec<Entry>, Option<Delivery>) {
+    let mut bytes = first.bytes();
+    let mut entries = vec![Entry::from([(first.log, first)])];
+    for next in waiting {
+        bytes += next.bytes();
+        let is_full = bytes > ENTRY_BYTES_MAX;
+        // An entry has one result for each log, and two machines with a copied disk must each get their own.
+        let is_repeated = entries.iter().any(|entry| entry.contains_key(&next.log));
+        if is_repeated || (is_full && entries.len() == ENTRIES_MAX) {
+            return (entries, Some(next));
+        }
+        if !is_full && let Some(entry) = entries.last_mut() {
+            entry.insert(next.log, next);
+        } else {
+            bytes = next.bytes();
+            entries.push(Entry::from([(next.log, next)]));
+        }
+    }
+    (entries, None)
+}
+
+async fn propose_together(centre: &Centre, mut together: Entry) {
     let by = match together.first_key_value() {
         Some((log, _)) if together.len() == 1 => format!("node {}", log.node),
         _ => BY.to_owned(),
@@ -118,5 +145,33 @@ async fn propose_together(centre: &Centre, mut together: BTreeMap<LogId, Deliver
     };
     for one in together.into_values() {
         drop(one.answer.send(Err(Refusal::Busy(why.clone()))));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::ids::{Incarnation, NodeId};
+
+    use super::*;
+
+    #[test]
+    fn a_round_has_a_bounded_number_of_full_entries_and_each_log_once() {
+        let frame = Bytes::from(vec![0; ENTRY_BYTES_MAX / 4]);
+        let delivery = |number: u64| Delivery {
+            log: LogId {
+                node: NodeId(1),
+                incarnation: Incarnation(number),
+            },
+            frames: vec![frame.clone()],
+            answer: oneshot::channel().0,
+        };
+        let packed = |later: Vec<u64>| {
+            let (entries, held) = round(delivery(0), later.into_iter().map(delivery));
+            let lengths: Vec<usize> = entries.iter().map(Entry::len).collect();
+            (lengths, held.map(|one| one.log.incarnation.0))
+        };
+        assert_eq!(packed(vec![1, 2, 3, 4, 5]), (vec![4, 2], None));
+        assert_eq!(packed(vec![1, 2, 3, 4, 1, 5]), (vec![4, 1], Some(1)));
+        assert_eq!(packed((1..99).collect()), (vec![4; ENTRIES_MAX], Some(32)));
     }
 }

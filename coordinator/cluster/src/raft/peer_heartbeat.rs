@@ -281,11 +281,11 @@ impl Centre {
 
     /// Whether so many disks are all but full that only what must be written goes on: releases and what officers decide.
     pub fn is_out_of_room(&self) -> bool {
-        let short = self.short_of_room();
-        let critical = short
-            .iter()
-            .filter(|(_, space)| space.state == SpaceState::Critical);
-        critical.count() * 2 > self.members().len()
+        let is_critical = |(_, space): &(CoordinatorId, Space)| space.state == SpaceState::Critical;
+        // Every delivery asks, and listing the members costs far more than this.
+        let is_any = is_critical(&(self.id(), self.inner.own.disk.space()))
+            || self.inner.others.spaces().iter().any(is_critical);
+        is_any && self.spaces().into_iter().filter(is_critical).count() * 2 > self.members().len()
     }
 
     /// How the disks of all coordinators are that spoke lately.

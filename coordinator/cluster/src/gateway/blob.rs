@@ -15,9 +15,6 @@ use super::{Gateway, ServeError};
 /// Bytes that are sent at a time: on a line that breaks off again and again, what had come of a piece is lost each time.
 pub(super) const PIECE_BYTES: usize = 4 * 1024;
 
-/// With 5,000 venues at one coordinator, each still gets a turn within the 10 s after which a node gives a fetch up.
-const PIECES_PER_TURN: usize = 2;
-
 /// Below documents, acknowledgements and the time: the key of a paper must not wait for the next paper.
 const PRIORITY: i32 = -1;
 
@@ -88,14 +85,17 @@ impl Gateway {
         let progress = stream.progress();
         let (mut send, _recv) = stream.split();
         send.set_priority(PRIORITY);
-        for (index, message) in blob.messages_from(offset).enumerate() {
-            if index % PIECES_PER_TURN == 0 {
+        let mut allowed = 0;
+        for message in blob.messages_from(offset) {
+            while allowed < PIECE_BYTES {
                 let now = Instant::now();
-                let turn = self.inner.throttle.reserve(PIECES_PER_TURN * PIECE_BYTES, now);
+                let (turn, bytes) = self.inner.throttle.reserve(now);
                 if turn > now {
                     sleep_until(turn).await;
                 }
+                allowed += bytes;
             }
+            allowed -= PIECE_BYTES;
             progress
                 .timeout(self.stream_timeout(), send.send_bytes(message))
                 .await??;

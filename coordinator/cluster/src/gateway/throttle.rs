@@ -11,6 +11,15 @@ use tokio::time::Instant;
 /// Unused time is made up for this far back, because timers fire late.
 const BURST: Duration = Duration::from_millis(50);
 
+/// A turn costs a wake-up and acknowledgements whatever its length, so long turns save processor time.
+const LONG_TURN_BYTES: usize = 32 * 1024;
+
+/// With 5,000 venues at one coordinator, each still gets such a turn within the 10 s after which a node gives a fetch up.
+const SHORT_TURN_BYTES: usize = 8 * 1024;
+
+/// A turn that begins later than this is a short one.
+const LONG_TURNS_WITHIN: Duration = Duration::from_secs(2);
+
 /// Serves its callers in turn, so a slow line takes only what it can carry.
 pub(super) struct Throttle {
     bytes_per_second: f64,
@@ -30,13 +39,18 @@ impl Throttle {
         }
     }
 
-    /// Reserves the time for so many bytes, and says when they may be sent. That can be in the past.
-    pub(super) fn reserve(&self, bytes: usize, now: Instant) -> Instant {
+    /// Reserves a turn. Gives its beginning, which can be in the past, and how many bytes may be sent then.
+    pub(super) fn reserve(&self, now: Instant) -> (Instant, usize) {
         let mut free_at = self.free_at.lock().unwrap_or_else(PoisonError::into_inner);
         let earliest = now.checked_sub(BURST).unwrap_or(now);
         let turn = free_at.map_or(earliest, |at| at.max(earliest));
+        let bytes = if turn <= now + LONG_TURNS_WITHIN {
+            LONG_TURN_BYTES
+        } else {
+            SHORT_TURN_BYTES
+        };
         *free_at = Some(turn + Duration::from_secs_f64(bytes as f64 / self.bytes_per_second));
-        turn
+        (turn, bytes)
     }
 }
 
@@ -47,12 +61,19 @@ mod tests {
     #[test]
     fn turns_follow_the_rate_and_a_pause_earns_only_a_short_burst() {
         let (throttle, now) = (Throttle::new(8), Instant::now());
-        let turns = |now: Instant| [(); 3].map(|()| throttle.reserve(500_000, now) + BURST - now);
-        let expected = [0, 500, 1_000].map(Duration::from_millis);
+        let turns = |now: Instant| [(); 3].map(|()| throttle.reserve(now).0 + BURST - now);
+        let expected = [0, 32_768, 65_536].map(Duration::from_micros);
         assert_eq!(turns(now), expected);
         assert_eq!(turns(now + Duration::from_hours(1)), expected);
 
         let unlimited = Throttle::new(0);
-        assert!((0..3).all(|_| unlimited.reserve(500_000, now) <= now));
+        assert!((0..3).all(|_| unlimited.reserve(now).0 <= now));
+    }
+
+    #[test]
+    fn hundreds_get_long_turns_and_thousands_get_theirs_before_they_give_up() {
+        let (throttle, now) = (Throttle::new(50), Instant::now());
+        assert!((0..300).all(|_| throttle.reserve(now).1 == LONG_TURN_BYTES));
+        assert!((300..5_000).all(|_| throttle.reserve(now).0 < now + Duration::from_secs(9)));
     }
 }

@@ -20,6 +20,7 @@ mod probe;
 mod renewal;
 mod ship;
 mod throttle;
+mod ticks;
 mod web;
 mod whereabouts;
 
@@ -41,6 +42,7 @@ use serde::{Deserialize, Serialize};
 use tokio::{
     sync::{Mutex, Semaphore, watch},
     task::JoinSet,
+    time::interval_at,
 };
 
 use crate::{
@@ -108,6 +110,7 @@ struct Inner {
     pool: pool::Pool,
     pieces: blob::Pieces,
     throttle: throttle::Throttle,
+    ticks: ticks::Ticks,
     /// Counts each node's questions for [`whereabouts`].
     questions: RateLimiter<NodeId>,
     /// Counts each node's requests for a [`bundle`].
@@ -150,6 +153,7 @@ impl Gateway {
             settings,
             metrics: GatewayMetrics::register(metrics),
             pool: pool::Pool::new(),
+            ticks: ticks::Ticks::new(tokio::time::Instant::now()),
             pieces: blob::Pieces::default(),
             questions: RateLimiter::new(60_000),
             bundle_requests: RateLimiter::new(60_000),
@@ -229,7 +233,7 @@ impl Gateway {
                 stream,
             ));
         }
-        let mut looks = tokio::time::interval(STILL_MEMBER_EVERY);
+        let mut looks = interval_at(self.inner.ticks.next(STILL_MEMBER_EVERY), STILL_MEMBER_EVERY);
         let mut traffic = connection.progress().traffic();
         loop {
             tokio::select! {

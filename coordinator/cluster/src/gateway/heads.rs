@@ -2,14 +2,16 @@
 //! said of its log outlives every process. Noted when the head moved, at most every [`NOTED_EVERY_MS`]; status pages show
 //! the fresher one of the sessions.
 
+use std::time::Duration;
+
 use protocol::{
-    checkpoint::SignedCheckpoint,
+    checkpoint::{Checkpoint, PublicKey, SignedCheckpoint},
     ids::{LogId, NodeId},
     time::Instant,
     watermark::Watermark,
 };
 use state::Command;
-use tokio::sync::mpsc;
+use tokio::{sync::mpsc, time::sleep_until};
 
 use super::Gateway;
 
@@ -19,37 +21,73 @@ const NOTED_EVERY_MS: i64 = 2_000;
 /// With many links, each waits longer, so that one coordinator notes about one head in this time.
 const MS_PER_LINK: i64 = 50;
 
-/// What one ship stream has noted.
+/// With many links, heads are proposed at ticks this far apart, so that they share their replication and their commit to the state.
+const GATHERED_FOR: Duration = Duration::from_secs(1);
+
+/// What one ship stream has verified and noted.
 #[derive(Debug, Default)]
 pub(super) struct Heads {
-    last: Option<Instant>,
+    noted_at: Option<Instant>,
+    verified: Option<(LogId, Watermark)>,
+}
+
+/// What a reported head needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Need {
+    /// An idle node repeats its head each second. A signature of that head was verified before, and the link proves who repeats it.
+    Nothing,
+    Verify,
+    VerifyAndNote,
 }
 
 impl Heads {
-    /// Hands a verified head over if it says something new; a full hand-over means that one is on its way already.
-    pub(super) fn offer(
+    /// Says whether the node has signed this head, and hands it over to be noted when that is due.
+    pub(super) fn accept(
         &mut self,
         gateway: &Gateway,
         signed: &SignedCheckpoint,
+        key: &PublicKey,
+        now: Instant,
         notes: &mpsc::Sender<SignedCheckpoint>,
-    ) {
-        let said = signed.checkpoint;
-        let held = gateway.noted_head(said.log);
-        let now = gateway.now();
+    ) -> bool {
+        let said = &signed.checkpoint;
+        let need = self.need(said, gateway.noted_head(said.log), gateway.noted_every_ms(), now);
+        if need != Need::Nothing && !signed.is_signed_by(key) {
+            return false;
+        }
+        self.verified = Some((said.log, said.head));
+        // A full channel means that a head is on its way already.
+        if need == Need::VerifyAndNote && notes.try_send(signed.clone()).is_ok() {
+            self.noted_at = Some(now);
+        }
+        true
+    }
+
+    fn need(&mut self, said: &Checkpoint, held: Option<Watermark>, every_ms: i64, now: Instant) -> Need {
+        if held == Some(said.head) {
+            self.noted_at = self.noted_at.filter(|at| now.since_ms(*at) < every_ms);
+            return Need::Nothing;
+        }
         let is_back = held.is_some_and(|held| said.head.sequence < held.sequence);
-        let every_ms = NOTED_EVERY_MS.max(gateway.inner.metrics.links.get() * MS_PER_LINK);
-        // After a restart all nodes link at once, so a stream's first head waits for a random part of what the crowd adds.
+        // After a restart, and when an exam begins, all heads are new at once. So each waits for a random part of what the crowd adds.
         let first = || now.plus_ms(-rand::random_range(NOTED_EVERY_MS..=every_ms));
-        let is_due = now.since_ms(*self.last.get_or_insert_with(first)) >= every_ms;
-        if held != Some(said.head) && (is_due || is_back) && notes.try_send(signed.clone()).is_ok() {
-            self.last = Some(now);
+        if is_back || now.since_ms(*self.noted_at.get_or_insert_with(first)) >= every_ms {
+            Need::VerifyAndNote
+        } else if self.verified == Some((said.log, said.head)) {
+            Need::Nothing
+        } else {
+            Need::Verify
         }
     }
 }
 
 impl Gateway {
+    fn noted_every_ms(&self) -> i64 {
+        NOTED_EVERY_MS.max(self.inner.metrics.links.get() * MS_PER_LINK)
+    }
+
     /// The latest head of a log whose signature the state holds.
-    pub(super) fn noted_head(&self, log: LogId) -> Option<Watermark> {
+    fn noted_head(&self, log: LogId) -> Option<Watermark> {
         self.inner
             .centre
             .read(|state| state.signed_head(&log).map(|held| held.checkpoint.head))
@@ -58,6 +96,9 @@ impl Gateway {
     /// Proposes what is handed over. One that fails is not tried again: the next head says more.
     pub(super) async fn note_heads(&self, node: NodeId, mut notes: mpsc::Receiver<SignedCheckpoint>) {
         while let Some(signed) = notes.recv().await {
+            if self.noted_every_ms() > NOTED_EVERY_MS {
+                sleep_until(self.inner.ticks.next(GATHERED_FOR)).await;
+            }
             let proposed = self
                 .inner
                 .centre
@@ -67,5 +108,57 @@ impl Gateway {
                 tracing::debug!(%node, %error, "a signed head was not noted");
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::ids::{Incarnation, Sequence};
+
+    use super::*;
+
+    fn said(sequence: u64) -> Checkpoint {
+        Checkpoint {
+            log: LogId {
+                node: NodeId(1),
+                incarnation: Incarnation(1),
+            },
+            head: Watermark {
+                sequence: Sequence(sequence),
+                ..Watermark::default()
+            },
+            at: Instant(0),
+        }
+    }
+
+    /// A stream that noted a head at time 0, and has verified head 5.
+    fn stream() -> Heads {
+        Heads {
+            noted_at: Some(Instant(0)),
+            verified: Some((said(5).log, said(5).head)),
+        }
+    }
+
+    #[test]
+    fn every_new_head_and_every_noted_head_is_verified() {
+        let need = |head, held, now| stream().need(&said(head), Some(said(held).head), 30_000, Instant(now));
+        assert_eq!(need(5, 3, 1), Need::Nothing);
+        assert_eq!(need(6, 3, 1), Need::Verify);
+        assert_eq!(need(5, 3, 30_000), Need::VerifyAndNote);
+        assert_eq!(need(5, 9, 1), Need::VerifyAndNote, "it went back");
+    }
+
+    #[test]
+    fn heads_that_move_together_after_a_rest_are_not_noted_together() {
+        let noted_at_once = |every_ms| {
+            let noted = (0..500).filter(|_| {
+                let (mut heads, held) = (stream(), Some(said(5).head));
+                heads.need(&said(5), held, every_ms, Instant(60_000));
+                heads.need(&said(6), held, every_ms, Instant(61_000)) == Need::VerifyAndNote
+            });
+            noted.count()
+        };
+        assert!(noted_at_once(30_000) < 20);
+        assert_eq!(noted_at_once(NOTED_EVERY_MS), 500);
     }
 }

@@ -1,7 +1,7 @@
 //! A ship stream: frames come up, are proposed in batches, and are acknowledged only once a majority has them. Reports
 //! are answered at once, whatever waits for Raft: they are the node's heartbeat and its clock.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
 use bytes::Bytes;
 use link::{FramedStream, Progress, RecvHalf, SendHalf};
@@ -18,7 +18,7 @@ use protocol::{
     },
 };
 use state::{Command, Outcome};
-use tokio::sync::mpsc;
+use tokio::sync::{Mutex, mpsc};
 
 use super::{
     Gateway, ServeError, access, heads::Heads, log_ends::LogEndsWatch, metrics::Counted,
@@ -28,9 +28,6 @@ use crate::clock::Confidence;
 
 /// Answers a report while the time is unconfirmed. A node ignores it; one of 0.5.0 sets it aside, as earlier than the time that it kept.
 const NO_TIME: Instant = Instant(-1);
-
-/// Answers that wait to be sent; each batch and report gives one.
-const ANSWERS_MAX: usize = 64;
 
 /// Bytes of frames that are proposed at once, in entries of [`ENTRY_BYTES_MAX`]: while one is applied the next is
 /// replicated. They fit one message to the leader.
@@ -47,11 +44,21 @@ struct Batch {
     _waits: Counted,
 }
 
-/// What is made of a report.
-struct CheckedReport {
-    /// Whether its signature was checked and is right. Only such a head may be noted.
-    is_verified: bool,
-    time: Down,
+/// The stream's sending half. Its reader and its proposer write to it directly, because a channel would wake the task again for each answer.
+struct Replies {
+    half: Mutex<SendHalf>,
+    progress: Progress,
+    silence: Duration,
+}
+
+impl Replies {
+    async fn send(&self, answer: &Down) -> Result<(), ServeError> {
+        let mut half = self.half.lock().await;
+        Ok(self
+            .progress
+            .timeout(self.silence, half.send_message(answer))
+            .await??)
+    }
 }
 
 impl Gateway {
@@ -68,14 +75,17 @@ impl Gateway {
     ) -> Result<(), ServeError> {
         let progress = stream.progress();
         let (send, recv) = stream.split();
-        let (answers, waiting_answers) = mpsc::channel(ANSWERS_MAX);
+        let answers = Replies {
+            half: Mutex::new(send),
+            progress,
+            silence: self.stream_timeout(),
+        };
         let (batches, waiting_batches) = mpsc::channel(self.inner.settings.batches_max);
         let (notes, waiting_notes) = mpsc::channel(1);
         // All end together: the reader when the node is gone, the others when its channels close or they fail.
         tokio::select! {
             ended = self.read_ups((node, version), recv, &batches, (&answers, &notes)) => ended,
-            ended = self.send_downs(send, &progress, waiting_answers) => ended,
-            () = self.propose_batches(node, waiting_batches, &answers) => Ok(()),
+            ended = self.propose_batches(node, waiting_batches, &answers) => ended,
             () = self.note_heads(node, waiting_notes) => Ok(()),
         }
     }
@@ -85,7 +95,7 @@ impl Gateway {
         (node, version): (NodeId, u16),
         mut recv: RecvHalf,
         batches: &mpsc::Sender<Batch>,
-        (answers, notes): (&mpsc::Sender<Down>, &mpsc::Sender<SignedCheckpoint>),
+        (answers, notes): (&Replies, &mpsc::Sender<SignedCheckpoint>),
     ) -> Result<(), ServeError> {
         let (mut heads, mut ends) = (Heads::default(), LogEndsWatch::new(node, version));
         while let Some(up) = recv.recv_message().await? {
@@ -94,12 +104,7 @@ impl Gateway {
                     ends.asked_for(&logs);
                     Some(self.watermarks(node, logs))
                 }
-                Up::Report(report) => self.check_report(node, &report, &mut ends).map(|checked| {
-                    if checked.is_verified {
-                        heads.offer(self, &report.checkpoint, notes);
-                    }
-                    checked.time
-                }),
+                Up::Report(report) => self.check_report(node, &report, &mut ends, &mut heads, notes),
                 Up::PeerLogEnds(said) => {
                     if access::may_touch(&self.inner.centre, node, said.node) {
                         ends.relayed(said, self.now());
@@ -125,10 +130,8 @@ impl Gateway {
                     None
                 }
             };
-            if let Some(answer) = answer
-                && answers.send(answer).await.is_err()
-            {
-                return Ok(());
+            if let Some(answer) = answer {
+                answers.send(&answer).await?;
             }
         }
         Ok(())
@@ -152,20 +155,6 @@ impl Gateway {
         taken.err().map(|reason| self.refused(log, reason))
     }
 
-    async fn send_downs(
-        &self,
-        mut send: SendHalf,
-        progress: &Progress,
-        mut answers: mpsc::Receiver<Down>,
-    ) -> Result<(), ServeError> {
-        while let Some(answer) = answers.recv().await {
-            progress
-                .timeout(self.stream_timeout(), send.send_message(&answer))
-                .await??;
-        }
-        Ok(())
-    }
-
     /// What the centre has of these logs; an unknown one is at zero, and so is, to this node, another site's.
     fn watermarks(&self, node: NodeId, mut logs: Vec<LogId>) -> Down {
         logs.truncate(LOGS_MAX);
@@ -179,15 +168,19 @@ impl Gateway {
     }
 
     /// Takes a report down if it is the node's own word, and tells it the time.
-    fn check_report(&self, node: NodeId, report: &Report, ends: &mut LogEndsWatch) -> Option<CheckedReport> {
+    fn check_report(
+        &self,
+        node: NodeId,
+        report: &Report,
+        ends: &mut LogEndsWatch,
+        heads: &mut Heads,
+        notes: &mpsc::Sender<SignedCheckpoint>,
+    ) -> Option<Down> {
         let is_unconfirmed = self.inner.clock.confidence() == Confidence::Unconfirmed;
         let now = self.now();
         let said = &report.checkpoint.checkpoint;
         let key = access::signing_key_of(&self.inner.centre, node)?;
-        // An idle node repeats its head each second. The state has that one's signature, and the link proves who repeats it.
-        let is_repeated = self.noted_head(said.log) == Some(said.head);
-        let is_genuine = said.log.node == node && (is_repeated || report.checkpoint.is_signed_by(&key));
-        if is_genuine {
+        if said.log.node == node && heads.accept(self, &report.checkpoint, &key, now, notes) {
             self.inner.sessions.reported(node, report, now);
             let found = &self.inner.delivered_until;
             self.inner
@@ -196,13 +189,9 @@ impl Gateway {
         } else {
             tracing::warn!(%node, "a report's checkpoint is not signed by its node; it is not counted");
         }
-        let time = Down::Time {
+        Some(Down::Time {
             asked_ms: report.asked_ms,
             now: if is_unconfirmed { NO_TIME } else { now },
-        };
-        Some(CheckedReport {
-            is_verified: is_genuine && !is_repeated,
-            time,
         })
     }
 
@@ -262,15 +251,15 @@ impl Gateway {
         &self,
         node: NodeId,
         mut waiting: mpsc::Receiver<Batch>,
-        answers: &mpsc::Sender<Down>,
-    ) {
+        answers: &Replies,
+    ) -> Result<(), ServeError> {
         let mut held: Option<Batch> = None;
         loop {
             let first = match held.take() {
                 Some(batch) => batch,
                 None => match waiting.recv().await {
                     Some(batch) => batch,
-                    None => return,
+                    None => return Ok(()),
                 },
             };
             let mut bytes = first.bytes;
@@ -284,9 +273,7 @@ impl Gateway {
                 together.push(next);
             }
             for answer in self.propose_frames(node, together).await {
-                if answers.send(answer).await.is_err() {
-                    return;
-                }
+                answers.send(&answer).await?;
             }
         }
     }

@@ -46,6 +46,13 @@ pub fn encode<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CodecError> {
     Ok(bincode::serde::encode_to_vec(value, config())?)
 }
 
+/// Encodes like [`encode`], with one allocation if the result fits into `capacity` bytes.
+pub(crate) fn encode_with_capacity<T: Serialize>(value: &T, capacity: usize) -> Result<Vec<u8>, CodecError> {
+    let mut bytes = Vec::with_capacity(capacity);
+    bincode::serde::encode_into_std_write(value, &mut bytes, config())?;
+    Ok(bytes)
+}
+
 /// Decodes a message or record; at most [`MESSAGE_BYTES_MAX`], all bytes consumed.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
     let (value, used) = bincode::serde::decode_from_slice(bytes, config())?;

@@ -13,7 +13,9 @@ pub fn of_responses<'a>(responses: impl IntoIterator<Item = (ItemNo, &'a Respons
     let mut text = String::new();
     for (item, response) in responses {
         // Writing to a string cannot fail.
-        let _ = writeln!(text, "{item}:{}", response.canonical());
+        let _ = write!(text, "{}:", item.0);
+        response.write_canonical(&mut text);
+        text.push('\n');
     }
     Hash::sha256(text.as_bytes())
 }

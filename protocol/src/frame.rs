@@ -12,6 +12,8 @@
 //! -32 32 BLAKE3 of all bytes before
 //! ```
 
+mod choice;
+
 use bytes::Bytes;
 
 use crate::{
@@ -25,6 +27,9 @@ use crate::{
 const MAGIC: [u8; 4] = *b"PKF\x01";
 const HEADER_BYTES: usize = 60;
 const HASH_BYTES: usize = 32;
+
+/// Room for the record of a chosen option. A buffer that starts empty is allocated four times for it.
+const USUAL_RECORD_BYTES: usize = 64;
 
 /// A frame whose bytes were verified: header, length and hash. Cheap to clone.
 #[derive(Clone, PartialEq, Eq)]
@@ -245,7 +250,11 @@ impl Frame {
             let Some((start, end)) = next_record(body, at) else {
                 return visit(sequence, None);
             };
-            visit(sequence, codec::decode(&body[start..end]).ok());
+            let bytes = &body[start..end];
+            visit(
+                sequence,
+                choice::decode(bytes).or_else(|| codec::decode(bytes).ok()),
+            );
             at = end;
         }
     }
@@ -275,7 +284,7 @@ pub struct EncodedRecord(Vec<u8>);
 impl EncodedRecord {
     /// Encodes a record.
     pub fn new(record: &Record) -> Result<Self, EncodeRecordError> {
-        let bytes = codec::encode(record)?;
+        let bytes = codec::encode_with_capacity(record, USUAL_RECORD_BYTES)?;
         if bytes.len() > RECORD_BYTES_MAX {
             return Err(FrameError::RecordTooLarge(bytes.len()).into());
         }

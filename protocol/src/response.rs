@@ -89,10 +89,10 @@ impl<P: Parts> ResponseOf<P> {
     }
 
     /// Writing to a string cannot fail.
-    fn write_canonical(&self, text: &mut String) {
+    pub(crate) fn write_canonical(&self, text: &mut String) {
         match self {
             Self::Choice(option) => {
-                let _ = write!(text, "c{option}");
+                let _ = write!(text, "c{}", option.0);
             }
             Self::Choices(chosen) => list(text, 'm', chosen.iter().map(ToString::to_string)),
             Self::Number(number) => {

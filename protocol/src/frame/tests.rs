@@ -102,3 +102,12 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn the_record_of_a_choice_is_allocated_once_and_a_long_one_is_whole() {
+    let choice = EncodedRecord::new(&answered(u32::MAX, "")).unwrap();
+    assert_eq!(choice.0.capacity(), USUAL_RECORD_BYTES);
+    let long = answered(1, &"7".repeat(500));
+    let encoded = EncodedRecord::new(&long).unwrap();
+    assert_eq!(encoded.0, codec::encode(&long).unwrap());
+}

@@ -100,8 +100,10 @@ impl<'a> Counting<'a> {
 
     /// The responses that count, by item.
     pub fn responses(self) -> impl Iterator<Item = (ItemNo, &'a Response)> {
-        let items = self.attempt.items.keys();
-        items.filter_map(move |item| Some((*item, self.response(*item)?)))
+        self.attempt.items.iter().filter_map(move |(item, state)| {
+            let content = self.register_in(*item, state)?.decided()?;
+            Some((*item, content.response.as_ref()?))
+        })
     }
 
     /// Items that count though the exam was handed in without them: another node had acknowledged them before.

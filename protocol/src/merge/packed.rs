@@ -223,6 +223,21 @@ impl PackedItems {
         plain.chain(versions.map(|version| version.at))
     }
 
+    /// The responses that count under either policy, by item, if every item is plain, came in time, and was handed in as it is held.
+    /// Nothing is under review or set aside then. Any other attempt gives `None`, and must be unpacked.
+    pub fn ordinary_responses(&self, remainder: &MergedAttempt) -> Option<Vec<(ItemNo, Response)>> {
+        let handed_in = remainder.handed_in();
+        let mut responses = Vec::new();
+        for (item, plain) in self.items.iter() {
+            let plain = (*plain)?;
+            if plain.late || handed_in.is_some_and(|handed_in| !handed_in.is_as_held(item)) {
+                return None;
+            }
+            responses.extend(self.response(item, plain).map(|response| (item, response)));
+        }
+        Some(responses)
+    }
+
     /// The whole attempt.
     pub fn unpack(&self, remainder: &MergedAttempt) -> MergedAttempt {
         MergedAttempt {

@@ -113,6 +113,18 @@ fn assert_reads_the_same(packed: &PackedItems, remainder: &MergedAttempt, merged
     }
 }
 
+fn assert_ordinary_responses_count(packed: &PackedItems, remainder: &MergedAttempt, merged: &MergedAttempt) {
+    let Some(ordinary) = packed.ordinary_responses(remainder) else {
+        return;
+    };
+    for policy in [LatePolicy::InTimeOnly, LatePolicy::CountLate] {
+        let counting = merged.responses(policy).map(|(item, one)| (item, one.clone()));
+        assert_eq!(ordinary, counting.collect::<Vec<_>>());
+    }
+    assert_eq!(merged.under_review().count(), 0);
+    assert_eq!(merged.set_aside(), SetAside::default());
+}
+
 proptest! {
     #[test]
     fn packed_items_are_what_the_plain_merge_gives(steps in prop::collection::vec(any_step(), 0..40)) {
@@ -130,6 +142,7 @@ proptest! {
             prop_assert!(remainder.items.is_empty());
             prop_assert_eq!(&packed.unpack(&remainder), &merged);
             prop_assert_eq!(&PackedItems::take_from(&mut merged.clone()), &packed);
+            assert_ordinary_responses_count(&packed, &remainder, &merged);
         }
         assert_reads_the_same(&packed, &remainder, &merged);
     }

@@ -4,11 +4,21 @@
 #[allow(unreachable_pub, reason = "the fuzz crate calls them from outside")]
 #[path = "../fuzz/src/checks.rs"]
 mod checks;
+mod exam_files;
 mod files;
 #[allow(unreachable_pub, reason = "the fuzz crate calls them from outside")]
 #[path = "../fuzz/src/imports.rs"]
 mod imports;
+#[allow(unreachable_pub, reason = "the fuzz crate calls them from outside")]
+#[path = "../fuzz/src/portal_files.rs"]
+mod portal_files;
 mod seeds;
+#[allow(unreachable_pub, reason = "the fuzz crate calls them from outside")]
+#[path = "../fuzz/src/signed.rs"]
+mod signed;
+#[allow(unreachable_pub, reason = "the fuzz crate calls them from outside")]
+#[path = "../fuzz/src/tables.rs"]
+mod tables;
 
 use std::{
     fs,
@@ -39,15 +49,85 @@ const CHECKS: [(&str, Check); 17] = [
     ("formula", imports::formula),
 ];
 
+/// A check that also says whether the input was accepted.
+type ExamCheck = fn(&[u8]) -> Option<()>;
+
+const EXAM_CHECKS: [(&str, ExamCheck); 8] = [
+    ("closing", signed::closing),
+    ("publication", signed::publication),
+    ("candidate", signed::candidate),
+    ("portal", portal_files::portal),
+    ("objections", portal_files::objections),
+    ("rows", tables::rows),
+    ("applicants", tables::applicants),
+    ("lists", tables::lists),
+];
+
+/// A seed that stopped at a signature or a header would leave the code behind it untested.
+#[test]
+fn the_corpus_of_exams_is_accepted() {
+    let mut refused = Vec::new();
+    for (name, check) in EXAM_CHECKS {
+        for (path, input) in kept(name) {
+            refused.extend(check(&input).is_none().then_some(path));
+        }
+    }
+    assert!(refused.is_empty(), "{refused:?}");
+}
+
+/// Random damage mostly breaks the JSON around a number. Each number gets one extreme value, or all in the full run.
+#[test]
+fn extreme_numbers_panic_nowhere() {
+    const EXTREMES: [u64; 6] = [0, 255, 65_535, (1 << 32) - 1, u64::MAX / 2, u64::MAX];
+    let each = if tests::is_full() { EXTREMES.len() } else { 1 };
+    for (name, check) in EXAM_CHECKS {
+        for (_, input) in kept(name) {
+            let words: Vec<_> = input
+                .chunk_by(|one, next| one.is_ascii_alphanumeric() && next.is_ascii_alphanumeric())
+                .collect();
+            let is_number = |place: &usize| {
+                words[*place].iter().all(u8::is_ascii_digit) && b":,[\"\n".contains(&words[place - 1][0])
+            };
+            for (count, place) in (1..words.len()).filter(is_number).enumerate() {
+                for extreme in EXTREMES.iter().cycle().skip(count).take(each) {
+                    check(
+                        &[
+                            words[..place].concat(),
+                            extreme.to_string().into_bytes(),
+                            words[place + 1..].concat(),
+                        ]
+                        .concat(),
+                    );
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_section_beyond_the_file_and_too_many_choices_overflow_nothing() {
+    let changed = |seed: &str, from: &str, to: &str| {
+        let seed = fs::read(corpus(seed)).unwrap();
+        let at = memchr::memmem::find(&seed, from.as_bytes()).unwrap();
+        [&seed[..at], to.as_bytes(), &seed[at + from.len()..]].concat()
+    };
+    // The tree begins at this offset.
+    let file = changed("portal/seed-3", ":6990,", &format!(":{},", u64::MAX));
+    assert_eq!(portal_files::portal(&file), None);
+    let choices = r#""choices":""#;
+    signed::closing(&changed(
+        "closing/seed-0",
+        choices,
+        &format!("{choices}{}", "-".repeat(70_000)),
+    ));
+}
+
 #[test]
 fn the_kept_corpus_is_read_without_a_panic() {
     for (name, check) in CHECKS {
-        let mut inputs = 0;
-        for input in fs::read_dir(corpus(name)).expect("the corpus is part of the repository") {
-            check(&fs::read(input.unwrap().path()).unwrap());
-            inputs += 1;
+        for (_, input) in kept(name) {
+            check(&input);
         }
-        assert!(inputs > 0, "{name} has no corpus");
     }
 }
 
@@ -56,7 +136,7 @@ fn the_kept_corpus_is_read_without_a_panic() {
 #[test]
 fn the_kept_corpus_is_what_is_written_today() {
     let writes = std::env::var_os("PARIKSHA_WRITE_SEEDS").is_some();
-    for (name, inputs) in all() {
+    for (name, inputs) in all().into_iter().chain(exam_files::all()) {
         let corpus = corpus(name);
         for (number, input) in inputs.iter().enumerate() {
             let path = corpus.join(format!("seed-{number}"));
@@ -79,6 +159,18 @@ fn all() -> Vec<(&'static str, Vec<Vec<u8>>)> {
     seeds::all().into_iter().chain(files::all()).collect()
 }
 
+/// The files of a check's corpus, sorted so that a failure can be repeated.
+fn kept(name: &str) -> Vec<(PathBuf, Vec<u8>)> {
+    let mut inputs = Vec::new();
+    for entry in fs::read_dir(corpus(name)).expect("the corpus is part of the repository") {
+        let path = entry.expect("the corpus can be listed").path();
+        inputs.push((path.clone(), fs::read(path).expect("the corpus can be read")));
+    }
+    assert!(!inputs.is_empty(), "{name} has no corpus");
+    inputs.sort();
+    inputs
+}
+
 fn corpus(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("fuzz/corpus")
@@ -93,6 +185,9 @@ proptest! {
         for (_, check) in CHECKS {
             check(&bytes);
         }
+        for (_, check) in EXAM_CHECKS {
+            check(&bytes);
+        }
     }
 
     #[test]
@@ -102,9 +197,8 @@ proptest! {
         length in any::<prop::sample::Index>(),
         is_cut in any::<bool>(),
     ) {
-        for (name, inputs) in &all() {
-            let (_, check) = CHECKS.iter().find(|(known, _)| known == name).unwrap();
-            let mut bytes = which.get(inputs).clone();
+        let damaged = |input: &Vec<u8>| {
+            let mut bytes = input.clone();
             for (place, byte) in &damage {
                 let place = place.index(bytes.len());
                 bytes[place] = *byte;
@@ -112,7 +206,14 @@ proptest! {
             if is_cut {
                 bytes.truncate(length.index(bytes.len()));
             }
-            check(&bytes);
+            bytes
+        };
+        for (name, inputs) in &all() {
+            let (_, check) = CHECKS.iter().find(|(known, _)| known == name).unwrap();
+            check(&damaged(which.get(inputs)));
+        }
+        for (name, check) in EXAM_CHECKS {
+            check(&damaged(&which.get(&kept(name)).1));
         }
     }
 }

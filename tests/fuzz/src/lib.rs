@@ -2,3 +2,6 @@
 
 pub mod checks;
 pub mod imports;
+pub mod portal_files;
+pub mod signed;
+pub mod tables;

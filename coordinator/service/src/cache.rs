@@ -75,6 +75,8 @@ pub(crate) struct Caches {
     /// The version that each portal last gave, by its address.
     pub(crate) portal_versions: Mutex<BTreeMap<String, String>>,
     pub(crate) reconciliation: Cache<SittingId, Reconciliation>,
+    /// Held during a recount from the disk, which goes on when its caller gives up. Repeated requests must not add up in memory.
+    pub(crate) recounting: Mutex<()>,
     /// With how many candidates have each whole number of marks.
     pub(crate) analysis: Cache<ScoreSetKey, (Analysis, BTreeMap<i64, u32>)>,
     /// Beside the objections. An expert's answer ends `analysis`, and each next question would wait for it.

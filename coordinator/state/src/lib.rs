@@ -51,6 +51,7 @@ pub use query::{
     Entrant, HallRoll, LogCounts, SittingAttempts,
     fill::Fill,
     reconcile::{Difference, DistrictReconciliation, Reconciliation, ReconciliationDraft},
+    recount::{Recount, RecountPart, RecountedPart},
 };
 pub use roaring::RoaringBitmap;
 pub use state::State;

@@ -2,6 +2,7 @@
 //! their own files.
 
 mod access;
+mod attempt_summary;
 mod attempts;
 mod census;
 mod entrants;
@@ -13,6 +14,7 @@ mod marks;
 mod papers;
 mod people;
 pub(crate) mod reconcile;
+pub(crate) mod recount;
 mod scores;
 mod sittings;
 

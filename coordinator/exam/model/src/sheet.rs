@@ -321,11 +321,32 @@ impl SheetAttempt {
 
     /// Each answered item with its answers: one, unless devices disagree.
     pub fn answers(&self) -> BTreeMap<ItemNo, Vec<Option<Response>>> {
-        let chosen = (1..).zip(self.choices.chars()).filter_map(|(item, digit)| {
-            let option = OptionId(digit.to_digit(RADIX)? as u8);
-            Some((ItemNo(item), vec![Some(Response::Choice(option))]))
-        });
+        let chosen = (1..u16::MAX)
+            .zip(self.choices.chars())
+            .filter_map(|(item, digit)| {
+                let option = OptionId(digit.to_digit(RADIX)? as u8);
+                Some((ItemNo(item), vec![Some(Response::Choice(option))]))
+            });
         chosen.chain(self.other.clone()).collect()
+    }
+
+    /// The responses that count, by item. It leaves out cleared items, and items on which devices disagree.
+    pub fn responses(&self) -> Vec<(ItemNo, Response)> {
+        let mut all = Vec::with_capacity(self.choices.len() + self.other.len());
+        for (item, digit) in (1..u16::MAX).map(ItemNo).zip(self.choices.chars()) {
+            if let Some(option) = digit.to_digit(RADIX)
+                && !self.other.contains_key(&item)
+            {
+                all.push((item, Response::Choice(OptionId(option as u8))));
+            }
+        }
+        for (item, answers) in &self.other {
+            if let [Some(only)] = answers.as_slice() {
+                all.push((*item, only.clone()));
+            }
+        }
+        all.sort_by_key(|(item, _)| *item);
+        all
     }
 
     /// Whether devices disagree on any item.

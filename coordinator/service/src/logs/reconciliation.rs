@@ -1,11 +1,13 @@
 //! The reconciliation of a sitting, and what it cannot know: a node that nobody hears may have acknowledged more.
 
+mod count;
+
 use std::{
     collections::{BTreeMap, BTreeSet},
     time::Duration,
 };
 
-use cluster::{raft::LoadedSitting, sessions::NodeSession};
+use cluster::sessions::NodeSession;
 use ops_api::{
     Difference, OutstandingSite, ReconciledDistrict, Reconciliation, ScoreWarning, WarningKind, first_names,
     operations::{closings::MissingNode, scores::Reconcile},
@@ -18,11 +20,8 @@ use protocol::{
 use state::State;
 
 use crate::{
-    Caller, Handler, Service, ServiceError, blocking, deliveries, heard,
-    lookup::{known_sitting, unknown_sitting},
-    papers::verdicts,
-    query::{self, CANDIDATES_AT_ONCE},
-    scoring::staleness,
+    Caller, Handler, Service, ServiceError, blocking, deliveries, heard, lookup::known_sitting,
+    papers::verdicts, query, scoring::staleness,
 };
 
 /// How long scoring and reconciling wait for what nodes say they have handed over and this coordinator has not applied
@@ -38,7 +37,6 @@ impl Handler for Reconcile {
         let heads = heads(&service, &sessions);
         arrival(&service, &heads).await;
         let now = service.now();
-        let attempts = service.centre.load(sitting).await?;
         let standing = service.centre.read(|state| {
             state
                 .current_scores(sitting)
@@ -53,11 +51,8 @@ impl Handler for Reconcile {
             None => service.centre.read(|state| staleness::of_board(state, sitting)),
         };
 
-        let counted = async {
-            blocking::run(move || reconcile(&attempts))
-                .await?
-                .ok_or_else(|| unknown_sitting(sitting))
-        };
+        let counter = service.clone();
+        let counted = async move { blocking::run(move || count::reconcile(&counter, sitting)).await? };
         let report = service
             .caches
             .reconciliation
@@ -90,13 +85,6 @@ impl Handler for Reconcile {
             })
         })
     }
-}
-
-/// Holds the state's lock only briefly: behind a writer that waits for it, every reader waits too, and so do Raft's heartbeats.
-fn reconcile(attempts: &LoadedSitting) -> Option<state::Reconciliation> {
-    let mut draft = attempts.read(|state, _| state.begin_reconciliation(attempts.sitting()))?;
-    while attempts.read(|state, _| draft.check_attempts(state, CANDIDATES_AT_ONCE)) {}
-    Some(attempts.read(|state, _| draft.finish(state)))
 }
 
 /// A warning if nodes of the sitting's districts are not heard: their candidates may be missing from its scores altogether.

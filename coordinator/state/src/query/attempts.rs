@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use protocol::{
     hall::{HallId, hall_key},
-    ids::{AttemptKey, CandidateId, DistrictId, ItemNo, SittingId},
-    merge::{LatePolicy, MergedAttempt, Register},
+    ids::{AttemptKey, CandidateId, DeviceTag, DistrictId, ItemNo, SittingId},
+    merge::{Content, LatePolicy, MergedAttempt, Register, Version},
     response::Response,
     time::Instant,
 };
@@ -188,6 +188,40 @@ impl<'a> SittingAttempts<'a> {
             None => self.held?.get(&candidate)?.unpack_under(policy),
         };
         Some(self.decisions.resolve((self.sitting, candidate), attempt, policy))
+    }
+
+    /// The answers of [`Self::counting`] on which devices agree, by item. An answer on a sheet has the time 0.
+    pub fn decided(self, candidate: CandidateId, policy: LatePolicy) -> Option<Vec<(ItemNo, Version)>> {
+        let sitting = self.sitting;
+        let on_sheet = self
+            .sheets
+            .and_then(|state| state.sheet_attempt(AttemptKey { sitting, candidate }));
+        if let Some(on_sheet) = on_sheet.filter(|one| !one.is_disputed()) {
+            let version = |(item, response)| {
+                let content = Content {
+                    device: DeviceTag(1),
+                    response: Some(response),
+                    marked: false,
+                };
+                (
+                    item,
+                    Version {
+                        content,
+                        at: Instant(0),
+                    },
+                )
+            };
+            return Some(on_sheet.responses().into_iter().map(version).collect());
+        }
+        let attempt = self.counting(candidate, policy)?;
+        let counting = attempt.counting(policy);
+        let decided = attempt.items.iter().filter_map(|(item, held)| {
+            match counting.register_in(*item, held)?.versions.as_slice() {
+                [only] => Some((*item, only.clone())),
+                _ => None,
+            }
+        });
+        Some(decided.collect())
     }
 
     /// One response of [`Self::counting`], if the attempt has begun.

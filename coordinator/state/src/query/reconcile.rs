@@ -8,15 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::{
     ids::{AttemptKey, CandidateId, DistrictId, ItemNo, LogId, NodeId, Sequence, SittingId},
-    merge::{LatePolicy, MergedAttempt},
+    merge::LatePolicy,
     sitting::Sitting,
 };
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    state::State,
-    tables::{attempt::PackedAttempt, scores::ScoreSetKey},
-};
+use super::attempt_summary::{AnswerDigests, AttemptSummary, Participation, named};
+use crate::{state::State, tables::scores::ScoreSetKey};
 
 const NOT_SCORED: &str = "the sitting is not scored yet";
 const OUTDATED: &str = "the scores of the sitting are out of date";
@@ -124,12 +122,14 @@ impl Reconciliation {
     }
 }
 
-/// A reconciliation whose attempts are still to be checked. That takes 20 s for 272,000, so the state may be unlocked in between.
+/// A reconciliation whose attempts are still to be checked. That takes seconds, so the state may be unlocked in between.
 pub struct ReconciliationDraft {
     sitting: SittingId,
     scores: Option<ScoreSetKey>,
     districts: BTreeMap<DistrictId, DistrictReconciliation>,
     unchecked: Vec<(CandidateId, DistrictId)>,
+    /// The attempts of an evicted sitting. Those of a loaded one are summarised when they are checked.
+    pub(super) recounted: BTreeMap<CandidateId, AttemptSummary>,
 }
 
 impl State {
@@ -142,29 +142,40 @@ impl State {
     pub fn begin_reconciliation(&self, sitting: SittingId) -> Option<ReconciliationDraft> {
         let row = self.sitting(sitting)?;
         self.attempts_of(sitting)?;
-        let mut draft = ReconciliationDraft {
-            sitting,
-            scores: self.scores.current(sitting).filter(|_| !self.is_closed(sitting)),
-            districts: BTreeMap::new(),
-            unchecked: Vec::new(),
-        };
-        row.districts.iter().for_each(|district| {
-            draft.district(*district);
-        });
-        draft.count_logs(self);
-        draft.count_rostered(self, row);
-        draft.count_others(self, row);
+        let attempts = self.attempts.of(sitting).into_iter().flatten();
+        let participants = attempts.map(|(id, packed)| (*id, Participation::of(packed)));
+        let mut draft = ReconciliationDraft::new(self, row);
+        draft.count_candidates(self, row, participants.collect());
         Some(draft)
     }
 }
 
 impl ReconciliationDraft {
+    /// Counts the answers in the logs as they are now.
+    pub(super) fn new(state: &State, sitting: &Sitting) -> Self {
+        let id = sitting.id;
+        let mut draft = Self {
+            sitting: id,
+            scores: state.scores.current(id).filter(|_| !state.is_closed(id)),
+            districts: BTreeMap::new(),
+            unchecked: Vec::new(),
+            recounted: BTreeMap::new(),
+        };
+        for district in &sitting.districts {
+            draft.district(*district);
+        }
+        draft.count_logs(state);
+        draft
+    }
+
     /// Checks up to `count` attempts, and says whether any are left.
     pub fn check_attempts(&mut self, state: &State, count: usize) -> bool {
         let (sitting, left) = (self.sitting, self.unchecked.len().saturating_sub(count));
         for (candidate, district) in self.unchecked.split_off(left) {
-            if let Some(attempt) = state.attempts.get(AttemptKey { sitting, candidate }) {
-                self.count_attempt(state, candidate, district, attempt);
+            let key = AttemptKey { sitting, candidate };
+            let loaded = || state.attempts.get(key).map(AttemptSummary::of);
+            if let Some(summary) = self.recounted.remove(&candidate).or_else(loaded) {
+                self.count_attempt(state, key, district, summary);
             }
         }
         left > 0
@@ -207,19 +218,21 @@ impl ReconciliationDraft {
         }
     }
 
-    fn count_rostered(&mut self, state: &State, sitting: &Sitting) {
+    /// The committed side, and who was registered, began or stayed away. `participants` has every attempt of the sitting.
+    pub(super) fn count_candidates(
+        &mut self,
+        state: &State,
+        sitting: &Sitting,
+        mut participants: BTreeMap<CandidateId, Participation>,
+    ) {
+        for (node, answers) in participants.values().flat_map(|one| &one.answers) {
+            self.district(district_of_node(state, *node)).committed += u64::from(*answers);
+        }
         for (id, candidate) in state.rostered_people(sitting) {
-            let attempt = state.attempts.get(AttemptKey {
-                sitting: self.sitting,
-                candidate: id,
-            });
-            let started = attempt.is_some_and(|attempt| attempt.remainder().started.is_some());
+            let attempt = participants.remove(&id);
+            let started = attempt.as_ref().is_some_and(|attempt| attempt.has_started);
             // They count under the paper that they began on.
-            if !started
-                && state
-                    .begun_on_any_paper(state.terms(sitting, candidate.district).original, id)
-                    .is_some()
-            {
+            if !started && self.began_another_paper(state, id) {
                 continue;
             }
             let district = self.district(candidate.district);
@@ -233,89 +246,73 @@ impl ReconciliationDraft {
                 self.unchecked.push((id, candidate.district));
             }
         }
-    }
-
-    /// The committed side, and attempts of candidates that the sitting is not for.
-    fn count_others(&mut self, state: &State, sitting: &Sitting) {
-        let rostered: BTreeSet<CandidateId> = state.rostered_people(sitting).map(|(id, _)| id).collect();
-        for (&id, attempt) in state.attempts.of(self.sitting).into_iter().flatten() {
-            for (node, answers) in attempt.answers() {
-                let district = district_of_node(state, node);
-                self.district(district).committed += u64::from(answers);
-            }
-            let took_part = attempt.remainder().started.is_some() || attempt.has_items();
-            if took_part && !rostered.contains(&id) {
-                let home = state.person(self.sitting, id).map(|person| person.district);
-                let at = attempt
-                    .answers()
-                    .next()
-                    .map(|(node, _)| district_of_node(state, node));
-                // Who has begun keeps the exam, whatever the roster said later: of another batch, of another district.
-                if let Some(sat_in) = at
-                    .or(home)
-                    .filter(|_| home.is_some() && attempt.remainder().started.is_some())
-                {
-                    let district = self.district(sat_in);
-                    district.registered += 1;
-                    district.started += 1;
-                    self.unchecked.push((id, sat_in));
-                    continue;
-                }
-                let district = home.or(at).unwrap_or(DistrictId(0));
-                let what = "took part in a sitting that they are not registered for";
-                self.district(district).differs(id, what);
+        for (id, attempt) in &participants {
+            if attempt.has_started || attempt.has_items {
+                self.count_unrostered(state, *id, attempt);
             }
         }
+    }
+
+    /// The other paper's attempts may be evicted, and then only its tally knows.
+    fn began_another_paper(&self, state: &State, candidate: CandidateId) -> bool {
+        let original = state.registry.original_of(self.sitting);
+        let papers = state.reserves_of(original).map(|one| one.id).chain([original]);
+        papers.filter(|paper| *paper != self.sitting).any(|sitting| {
+            let tally = state.attempts.derived.tallies.get(&sitting);
+            tally.is_some_and(|tally| tally.stages.begun.contains(candidate.0))
+                || state
+                    .milestones(AttemptKey { sitting, candidate })
+                    .started
+                    .is_some()
+        })
+    }
+
+    /// Counts somebody who took part though the sitting is not for them.
+    fn count_unrostered(&mut self, state: &State, id: CandidateId, attempt: &Participation) {
+        let home = state.person(self.sitting, id).map(|person| person.district);
+        let at = attempt
+            .answers
+            .first()
+            .map(|(node, _)| district_of_node(state, *node));
+        // Who has begun keeps the exam, whatever the roster said later: of another batch, of another district.
+        if let Some(sat_in) = at.or(home).filter(|_| home.is_some() && attempt.has_started) {
+            let district = self.district(sat_in);
+            district.registered += 1;
+            district.started += 1;
+            self.unchecked.push((id, sat_in));
+            return;
+        }
+        let district = home.or(at).unwrap_or(DistrictId(0));
+        let what = "took part in a sitting that they are not registered for";
+        self.district(district).differs(id, what);
     }
 
     fn count_attempt(
         &mut self,
         state: &State,
-        id: CandidateId,
+        key: AttemptKey,
         district: DistrictId,
-        packed: &PackedAttempt,
+        summary: AttemptSummary,
     ) {
-        let attempt = packed.unpack();
-        let started = attempt.started.is_some();
+        let (id, recorded) = (key.candidate, summary.recorded);
+        let started = recorded.has_started;
         let score = self
             .scores
-            .and_then(|key| Some((key.policy, state.scores.get(key, id)?)));
+            .and_then(|set| Some((set.policy, state.scores.get(set, id)?)));
         let is_scored = self.scores.is_some();
-        let (decisions, of) = (&state.decisions, (self.sitting, id));
-        let key = AttemptKey {
-            sitting: self.sitting,
-            candidate: id,
-        };
+        let (decisions, of) = (&state.decisions, (key.sitting, id));
         let on_sheet = state
             .is_closed(key.sitting)
-            .then(|| state.attempt_on_sheet(key).unwrap_or_default());
-        let counted = on_sheet.as_ref().unwrap_or(&attempt);
+            .then(|| AnswerDigests::on_sheet(state, key));
+        let counted = on_sheet.as_ref().unwrap_or(&recorded);
         let counts = self.district(district);
-        let digests = || [LatePolicy::InTimeOnly, LatePolicy::CountLate].map(|policy| attempt.digest(policy));
-        if on_sheet
-            .as_ref()
-            .is_some_and(|sheet| !digests().contains(&sheet.digest(LatePolicy::InTimeOnly)))
-        {
+        if !recorded.digests.contains(&counted.digest(LatePolicy::InTimeOnly)) {
             counts.differs(
                 id,
                 "has answers that arrived after the closing; they count only by an exception",
             );
         }
-        if !started && !attempt.items.is_empty() {
-            counts.differs(id, "has answers but no start");
-        }
-        if let Some(submitted) = attempt.submission() {
-            counts.submitted += u64::from(started);
-            let is_known = attempt.handed_in().is_some();
-            if !is_known && submitted.submission.digest != attempt.digest(LatePolicy::InTimeOnly) {
-                counts.differs(
-                    id,
-                    "handed in other responses (by the receipt's digest) than were merged",
-                );
-            }
-        } else if started {
-            counts.differs(id, "started but has not handed in");
-        }
+        counts.submitted += u64::from(started && summary.is_submitted);
         match score {
             Some((policy, row)) if started => {
                 counts.scored += 1;
@@ -324,21 +321,22 @@ impl ReconciliationDraft {
                     counts.differs(id, score_again(policy));
                 }
             }
-            None if on_sheet.is_some() => counts.scored += u64::from(started && counted.started.is_some()),
-            None if counted.started.is_some() && is_scored => counts.differs(id, "started but is not scored"),
+            None if on_sheet.is_some() => counts.scored += u64::from(started && counted.has_started),
+            None if counted.has_started && is_scored => counts.differs(id, "started but is not scored"),
             Some(_) | None => {}
         }
-        let is_undecided = |item: &ItemNo| {
-            let policies = [LatePolicy::InTimeOnly, LatePolicy::CountLate].into_iter();
-            let mut registers = policies.filter_map(|policy| counted.counting(policy).register(*item));
-            registers.any(|held| held.decided().is_none() && decisions.on((of, *item), held).is_none())
-        };
-        if let Some(items) = named(counted.under_review().filter(is_undecided)) {
+        let undecided: BTreeSet<ItemNo> = counted
+            .disputed
+            .iter()
+            .filter(|(item, held)| decisions.on((of, *item), held).is_none())
+            .map(|(item, _)| *item)
+            .collect();
+        if let Some(items) = named(undecided) {
             let what =
                 format!("gave different answers under one number for question {items}; a person must decide");
             counts.differs(id, what);
         }
-        for what in uncounted(&attempt) {
+        for what in summary.differences {
             counts.differs(id, what);
         }
     }
@@ -379,30 +377,4 @@ fn score_again(policy: LatePolicy) -> &'static str {
             "was scored before all answers were in; score the sitting again, counting late answers as before"
         }
     }
-}
-
-/// Answers that are kept and do not count by themselves, a sentence for each reason.
-fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
-    let aside = attempt.set_aside();
-    let after = named(aside.after)
-        .map(|items| format!("answered question {items} after handing in; what was handed in counts"));
-    let before = named(aside.before).map(|items| {
-        format!(
-            "answered question {items} otherwise on a device that was out of reach when they handed in; \
-             what was handed in counts, a person must look"
-        )
-    });
-    let overtaken = named(attempt.overtaken()).map(|items| {
-        format!(
-            "answered question {items} otherwise on an earlier device, which came back after the exam had ended; \
-             that answer does not count, a person must look"
-        )
-    });
-    [after, before, overtaken].into_iter().flatten()
-}
-
-/// Items as a list; `None` where there are none.
-fn named(items: impl IntoIterator<Item = ItemNo>) -> Option<String> {
-    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
-    (!items.is_empty()).then(|| items.join(", "))
 }

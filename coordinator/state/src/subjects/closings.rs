@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use exams::{
     edition::{Edition, Heads, UndeliveredSite},
-    sheet::{Identity, Sheet},
+    sheet::{Identity, Sheet, SheetAttempt},
 };
 use protocol::{
     exam::ExamId,
@@ -340,10 +340,15 @@ impl State {
     }
 
     /// An attempt as the sheet that counts has it.
+    pub(crate) fn sheet_attempt(&self, key: AttemptKey) -> Option<SheetAttempt> {
+        let exam = self.sitting(key.sitting)?.exam()?;
+        let sheet = self.sheet(exam, key.candidate)?.sheet().ok()?;
+        sheet.attempts.into_iter().find(|one| one.sitting == key.sitting)
+    }
+
+    /// [`Self::sheet_attempt`] in the form that scoring takes, which costs several allocations for each item.
     pub(crate) fn attempt_on_sheet(&self, key: AttemptKey) -> Option<MergedAttempt> {
-        let sitting = self.sitting(key.sitting)?;
-        let sheet = self.sheet(sitting.exam()?, key.candidate)?.sheet().ok()?;
-        Some(sheet.attempt(key.sitting)?.merged(sitting.paper))
+        Some(self.sheet_attempt(key)?.merged(self.sitting(key.sitting)?.paper))
     }
 
     /// The root of the newest signed edition.

@@ -11,6 +11,7 @@ use protocol::{
     ids::{AttemptKey, CandidateId, ItemNo, NodeId, SittingId},
     merge::{LatePolicy, MergedAttempt, PackedItems, Register},
     record::{Event, Record},
+    response::Response,
     time::Instant,
 };
 
@@ -168,6 +169,11 @@ impl PackedAttempt {
         self.items.unpack_under(&self.remainder, policy)
     }
 
+    /// See [`PackedItems::ordinary_responses`].
+    pub(crate) fn ordinary_responses(&self) -> Option<Vec<(ItemNo, Response)>> {
+        self.items.ordinary_responses(&self.remainder)
+    }
+
     /// Everything but the items; cheap.
     pub(crate) fn remainder(&self) -> &MergedAttempt {
         &self.remainder
@@ -304,7 +310,6 @@ mod tests {
     use protocol::{
         epoch::Epoch,
         ids::{DeviceTag, OptionId, ResponseSeq},
-        response::Response,
         time::{Instant, When},
     };
 

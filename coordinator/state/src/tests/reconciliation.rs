@@ -1,9 +1,13 @@
 use std::sync::Arc;
 
-use protocol::{codec, digest, ids::KeyVersion, merge::LatePolicy};
+use protocol::{
+    codec, digest,
+    ids::{GrantId, KeyVersion},
+    merge::LatePolicy,
+};
 
 use super::*;
-use crate::{DistrictReconciliation, ScoreRow, ScoreSetKey};
+use crate::{DistrictReconciliation, Reconciliation, Recount, ScoreRow, ScoreSetKey};
 
 fn digest_of(given: &[(u16, u8)]) -> Hash {
     let responses: Vec<_> = given
@@ -52,11 +56,35 @@ fn sat_world(records: Vec<Record>) -> World {
     world
 }
 
+/// Evicts the sitting, and reconciles it from the frames. Also returns how many logs each part has read.
+fn recounted(world: &World) -> (Reconciliation, Vec<usize>) {
+    let mut state = world.state.clone();
+    assert_eq!(state.evict(Instant(i64::MAX), |_| false).sittings, [SITTING]);
+    let (mut recount, mut logs_read) = (Recount::begin(&state, SITTING).unwrap(), Vec::new());
+    while let Some(parts) = recount.next_round() {
+        for mut part in parts {
+            logs_read.push(part.logs().len());
+            for (log, end) in part.logs() {
+                for frame in world
+                    .frames
+                    .iter()
+                    .filter(|one| one.log() == log && one.last() <= end)
+                {
+                    part.add(frame);
+                }
+            }
+            recount.add(part.finish());
+        }
+    }
+    (recount.into_draft(&state).finish(&state), logs_read)
+}
+
 fn mumbai(world: &World) -> DistrictReconciliation {
     let report = world.state.reconcile(SITTING).unwrap();
     let mut draft = world.state.begin_reconciliation(SITTING).unwrap();
     while draft.check_attempts(&world.state, 1) {}
     assert_eq!(draft.finish(&world.state), report, "one attempt at a time");
+    assert_eq!(recounted(world).0, report, "from the frames");
     report
         .districts
         .into_iter()
@@ -112,6 +140,37 @@ fn who_has_begun_balances_whatever_the_roster_says_later() {
         candidates: vec![candidate(1, PUNE)],
     });
     assert_eq!(world.state.reconcile(SITTING).unwrap(), before);
+}
+
+#[test]
+fn a_recount_reads_each_site_once_unless_somebody_has_records_at_several() {
+    let of_a_hall = || {
+        let (id, note) = (GrantId(7), "ready".into());
+        record(0, 1, Event::Incident { id, note })
+    };
+    let mut world = sat_world(vec![of_a_hall(), started(1), answered(1, 1, 1, 3)]);
+    let moved = vec![answered(1, 2, 2, 4), submitted(1, digest_of(&[(1, 3), (2, 4)]))];
+    let elsewhere = chain(log(2), &[vec![of_a_hall(), started(2)], moved]);
+    world.deliver(&[&elsewhere[0]]);
+    assert_eq!(
+        recounted(&world),
+        (world.state.reconcile(SITTING).unwrap(), vec![1, 1])
+    );
+
+    world.deliver(&[&elsewhere[1]]);
+    assert_eq!(recounted(&world).1, [1, 1, 2]);
+    assert!(differences(&world).iter().all(|(who, _)| *who != Some(1)));
+}
+
+#[test]
+fn a_recount_notices_answers_that_its_frames_lack() {
+    let mut world = World::ready();
+    let frames = chain(log(1), &[vec![started(1)], vec![answered(1, 1, 1, 3)]]);
+    world.deliver(&[&frames[0], &frames[1]]);
+    world.frames.pop();
+    let (report, _) = recounted(&world);
+    let district = &report.districts[0];
+    assert_eq!((district.acknowledged, district.committed), (1, 0));
 }
 
 #[test]

@@ -251,8 +251,7 @@ impl Machine {
     }
 }
 
-/// Folds a sitting's attempts from its evicted frames. Damaged frames are an error, and the next start looks for them: then the
-/// coordinator takes everything from the others.
+/// Folds a sitting's attempts from its evicted frames.
 fn reload(
     state_disk: &StateDisk,
     sitting: SittingId,
@@ -260,15 +259,26 @@ fn reload(
 ) -> Result<ReloadedAttempts, StateDiskError> {
     let mut reloaded = ReloadedAttempts::new(sitting);
     for (log, end) in logs {
-        if let Err(error) = read_log(state_disk, log, (Sequence(0), end), |frame| reloaded.add(frame)) {
-            state_disk.forget_evicted()?;
-            return Err(error);
-        }
+        read_log(state_disk, log, (Sequence(0), end), |frame| reloaded.add(frame))?;
     }
     Ok(reloaded)
 }
 
+/// Damaged frames are an error, and the next start looks for them: then the coordinator takes everything from the others.
 fn read_log(
+    state_disk: &StateDisk,
+    log: LogId,
+    range: (Sequence, Sequence),
+    visit: impl FnMut(&Frame),
+) -> Result<(), StateDiskError> {
+    let read = read_range(state_disk, log, range, visit);
+    if read.is_err() {
+        state_disk.forget_evicted()?;
+    }
+    read
+}
+
+fn read_range(
     state_disk: &StateDisk,
     log: LogId,
     (mut last, end): (Sequence, Sequence),

@@ -39,7 +39,10 @@ proptest! {
         }
         for policy in [LatePolicy::InTimeOnly, LatePolicy::CountLate] {
             let line = serde_json::to_string(&SheetAttempt::new(SittingId(1), &attempt, policy)).unwrap();
-            let merged = serde_json::from_str::<SheetAttempt>(&line).unwrap().merged("1v1".parse().unwrap());
+            let read: SheetAttempt = serde_json::from_str(&line).unwrap();
+            let counting: Vec<_> = attempt.responses(policy).map(|(item, one)| (item, one.clone())).collect();
+            prop_assert_eq!(read.responses(), counting);
+            let merged = read.merged("1v1".parse().unwrap());
             prop_assert_eq!(merged.digest(LatePolicy::InTimeOnly), attempt.digest(policy));
             prop_assert_eq!(&choices::fixed(&merged), &electives);
             let is_disputed = |item: &ItemNo| responses(attempt.counting(policy).register(*item)).count() > 1;

@@ -155,6 +155,20 @@ async fn a_case_is_decided_by_an_approved_resit_for_all_and_opens_again_if_that_
     board.stop().await;
 }
 
+/// The reconciliation counts the two attempts of sitting 1, and does not load them again.
+async fn evict_and_reconcile(board: &Board) {
+    let centre = board.cluster.running.centre();
+    while centre.read(|state| state.attempts_of(SittingId(1)).is_some()) {
+        centre.evict_unused();
+        tokio::task::yield_now().await;
+    }
+    let report = board.get("asha", "sittings/1/reconciliation").await.unwrap();
+    let counts = &report["districts"][0];
+    assert_eq!(counts["scored"], 2, "{report}");
+    assert_eq!(counts["committed"], counts["acknowledged"]);
+    assert!(centre.read(|state| state.attempts_of(SittingId(1)).is_none()));
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_report_stays_whole_and_open_past_the_closing_until_two_officers_end_it() {
     let board = Board::over(Mode::Exam, PAPER, &[1, 2, 3]).await;
@@ -179,11 +193,7 @@ async fn a_report_stays_whole_and_open_past_the_closing_until_two_officers_end_i
         json!([warning, null])
     );
     board.close().await;
-    let centre = board.cluster.running.centre();
-    while centre.read(|state| state.attempts_of(SittingId(1)).is_some()) {
-        centre.evict_unused();
-        tokio::task::yield_now().await;
-    }
+    evict_and_reconcile(&board).await;
 
     let case = board.get("auditor", "cases/1-1-010101010101").await.unwrap();
     assert_eq!(case["text"], text);

@@ -9,6 +9,7 @@ pub(crate) mod keys;
 mod names;
 mod normalised;
 mod receipts;
+mod response_cell;
 mod responses;
 mod review;
 mod rows;

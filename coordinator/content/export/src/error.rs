@@ -23,6 +23,9 @@ pub enum Error {
     /// The CSV ends before its header line or within a row.
     #[error("the table broke off; export it again")]
     Truncated,
+    /// A row has another number of cells than the header line, or is not UTF-8.
+    #[error("a row of the table is damaged; export it again")]
+    DamagedRow,
     /// The header line of this table is not the one of [`ops_api::tables`].
     #[error(
         "the main server's table {0} has other columns than this program knows; use the main server's version of it"

@@ -58,7 +58,7 @@ impl<'t, W: Write + Send> TableWriter<'t, W> {
     pub fn write(&mut self, chunk: &[u8]) -> Result<(), Error> {
         match &mut self.sink {
             Sink::Csv(file) => {
-                self.rows.take(chunk, |_| Ok(()))?;
+                self.rows.check(chunk)?;
                 Ok(file.write_all(chunk)?)
             }
             Sink::Xlsx(sheet, _) => self.rows.take(chunk, |row| sheet.add(row)),
@@ -76,6 +76,6 @@ impl<'t, W: Write + Send> TableWriter<'t, W> {
             }
             Sink::Parquet(parquet) => parquet.finish()?,
         };
-        Ok(file.finish(name, self.rows.finish()?))
+        Ok(file.finish(name, self.rows.finish()?)?)
     }
 }

@@ -139,7 +139,7 @@ pub fn score_with(
 ) -> Score {
     let mut total = Decimal::ZERO;
     let mut max = Decimal::ZERO;
-    let mut items = BTreeMap::new();
+    let mut items = Vec::with_capacity(key.items.len());
     let counting = attempt.counting(policy);
     let has_started = attempt.started.is_some() || !attempt.items.is_empty();
     let chosen = choices::fixed(attempt);
@@ -159,8 +159,9 @@ pub fn score_with(
         if item.standing != ItemStatus::Dropped {
             max += item.marks.decimal();
         }
-        items.insert(*no, score);
+        items.push((*no, score));
     }
+    let items: BTreeMap<_, _> = items.into_iter().collect();
     let unknown = counting
         .responses()
         .map(|(no, _)| no)
@@ -294,21 +295,42 @@ impl Score {
 
 /// Reads what [`Score::encode_items`] wrote.
 pub fn decode_items(bytes: &[u8]) -> Result<BTreeMap<ItemNo, ItemScore>, CodecError> {
+    Ok(decode_item_list(bytes)?.into_iter().collect())
+}
+
+/// As [`decode_items`], in the order of the items. The codec writes a map like a list of pairs.
+pub fn decode_item_list(bytes: &[u8]) -> Result<Vec<(ItemNo, ItemScore)>, CodecError> {
     codec::decode(bytes)
 }
 
 /// Decimals as text in every format: exact, and readable by a codec that does not describe itself.
 mod decimal_text {
+    use std::fmt;
+
     use rust_decimal::Decimal;
-    use serde::{Deserialize, Deserializer, Serializer, de::Error as _};
+    use serde::{Deserializer, Serializer, de};
 
     pub(super) fn serialize<S: Serializer>(value: &Decimal, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(&value.normalize())
     }
 
     pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Decimal, D::Error> {
-        let text = String::deserialize(deserializer)?;
-        Decimal::from_str_exact(&text).map_err(D::Error::custom)
+        deserializer.deserialize_str(Text)
+    }
+
+    /// Parses the text where it lies: a sitting has tens of millions.
+    struct Text;
+
+    impl de::Visitor<'_> for Text {
+        type Value = Decimal;
+
+        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+            f.write_str("a string")
+        }
+
+        fn visit_str<E: de::Error>(self, text: &str) -> Result<Decimal, E> {
+            Decimal::from_str_exact(text).map_err(E::custom)
+        }
     }
 }
 

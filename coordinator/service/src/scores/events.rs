@@ -1,21 +1,24 @@
 //! Every record of a sitting in the nodes' logs, log by log in its order: the event log.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, sync::LazyLock};
 
-use import::spreadsheet::Writer;
+use import::spreadsheet::{EscapedCell, Writer};
 use ops_api::{Download, download::ChunkError, tables::EVENTS};
 use protocol::{
     epoch::Epoch,
-    frame,
+    frame::Frame,
     hall::{Act, Deed, EntryId, FullEntry, HallId},
     ids::{DeviceTag, GrantId, LogId, Sequence, SittingId},
     record::{Event, Record, SubmittedBy},
 };
 
+use super::response_cell;
 use crate::{Service, blocking, query::halls::describe, sittings::hall_sheets};
 
-/// Bytes of frames that are read at once; as CSV they are some ten times as long.
-const FRAMES_BYTES: usize = 256 * 1024;
+/// Bytes of frames that are read at once. Each read verifies the stored run of 64 KiB again in which the last one ended.
+const FRAMES_BYTES: usize = 1024 * 1024;
+
+static ANSWERED: LazyLock<EscapedCell> = LazyLock::new(|| EscapedCell::new("answered"));
 
 /// By the present roster.
 type HallNames = BTreeMap<HallId, String>;
@@ -35,31 +38,42 @@ pub(super) fn csv(service: &Service, sitting: SittingId) -> Download {
     let frames = logs
         .into_iter()
         .flat_map(move |log| centre.all_frames(log, Sequence(1), FRAMES_BYTES));
-    let chunks = frames.map(move |frames| {
-        let mut csv = Writer::default();
-        for frame in frames? {
-            let log = frame.log().to_string();
-            for (sequence, entry) in frame.records() {
-                match entry {
-                    frame::Entry::Known(record) if record.attempt.sitting != sitting => continue,
-                    frame::Entry::Known(Record {
-                        when, attempt, event, ..
-                    }) => {
-                        csv.cells(&[&log, &sequence, &when.at.0, &when.elapsed_ms, &when.error_ms])?;
-                        csv.cell(&attempt.candidate)?;
-                        write_event(&mut csv, &event, &halls)?;
-                    }
-                    frame::Entry::Unreadable(_) => {
-                        csv.cells(&[&log, &sequence, &"", &"", &"", &""])?;
-                        Summary::new("unreadable", String::new()).write(&mut csv)?;
-                    }
-                }
-                csv.end_row()?;
-            }
-        }
-        Ok(csv.finish()?)
-    });
+    let chunks = frames.map(move |frames| rows(&frames?, sitting, &halls));
     blocking::csv(EVENTS.header(), chunks)
+}
+
+/// The frames must be of one log.
+fn rows(frames: &[Frame], sitting: SittingId, halls: &HallNames) -> Result<Vec<u8>, ChunkError> {
+    let Some(first) = frames.first() else {
+        return Ok(Vec::new());
+    };
+    let log = EscapedCell::new(&first.log().to_string());
+    let mut csv = Writer::with_capacity(2 * FRAMES_BYTES);
+    for frame in frames {
+        let mut written = Ok(());
+        frame.visit(|sequence, record| {
+            let record = record.as_ref();
+            if written.is_ok() && record.is_none_or(|record| record.attempt.sitting == sitting) {
+                written = write_record(csv.escaped(&log).number(sequence.0), record, halls);
+            }
+        });
+        written?;
+    }
+    Ok(csv.finish()?)
+}
+
+/// The rest of a row after its log and sequence. `None` is a record that cannot be read.
+fn write_record(csv: &mut Writer, record: Option<&Record>, halls: &HallNames) -> Result<(), ChunkError> {
+    if let Some(Record { when, attempt, event }) = record {
+        csv.number(when.at.0)
+            .number(when.elapsed_ms)
+            .number(when.error_ms);
+        write_event(csv.number(attempt.candidate.0), event, halls)?;
+    } else {
+        csv.empty().empty().empty().empty();
+        Summary::new("unreadable", String::new()).write(csv);
+    }
+    Ok(csv.end_row()?)
 }
 
 /// The cells of any event but an answer.
@@ -94,9 +108,9 @@ impl Summary {
         }
     }
 
-    fn write(&self, csv: &mut Writer) -> Result<(), ChunkError> {
-        csv.cells(&[&self.event, &"", &self.epoch, &self.device, &""])?;
-        Ok(csv.cells(&[&"", &"", &"", &self.detail])?)
+    fn write(&self, csv: &mut Writer) {
+        csv.text(self.event).empty().text(&self.epoch).text(&self.device);
+        csv.empty().empty().empty().empty().text(&self.detail);
     }
 }
 
@@ -112,13 +126,11 @@ fn write_event(csv: &mut Writer, event: &Event, halls: &HallNames) -> Result<(),
             marked,
             late,
         } => {
-            let response = response
-                .as_ref()
-                .map(serde_json::to_string)
-                .transpose()?
-                .unwrap_or_default();
-            csv.cells(&[&"answered", item, &epoch.number, &epoch.device, seq])?;
-            return Ok(csv.cells(&[&response, &u8::from(*marked), &u8::from(*late), &""])?);
+            csv.escaped(&ANSWERED).number(item.0);
+            csv.number(epoch.number).number(epoch.device.0).number(seq.0);
+            response_cell::write(csv, response.as_ref())?;
+            csv.number(u8::from(*marked)).number(u8::from(*late)).empty();
+            return Ok(());
         }
         Event::SignedIn { device } => named("signed_in", String::new()).on_device(*device),
         Event::Started {
@@ -151,7 +163,8 @@ fn write_event(csv: &mut Writer, event: &Event, halls: &HallNames) -> Result<(),
             named("handed_in", detail)
         }
     };
-    summary.write(csv)
+    summary.write(csv);
+    Ok(())
 }
 
 /// A hall's entry in words. Any other note, and each part of a long entry, stands as it is.

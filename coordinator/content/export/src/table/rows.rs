@@ -8,7 +8,8 @@ use crate::{Error, csv_stream::CsvStream};
 pub(super) struct Rows<'t> {
     table: &'t Table,
     stream: CsvStream,
-    has_header: bool,
+    /// The cells of the header line, once it has come.
+    columns: Option<usize>,
     count: u64,
 }
 
@@ -17,7 +18,7 @@ impl<'t> Rows<'t> {
         Self {
             table,
             stream: CsvStream::default(),
-            has_header: false,
+            columns: None,
             count: 0,
         }
     }
@@ -34,7 +35,7 @@ impl<'t> Rows<'t> {
             .from_reader(whole.as_slice());
         let mut row = csv::StringRecord::new();
         while csv.read_record(&mut row)? {
-            if self.has_header {
+            if self.columns.is_some() {
                 self.count += 1;
                 while row.len() < self.table.columns.len() {
                     row.push_field("");
@@ -47,19 +48,36 @@ impl<'t> Rows<'t> {
         Ok(())
     }
 
+    /// Takes a piece whose cells nobody needs: counts its rows, and checks their length and encoding.
+    pub(super) fn check(&mut self, piece: &[u8]) -> Result<(), Error> {
+        let Some(columns) = self.columns else {
+            return self.take(piece, |_| Ok(()));
+        };
+        let (mut rows, mut is_even) = (0, true);
+        let whole = self.stream.take_counting(piece, |cells| {
+            rows += 1;
+            is_even &= cells == columns;
+        })?;
+        if !is_even || str::from_utf8(&whole).is_err() {
+            return Err(Error::DamagedRow);
+        }
+        self.count += rows;
+        Ok(())
+    }
+
     /// A centre of an earlier version lacks the last columns; they stay empty.
     fn check_header(&mut self, row: &csv::StringRecord) -> Result<(), Error> {
         let expected = self.table.columns.iter().map(|(name, _)| *name);
         if !row.iter().eq(expected.take(row.len())) {
             return Err(Error::UnknownColumns(self.table.name));
         }
-        self.has_header = true;
+        self.columns = Some(row.len());
         Ok(())
     }
 
     /// How many rows there were.
     pub(super) fn finish(self) -> Result<u64, Error> {
-        if self.has_header && self.stream.is_empty() {
+        if self.columns.is_some() && self.stream.is_empty() {
             Ok(self.count)
         } else {
             Err(Error::Truncated)
@@ -92,6 +110,22 @@ mod tests {
             }
             assert_eq!(reader.finish().unwrap(), 3, "cut by {size}");
             assert_eq!(rows, [["1", "plain"], ["2", "two\nlines, \"quoted\""], ["3", ""]]);
+        }
+    }
+
+    #[test]
+    fn rows_that_are_only_checked_are_counted_or_refused() {
+        let count = |text: &[u8], size: usize| {
+            let mut reader = Rows::new(&TABLE);
+            text.chunks(size).try_for_each(|piece| reader.check(piece)).ok()?;
+            reader.finish().ok()
+        };
+        for size in 1..20 {
+            assert_eq!(count("a,b\n1,\"x,\ny\"\n2,क\n".as_bytes(), size), Some(2));
+            assert_eq!(count(b"a\n1\n", size), Some(1));
+            assert_eq!(count(b"a,b\n1,2,3\n", size), None);
+            assert_eq!(count(b"a,b\n1,\xff\n", size), None);
+            assert_eq!(count(b"a,b\n1,2", size), None);
         }
     }
 

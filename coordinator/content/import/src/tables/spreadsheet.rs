@@ -52,7 +52,7 @@ where
     let mut csv = Writer::default();
     for row in rows {
         for cell in row {
-            csv.cell(&cell.as_ref())?;
+            csv.text(cell.as_ref());
         }
         csv.end_row()?;
     }
@@ -60,26 +60,44 @@ where
 }
 
 /// Writes CSV without an allocation for each cell: a state's export has a billion of them.
+#[derive(Default)]
 pub struct Writer {
-    csv: csv::Writer<Vec<u8>>,
-    cell: String,
+    /// Each cell is followed by a comma, which the end of its row replaces.
+    csv: Vec<u8>,
+    row_start: usize,
+    cells_in_row: usize,
+    cells_in_first_row: Option<usize>,
+    formatted: String,
 }
 
-impl Default for Writer {
-    fn default() -> Self {
-        Self {
-            csv: csv::Writer::from_writer(Vec::new()),
-            cell: String::new(),
-        }
+/// A text that is escaped once, for a cell that many rows have.
+pub struct EscapedCell(Vec<u8>);
+
+impl EscapedCell {
+    /// Escapes it as [`Writer::text`] does.
+    pub fn new(text: &str) -> Self {
+        let mut csv = Vec::new();
+        push_cell(&mut csv, text);
+        Self(csv)
     }
 }
 
 impl Writer {
+    /// Has room for so many bytes before it must grow.
+    pub fn with_capacity(bytes: usize) -> Self {
+        Self {
+            csv: Vec::with_capacity(bytes),
+            ..Self::default()
+        }
+    }
+
     /// Appends a cell to the current row.
     pub fn cell(&mut self, cell: &dyn Display) -> csv::Result<()> {
-        self.cell.clear();
-        write!(self.cell, "{cell}").map_err(io::Error::other)?;
-        self.csv.write_field(written(&self.cell).as_bytes())
+        self.formatted.clear();
+        write!(self.formatted, "{cell}").map_err(io::Error::other)?;
+        push_cell(&mut self.csv, &self.formatted);
+        self.cells_in_row += 1;
+        Ok(())
     }
 
     /// Appends several cells to the current row.
@@ -87,15 +105,93 @@ impl Writer {
         cells.iter().try_for_each(|cell| self.cell(cell))
     }
 
+    /// Appends a text, in quotes where CSV needs them.
+    pub fn text(&mut self, text: &str) -> &mut Self {
+        push_cell(&mut self.csv, text);
+        self.cells_in_row += 1;
+        self
+    }
+
+    /// Appends a text without reading it again.
+    #[inline]
+    pub fn escaped(&mut self, cell: &EscapedCell) -> &mut Self {
+        self.csv.extend_from_slice(&cell.0);
+        self.cells_in_row += 1;
+        self
+    }
+
+    /// Appends a whole number, which never needs escaping.
+    #[inline]
+    pub fn number(&mut self, number: impl itoa::Integer) -> &mut Self {
+        self.csv
+            .extend_from_slice(itoa::Buffer::new().format(number).as_bytes());
+        self.empty()
+    }
+
+    /// Appends an empty cell.
+    #[inline]
+    pub fn empty(&mut self) -> &mut Self {
+        self.csv.push(b',');
+        self.cells_in_row += 1;
+        self
+    }
+
     /// Fails if the row is not as long as the first one.
+    #[inline]
     pub fn end_row(&mut self) -> csv::Result<()> {
-        self.csv.write_record(None::<&[u8]>)
+        let cells = std::mem::take(&mut self.cells_in_row);
+        let expected = *self.cells_in_first_row.get_or_insert(cells);
+        if cells != expected {
+            return unequal_lengths([expected, cells]);
+        }
+        if cells > 0 {
+            self.csv.pop();
+        }
+        // Readers skip an empty line.
+        if self.csv.len() == self.row_start {
+            self.csv.extend_from_slice(b"\"\"");
+        }
+        self.csv.push(b'\n');
+        self.row_start = self.csv.len();
+        Ok(())
     }
 
     /// All rows.
-    pub fn finish(self) -> csv::Result<Vec<u8>> {
-        self.csv.into_inner().map_err(|error| error.into_error().into())
+    pub fn finish(mut self) -> csv::Result<Vec<u8>> {
+        if self.cells_in_row > 0 {
+            self.csv.pop();
+        }
+        Ok(self.csv)
     }
+}
+
+/// Fails with [`csv::ErrorKind::UnequalLengths`], which only that crate can make.
+fn unequal_lengths(lengths: [usize; 2]) -> csv::Result<()> {
+    let mut csv = csv::Writer::from_writer(io::sink());
+    lengths
+        .into_iter()
+        .try_for_each(|cells| csv.write_record(std::iter::repeat_n("", cells)))
+}
+
+/// Appends a cell and its comma, byte for byte as the crate `csv` would.
+fn push_cell(csv: &mut Vec<u8>, text: &str) {
+    let text = written(text);
+    if text
+        .bytes()
+        .any(|byte| matches!(byte, b',' | b'"' | b'\r' | b'\n'))
+    {
+        csv.push(b'"');
+        for byte in text.bytes() {
+            if byte == b'"' {
+                csv.push(byte);
+            }
+            csv.push(byte);
+        }
+        csv.push(b'"');
+    } else {
+        csv.extend_from_slice(text.as_bytes());
+    }
+    csv.push(b',');
 }
 
 /// What does not show at the beginning of a cell, and may be left out when it is read.
@@ -176,6 +272,24 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn any_table_is_written_or_refused_as_the_csv_crate_does(
+            table in prop::collection::vec(prop::collection::vec("[ ,\"\r\n='aक]{0,3}", 0..3), 0..4)
+        ) {
+            let mut plain = csv::Writer::from_writer(Vec::new());
+            let is_even = table
+                .iter()
+                .all(|row| plain.write_record(row.iter().map(|cell| written(cell).into_owned())).is_ok());
+            prop_assert_eq!(rows(&table).ok(), is_even.then(|| plain.into_inner().unwrap()));
+        }
+
+        #[test]
+        fn numbers_and_escaped_cells_are_written_like_their_texts(number in any::<i64>(), text in "[,\"=a]{0,3}") {
+            let mut writer = Writer::default();
+            writer.number(number).escaped(&EscapedCell::new(&text)).empty().end_row().unwrap();
+            prop_assert_eq!(writer.finish().unwrap(), rows([[number.to_string(), text, String::new()]]).unwrap());
+        }
+
         #[test]
         fn every_text_comes_back(text in "[ '=+@\\-\t＝a1.]{0,8}") {
             let cell = written(&text);

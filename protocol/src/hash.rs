@@ -24,8 +24,9 @@ impl Hash {
 
     /// SHA-256 of some bytes (what WebCrypto computes).
     pub fn sha256(bytes: &[u8]) -> Self {
-        use sha2::Digest;
-        Self(sha2::Sha256::digest(bytes).into())
+        // Unlike the crate `sha2`, this has vector code for processors without SHA instructions.
+        let digest = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, bytes);
+        Self(digest.as_ref().try_into().expect("SHA-256 has 32 bytes"))
     }
 
     /// The hash of a secret as people compare it: 80 bits, five groups of four digits. Each digit of the hash changes all of it, so

@@ -15,6 +15,7 @@ pub mod keys;
 pub mod leads;
 pub mod listed;
 mod outcome;
+mod parallel;
 mod points;
 pub mod publication;
 pub mod rules;

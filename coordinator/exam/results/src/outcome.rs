@@ -16,13 +16,9 @@ use serde::{Deserialize, Serialize};
 use crate::{
     Entry, Error, Inputs, OutOf, Points, Rules, Score, Scorer, Table,
     equating::{CANDIDATES_MIN, Distribution},
+    parallel::map_chunks,
     rules::{TieBreak, Treatment},
 };
-
-const THREADS_MAX: usize = 4;
-
-/// Fewer are scored in less time than a thread takes to prepare its keys.
-const SHEETS_PER_THREAD_MIN: usize = 1_000;
 
 /// How many have each status. A status that nobody has is left out.
 pub type Counts = BTreeMap<Status, u32>;
@@ -104,25 +100,11 @@ pub struct PaperGroup {
 /// Fails only if the inputs lack a sitting or a key that a sheet needs.
 pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
     let (rules, entries) = (inputs.current_rules(), table.entries());
-    let threads = std::thread::available_parallelism()
-        .map_or(1, usize::from)
-        .min(THREADS_MAX);
-    let mut shares = entries.chunks(entries.len().div_ceil(threads).max(SHEETS_PER_THREAD_MIN));
-    let rows = std::thread::scope(|scope| {
-        let (own, rules) = (shares.next().unwrap_or_default(), &rules);
-        let others: Vec<_> = shares
-            .map(|some| scope.spawn(move || score(some, inputs, rules)))
-            .collect();
-        let mut rows = score(own, inputs, rules)?;
-        for thread in others {
-            rows.extend(
-                thread
-                    .join()
-                    .unwrap_or_else(|panic| std::panic::resume_unwind(panic))?,
-            );
-        }
-        Ok::<_, Error>(rows)
-    })?;
+    let mut chunks = map_chunks(entries, |chunk| score(chunk, inputs, &rules))?.into_iter();
+    let mut rows = chunks.next().unwrap_or_default();
+    for chunk in chunks {
+        rows.extend(chunk);
+    }
     let sittings = inputs.decisions.sittings.iter();
     let mut results = Results {
         rows,

@@ -16,7 +16,7 @@ use protocol::{
 };
 use serde::Deserialize;
 
-use crate::Error;
+use crate::{Error, parallel::map_chunks};
 
 /// Stands for `-` among the options 0 to 35 of a sheet's `choices`.
 pub(crate) const NO_CHOICE: u8 = 36;
@@ -166,11 +166,14 @@ impl Table {
         }
     }
 
-    /// From the sheets' lines, without line ends.
+    /// Parses the sheets' lines, which have no line ends. Many lines are spread over several threads.
     pub fn from_lines<'a>(lines: impl IntoIterator<Item = &'a [u8]>) -> Result<Self, Error> {
-        let mut builder = TableBuilder::default();
-        lines.into_iter().try_for_each(|line| builder.push(line))?;
-        Self::new([builder])
+        let lines: Vec<_> = lines.into_iter().collect();
+        Self::new(map_chunks(&lines, |chunk| {
+            let mut builder = TableBuilder::default();
+            chunk.iter().try_for_each(|line| builder.push(line))?;
+            Ok(builder)
+        })?)
     }
 
     /// All sheets, by ascending number.

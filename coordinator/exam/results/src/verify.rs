@@ -14,7 +14,7 @@ use exams::tlog::{self, ProofFile};
 
 use self::edition::Edition;
 pub use self::{
-    edition::EditionFiles,
+    edition::{EditionFiles, lines},
     report::{Candidate, Fault, FaultKind, Report},
 };
 use crate::{

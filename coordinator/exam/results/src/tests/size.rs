@@ -29,7 +29,7 @@ fn the_states_results_are_timed() {
     let lines: Vec<_> = (1..=CANDIDATES).map(line).collect();
     let began = Instant::now();
     let table = Table::from_lines(lines.iter().map(Vec::as_slice)).unwrap();
-    println!("parsing on one core: {:.2?}", began.elapsed());
+    println!("parsing: {:.2?}", began.elapsed());
     let timed = |what: &str, exam: &Exam| {
         let began = Instant::now();
         let results = compute(&table, &exam.inputs).unwrap();

@@ -44,9 +44,24 @@ impl<'a> Edition<'a> {
 }
 
 /// The lines that are not empty, without their line ends of either kind.
-pub(super) fn lines(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+pub fn lines(text: &[u8]) -> impl Iterator<Item = &[u8]> {
     let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
-    text.split(|byte| *byte == b'\n')
-        .map(<[u8]>::trim_ascii_end)
+    let mut start = 0;
+    memchr::memchr_iter(b'\n', text)
+        .chain([text.len()])
+        .map(move |end| text[std::mem::replace(&mut start, end + 1)..end].trim_ascii_end())
         .filter(|line| !line.is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lines_lose_the_byte_order_mark_and_their_ends() {
+        for text in ["a\nb", "a\nb\n", "\u{feff}a\r\n\r\nb\r\n", "\na \nb\n\n"] {
+            assert_eq!(lines(text.as_bytes()).collect::<Vec<_>>(), [b"a", b"b"]);
+        }
+        assert_eq!(lines(b"").count(), 0);
+    }
 }

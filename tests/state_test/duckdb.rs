@@ -1,57 +1,59 @@
-//! The scoring beside DuckDB's: the same totals and ranks, one after the other, on the same cores. `duckdb_scores.py` is DuckDB's side.
+//! Times the way from the auditor's files to all results, by the crate `results` and by DuckDB (`duckdb_scores.py`).
+//!
+//! The sides take turns on the same cores. Each run reads the files from the page cache, and ends with every candidate's result in memory.
+//! Those must equal the published results in every field, which the oracle has checked.
 
-use std::{
-    fs::{self, File},
-    io::{BufWriter, Write},
-    path::Path,
-    process::Stdio,
-};
+use std::{fs, path::Path, process::Stdio};
 
 use anyhow::{Context, Result, ensure};
-use protocol::ids::ItemNo;
+use exams::Stage;
 use results::{
-    Points, Table,
-    publication::{SignedFiles, names},
+    Table,
+    publication::{Leaf, SignedFiles, leaves, names},
+    verify::lines,
 };
 use serde::Deserialize;
-use serde_json::json;
 use tokio::{process::Command, time::Instant};
 
-use crate::{
-    model::{self, MEDIUMS, Model, QUESTIONS},
-    oracle::declared::{self, Expected, Phase},
-    report::{DUCKDB_FROM_PARQUET, Metrics, OUR_SCORING, figures},
-};
+use crate::report::{DUCKDB_TIME, Metrics, OUR_TIME, figures};
 
 /// Names the folder that has Python's package `duckdb`. `tests/run` sets it.
 const PACKAGE: &str = "PARIKSHA_DUCKDB";
 
-/// After one that warms the caches. The best counts.
-const RUNS: u32 = 7;
+/// Our side and each of DuckDB's queries run this often. The best time counts.
+const RUNS: u32 = 5;
 
 /// DuckDB's best times, in microseconds.
 #[derive(Deserialize)]
 struct Times {
-    parquet: u64,
-    memory: u64,
+    /// Each result has the SHA-256 of its sheet, as ours always has.
+    with_hashes: u64,
+    without_hashes: u64,
 }
 
-/// Both must give the oracle's totals, maxima and ranks. Without DuckDB, only ours is timed.
-pub(crate) async fn compare(model: Model, publication: &Path) -> Result<Metrics> {
-    let expected = declared::expected(model, Phase::Final);
-    let (parsing, ours) = time_ours(publication, &expected)?;
-    let mut all = figures([("our_parsing_microseconds", parsing), (OUR_SCORING, ours)]);
+/// Without DuckDB, only our side is timed.
+pub(crate) async fn compare(publication: &Path) -> Result<Metrics> {
+    let published = read_leaves(&publication.join(names::RESULTS))?;
+    let mut best = (u64::MAX, u64::MAX);
+    for _ in 0..RUNS {
+        best = best.min(time_ours(publication, &published)?);
+    }
+    let (ours, parsing) = best;
+    let mut all = figures([(OUR_TIME, ours), ("our_parsing_microseconds", parsing)]);
     let Some(package) = std::env::var_os(PACKAGE) else {
         println!(
             "  NOTICE: DuckDB is skipped, because {PACKAGE} is not set; `tests/run state-test` installs it where it can"
         );
         return Ok(all);
     };
-    let folder = tempfile::tempdir()?;
-    write_task(model, folder.path())?;
+    let out = tempfile::NamedTempFile::new()?;
     let output = Command::new("python3")
         .args(["-c", include_str!("duckdb_scores.py")])
-        .arg(folder.path())
+        .args([publication, out.path()])
+        .args([
+            RUNS.to_string(),
+            std::thread::available_parallelism()?.to_string(),
+        ])
         .env("PYTHONPATH", package)
         .stdin(Stdio::null())
         .kill_on_drop(true)
@@ -62,24 +64,18 @@ pub(crate) async fn compare(model: Model, publication: &Path) -> Result<Metrics>
         "DuckDB: {}",
         String::from_utf8_lossy(&output.stderr)
     );
-    let row = |one: &Expected| format!("{},{},{},{}", one.candidate.id(), one.total, one.max, one.rank);
-    let ranks = fs::read_to_string(folder.path().join("ranks.csv"))?;
-    ensure!(
-        expected.iter().map(row).eq(ranks.lines()),
-        "DuckDB has other totals or ranks"
-    );
-    let Times { parquet, memory } = serde_json::from_slice(&output.stdout)?;
+    check(read_leaves(out.path())?.into_iter(), &published).context("DuckDB")?;
+    let times: Times = serde_json::from_slice(&output.stdout)?;
     all.extend(figures([
-        (DUCKDB_FROM_PARQUET, parquet),
-        ("duckdb_from_memory_microseconds", memory),
-        ("duckdb_from_parquet_percent_of_ours", 100 * parquet / ours),
-        ("duckdb_from_memory_percent_of_ours", 100 * memory / ours),
+        (DUCKDB_TIME, times.with_hashes),
+        ("duckdb_without_hashes_microseconds", times.without_hashes),
     ]));
     Ok(all)
 }
 
-/// The microseconds of parsing the sheets once, and of the best scoring.
-fn time_ours(folder: &Path, expected: &[Expected]) -> Result<(u64, u64)> {
+/// Returns the microseconds of one whole run, and of its reading, hashing and parsing.
+fn time_ours(folder: &Path, published: &[Leaf]) -> Result<(u64, u64)> {
+    let begun = Instant::now();
     let read =
         |name: &str| fs::read_to_string(folder.join(name)).with_context(|| format!("{name} cannot be read"));
     let files = SignedFiles {
@@ -89,63 +85,30 @@ fn time_ours(folder: &Path, expected: &[Expected]) -> Result<(u64, u64)> {
         marks: read(names::MARKS)?,
     };
     let inputs = files.open()?.0.inputs;
-    let sheets = read(&format!("{}/1-sheets.jsonl", names::SHEETS))?;
-    let since = |begun: Instant| (begun.elapsed().as_micros() as u64).max(1);
-
-    let begun = Instant::now();
-    let table = Table::from_lines(sheets.lines().map(str::as_bytes))?;
-    let (parsing, mut best) = (since(begun), u64::MAX);
-    let first = results::compute(&table, &inputs)?;
-    for _ in 0..RUNS {
-        let begun = Instant::now();
-        let again = results::compute(&table, &inputs)?;
-        best = best.min(since(begun));
-        ensure!(again.rows == first.rows, "two runs differ");
-    }
-
-    ensure!(first.rows.len() == expected.len());
-    let points = |marks: u32| Points(i64::from(marks) * Points::ONE.0);
-    for (row, one) in first.rows.iter().zip(expected) {
-        let marks = row.marks().map(|marks| (marks.total, marks.max));
-        ensure!(
-            marks == Some((points(one.total), points(one.max))) && row.rank == Some(one.rank),
-            "{row:?} should be {one:?}"
-        );
-    }
-    Ok((parsing, best))
+    let sheets = fs::read(folder.join(names::SHEETS).join("1-sheets.jsonl"))?;
+    let table = Table::from_lines(lines(&sheets))?;
+    let parsing = begun.elapsed();
+    let results = results::compute(&table, &inputs)?;
+    let whole = begun.elapsed();
+    check(leaves(Stage::Final, &table, &results), published)?;
+    Ok((whole.as_micros() as u64, parsing.as_micros() as u64))
 }
 
-/// A row has only the candidate's own 150 questions, with 0 for no answer. Mediums and electives are numbers.
-fn write_task(model: Model, folder: &Path) -> Result<()> {
-    let question = |question| {
-        let items = [0, 1].map(|elective| model::item(question, elective));
-        let is_dropped = |medium: &usize| {
-            items
-                .iter()
-                .all(|ItemNo(no)| MEDIUMS[*medium].dropped.contains(no))
-        };
-        let dropped: Vec<_> = (0..MEDIUMS.len()).filter(is_dropped).collect();
-        json!({ "keys": items.map(model::key), "dropped": dropped })
-    };
-    let task = json!({
-        "questions": (0..QUESTIONS).map(question).collect::<Vec<_>>(),
-        "runs": RUNS,
-        "threads": std::thread::available_parallelism()?,
-    });
-    fs::write(folder.join("keys.json"), task.to_string())?;
-    let mut file = BufWriter::new(File::create(folder.join("sheets.csv"))?);
-    for candidate in model.everybody().map(|index| model.candidate(index)) {
-        write!(
-            file,
-            "{},{},{}",
-            candidate.id(),
-            candidate.medium_number(),
-            candidate.elective()
-        )?;
-        for answer in candidate.sheet().0 {
-            file.write_all(&[b',', b'0' + answer.choice.unwrap_or(0)])?;
-        }
-        writeln!(file)?;
+fn read_leaves(file: &Path) -> Result<Vec<Leaf>> {
+    let text = fs::read(file).with_context(|| format!("{} cannot be read", file.display()))?;
+    lines(&text)
+        .map(|line| Ok(serde_json::from_slice(line)?))
+        .collect()
+}
+
+fn check(mut computed: impl Iterator<Item = Leaf>, published: &[Leaf]) -> Result<()> {
+    for expected in published {
+        let leaf = computed.next();
+        ensure!(leaf.as_ref() == Some(expected), "{leaf:?} should be {expected:?}");
     }
-    Ok(file.flush()?)
+    ensure!(
+        computed.next().is_none(),
+        "there are more results than were published"
+    );
+    Ok(())
 }

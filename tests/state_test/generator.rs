@@ -38,8 +38,9 @@ pub(crate) struct Schedule {
     random: SmallRng,
     /// Those who have not handed in, with the number of their actions so far.
     sitting: Vec<(Candidate, u32)>,
-    /// So many of them begin before anybody is drawn.
+    /// The first so many have yet to begin, and are not drawn. Every second action is the start of one of them.
     in_order: usize,
+    is_start_next: bool,
 }
 
 /// A simulated node's log, made as it is read.
@@ -63,6 +64,7 @@ impl Schedule {
             random: SmallRng::seed_from_u64(model.seed),
             sitting: candidates.map(|index| (model.candidate(index), 0)).collect(),
             in_order: 0,
+            is_start_next: true,
         }
     }
 }
@@ -71,11 +73,14 @@ impl Iterator for Schedule {
     type Item = (Candidate, Action);
 
     fn next(&mut self) -> Option<Self::Item> {
-        let drawn = match self.in_order.checked_sub(1) {
-            Some(next) => next,
-            None => self.random.random_range(0..=self.sitting.len().checked_sub(1)?),
+        let drawn = if self.is_start_next && self.in_order > 0 {
+            self.in_order -= 1;
+            self.in_order
+        } else {
+            self.random
+                .random_range(self.in_order..=self.sitting.len().checked_sub(1)?)
         };
-        self.in_order = self.in_order.saturating_sub(1);
+        self.is_start_next = !self.is_start_next;
         let (candidate, done) = self.sitting[drawn];
         self.sitting[drawn].1 += 1;
         let action = if done == 0 {
@@ -106,8 +111,8 @@ impl Generator {
         }
     }
 
-    /// Lets all candidates begin before the first answer. Call it before the first frame.
-    pub(crate) fn begin_all_first(&mut self) {
+    /// Makes every second action a start, until all have begun. Call it before the first frame.
+    pub(crate) fn begin_in_a_rush(&mut self) {
         self.schedule.in_order = self.schedule.sitting.len();
     }
 

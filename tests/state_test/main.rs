@@ -1,6 +1,7 @@
 //! The state's teacher test on one cluster, from the roster to the verified final result, with what each step costs.
 //! `tests/run state-test` builds and runs it; docs/developing/testing.md describes it.
 
+mod capacity;
 mod centre;
 mod duckdb;
 mod generator;

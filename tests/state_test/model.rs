@@ -43,7 +43,7 @@ const WITHHELD: u32 = 6_319;
 const WITHHELD_EVERY: u32 = SITTING / WITHHELD;
 
 /// The numbers of dropped questions are the real ones. The shares are made up.
-pub(crate) static MEDIUMS: [Medium; 5] = [
+static MEDIUMS: [Medium; 5] = [
     Medium {
         code: "mr",
         percent: 70,
@@ -297,7 +297,7 @@ impl Candidate {
     }
 
     /// Its place in [`MEDIUMS`]. Answers count from 1, so the draws at 0 are free.
-    pub(crate) fn medium_number(self) -> usize {
+    fn medium_number(self) -> usize {
         let (drawn, mut below) = (draws(split_mix(self.seed, 0))[0] % 100, 0);
         let is_before = |medium: &&Medium| {
             below += medium.percent;

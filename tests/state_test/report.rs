@@ -21,6 +21,8 @@ pub(crate) const DELIVER: &str = "deliver";
 pub(crate) const CLOSE: &str = "close";
 pub(crate) const RESTART: &str = "restart";
 pub(crate) const SCORE: &str = "score";
+pub(crate) const RECONCILE: &str = "reconcile";
+pub(crate) const EXPORT: &str = "export";
 pub(crate) const COLD_RESULTS: &str = "results cold";
 pub(crate) const WARM_RESULTS: &str = "results warm";
 pub(crate) const NEW_RESULTS: &str = "results final";
@@ -30,14 +32,18 @@ pub(crate) const PREVIEW: &str = "preview";
 pub(crate) const PUBLISH: &str = "publish";
 pub(crate) const VERIFY: &str = "verify";
 pub(crate) const DUCKDB: &str = "duckdb";
-pub(crate) const OUR_SCORING: &str = "our_scoring_microseconds";
-pub(crate) const DUCKDB_FROM_PARQUET: &str = "duckdb_from_parquet_microseconds";
+pub(crate) const OUR_TIME: &str = "our_microseconds";
+pub(crate) const DUCKDB_TIME: &str = "duckdb_microseconds";
 pub(crate) const RELEASE_TO_ALL: &str = "release to all";
 pub(crate) const CHANGE_TO_ALL: &str = "change to all";
 pub(crate) const LEADER_KILLED: &str = "leader killed";
 pub(crate) const ALL_RESTARTED: &str = "all restarted";
 pub(crate) const IDLE_PERCENT: &str = "largest_percent_of_a_core";
 pub(crate) const LIVE_RATE: &str = "live_answers_per_second";
+pub(crate) const BACKLOG_MS: &str = "longest_backlog_milliseconds";
+pub(crate) const WAIT_WITH_FETCH_MS: &str = "longest_wait_with_fetch_milliseconds";
+pub(crate) const WAIT_WITHOUT_FETCH_MS: &str = "longest_wait_without_fetch_milliseconds";
+pub(crate) const RELEASE_WITH_FETCH_MS: &str = "released_meanwhile_milliseconds";
 pub(crate) const PAGE_MS: &str = "slowest_page_milliseconds";
 const RATE: &str = "answers_per_second";
 
@@ -50,7 +56,7 @@ const COORDINATOR_BYTES_MAX: u64 = 6_000_000_000;
 const SCORE_SECONDS_MAX: f64 = 120.0;
 
 // Aims of the full size, which fail no run.
-const SECONDS_AIMS: [(&str, f64); 14] = [
+const SECONDS_AIMS: [(&str, f64); 16] = [
     (RELEASE_TO_ALL, 2.0),
     (CHANGE_TO_ALL, 2.0),
     (LEADER_KILLED, 10.0),
@@ -63,13 +69,22 @@ const SECONDS_AIMS: [(&str, f64); 14] = [
     (REVISED_RESULTS, 3.0),
     (ANALYSE, 3.0),
     (PREVIEW, 3.0),
+    (RECONCILE, 60.0),
+    (EXPORT, 60.0),
     (PUBLISH, 60.0),
     (VERIFY, 60.0),
 ];
 const RESTARTED_BYTES_AIM: u64 = 1_500_000_000;
-const IDLE_PERCENT_AIM: u64 = 10;
-const PAGE_MS_AIM: u64 = 200;
+const IDLE_PERCENT_AIM: u64 = 5;
+const MS_AIMS: [(&str, u64); 3] = [
+    (PAGE_MS, 200),
+    (BACKLOG_MS, 10_000),
+    (RELEASE_WITH_FETCH_MS, 2_000),
+];
 pub(crate) const LIVE_RATE_AIM: u32 = 20_000;
+
+/// Two longest waits count as equal within this, because each is a single sample.
+const SAME_WAIT_MS: u64 = 250;
 
 /// An aim too: the cost of ten times the work.
 const GROWTH_MAX: f64 = 12.0;
@@ -82,6 +97,15 @@ pub(crate) struct Report {
     pub model: Model,
     pub answers: u64,
     pub steps: Vec<Step>,
+    /// The day at the venues has no plan, because its candidates give only a few answers.
+    pub planned: Option<PlannedMemory>,
+}
+
+/// The most memory that `parikshactl capacity` plans for one process in this exam.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct PlannedMemory {
+    pub node_bytes: u64,
+    pub coordinator_bytes: u64,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -190,8 +214,15 @@ impl Step {
         if self.figures.get(IDLE_PERCENT) > Some(&IDLE_PERCENT_AIM) {
             missed.push(format!("{IDLE_PERCENT_AIM} % of a core"));
         }
-        if self.figures.get(PAGE_MS) > Some(&PAGE_MS_AIM) {
-            missed.push(format!("{PAGE_MS_AIM} ms"));
+        for (name, ms) in MS_AIMS {
+            if self.figures.get(name) > Some(&ms) {
+                missed.push(format!("{ms} ms"));
+            }
+        }
+        if let Some(without) = self.figures.get(WAIT_WITHOUT_FETCH_MS)
+            && self.figures.get(WAIT_WITH_FETCH_MS) > Some(&(without + SAME_WAIT_MS))
+        {
+            missed.push("the same wait as without the fetch".into());
         }
         // The answers come at random moments, so their number in a period varies a little.
         if self
@@ -201,12 +232,30 @@ impl Step {
         {
             missed.push(format!("{LIVE_RATE_AIM} answers a second"));
         }
-        if let Some(theirs) = self.figures.get(DUCKDB_FROM_PARQUET)
-            && self.figures.get(OUR_SCORING) >= Some(theirs)
+        if let Some(theirs) = self.figures.get(DUCKDB_TIME)
+            && self.figures.get(OUR_TIME) >= Some(theirs)
         {
             missed.push("less than DuckDB's time".into());
         }
         missed
+    }
+
+    /// Describes each kind of server that took more memory than is planned.
+    fn over_plan(&self, planned: PlannedMemory) -> Vec<String> {
+        let kinds = [
+            ("node", self.peak_bytes(NODES), planned.node_bytes),
+            (
+                "coordinator",
+                self.peak_bytes(COORDINATORS),
+                planned.coordinator_bytes,
+            ),
+        ];
+        let over = kinds.into_iter().filter(|(_, peak, planned)| peak > planned);
+        over.map(|(kind, peak, planned)| {
+            let (name, peak, planned) = (&self.name, gigabytes(peak), gigabytes(planned));
+            format!("{name}: a {kind} took {peak:.2} GB, and `parikshactl capacity` plans {planned:.2} GB")
+        })
+        .collect()
     }
 
     fn print(&self) {
@@ -258,6 +307,7 @@ impl Report {
             model,
             answers,
             steps: Vec::new(),
+            planned: None,
         }
     }
 
@@ -331,6 +381,7 @@ impl Report {
                     gigabytes(COORDINATOR_BYTES_MAX)
                 ));
             }
+            faults.extend(self.planned.iter().flat_map(|planned| step.over_plan(*planned)));
             if name == DELIVER && step.figures.get(RATE).is_some_and(|rate| *rate < RATE_MIN) {
                 faults.push(format!("{name}: fewer than {RATE_MIN} answers a second"));
             }
@@ -367,6 +418,7 @@ mod tests {
             },
             answers: 0,
             steps: vec![step],
+            planned: None,
         }
     }
 
@@ -376,6 +428,22 @@ mod tests {
         assert!(scored(1.0, 121.0, 1).verdict().is_err());
         assert!(scored(1.0, 1.0, 6_000_000_001).verdict().is_err());
         assert!(scored(0.1, 121.0, 6_000_000_001).verdict().is_ok());
+    }
+
+    #[test]
+    fn the_full_size_fails_if_a_server_takes_more_memory_than_is_planned() {
+        let passes = |scale, node_peak, coordinator_peak| {
+            let mut run = scored(scale, 1.0, coordinator_peak);
+            let node = run.steps[0].processes.entry(format!("{NODES}-1")).or_default();
+            node.peak_bytes = node_peak;
+            run.planned = Some(PlannedMemory {
+                node_bytes: 10,
+                coordinator_bytes: 20,
+            });
+            run.verdict().is_ok()
+        };
+        assert!(passes(1.0, 10, 20) && passes(0.1, 11, 21));
+        assert!(!passes(1.0, 11, 20) && !passes(1.0, 10, 21));
     }
 
     #[test]
@@ -399,9 +467,9 @@ mod tests {
             .missed_aims()
             .len()
         };
-        assert_eq!(missed(figures([(OUR_SCORING, 9)])), 0);
-        assert_eq!(missed(figures([(OUR_SCORING, 9), (DUCKDB_FROM_PARQUET, 10)])), 0);
-        assert_eq!(missed(figures([(OUR_SCORING, 10), (DUCKDB_FROM_PARQUET, 10)])), 1);
+        assert_eq!(missed(figures([(OUR_TIME, 9)])), 0);
+        assert_eq!(missed(figures([(OUR_TIME, 9), (DUCKDB_TIME, 10)])), 0);
+        assert_eq!(missed(figures([(OUR_TIME, 10), (DUCKDB_TIME, 10)])), 1);
     }
 
     #[test]

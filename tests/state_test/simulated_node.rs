@@ -47,6 +47,7 @@ use crate::{
 
 // As a real node's.
 const IN_FLIGHT_MAX: usize = 6;
+const HOLD_MAX: Duration = Duration::from_millis(node::ship::deliveries::HOLD_MAX_MS);
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 const SILENCE_MAX: Duration = Duration::from_secs(3);
 const BACKOFF: Duration = Duration::from_millis(500);
@@ -56,7 +57,9 @@ const BACKOFF: Duration = Duration::from_millis(500);
 pub(crate) struct Progress {
     /// Answers that the centre has acknowledged.
     pub answers: u64,
-    /// The longest that a batch has waited for that.
+    /// Starts that the centre has acknowledged.
+    pub starts: u64,
+    /// The longest that a record has waited for its acknowledgement, from the end of its lingering.
     pub longest_wait: Duration,
     /// How often the centre was busy, or a link broke.
     pub retries: u64,
@@ -75,7 +78,7 @@ pub(crate) struct Progress {
 pub(crate) enum Pace {
     /// Before it links: all of it is a backlog.
     Backlog,
-    /// During each period that comes on this channel. All candidates begin first, and none finishes.
+    /// During each period that comes on this channel. Starts and answers alternate until all have begun, and nobody finishes.
     Live(watch::Receiver<Option<Live>>),
 }
 
@@ -90,6 +93,10 @@ struct Shipper {
     generator: Generator,
     pace: Pace,
     pacer: Option<Pacer>,
+    /// How many starts and answers may be sent, counted from the log's beginning.
+    due: u64,
+    /// When the oldest unsent record had lingered enough.
+    due_since: time::Instant,
     /// The frame that did not fit into the last batch.
     carried: Option<Frame>,
     unacknowledged: VecDeque<Batch>,
@@ -100,7 +107,8 @@ struct Batch {
     message: Up,
     last: Sequence,
     answers: u64,
-    made: time::Instant,
+    starts: u32,
+    due_since: time::Instant,
 }
 
 /// Nothing but coordinators is dialled, so no port for tunnels.
@@ -180,7 +188,7 @@ impl SimulatedNode {
         let coordinators = Coordinators::of(&addresses, Vec::new);
         let mut generator = Generator::new(model, candidates, sitting, log);
         if matches!(pace, Pace::Live(_)) {
-            generator.begin_all_first();
+            generator.begin_in_a_rush();
         }
         Ok(Self {
             uplink: uplink::start(&uplink::Settings::default(), coordinators, endpoint, tasks),
@@ -188,6 +196,12 @@ impl SimulatedNode {
             shipper: Shipper {
                 signing_key: join::load_signing_key(&directory)?,
                 generator,
+                due: if matches!(pace, Pace::Backlog) {
+                    u64::MAX
+                } else {
+                    0
+                },
+                due_since: time::Instant::now(),
                 pace,
                 pacer: None,
                 carried: None,
@@ -254,13 +268,13 @@ impl Shipper {
         // Runs while a report is unanswered. As at a real node, the time in which the link moves data does not count.
         let mut silence: Option<SilenceTimer> = None;
         loop {
-            let due = self.due();
+            self.update_due();
             while self.unacknowledged.len() < IN_FLIGHT_MAX
-                && let Some(batch) = self.next_batch(due)?
+                && let Some(batch) = self.next_batch()?
             {
                 send.send_message(&batch.message).await?;
             }
-            let wakes = self.pacer.as_ref().and_then(Pacer::wakes);
+            let wakes = self.wakes();
             let is_written = matches!(self.pace, Pace::Backlog) || (self.pacer.is_some() && wakes.is_none());
             if self.unacknowledged.is_empty() && is_written {
                 let Generator { log, head, .. } = self.generator;
@@ -291,25 +305,40 @@ impl Shipper {
         }
     }
 
-    /// How many starts and answers the log has by now.
-    fn due(&mut self) -> u64 {
+    /// When the next batch leaves. As at a real node, it waits a while for the acknowledgement of the last one.
+    fn wakes(&self) -> Option<time::Instant> {
+        let lingered = self.pacer.as_ref()?.wakes()?;
+        Some(if self.unacknowledged.is_empty() {
+            lingered
+        } else {
+            lingered + HOLD_MAX
+        })
+    }
+
+    fn update_due(&mut self) {
         let Pace::Live(live) = &mut self.pace else {
-            return u64::MAX;
+            return;
         };
         if live.has_changed().unwrap_or(false) {
             let (seed, done) = (self.generator.log.node.0.into(), self.generator.actions());
             self.pacer = live.borrow_and_update().map(|live| Pacer::new(live, seed, done));
         }
-        self.pacer
-            .as_mut()
-            .map_or(0, |pacer| pacer.due(time::Instant::now()))
+        let now = time::Instant::now();
+        if self.wakes().is_some_and(|at| at <= now)
+            && let Some(pacer) = &mut self.pacer
+        {
+            if self.generator.actions() >= self.due {
+                self.due_since = pacer.wakes().unwrap_or(now);
+            }
+            self.due = pacer.due(now);
+        }
     }
 
-    fn next_batch(&mut self, due: u64) -> Result<Option<&Batch>> {
-        let answers_before = self.generator.counts.acknowledged;
+    fn next_batch(&mut self) -> Result<Option<&Batch>> {
+        let before = self.generator.counts;
         let mut frames = Vec::from_iter(self.carried.take());
         let mut bytes: usize = frames.iter().map(|frame| frame.bytes().len()).sum();
-        while self.generator.actions() < due
+        while self.generator.actions() < self.due
             && let Some(frame) = self.generator.next_frame()?
         {
             bytes += frame.bytes().len();
@@ -325,8 +354,9 @@ impl Shipper {
         self.unacknowledged.push_back(Batch {
             message: Up::Chain(Chain::of(&frames).context("the frames do not follow each other")?),
             last: last.last(),
-            answers: self.generator.counts.acknowledged - answers_before,
-            made: time::Instant::now(),
+            answers: self.generator.counts.acknowledged - before.acknowledged,
+            starts: self.generator.counts.signed_in - before.signed_in,
+            due_since: self.due_since,
         });
         Ok(self.unacknowledged.back())
     }
@@ -337,7 +367,8 @@ impl Shipper {
         self.progress.send_if_modified(|progress| {
             for batch in self.unacknowledged.drain(..done) {
                 progress.answers += batch.answers;
-                progress.longest_wait = progress.longest_wait.max(batch.made.elapsed());
+                progress.starts += u64::from(batch.starts);
+                progress.longest_wait = progress.longest_wait.max(batch.due_since.elapsed());
             }
             false
         });

@@ -44,7 +44,9 @@ async fn a_day_at_venues_with_their_own_nodes_agrees_with_the_oracle() -> Result
     let report: Value = serde_json::from_slice(&std::fs::read(out.join("venues/0.001/figures.json"))?)?;
     let steps = report["steps"].as_array().context("steps are listed")?;
     let figures = |name: &str| &steps.iter().find(|step| step["name"] == name).expect(name)["figures"];
-    assert_eq!(steps.len(), 17);
+    assert_eq!(steps.len(), 19);
+    assert!(figures("begin")["starts"].as_u64() > Some(0));
+    assert!(figures("begin")["acknowledged"].as_u64() > Some(0));
     assert_eq!(figures("invite")["nodes"], 16);
     assert_eq!(figures("live")["venues_cut_off"], 2);
     assert!(figures("live")["acknowledged"].as_u64() > Some(0));

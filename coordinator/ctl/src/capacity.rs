@@ -156,7 +156,7 @@ fn centre(centre: &Centre) -> String {
         ("machines", centre.coordinators.to_string()),
         ("answers/s", whole(centre.answers_per_second)),
         (
-            "merged attempts per machine, MB of memory",
+            "memory per machine at a closing, MB",
             whole(centre.memory_mb_per_coordinator),
         ),
         ("disk per machine, GB", whole(centre.disk_gb_per_coordinator)),

@@ -88,7 +88,7 @@ impl Run<'_> {
         let folder = centre.path("publication");
         self.publish(&folder).await?;
         self.verify(&folder).await?;
-        let compare = duckdb::compare(model, Path::new(&folder));
+        let compare = duckdb::compare(Path::new(&folder));
         self.step(DUCKDB, compare, async |figures| Ok(figures.clone()))
             .await?;
         self.obey_a_court(sitting).await

@@ -23,13 +23,14 @@ use tokio::{
 
 use super::{Run, plan};
 use crate::{
+    capacity,
     centre::Centre,
     generator::Sitting,
     meter,
     model::{DISTRICTS, EXAM, Model, district_name},
     oracle::{reports, sheets, tables},
     real_district,
-    report::{CLOSE, DELIVER, Metrics, RESTART, RESTARTED_PEAK, SCORE, figures},
+    report::{CLOSE, DELIVER, EXPORT, Metrics, RECONCILE, RESTART, RESTARTED_PEAK, SCORE, figures},
     simulated_node::{self, Pace, Progress, SimulatedNode},
 };
 
@@ -44,6 +45,7 @@ const PROGRESS_EVERY: Duration = Duration::from_mins(1);
 impl Run<'_> {
     pub(super) async fn whole_test(&mut self) -> Result<()> {
         let Self { centre, model, .. } = *self;
+        self.report.planned = Some(capacity::planned_memory(centre, model).await?);
         for district in 1..DISTRICTS {
             simulated_node::join_district(&centre.cluster, district).await?;
         }
@@ -126,7 +128,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Follows the closing at once: reconciling and exporting load the attempts again.
+    /// Follows the closing at once, while the attempts are evicted.
     async fn restart(&mut self) -> Result<()> {
         let centre = self.centre;
         let (cluster, name) = (&centre.cluster, centre.cluster.plan.coordinator(REPLACED).name);
@@ -173,7 +175,7 @@ impl Run<'_> {
             Ok(Metrics::new())
         })
         .await?;
-        self.step("reconcile", result("reconcile"), async |report| {
+        self.step(RECONCILE, result("reconcile"), async |report| {
             reports::reconciliation(model, report).map(|()| Metrics::new())
         })
         .await?;
@@ -215,7 +217,7 @@ impl Run<'_> {
             "--dir",
             &folder.path().to_string_lossy(),
         ];
-        self.step("export", centre.ctl(&command), async |_| {
+        self.step(EXPORT, centre.ctl(&command), async |_| {
             Ok(figures([("rows", tables::export(model, folder.path())?)]))
         })
         .await?;

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use local::plan::COORDINATORS;
+use protocol::hash::Hash;
 use serde_json::Value;
 use tests::{crowd, process};
 use tokio::time::{Instant, sleep, sleep_until};
@@ -23,8 +24,9 @@ use crate::{
     pacer::Live,
     real_district,
     report::{
-        ALL_RESTARTED, CHANGE_TO_ALL, IDLE_PERCENT, LEADER_KILLED, LIVE_RATE, LIVE_RATE_AIM, Metrics,
-        PAGE_MS, RELEASE_TO_ALL, figures,
+        ALL_RESTARTED, BACKLOG_MS, CHANGE_TO_ALL, IDLE_PERCENT, LEADER_KILLED, LIVE_RATE, LIVE_RATE_AIM,
+        Metrics, PAGE_MS, RELEASE_TO_ALL, RELEASE_WITH_FETCH_MS, WAIT_WITH_FETCH_MS, WAIT_WITHOUT_FETCH_MS,
+        figures,
     },
 };
 
@@ -66,12 +68,11 @@ impl Run<'_> {
             fleet.until(|progress| progress.released.len()).await
         })
         .await?;
-        // An officer reads the preview before deciding. The command that decides shows it once more.
-        let change = ["sitting", "change", &id, "--more-time", "1m", "--dry-run"];
-        self.plain_step("preview", async { centre.ctl(&change).await.map(drop) })
-            .await?;
+        // Nobody has previewed it, so the command waits for the preview too.
         self.plain_step(CHANGE_TO_ALL, async {
-            centre.ctl(&change[..change.len() - 1]).await?;
+            centre
+                .ctl(&["sitting", "change", &id, "--more-time", "1m"])
+                .await?;
             fleet.until(|progress| progress.amended.len()).await
         })
         .await?;
@@ -84,8 +85,7 @@ impl Run<'_> {
             .await?;
         self.measured_step("live at the aim", live_at_the_aim(layout, &fleet))
             .await?;
-        self.measured_step("large paper", large_paper(centre, layout, &fleet))
-            .await?;
+        self.large_paper(layout, &fleet).await?;
         let acknowledged = fleet.progress().answers + model.answers(layout.real_candidates());
         let has_all =
             async || Ok(centre.logs(2).await?.iter().map(|log| log.answered).sum::<u64>() >= acknowledged);
@@ -94,6 +94,48 @@ impl Run<'_> {
             .unwrap_or(Ok(()))?;
         self.cancel_and_close(&id).await?;
         self.oracle(acknowledged).await
+    }
+
+    /// One node of each venue fetches a paper of the greatest size, all at once. Meanwhile it is released, and a few candidates answer.
+    async fn large_paper(&mut self, layout: Layout, fleet: &Fleet) -> Result<()> {
+        let centre = self.centre;
+        let without = self.step("without fetch", few_answers(layout, fleet), async |ms| {
+            Ok(figures([(WAIT_WITHOUT_FETCH_MS, *ms)]))
+        });
+        let without = without
+            .await?
+            .context("the fetch has nothing to be compared with")?;
+        let planned = self.step(
+            "large paper",
+            plan_large_paper(centre, layout, fleet),
+            async |(_, bytes, _)| Ok(figures([("paper_bytes", u64::from(*bytes))])),
+        );
+        let (paper, bytes, hash) = planned.await?.context("there is no paper to fetch")?;
+        let (fetches, begun) = (fleet.fetch(hash), Instant::now());
+        let release = async {
+            let asked = Instant::now();
+            centre.ctl(&["paper", "release", &paper]).await?;
+            fleet.until(|progress| progress.released.len()).await?;
+            anyhow::Ok(asked.elapsed().as_millis() as u64)
+        };
+        self.measured_step("with fetch", async {
+            let (released, with) = tokio::try_join!(release, few_answers(layout, fleet))?;
+            Ok(figures([
+                (RELEASE_WITH_FETCH_MS, released),
+                (WAIT_WITH_FETCH_MS, with),
+                (WAIT_WITHOUT_FETCH_MS, without),
+            ]))
+        })
+        .await?;
+        self.measured_step("rest of fetch", async {
+            let lengths = fetches.join_all().await;
+            ensure!(lengths.iter().all(|length| *length == u64::from(bytes)));
+            Ok(figures([(
+                "fetched_milliseconds",
+                begun.elapsed().as_millis() as u64,
+            )]))
+        })
+        .await
     }
 
     /// The oracle can read the frames only after the closing, and the sitting would run for hours.
@@ -225,14 +267,28 @@ async fn watch(fleet: &Fleet, from: Instant, period: Duration, name: &str) -> Me
     ])
 }
 
-/// Nearly all begin within three periods. The rate is a fifth higher than that takes, because their moments are random.
+/// Lets each simulated node's candidates act at this rate, until all is delivered. Gives the longest wait for the centre.
+async fn longest_wait_ms(fleet: &Fleet, length: Duration, actions_per_second: f64) -> Result<u64> {
+    fleet.forget_waits();
+    sleep_until(answer(fleet, length, actions_per_second) + length).await;
+    fleet.until_delivered().await?;
+    Ok(fleet.progress().longest_wait.as_millis() as u64)
+}
+
+/// All begin within three periods, and those who have begun answer as often: at the full size, that is the real test's rate.
+/// The rate is a fifth higher than the starts take, because their moments are random.
 async fn begin(layout: Layout, fleet: &Fleet) -> Result<Metrics> {
     let (length, at_one_node) = (3 * layout.period(), layout.candidates(0).len() as f64 / 2.0);
+    let starts_per_second = 1.2 * at_one_node / length.as_secs_f64();
     let retries = fleet.progress().retries;
-    let from = answer(fleet, length, 1.2 * at_one_node / length.as_secs_f64());
-    sleep_until(from + length).await;
-    fleet.until_delivered().await?;
-    Ok(figures([("retries", fleet.progress().retries - retries)]))
+    let backlog = longest_wait_ms(fleet, length, 2.0 * starts_per_second).await?;
+    let progress = fleet.progress();
+    Ok(figures([
+        (BACKLOG_MS, backlog),
+        ("starts", progress.starts),
+        ("acknowledged", progress.answers),
+        ("retries", progress.retries - retries),
+    ]))
 }
 
 /// Three periods at the real test's mean rate. The first is measured. In the second some venues are cut off, and the board looks. In the
@@ -321,8 +377,14 @@ async fn pages(centre: &Centre, layout: Layout, sitting: protocol::ids::SittingI
     Ok(all)
 }
 
-/// One node of each venue fetches a paper of the greatest size, all at once. Meanwhile it is released, and some answers are given.
-async fn large_paper(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<Metrics> {
+/// One period at a low rate. Gives the longest wait in milliseconds.
+async fn few_answers(layout: Layout, fleet: &Fleet) -> Result<u64> {
+    let rate = f64::from(BESIDE_PAPER_RATE) / f64::from(2 * layout::VENUES);
+    longest_wait_ms(fleet, layout.period(), rate).await
+}
+
+/// Gives the paper's name, length and hash, once a node has heard of it.
+async fn plan_large_paper(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<(String, u32, Hash)> {
     let paper = crowd::import_paper(&centre.cluster, "large.csv", &layout.large_paper_csv()).await?;
     fleet.forget_releases();
     let plan = format!(
@@ -330,29 +392,5 @@ async fn large_paper(centre: &Centre, layout: Layout, fleet: &Fleet) -> Result<M
     );
     centre.ctl(&plan.split(' ').collect::<Vec<_>>()).await?;
     let (bytes, hash) = fleet.large_paper().await?;
-    let begun = Instant::now();
-    let fetch = async { fleet.fetch(hash, bytes).await.map(|()| begun.elapsed()) };
-    let release = async {
-        centre.ctl(&["paper", "release", &paper]).await?;
-        fleet
-            .until(|progress| progress.released.len())
-            .await
-            .map(|()| begun.elapsed())
-    };
-    let answers = async {
-        let from = answer(
-            fleet,
-            layout.period(),
-            f64::from(BESIDE_PAPER_RATE) / f64::from(2 * layout::VENUES),
-        );
-        Ok(watch(fleet, from, layout.period(), "answers_per_second_meanwhile").await)
-    };
-    let (fetched, released, mut all) = tokio::try_join!(fetch, release, answers)?;
-    fleet.until_delivered().await?;
-    all.extend(figures([
-        ("paper_bytes", bytes.into()),
-        ("fetched_milliseconds", fetched.as_millis() as u64),
-        ("released_meanwhile_milliseconds", released.as_millis() as u64),
-    ]));
-    Ok(all)
+    Ok((paper, bytes, hash))
 }

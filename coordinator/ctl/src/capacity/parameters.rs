@@ -75,13 +75,17 @@ parameters! {
     CONNECTION_BYTES = 24_600.0, "B", Measured, "memory of a signed-in connection",
         "docs/developing/measurements.md: 24.0 KB for an idle one, over TLS";
     NODE_ANSWER_BYTES = 65.0, "B", Measured, "memory of an answer at a node" as "memory of an answer at an exam server",
-        "docs/developing/measurements.md: with the next figure, 115 B for each of 100 choices in an open log; a text takes its length more";
+        "tests/bench/start_up/plan_test.rs: with the next figure, a bound for a sitting that was read from the disk; a text takes its length more";
     NODE_ATTEMPT_BYTES = 5_000.0, "B", Measured, "memory of an attempt at a node" as "memory of an attempt at an exam server",
-        "docs/developing/measurements.md: the part of those 115 B that does not grow with the answers";
+        "tests/bench/start_up/plan_test.rs: the part that does not grow with the answers";
+    NODE_SAVE_BYTES = 106.0, "B", Measured, "memory of a save at a running node" as "memory of a save at a running exam server",
+        "docs/developing/measurements.md: its growth in the state's test; for the open sitting this replaces the memory of an answer";
     NODE_CANDIDATE_BYTES = 1_200.0, "B", Assumed, "memory of a candidate of the day at a node" as "memory of a candidate of the day at an exam server",
         "name, seat and three electives, decoded; one of an earlier test takes a fifth of it";
     NODE_BASE_MEMORY_MB = 1_024.0, "MB", Assumed, "memory of a node besides" as "memory of an exam server besides",
         "operating system, page cache, sled's caches";
+    NODE_PROGRAM_MB = 200.0, "MB", Assumed, "of that, the program's own",
+        "its code, its buffers, and the caches of logs and papers";
     NODE_DISK_BYTES = 320.0, "B", Measured, "disk of one answer in one log",
         "docs/developing/measurements.md: two answers a frame, sled's slack included";
     NODE_BASE_DISK_GB = 20.0, "GB", Assumed, "disk of a node besides" as "disk of an exam server besides",
@@ -108,12 +112,18 @@ parameters! {
         "docs/developing/measurements.md: a backlog of 2 million, all of the system on two cores";
     CENTRE_ANSWER_BYTES = 35.0, "B", Assumed, "memory of one merged answer",
         "at the main server: 26 B for a choice, and the allocator's slack";
-    CENTRE_ATTEMPT_BYTES = 10_100.0, "B", Measured, "memory of an attempt at a coordinator" as "memory of an attempt at the main server",
-        "docs/developing/measurements.md: the peak in the state's test less its answers, so with registrations, scores and caches";
+    CENTRE_ATTEMPT_BYTES = 6_500.0, "B", Measured, "memory of an attempt at a coordinator" as "memory of an attempt at the main server",
+        "docs/developing/measurements.md: the growth of 64 B a save in the state's test, less the merged answers";
+    CLOSING_BYTES = 1_500.0, "B", Measured, "memory of an answer sheet at a closing",
+        "docs/developing/measurements.md: the peak of the closing in the state's test, less that of the delivery";
+    REGISTRATION_BYTES = 1_500.0, "B", Measured, "memory of a registration",
+        "docs/developing/measurements.md: the peak of the import in the state's test, less the next figure";
+    CENTRE_PROGRAM_MB = 500.0, "MB", Assumed, "memory of a coordinator besides" as "memory of the main server's program besides",
+        "its code, its buffers and its caches";
     COORDINATOR_MEMORY_MB = 16_384.0, "MB", Assumed, "memory of a coordinator" as "memory of a machine of the main server",
         "a common size";
-    MEMORY_SHARE = 0.6, "of it", Assumed, "memory that merged attempts may take",
-        "the rest is for snapshots, caches and growth";
+    MEMORY_SHARE = 0.6, "of it", Assumed, "memory that merged attempts may take" as "memory that the main server may take",
+        "the rest is for the operating system, its page cache and growth";
     CENTRE_DISK_BYTES = 206.0, "B", Measured, "disk of one answer at one coordinator" as "disk of one answer at one machine",
         "docs/developing/measurements.md: Raft's log before it is purged 86, frames and sled's slack 120";
     // Money.

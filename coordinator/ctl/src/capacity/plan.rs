@@ -75,6 +75,8 @@ pub(crate) struct District {
     /// Of one node, when one of them has failed.
     pub(super) candidates_per_node: u64,
     pub(super) memory_mb_per_node: f64,
+    /// The part that the program takes with one exam, without connections. The state's test fails if a node takes more.
+    pub(super) one_exam_memory_mb: f64,
     pub(super) disk_gb_per_node: f64,
     pub(super) answers_per_second: f64,
     /// Of one node's cores, in the start rush: the share of handshakes and answers.
@@ -93,6 +95,8 @@ pub(crate) struct Centre {
     pub(super) coordinators: u64,
     pub(super) answers_per_second: f64,
     pub(super) memory_mb_per_coordinator: f64,
+    /// The part that one exam takes up to its closing and its results. The state's test fails if a coordinator takes more.
+    pub(super) one_exam_memory_mb: f64,
     pub(super) disk_gb_per_coordinator: f64,
     pub(super) wan_in_mbit: f64,
     pub(super) traffic_out_gb: f64,
@@ -163,9 +167,9 @@ fn answers(candidates: f64, items: u64) -> f64 {
     candidates * items as f64 * p::SAVES_PER_ITEM.value
 }
 
-/// Memory of one sitting's attempts and candidates at a node.
-fn node_sitting_mb(candidates: f64, items: u64) -> f64 {
-    let attempt = p::NODE_ATTEMPT_BYTES.value + items as f64 * p::NODE_ANSWER_BYTES.value;
+/// Memory of one sitting's attempts and candidates at a node, if each question takes `item_bytes`.
+fn node_sitting_mb(candidates: f64, items: u64, item_bytes: f64) -> f64 {
+    let attempt = p::NODE_ATTEMPT_BYTES.value + items as f64 * item_bytes;
     candidates * (attempt + p::NODE_CANDIDATE_BYTES.value) / MEGA
 }
 
@@ -185,7 +189,13 @@ fn district(candidates: f64, items: u64) -> District {
     let retained = answers(candidates, items) * p::NODE_SITTINGS_RETAINED.value;
     // Every node holds every log of its district.
     let disk_gb_per_node = p::NODE_BASE_DISK_GB.value + retained * p::NODE_DISK_BYTES.value / GIGA;
-    let attempts_mb = p::NODE_SITTINGS_RETAINED.value * node_sitting_mb(candidates, items);
+    let open_mb = node_sitting_mb(
+        candidates,
+        items,
+        p::SAVES_PER_ITEM.value * p::NODE_SAVE_BYTES.value,
+    );
+    let earlier_mb = (p::NODE_SITTINGS_RETAINED.value - 1.0)
+        * node_sitting_mb(candidates, items, p::NODE_ANSWER_BYTES.value);
     let wan_up_mbit = mbit(answers_per_second * p::WAN_BYTES.value);
     let catch_up = answers(candidates, items) * p::CATCH_UP_BYTES.value / p::CATCH_UP_TIME.value;
     let wan_catch_up_mbit = mbit(catch_up);
@@ -198,7 +208,9 @@ fn district(candidates: f64, items: u64) -> District {
         candidates_per_node: each.ceil() as u64,
         memory_mb_per_node: p::NODE_BASE_MEMORY_MB.value
             + each * p::CONNECTION_BYTES.value / MEGA
-            + attempts_mb,
+            + open_mb
+            + earlier_mb,
+        one_exam_memory_mb: p::NODE_PROGRAM_MB.value + open_mb,
         disk_gb_per_node,
         answers_per_second,
         rush_cpu_share: rush / p::NODE_CORES.value,
@@ -215,12 +227,16 @@ fn district(candidates: f64, items: u64) -> District {
 fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
     let candidates = need.candidates as f64;
     let answers_per_second = candidates * p::PEAK_SHARE.value / p::SAVE_EVERY.value;
-    let attempts_mb = p::SITTINGS_IN_MEMORY.value * centre_sitting_mb(candidates, need.items);
-    let for_memory = attempts_mb / (p::COORDINATOR_MEMORY_MB.value * p::MEMORY_SHARE.value);
+    let registered = need.registered.unwrap_or(need.candidates) as f64;
+    let attempts_mb = centre_sitting_mb(candidates, need.items);
+    // A closing writes a sheet for each registration, and all of them may belong to one exam.
+    let open_mb = attempts_mb + registered * (p::REGISTRATION_BYTES.value + p::CLOSING_BYTES.value) / MEGA;
+    let exams_mb = open_mb + (p::SITTINGS_IN_MEMORY.value - 1.0) * attempts_mb;
+    let program_mb = p::CENTRE_PROGRAM_MB.value;
+    let for_memory = exams_mb / (p::COORDINATOR_MEMORY_MB.value * p::MEMORY_SHARE.value - program_mb);
     let for_speed = answers_per_second / p::CENTRE_ANSWERS.value;
     let clusters = for_memory.max(for_speed).ceil().max(1.0);
     let coordinators = clusters * p::COORDINATORS.value;
-    let registered = need.registered.unwrap_or(need.candidates) as f64;
     let retained = answers(registered, need.items) * p::SITTINGS_RETAINED.value;
     let disk_gb = retained * p::CENTRE_DISK_BYTES.value / GIGA;
     let traffic_out_gb = nodes as f64 * feed_mb_per_node * MEGA / GIGA;
@@ -232,7 +248,8 @@ fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
         clusters: clusters as u64,
         coordinators: coordinators as u64,
         answers_per_second,
-        memory_mb_per_coordinator: attempts_mb / clusters,
+        memory_mb_per_coordinator: program_mb + exams_mb / clusters,
+        one_exam_memory_mb: program_mb + open_mb / clusters,
         disk_gb_per_coordinator: disk_gb / clusters,
         wan_in_mbit: mbit(answers_per_second * p::WAN_BYTES.value + reports),
         traffic_out_gb,

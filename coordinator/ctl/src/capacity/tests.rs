@@ -199,6 +199,7 @@ fn the_page_has_the_figures_of_the_plan() {
             district.lan_rush_mbit
         }),
         format!("{:.1} GB of memory", centre.memory_mb_per_coordinator / 1e3),
+        format!("{:.1} GB at its closing", centre.one_exam_memory_mb / 1e3),
         format!("{} GB of disk", whole(centre.disk_gb_per_coordinator)),
         format!("arrive at {} Mbit/s", whole(centre.wan_in_mbit)),
         format!(

@@ -272,8 +272,8 @@ impl Fleet {
         large(&progress).context("it was there")
     }
 
-    /// One node of each venue fetches a paper to its end.
-    pub(super) async fn fetch(&self, hash: Hash, bytes: u32) -> Result<()> {
+    /// One node of each venue begins to fetch a paper. Each task gives the number of bytes that it got.
+    pub(super) fn fetch(&self, hash: Hash) -> JoinSet<u64> {
         let mut fetches = JoinSet::new();
         for uplink in self.uplinks.iter().step_by(2).map(|(_, uplink)| uplink.clone()) {
             fetches.spawn(async move {
@@ -287,14 +287,7 @@ impl Fleet {
                 offset
             });
         }
-        ensure!(
-            fetches
-                .join_all()
-                .await
-                .iter()
-                .all(|offset| *offset == u64::from(bytes))
-        );
-        Ok(())
+        fetches
     }
 }
 

@@ -2,6 +2,7 @@ use std::sync::Arc;
 
 use protocol::{
     codec, digest,
+    gate::VersionRange,
     ids::{GrantId, KeyVersion},
     merge::LatePolicy,
 };
@@ -171,6 +172,31 @@ fn a_recount_notices_answers_that_its_frames_lack() {
     let (report, _) = recounted(&world);
     let district = &report.districts[0];
     assert_eq!((district.acknowledged, district.committed), (1, 0));
+}
+
+#[test]
+fn a_start_on_the_reserve_paper_is_no_absence_even_while_that_paper_is_evicted() {
+    let (mut world, original, reserve) = (World::ready(), SittingId(2), SittingId(3));
+    let paper = world.publish(None, b"reserve");
+    world.apply(Command::PlanWithReserve {
+        sitting: sitting(vec![PUNE]),
+        versions: VersionRange {
+            min: "0.1.0".into(),
+            max: String::new(),
+        },
+        reserve: paper,
+    });
+    let absent = |world: &World| world.state.reconcile(original).unwrap().districts[0].absent;
+    assert_eq!(absent(&world), 1);
+
+    let mut start = started(3);
+    start.attempt.sitting = reserve;
+    world.deliver(&[&chain(log(2), &[vec![start]])[0]]);
+    assert_eq!(absent(&world), 0);
+
+    let eviction = world.state.evict(Instant(i64::MAX), |id| id != reserve);
+    assert_eq!(eviction.sittings, [reserve]);
+    assert_eq!(absent(&world), 0);
 }
 
 #[test]

@@ -46,7 +46,7 @@ papers = { 2v1 = "equate" }
 "#,
 ];
 
-/// By check.
+/// Returns the name of each fuzz target with its seed inputs.
 pub(crate) fn all() -> [(&'static str, Vec<Vec<u8>>); 7] {
     let bytes = |texts: &[&str]| -> Vec<Vec<u8>> { texts.iter().copied().map(Vec::from).collect() };
     let mut set = vec![extra("publication")];

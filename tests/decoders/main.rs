@@ -105,7 +105,7 @@ fn extreme_numbers_panic_nowhere() {
 }
 
 #[test]
-fn a_section_beyond_the_file_and_too_many_choices_overflow_nothing() {
+fn a_section_beyond_the_file_is_refused() {
     let changed = |seed: &str, from: &str, to: &str| {
         let seed = fs::read(corpus(seed)).unwrap();
         let at = memchr::memmem::find(&seed, from.as_bytes()).unwrap();
@@ -114,12 +114,6 @@ fn a_section_beyond_the_file_and_too_many_choices_overflow_nothing() {
     // The tree begins at this offset.
     let file = changed("portal/seed-3", ":6990,", &format!(":{},", u64::MAX));
     assert_eq!(portal_files::portal(&file), None);
-    let choices = r#""choices":""#;
-    signed::closing(&changed(
-        "closing/seed-0",
-        choices,
-        &format!("{choices}{}", "-".repeat(70_000)),
-    ));
 }
 
 #[test]

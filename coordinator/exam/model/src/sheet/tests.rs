@@ -109,3 +109,13 @@ fn the_working_time_runs_to_the_last_answer_of_an_undisturbed_attempt() {
         assert_eq!(seconds(Some(trouble.clone())), None, "{trouble:?}");
     }
 }
+
+#[test]
+fn choices_beyond_the_last_item_number_do_not_wrap_around() {
+    let mut merged = MergedAttempt::default();
+    merged.items.entry(ItemNo(1)).or_default();
+    let mut attempt = SheetAttempt::new(SittingId(1), &merged, LatePolicy::InTimeOnly).unwrap();
+    attempt.choices = format!("1{}2", "-".repeat(70_000));
+    assert_eq!(attempt.responses(), [(ItemNo(1), Response::Choice(OptionId(1)))]);
+    assert_eq!(attempt.answers().len(), 1);
+}

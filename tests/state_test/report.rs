@@ -62,7 +62,7 @@ const SECONDS_AIMS: [(&str, f64); 16] = [
     (LEADER_KILLED, 10.0),
     (ALL_RESTARTED, 60.0),
     (CLOSE, 90.0),
-    (RESTART, 20.0),
+    (RESTART, 15.0),
     (COLD_RESULTS, 3.0),
     (WARM_RESULTS, 3.0),
     (NEW_RESULTS, 3.0),
@@ -448,12 +448,12 @@ mod tests {
 
     #[test]
     fn a_slow_or_large_restart_misses_its_aims_and_fails_no_run() {
-        let mut run = scored(1.0, 20.0, 1);
+        let mut run = scored(1.0, 15.0, 1);
         run.steps[0].name = RESTART.into();
         assert!(run.steps[0].missed_aims().is_empty());
-        run.steps[0].wall_seconds = 21.0;
+        run.steps[0].wall_seconds = 16.0;
         run.steps[0].figures = figures([(RESTARTED_PEAK, 1_500_000_001)]);
-        assert_eq!(run.steps[0].missed_aims(), ["20 s", "1.5 GB"]);
+        assert_eq!(run.steps[0].missed_aims(), ["15 s", "1.5 GB"]);
         assert!(run.verdict().is_ok());
     }
 

@@ -66,19 +66,19 @@ parameters! {
         "docs/developing/measurements.md: a sign-in rush and a start rush of 12,000 within 60 s at one exam server; more was not tried";
     SPARE_NODES = 1.0, "nodes", Assumed, "nodes that may fail in a district" as "exam servers that may fail in a district",
         "no acknowledged answer is lost with any one exam server";
-    HTTPS_ANSWERS = 52_700.0, "1/s a core", Measured, "durable answers over HTTPS",
+    HTTPS_ANSWERS = 21_700.0, "1/s a core", Measured, "durable answers over HTTPS",
         "docs/developing/measurements.md: 64 connections, one answer a request";
     HANDSHAKES = 5_900.0, "1/s a core", Assumed, "full TLS handshakes",
         "the TLS library alone";
     NODE_CORES = 2.0, "cores", Assumed, "cores of a node" as "cores of an exam server",
         "the machine that all measurements are made on";
-    CONNECTION_BYTES = 24_600.0, "B", Measured, "memory of a signed-in connection",
-        "docs/developing/measurements.md: 24.0 KB for an idle one, over TLS";
+    CONNECTION_BYTES = 25_700.0, "B", Measured, "memory of a signed-in connection",
+        "docs/developing/measurements.md: 25.1 KiB for an idle one, over TLS";
     NODE_ANSWER_BYTES = 65.0, "B", Measured, "memory of an answer at a node" as "memory of an answer at an exam server",
         "tests/bench/start_up/plan_test.rs: with the next figure, a bound for a sitting that was read from the disk; a text takes its length more";
     NODE_ATTEMPT_BYTES = 5_000.0, "B", Measured, "memory of an attempt at a node" as "memory of an attempt at an exam server",
         "tests/bench/start_up/plan_test.rs: the part that does not grow with the answers";
-    NODE_SAVE_BYTES = 106.0, "B", Measured, "memory of a save at a running node" as "memory of a save at a running exam server",
+    NODE_SAVE_BYTES = 114.0, "B", Measured, "memory of a save at a running node" as "memory of a save at a running exam server",
         "docs/developing/measurements.md: its growth in the state's test; for the open sitting this replaces the memory of an answer";
     NODE_CANDIDATE_BYTES = 1_200.0, "B", Assumed, "memory of a candidate of the day at a node" as "memory of a candidate of the day at an exam server",
         "name, seat and three electives, decoded; one of an earlier test takes a fifth of it";
@@ -104,16 +104,16 @@ parameters! {
     ITEM_BYTES = 300.0, "B", Assumed, "sealed bytes of an item" as "sealed bytes of a question",
         "one language, compressed before it is sealed";
     FIRST_LOAD_BYTES = 43_200.0, "B", Measured, "first load of page and paper",
-        "docs/developing/measurements.md: 43.2 KB with heads, without TLS; 100 questions in one language";
+        "docs/developing/page.md: 43.2 KB with heads, without TLS; 100 questions in one language";
     // The centre.
     COORDINATORS = 3.0, "coordinators", Assumed, "coordinators of one cluster" as "machines of the main server",
         "one may fail";
-    CENTRE_ANSWERS = 175_200.0, "1/s", Measured, "answers merged and replicated by one cluster" as "answers merged and replicated by one main server",
-        "docs/developing/measurements.md: a backlog of 2 million, all of the system on two cores";
+    CENTRE_ANSWERS = 137_800.0, "1/s", Measured, "answers merged and replicated by one cluster" as "answers merged and replicated by one main server",
+        "docs/developing/measurements.md: the backlog of the state's test, all of the system on two cores";
     CENTRE_ANSWER_BYTES = 35.0, "B", Assumed, "memory of one merged answer",
         "at the main server: 26 B for a choice, and the allocator's slack";
     CENTRE_ATTEMPT_BYTES = 6_500.0, "B", Measured, "memory of an attempt at a coordinator" as "memory of an attempt at the main server",
-        "docs/developing/measurements.md: the growth of 64 B a save in the state's test, less the merged answers";
+        "docs/developing/measurements.md: covers the peak of the delivery in the state's test, less the merged answers";
     CLOSING_BYTES = 1_500.0, "B", Measured, "memory of an answer sheet at a closing",
         "docs/developing/measurements.md: the peak of the closing in the state's test, less that of the delivery";
     REGISTRATION_BYTES = 1_500.0, "B", Measured, "memory of a registration",
@@ -125,7 +125,7 @@ parameters! {
     MEMORY_SHARE = 0.6, "of it", Assumed, "memory that merged attempts may take" as "memory that the main server may take",
         "the rest is for the operating system, its page cache and growth";
     CENTRE_DISK_BYTES = 206.0, "B", Measured, "disk of one answer at one coordinator" as "disk of one answer at one machine",
-        "docs/developing/measurements.md: Raft's log before it is purged 86, frames and sled's slack 120";
+        "docs/developing/measurements.md: covers the largest folder in the state's test, with Raft's log and sled's slack";
     // Money.
     NODE_PRICE = 30.0, "$/month", Assumed, "a node" as "an exam server",
         "2 cores, 4 GB rented; or a small machine bought for three years, and its current";

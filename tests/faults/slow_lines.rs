@@ -1,5 +1,5 @@
 //! Slow lines: a backlog goes up, and a new node gets its roster and paper. `PARIKSHA_FULL_SIZE=1` runs the sizes of
-//! docs/developing/measurements.md, which take a quarter of an hour, and also judges the rate.
+//! docs/developing/testing.md, which take a quarter of an hour, and also judges the rate.
 
 mod backlog;
 mod new_node;

@@ -1,5 +1,5 @@
 //! The roster of the whole state through the centre: 40,000 candidates from a spreadsheet with one bad row in a hundred, and
-//! exactly the bad ones listed. The short form has 5,000. The figure is printed; docs/developing/measurements.md says how to measure it.
+//! exactly the bad ones listed. The short form has 5,000. The test prints the time that the import takes.
 
 use std::{process::Output, time::Duration};
 

@@ -1,6 +1,6 @@
 //! The batcher: puts what waits for the committer into batches. A task of the runtime, so that it can see when nobody
 //! is about to append: it gives way to every other task that could run, and hands the batch over once none of them has
-//! added to it. A commit costs nearly the same for one record and for a hundred (docs/developing/measurements.md), so under load
+//! added to it. A commit costs nearly the same for one record and for a hundred, so under load
 //! frames get large by themselves, and a lone answer waits for nothing. Between the two, the [`Pacer`] spaces commits out.
 
 #[cfg(test)]
@@ -23,7 +23,7 @@ use super::{
 const GATHER_MAX: Duration = Duration::from_millis(2);
 
 /// For so long it waits for the callers of the batches before it, who were just answered and are about to come again. On a
-/// real disk, 64 connections and one core it makes 57 to 62 answers a frame of 35 (docs/developing/measurements.md).
+/// real disk, 64 connections and one core it makes a frame hold 57 to 62 answers instead of 35.
 const EXPECT_MAX: Duration = Duration::from_micros(300);
 
 /// Appends that become one frame.

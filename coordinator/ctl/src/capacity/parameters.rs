@@ -63,7 +63,7 @@ parameters! {
         "the current one, and the one before until the main server and the peer have it and its retention is over";
     // A district's node.
     CANDIDATES_PER_NODE = 12_000.0, "candidates", Measured, "candidates that one node serves" as "candidates that one exam server serves",
-        "docs/developing/measurements.md: a sign-in rush and a start rush of 12,000 within 60 s at one exam server; more was not tried";
+        "docs/developing/measurements.md: 12,000 sign in within 60 s at one exam server, and start within another 60; more was not tried";
     SPARE_NODES = 1.0, "nodes", Assumed, "nodes that may fail in a district" as "exam servers that may fail in a district",
         "no acknowledged answer is lost with any one exam server";
     HTTPS_ANSWERS = 21_700.0, "1/s a core", Measured, "durable answers over HTTPS",
@@ -71,7 +71,7 @@ parameters! {
     HANDSHAKES = 5_900.0, "1/s a core", Assumed, "full TLS handshakes",
         "the TLS library alone";
     NODE_CORES = 2.0, "cores", Assumed, "cores of a node" as "cores of an exam server",
-        "the machine that all measurements are made on";
+        "as many as the measurements have";
     CONNECTION_BYTES = 25_700.0, "B", Measured, "memory of a signed-in connection",
         "docs/developing/measurements.md: 25.1 KiB for an idle one, over TLS";
     NODE_ANSWER_BYTES = 65.0, "B", Measured, "memory of an answer at a node" as "memory of an answer at an exam server",

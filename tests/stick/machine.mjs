@@ -2,7 +2,7 @@
 // The image is as users get it. The test looks inside through a serial port, whose service systemd takes from qemu's firmware tables.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
@@ -15,8 +15,11 @@ export const PATIENCE_SECONDS = 1200;
 /** The emulated keyboard has room for a few keys only. */
 const KEY_MS = 200;
 
+/** A virtual machine can have the device file although its processor cannot run guests. */
+const HAS_KVM = existsSync("/dev/kvm") && /\b(vmx|svm)\b/u.test(readFileSync("/proc/cpuinfo", "utf8"));
+
 /** On an Intel processor, Linux guards against Meltdown by changing page tables at each system call. That is very slow to emulate. */
-const PROCESSOR = existsSync("/dev/kvm") ? "-accel kvm -cpu host" : "-accel tcg -cpu Opteron_G3,+ssse3,+sse4.1,+sse4.2,-misalignsse";
+const PROCESSOR = HAS_KVM ? "-accel kvm -cpu host" : "-accel tcg -cpu Opteron_G3,+ssse3,+sse4.1,+sse4.2,-misalignsse";
 
 const CREDENTIALS = {
   "systemd.unit-dropin.pariksha-kiosk.target": "[Unit]\nWants=test-shell.service\n",

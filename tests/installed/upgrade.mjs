@@ -10,10 +10,11 @@ import { WORK, eventually, sh } from "./shell.mjs";
 
 const RELEASES = JSON.parse(readFileSync("tests/fixtures/releases.json", "utf8"));
 
-/** A packaged program whose upgrade must be finished, and one from before there were packages. */
-const [PACKAGED, BY_HAND] = [RELEASES.format_2, RELEASES.format_1].map((release) => `../shared/released/${release}/pariksha.zst`);
+const programOf = (release) => `../shared/released/${release}/pariksha.zst`;
 
-const OLD = "0.1.0";
+/** This release is from before there were packages. */
+const BY_HAND = programOf(RELEASES.format_1);
+
 const NEW = await sh(`dpkg-deb --field ${WORK}/this/pariksha-node_*.deb Version`);
 
 const CENTRE = ["centre-a", "centre-b", "centre-c"];
@@ -22,7 +23,9 @@ const DISTRICTS = { Nashik: ["nashik-1", "nashik-2"], Thane: ["thane-1", "thane-
 const machines = {};
 const named = (names) => names.map((name) => machines[name]);
 const desk = () => machines["centre-a"];
-const board = new Board(desk);
+
+/** `installReleased` sets both anew for each release. */
+let board, oldVersion;
 
 const isCoordinator = ({ name }) => name.startsWith("centre");
 const unitOf = (machine) => (isCoordinator(machine) ? "pariksha-coordinator" : "pariksha-node");
@@ -39,22 +42,24 @@ function skip(program) {
 }
 
 /** Only the program of a released version is kept, so it takes the place of today's programs in today's packages. */
-const packageReleased = () => sh(`mkdir ${WORK}/released
+const packageReleased = () => sh(`rm -rf ${WORK}/released; mkdir ${WORK}/released
   for name in pariksha-node pariksha-coordinator parikshactl; do
     tree=${WORK}/released/$name
     dpkg-deb --raw-extract ${WORK}/this/"$name"_*.deb $tree
     install tests/installed/released-program $tree/usr/bin/$name
-    sed -i 's/^Version: .*/Version: ${OLD}/' $tree/DEBIAN/control
+    sed -i 's/^Version: .*/Version: ${oldVersion}/' $tree/DEBIAN/control
     dpkg-deb --root-owner-group --build $tree ${WORK}/released
   done`);
 
-async function installReleased() {
+async function installReleased(program) {
+  board = new Board(desk);
+  oldVersion = await sh(`zstd -qdc ${program} | install /dev/stdin ${WORK}/program; ${WORK}/program as-node --version | cut -d' ' -f2`);
   await packageReleased();
   for (const [place, name] of [...CENTRE, ...Object.values(DISTRICTS).flat()].entries()) {
     const machine = await Machine.fresh(name, place % 2 ? "trixie" : "bookworm", 51 + place);
     machines[name] = machine;
     await enter(`${name}.example.org`, machine.address);
-    await unpack(PACKAGED, machine);
+    await unpack(program, machine);
     await machine.bring("released");
     await machine.follow(`sudo apt install ./${unitOf(machine)}`);
   }
@@ -79,7 +84,7 @@ async function install(machine) {
   await machine.bring("this");
   // apt says "Upgrading" on Debian 13. It would refuse a lower version.
   assert.match(await machine.follow(`sudo apt install ./${unitOf(machine)}`), /([12] upgraded|Upgrading: [12]),.*What runs goes on/su);
-  assert.equal(await runs(machine), OLD);
+  assert.equal(await runs(machine), oldVersion);
 }
 
 /** The other machines may still be finding their way back. */
@@ -89,7 +94,7 @@ const upgrade = (machine, words, flags = "") =>
 /** One after the other, though a sitting is near. */
 async function switchTo(version, names) {
   for (const machine of named(names)) {
-    await upgrade(machine, version === OLD ? "upgrade --back" : "upgrade", isCoordinator(machine) ? "--force" : "--exam-days");
+    await upgrade(machine, version === oldVersion ? "upgrade --back" : "upgrade", isCoordinator(machine) ? "--force" : "--exam-days");
     assert.equal(await runs(machine), version);
   }
 }
@@ -111,17 +116,17 @@ async function byTheTimer() {
   for (const machine of both) await install(machine);
   await Promise.all(both.map((machine) => machine.do("sudo systemctl start pariksha-node-upgrade.service")));
   const versions = await Promise.all(both.map(runs));
-  assert.deepEqual(versions.toSorted(), [OLD, NEW], "one has switched, and the other has served");
+  assert.deepEqual(versions.toSorted(), [oldVersion, NEW], "one has switched, and the other has served");
   await alarmsAre();
   const [switched, waiting] = versions[0] === NEW ? both : both.toReversed();
   await upgrade(switched, "upgrade --back");
   await switched.do("sudo systemctl start pariksha-node-upgrade.service");
   assert.match((await switched.try("sudo pariksha-node upgrade --back")).all, /nothing was changed/u);
-  assert.equal(await runs(switched), OLD, "no timer switches to what somebody left");
+  assert.equal(await runs(switched), oldVersion, "no timer switches to what somebody left");
 
   await waiting.do("echo 'damaged' | sudo tee /usr/lib/pariksha-node/newest/pariksha-node");
   await eventually(async () => assert.match((await waiting.try("sudo pariksha-node upgrade")).all, /did not start, so .* runs again/u));
-  assert.equal(await runs(waiting), OLD);
+  assert.equal(await runs(waiting), oldVersion);
   await waiting.do("sudo cp /usr/bin/pariksha-node /usr/lib/pariksha-node/newest/");
 }
 
@@ -142,7 +147,7 @@ async function duringAnExam() {
   await first.cutPower();
   await board.answer(3);
   await first.boot();
-  assert.equal(await runs(first), OLD);
+  assert.equal(await runs(first), oldVersion);
   await board.answer(3);
   await board.handIn();
   await eventually(async () => assert.match((await first.try("sudo pariksha-node upgrade")).all, /within three days.*--exam-days/u));
@@ -156,11 +161,11 @@ async function oneByOneAndBack() {
   await switchTo(NEW, ["centre-b", "centre-c", "nashik-2"]);
   await eventually(async () => {
     const shown = await desk().follow("sudo parikshactl upgrade show");
-    assert.deepEqual([NEW, OLD].map((version) => shown.split(version).length - 1), [5, 2], shown);
+    assert.deepEqual([NEW, oldVersion].map((version) => shown.split(version).length - 1), [5, 2], shown);
   });
   await alarmsAre(/waits until the upgrade is finished/u);
   await sitAnExam();
-  await switchTo(OLD, [...CENTRE, ...DISTRICTS.Nashik].toReversed());
+  await switchTo(oldVersion, [...CENTRE, ...DISTRICTS.Nashik].toReversed());
   await eventually(() => board.ctl("district list"));
   await sitAnExam();
   await board.judge();
@@ -176,15 +181,28 @@ async function finish() {
   await alarmsAre();
 }
 
-export async function fromReleasedPackages() {
-  if (!existsSync(PACKAGED)) return skip(PACKAGED);
-  for (const stage of [installReleased, byTheTimer, duringAnExam, oneByOneAndBack, finish]) {
-    await stage();
-    console.log(`  ${stage.name}`);
+async function fromPackagesOf(release) {
+  const program = programOf(release);
+  if (!existsSync(program)) return skip(program);
+  try {
+    await installReleased(program);
+    for (const stage of [byTheTimer, duringAnExam, oneByOneAndBack, finish]) {
+      await stage();
+      console.log(`  from ${oldVersion}: ${stage.name}`);
+    }
+  } finally {
+    // The next release's machines need the same addresses.
+    for (const [name, machine] of Object.entries(machines)) {
+      await machine.lose();
+      delete machines[name];
+    }
   }
-  for (const machine of Object.values(machines)) await machine.lose();
   return undefined;
 }
+
+export const fromTheOldestPackages = () => fromPackagesOf(RELEASES.format_2);
+
+export const fromTheNewestPackages = () => fromPackagesOf(RELEASES.newest);
 
 export async function fromAnInstallationByHand() {
   if (!existsSync(BY_HAND)) return skip(BY_HAND);

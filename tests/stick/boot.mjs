@@ -133,5 +133,6 @@ inOrder("the exam stick in qemu", {
   },
 }, async () => {
   await machine.photograph("failure");
-  return machine.do("journalctl --boot --no-pager --lines 60");
+  // While the nodes are down, find-nodes logs every few seconds, and would crowd out the session's lines.
+  return machine.do("journalctl --boot --no-pager --lines 10 --identifier find-nodes; journalctl --boot | grep -vF ' find-nodes[' | tail -n 60");
 });

@@ -10,8 +10,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { WORK, eventually, sh } from "../installed/shell.mjs";
 import { IN_HALL, start } from "./hall.mjs";
 
-/** The bound of every wait. Without KVM, a boot takes minutes. */
-export const PATIENCE_SECONDS = 1200;
+/**
+ * The bound of every wait. Without KVM, Openbox can take a quarter of an hour to grab its keys. The stick's watchdog then waits as long
+ * again before it restarts a browser whose page stays white, and the test must outlast that restart.
+ */
+export const PATIENCE_SECONDS = 3600;
 /** The emulated keyboard has room for a few keys only. */
 const KEY_MS = 200;
 

@@ -26,7 +26,7 @@ pub(super) fn read_input(path: &Path) -> Result<Vec<u8>, Failure> {
     if size > UPLOAD_BYTES_MAX as u64 {
         return Err(too_large(size.to_string()));
     }
-    let mut bytes = Vec::new();
+    let mut bytes = Vec::with_capacity(size as usize);
     let mut bounded = file.take(UPLOAD_BYTES_MAX as u64 + 1);
     bounded.read_to_end(&mut bytes).map_err(failed)?;
     if bytes.len() > UPLOAD_BYTES_MAX {

@@ -121,7 +121,8 @@ impl Archive {
                 continue;
             }
             let packed = usize::try_from(entry.compressed_size()).unwrap_or(usize::MAX);
-            let content = inflate(&mut entry, &path, packed, left, limits)?;
+            let declared = usize::try_from(entry.size()).unwrap_or(usize::MAX);
+            let content = inflate(&mut entry, &path, packed, declared, left, limits)?;
             left -= content.len();
             archive.files.insert(path, content);
         }
@@ -175,17 +176,21 @@ fn inflate(
     entry: &mut impl Read,
     path: &str,
     packed: usize,
+    declared: usize,
     left: usize,
     limits: ArchiveLimits,
 ) -> Result<Vec<u8>, ArchiveError> {
     let by_ratio = packed.saturating_mul(limits.ratio).max(RATIO_FREE_BYTES);
     let bound = left.min(by_ratio);
-    let mut content = Vec::new();
+    // Growing the buffer would double the peak, because the allocator copies it and frees the old pages late.
+    let mut content = Vec::with_capacity(declared.min(bound + 1));
     entry
         .take(bound as u64 + 1)
         .read_to_end(&mut content)
         .map_err(|error| ArchiveError::Unreadable(format!("{path}: {error}")))?;
     if content.len() <= bound {
+        // The archive may have declared more than it holds.
+        content.shrink_to_fit();
         return Ok(content);
     }
     Err(if by_ratio < left {

@@ -31,7 +31,8 @@ pub(super) fn read(path: &Path) -> Result<Vec<u8>, Failure> {
 
 /// The bytes, or the bound that they exceed. Devices and pipes have the `size` 0.
 fn bounded(mut file: impl Read, size: u64) -> io::Result<Result<Vec<u8>, usize>> {
-    let (mut bytes, mut max) = (Vec::new(), ROSTER_BYTES_MAX);
+    let mut max = ROSTER_BYTES_MAX;
+    let mut bytes = Vec::with_capacity(size.min(max as u64) as usize);
     loop {
         let start = bytes.len();
         let is_last = file.by_ref().take(BLOCK_BYTES as u64).read_to_end(&mut bytes)? < BLOCK_BYTES;

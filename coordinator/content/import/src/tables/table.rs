@@ -350,7 +350,10 @@ impl Table {
 
     /// Keeps a row unless it is blank.
     fn keep(&mut self, row: Option<Row>) {
-        self.rows.extend(row.filter(|row| !row.is_blank()));
+        if let Some(mut row) = row.filter(|row| !row.is_blank()) {
+            row.cells.shrink_to_fit();
+            self.rows.push(row);
+        }
     }
 
     /// Leaves out what stands above the columns' names. Whether they were found.
@@ -398,18 +401,25 @@ pub(crate) fn column_letters(column: usize) -> String {
 /// A cell's text as it is kept: trimmed, with plain line ends, without signs that nobody sees, not too long, not lost.
 fn bounded_text(text: &str) -> Result<String, Problem> {
     let text = text.trim_matches(|c: char| c.is_whitespace() || is_invisible(c));
-    let text = if text.contains('\r') {
-        text.replace("\r\n", "\n").replace('\r', "\n")
+    // A cell can be as long as the file, so it is measured before it is copied. CRLF counts as one character.
+    let has_returns = text.contains('\r');
+    let crlf_count = if has_returns {
+        text.matches("\r\n").count()
     } else {
-        text.to_owned()
+        0
     };
-    let held = text.chars().count();
+    let held = text.chars().count() - crlf_count;
     if held > CELL_CHARS_MAX {
         return Err(Problem::TooLong {
             held,
             max: CELL_CHARS_MAX,
         });
     }
+    let text = if has_returns {
+        text.replace("\r\n", "\n").replace('\r', "\n")
+    } else {
+        text.to_owned()
+    };
     if let Some(control) = text.chars().find(|c| c.is_control() && !matches!(c, '\n' | '\t')) {
         return Err(Problem::ControlCharacter(u32::from(control)));
     }

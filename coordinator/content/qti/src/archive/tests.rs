@@ -102,3 +102,12 @@ fn what_is_cut_short_or_no_archive_is_an_error_in_words() {
     let said = open(b"PK\x03\x04").unwrap_err().to_string();
     assert!(said.contains("save the file in its program once more"), "{said}");
 }
+
+#[test]
+fn an_entry_keeps_no_spare_memory_whatever_size_it_declares() {
+    let (content, limits) = ([b'x'; 3_000], ArchiveLimits::default());
+    for declared in [0, content.len(), usize::MAX] {
+        let read = inflate(&mut &content[..], "x", 30, declared, limits.bytes, limits).unwrap();
+        assert_eq!((&read[..], read.capacity()), (&content[..], content.len()));
+    }
+}

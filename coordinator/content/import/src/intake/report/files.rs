@@ -123,6 +123,7 @@ pub fn check_with_decisions(
     if length > format.bytes_max() as u64 {
         return alone(FileReport::too_large(format, length));
     }
+    bytes.reserve_exact((length as usize).saturating_sub(bytes.len()));
     // One more: a file that grows meanwhile is too large.
     let rest = (format.bytes_max() + 1).saturating_sub(bytes.len());
     file.take(rest as u64).read_to_end(&mut bytes)?;

@@ -144,3 +144,15 @@ fn text_that_was_lost_is_told_from_text_that_is_meant() {
     let lost = ["Dr. ??? Patil", "Jos?", "Ramesh ?", "Asha Patil"].map(has_lost_letters);
     assert_eq!(lost, [true, true, false, false]);
 }
+
+#[test]
+fn a_line_end_counts_as_one_character_of_a_cell() {
+    let max = CELL_CHARS_MAX;
+    let cell = |end: &str, held: usize| format!("a{}b", end.repeat(held - 2));
+    for end in ["\n", "\r", "\r\n"] {
+        assert_eq!(bounded_text(&cell(end, max)), Ok(cell("\n", max)));
+        let held = max + 1;
+        let refused = bounded_text(&cell(end, held));
+        assert_eq!(refused, Err(Problem::TooLong { held, max }));
+    }
+}

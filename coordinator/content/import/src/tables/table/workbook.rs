@@ -130,6 +130,7 @@ fn tables(
     let mut tables = Vec::new();
     for name in names.collect::<Vec<String>>() {
         let mut table = rows(&mut workbook, &name, rows_max)?;
+        table.rows.shrink_to_fit();
         // Looking for merged cells is another walk through the sheet.
         let merged = if has_merged {
             workbook.merge_cells_by_sheet_name(&name)?
@@ -175,6 +176,8 @@ fn rows(workbook: &mut Xlsx<Cursor<Vec<u8>>>, name: &str, rows_max: usize) -> Re
     let styles = cells.styles().to_vec();
     let mut table = Table {
         sheet: Some(name.to_owned()),
+        // Untouched capacity takes no memory, whereas growing would hold a long sheet's rows twice.
+        rows: Vec::with_capacity(rows_max + TITLE_ROWS_MAX + 1),
         ..Table::default()
     };
     let mut row = Row::default();

@@ -9,6 +9,7 @@ mod tests;
 use std::collections::BTreeSet;
 
 use ops_api::operations::venues::ListVenues;
+use papers::plural::counted;
 
 use self::{
     parameters::Source,
@@ -93,8 +94,10 @@ fn text(plan: &Plan) -> String {
     let (need, (count, place)) = (&plan.need, plan.need.places());
     let mut parts = vec![
         format!(
-            "{} candidates, {count} {place}s, {} questions",
-            need.candidates, need.items
+            "{}, {}, {}",
+            counted(need.candidates, "candidate", "candidates"),
+            counted(count, place, &format!("{place}s")),
+            counted(need.items, "question", "questions")
         ),
         districts(plan, place),
         centre(&plan.centre),
@@ -145,18 +148,18 @@ fn districts(plan: &Plan, place: &str) -> String {
         ]
     };
     table(
-        &[&format!("a {place}"), "mean", "largest"],
+        &[&format!("each {place}"), "mean", "largest"],
         rows.into_iter().map(line),
     )
 }
 
 fn centre(centre: &Centre) -> String {
     let rows = [
-        ("clusters", centre.clusters.to_string()),
+        ("installations", centre.clusters.to_string()),
         ("machines", centre.coordinators.to_string()),
         ("answers/s", whole(centre.answers_per_second)),
         (
-            "memory per machine at a closing, MB",
+            "memory per machine at a closing, without the system, MB",
             whole(centre.memory_mb_per_coordinator),
         ),
         ("disk per machine, GB", whole(centre.disk_gb_per_coordinator)),

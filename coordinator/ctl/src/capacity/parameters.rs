@@ -126,6 +126,8 @@ parameters! {
         "the rest is for the operating system, its page cache and growth";
     CENTRE_DISK_BYTES = 206.0, "B", Measured, "disk of one answer at one coordinator" as "disk of one answer at one machine",
         "docs/developing/measurements.md: covers the largest folder in the state's test, with Raft's log and sled's slack";
+    CENTRE_BASE_DISK_GB = 20.0, "GB", Assumed, "disk of a machine of the main server besides",
+        "operating system, papers, and the free space below which an alarm comes";
     // Money.
     NODE_PRICE = 30.0, "$/month", Assumed, "a node" as "an exam server",
         "2 cores, 4 GB rented; or a small machine bought for three years, and its current";

@@ -238,7 +238,8 @@ fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
     let clusters = for_memory.max(for_speed).ceil().max(1.0);
     let coordinators = clusters * p::COORDINATORS.value;
     let retained = answers(registered, need.items) * p::SITTINGS_RETAINED.value;
-    let disk_gb = retained * p::CENTRE_DISK_BYTES.value / GIGA;
+    let answers_gb = retained * p::CENTRE_DISK_BYTES.value / GIGA;
+    let disk_gb_per_coordinator = p::CENTRE_BASE_DISK_GB.value + answers_gb / clusters;
     let traffic_out_gb = nodes as f64 * feed_mb_per_node * MEGA / GIGA;
     // Those of a few districts' nodes are within the measured bytes of an answer.
     let reports = need
@@ -250,11 +251,12 @@ fn centre(need: Need, nodes: u64, feed_mb_per_node: f64) -> Centre {
         answers_per_second,
         memory_mb_per_coordinator: program_mb + exams_mb / clusters,
         one_exam_memory_mb: program_mb + open_mb / clusters,
-        disk_gb_per_coordinator: disk_gb / clusters,
+        disk_gb_per_coordinator,
         wan_in_mbit: mbit(answers_per_second * p::WAN_BYTES.value + reports),
         traffic_out_gb,
         dollars: coordinators * p::COORDINATOR_PRICE.value
-            + disk_gb * (p::COORDINATORS.value + p::BACKUP_COPIES.value) * p::DISK_PRICE.value
+            + (coordinators * disk_gb_per_coordinator + answers_gb * p::BACKUP_COPIES.value)
+                * p::DISK_PRICE.value
             + traffic_out_gb * p::TRAFFIC_PRICE.value,
     }
 }
@@ -269,6 +271,11 @@ fn remarks(need: Need, nodes: u64, largest: &District, centre: &Centre) -> Vec<S
         remarks.push(format!(
             "an installation takes {NODES_MAX} exam servers: let small exam centres use their district's"
         ));
+    }
+    if need.venues == Some(1) {
+        remarks.push(
+            "a single lab can use one PC instead, with no spare machine: see `pariksha serve`".to_owned(),
+        );
     }
     if centre.clusters > 1 {
         remarks.push(format!(

@@ -64,7 +64,23 @@ fn the_largest_district_and_the_other_sittings_are_planned_as_given() {
         (4, 2)
     );
     let disk = [given, assumed].map(|plan| whole(plan.centre.disk_gb_per_coordinator));
-    assert_eq!(disk, ["383", "219"]);
+    assert_eq!(disk, ["403", "239"]);
+}
+
+#[test]
+fn a_college_gets_a_disk_for_the_system_and_hears_of_one_pc() {
+    let college = plan(Need {
+        candidates: 300,
+        venues: Some(1),
+        ..REFERENCE
+    });
+    assert_eq!(whole(college.centre.disk_gb_per_coordinator), "21");
+    let shown = text(&college);
+    assert!(
+        shown.starts_with("300 candidates, 1 exam centre, 100 questions"),
+        "{shown}"
+    );
+    assert!(shown.contains("pariksha serve"), "{shown}");
 }
 
 #[test]
@@ -109,6 +125,19 @@ fn what_one_cluster_does_not_hold_is_said() {
             .any(|remark| remark.contains("one installation"))
     );
     assert!(text(&plan).contains("Mind: one installation"));
+}
+
+#[test]
+fn one_installation_holds_the_largest_exam_that_the_manual_names() {
+    let installations = |candidates| {
+        plan(Need {
+            candidates,
+            ..TEACHER_TEST
+        })
+        .centre
+        .clusters
+    };
+    assert_eq!([330_000, 340_000].map(installations), [1, 2]);
 }
 
 #[test]
@@ -210,6 +239,7 @@ fn the_page_has_the_figures_of_the_plan() {
             "{} MB of memory",
             whole(plan(IN_VENUES).largest_district.memory_mb_per_node)
         ),
+        format!("{} answers a second", whole(centre.answers_per_second)),
         format!("{} installations", plan(STATE).centre.clusters),
     ];
     expected.retain(|text| !page.contains(text));

@@ -239,6 +239,17 @@ fn a_file_beyond_its_bound_is_not_read() {
 }
 
 #[test]
+fn an_altered_proof_is_named() {
+    let (mut files, _) = Desk::new().publish(1, "");
+    files.proof = files.proof.replacen("/publications/1\n", "/publications/2\n", 1);
+    let why = files.open().map(drop).unwrap_err().to_string();
+    assert!(
+        why.starts_with("publication.tlog-proof: the signature is wrong"),
+        "{why}"
+    );
+}
+
+#[test]
 fn a_set_that_cannot_be_opened_is_called_a_fault() {
     let desk = Desk::new();
     fs::write(desk.path("set").join(names::KEYS), "altered").unwrap();

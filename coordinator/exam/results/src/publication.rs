@@ -232,7 +232,8 @@ impl SignedFiles {
     /// Line ends may have been changed.
     pub fn open(&self) -> Result<(Publication, Hash), Error> {
         let proof = ProofFile::parse(&self.proof).map_err(|why| Error(format!("{}: {why}", names::PROOF)))?;
-        let (_, signed) = Manifest::proved(&proof, &proof.extra, &proof.path)?;
+        let (_, signed) = Manifest::proved(&proof, &proof.extra, &proof.path)
+            .map_err(|why| Error(format!("{}: {why}", names::PROOF)))?;
         if proof.index != 0 {
             return Err(Error(format!(
                 "{} does not prove leaf 0: the file was altered",

@@ -65,7 +65,7 @@ impl OutstandingSite {
     pub fn detail(&self) -> String {
         let node = |one: &OutstandingNode| match (one.is_removed, one.is_heard) {
             (true, _) => format!("the old disk of {} is needed", one.name),
-            (false, true) => format!("{} is still delivering", one.name),
+            (false, true) => format!("{} has not confirmed that it has sent everything", one.name),
             (false, false) => format!("{} is not heard", one.name),
         };
         let nodes: Vec<_> = self.nodes.iter().map(node).collect();

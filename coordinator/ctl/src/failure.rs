@@ -52,7 +52,7 @@ pub(super) enum Failure {
         errors: Vec<InputError>,
     },
     /// The sitting does not balance; the report was printed.
-    #[error("the reconciliation does not balance: {0} differences; the report lists them by candidate")]
+    #[error("the reconciliation does not balance: see the differences in the report ({0})")]
     Unbalanced(usize),
     /// So many venues lack something; the report was printed.
     #[error("exam centres that are not ready: {0}. With --district, the report lists each")]

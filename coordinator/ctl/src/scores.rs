@@ -307,9 +307,13 @@ fn text(report: &Reconciliation) -> String {
             let _ = write!(text, "\n{}: NOT KNOWN: {sentence}", district.name);
         }
     }
+    let is_unscored = report.districts.iter().all(|district| district.scored == 0);
     text.push_str(match (report.balances, is_all_known) {
         (true, true) => "\nbalances",
         (true, false) => "\nbalances, as far as the main server can know",
+        (false, _) if is_unscored => {
+            "\nA sitting balances only once its exam is closed, or it is scored.\nDOES NOT BALANCE"
+        }
         (false, _) => "\nDOES NOT BALANCE",
     });
     text

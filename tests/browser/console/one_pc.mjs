@@ -174,7 +174,7 @@ async function leavesOneOpen(teacher, device) {
     await teacher.page.locator("[data-load]").waitFor({ state: "detached" });
     const text = await teacher.page.locator("#page").innerText();
     for (const words of ["1 candidate has begun and not handed in", `Still sitting: ${slip.candidate}`, "Hand in for them…"]) assert.ok(text.includes(words), text);
-    assert.doesNotMatch(text, /still delivering|could affect/u);
+    assert.doesNotMatch(text, /has sent everything|could affect/u);
   });
   await teacher.look("class-still-sitting");
   await handsIn(person);
@@ -184,7 +184,7 @@ async function afterRestoring(device) {
   const teacher = await signsIn(device);
   await teacher.page.goto("/exams/rivers/closing");
   for (const words of ["disk may hold more answers", "2 candidates have no answers here"]) await teacher.sees(words);
-  assert.doesNotMatch(await teacher.page.locator("#page").innerText(), /still delivering|still runs/u);
+  assert.doesNotMatch(await teacher.page.locator("#page").innerText(), /has sent everything|still runs/u);
   await teacher.look("class-old-disk");
   await teacher.follow("Close it and show the results");
   await teacher.sees("2 of 3");

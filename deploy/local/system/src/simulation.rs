@@ -145,7 +145,7 @@ async fn show_progress(total: u64, counts: &Counts, stop: &CancellationToken) {
             ));
             if without_exam > 0 {
                 let _ = stdout::line(format_args!(
-                    "{without_exam} found no exam to sit: everybody has sat, or the sitting has ended"
+                    "{without_exam} found no exam to sit: they sit only the sample's, which has ended, has no free seat, or is not there"
                 ));
             }
             return;

@@ -60,13 +60,16 @@ inOrder("the exam stick in qemu", {
     await machine.type(WHO.candidate);
     await machine.press("tab");
     await machine.type(WHO.code);
-    await machine.press("ret");
+    await machine.entersTo("Is this you");
     await machine.click("This is me");
     await machine.shows("Welcome");
     await machine.press("tab", "ret");
     await machine.shows("Instructions");
     await machine.press("tab", "spc", "tab", "ret");
     await answer(1, "7400101");
+    // The centre also counts a half-typed answer, so only the page knows when the whole one has arrived.
+    await machine.shows("Question 2");
+    await machine.reads("1 of them delivered");
     await centreHas(1, false);
     await isRecorded(number, COMPUTER);
   },

@@ -11,10 +11,12 @@ import { WORK, eventually, sh } from "../installed/shell.mjs";
 import { IN_HALL, start } from "./hall.mjs";
 
 /**
- * The bound of every wait. Without KVM, Openbox can take a quarter of an hour to grab its keys. The stick's watchdog then waits as long
- * again before it restarts a browser whose page stays white, and the test must outlast that restart.
+ * The bound of every wait. Without KVM and on a busy machine, the browser can start a quarter of an hour late. The stick's watchdog then
+ * waits as long again before it restarts a browser whose page stays white, and the test must outlast that restart.
  */
 export const PATIENCE_SECONDS = 3600;
+/** Reading the page slows the browser down, so a request gets this long without it. */
+const RETRY_SECONDS = 30;
 /** The emulated keyboard has room for a few keys only. */
 const KEY_MS = 200;
 
@@ -124,15 +126,33 @@ export class Machine {
 
   until = (command) => eventually(() => this.do(command), PATIENCE_SECONDS);
 
-  /** Waits for the window with the keyboard to have a title that begins so. The page's title is its heading. */
-  shows = (title) => this.until(`sleep 2; xprop -id "$(xprop -root _NET_ACTIVE_WINDOW | grep -o '0x.*')" WM_NAME _NET_WM_NAME | grep -F '"${title}'`);
+  #hasTitle = (title) => this.do(`sleep 2; xprop -id "$(xprop -root _NET_ACTIVE_WINDOW | grep -o '0x.*')" WM_NAME _NET_WM_NAME | grep -F '"${title}'`);
 
-  /** Waits for an element of the page whose name has the text, and whose role has `role`. */
-  reads = (text, role = "") => eventually(async () => {
+  async #element(text, role = "") {
     const lines = await this.do(`base64 -d <<<${btoa(READ_PAGE)} | setpriv --reuid=pariksha-kiosk python3 2>/dev/null`);
     const found = lines.split("\n").map((line) => JSON.parse(line)).find(([is, name]) => is.includes(role) && name.includes(text));
     return found ?? assert.fail(`no ${role} has "${text}":\n${lines}`);
-  }, PATIENCE_SECONDS);
+  }
+
+  /** Waits for the window with the keyboard to have a title that begins so. The page's title is its heading. */
+  shows = (title) => eventually(() => this.#hasTitle(title), PATIENCE_SECONDS);
+
+  /** Waits for an element of the page whose name has the text, and whose role has `role`. */
+  reads = (text, role) => eventually(() => this.#element(text, role), PATIENCE_SECONDS);
+
+  /**
+   * Presses Enter, and waits for that title. An emulated browser can exceed the page's timeout of 4 seconds for a request. The page then
+   * asks the candidate to try again, so this presses Enter again.
+   */
+  async entersTo(title) {
+    await this.press("ret");
+    await eventually(() => eventually(() => this.#hasTitle(title), RETRY_SECONDS).catch(async (error) => {
+      await this.#element("does not answer. Try again");
+      console.log(`a request timed out before "${title}"; trying again`);
+      await this.press("ret");
+      throw error;
+    }), PATIENCE_SECONDS);
+  }
 
   /** Clicks with the mouse. */
   async click(text, role = "button") {

@@ -155,6 +155,18 @@ fn comparable(spec: Spec, reply: &Reply) -> String {
         return reply.is_ok().to_string();
     }
     let mut text = format!("{reply:?}");
+    if let ("GetProgress", Ok(progress)) = (spec.name, reply) {
+        // One board may cross a full minute where the other does not, so each district's minutes are added up.
+        let mut progress = progress.clone();
+        for minutes in progress["minutes"].as_object_mut().unwrap().values_mut() {
+            let sums = [0, 1].map(|column: usize| {
+                let rows = minutes.as_object().unwrap().values();
+                rows.map(|row| row[column].as_u64().unwrap()).sum::<u64>()
+            });
+            *minutes = sums.to_vec().into();
+        }
+        text = format!("{progress:?}");
+    }
     if spec.name == "ExportAttendance" {
         // Its last column is how long the sitting stayed open after each start.
         let rows = text.split("\\n").filter_map(|row| Some(row.rsplit_once(',')?.0));

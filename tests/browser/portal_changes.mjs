@@ -16,7 +16,10 @@ const changes = ({ page }) => page.locator(".changes > [data-revision] [data-cha
 /** Checks the screen, which has none of the staff's words. */
 async function reads(phone, name) {
   await phone.looks(name);
-  assert.doesNotMatch(await phone.page.locator("main").innerText(), /\dv\d|\b(IST|[ap]m|root|relaxation|disability|undefined|null)\b|\.\d{5}/u);
+  // The board's key and a list's hash are random, and can contain "2v1" or "/am+".
+  const random = await phone.page.locator("main .long-facts .code").allTextContents();
+  const words = random.reduce((text, value) => text.replace(value, ""), await phone.page.locator("main").innerText());
+  assert.doesNotMatch(words, /\dv\d|\b(IST|[ap]m|root|relaxation|disability|undefined|null)\b|\.\d{5}/u);
 }
 
 inStep("withheld", "a provisional key says that he is withheld, and adds up no total", signedIn(PEOPLE[2], async (phone) => {

@@ -32,7 +32,7 @@ async function typesTheCodeInMarathi({ page, candidate, code }) {
   const sent = [];
   page.on("request", (request) => new URL(request.url()).pathname.endsWith("/sign-in") && sent.push(request.url()));
   await page.locator("#candidate").fill(String(candidate));
-  await page.locator("#code").fill(code.replace(/[A-M]/gu, "म"));
+  await page.locator("#code").fill(code.replace(/^.|[A-M]/gu, "म"));
   await page.getByText("Switch the keyboard to English").waitFor();
   await page.locator("form button[type=submit]").click();
   await page.locator("#code[aria-invalid=true]").waitFor();

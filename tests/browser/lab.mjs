@@ -120,8 +120,10 @@ async function losesPower(pc, person) {
     await person.until("item");
     // What was typed in the last moment may be lost, and what stands there is what counts.
     const left = await standing(person.page);
-    assert.match(left?.number ?? "", /^1?2?3?4?5?6?7?$/u);
-    person.given.set(await person.item(), left);
+    const item = await person.item();
+    // The shuffle may have put this question among the first two. If all typing is lost, that answer stands again.
+    if (left?.number !== person.given.get(item)?.number) assert.match(left?.number ?? "", /^1?2?3?4?5?6?7?$/u);
+    person.given.set(item, left);
     await handsIn(person);
     await signsOut(person);
   });

@@ -160,7 +160,7 @@ async fn an_exam_is_unlocked_for_the_device_that_waits_and_not_for_who_asks_else
     let node = Node::open(&directory).await;
     start(&node, &node.signed_in().await, &json!({})).await.ok();
     let moves = json!({ "move": true });
-    let (candidate, friend) = (node.signed_in().await, node.signed_in().await);
+    let candidate = node.signed_in().await;
     let waits = async |token: &str| {
         let refused = start(&node, token, &moves).await;
         assert_eq!(refused.problem(409), "unlock-needed");
@@ -168,6 +168,13 @@ async fn an_exam_is_unlocked_for_the_device_that_waits_and_not_for_who_asks_else
         DeviceNumber(number)
     };
     let number = waits(&candidate).await;
+    // A device's number has four random digits, so two can be equal.
+    let friend = loop {
+        let other = node.sign_in(CANDIDATE, CODE).await.ok();
+        if DeviceNumber::of(serde_json::from_value(other["device"].clone()).unwrap()) != number {
+            break token_of(&other);
+        }
+    };
     node.attempts.unlock(KEY).await.unwrap();
     waits(&friend).await;
     node.attempts

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { MARKUP } from "./desk.mjs";
-import { ctl, eventually, nodeOf } from "./system.mjs";
+import { avoidMidnight, ctl, eventually, nodeOf } from "./system.mjs";
 
 const STORY = `पहिल्या तासात त्यांच्या बाकाखाली मोबाईल सापडला. ${MARKUP}\n${"I saw the phone light up under the desk, and called the centre head. ".repeat(12)}The end.`;
 
@@ -74,6 +74,7 @@ async function theDoor(officer, { people, sitting }) {
 }
 
 async function aNewCode(officer, { sitting }) {
+  await avoidMidnight();
   const leaked = await todaysCode();
   await officer.page.goto(`/sittings/${sitting}/halls?district=Mumbai`);
   await officer.look("cases-halls");

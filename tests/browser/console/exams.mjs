@@ -63,22 +63,31 @@ async function theExams(officer) {
   await ctl("exam", "create", EXAMS[1].name, "--title", EXAMS[1].title);
 }
 
-/** Paper II is planned at night by a slip. Its plan gives the import the names of its electives. */
+/**
+ * Both are planned at night by a slip. So they share a day for the draw, whenever the test runs.
+ * Paper II's plan gives the import the names of its electives.
+ */
 async function theSittings(officer) {
+  const day = inIndia(Date.now() + 3 * 1440 * MINUTE).slice(0, 10);
+  for (const [index, hour] of ["01:30", "02:30"].entries()) {
+    const opens = Date.parse(`${day}T${hour}+05:30`);
+    await officer.go("Exams", exactly(EXAMS[index].title), "Plan a sitting…");
+    await officer.fill({ Title: "Shift 1", Paper: `${index + 1}v1`, Minutes: DURATION, Opens: inIndia(opens), Ends: inIndia(opens + WINDOW * MINUTE) });
+    await officer.press("Plan the sitting");
+    await officer.sees("It opens at night");
+    if (index === 1) await officer.look("exam-plan");
+    await officer.follow("Plan it all the same");
+  }
+}
+
+/** Everybody keeps their seat when the sittings move. */
+async function theRightTimes(officer) {
   const start = Date.now();
-  const times = (opens) => ({ Opens: inIndia(opens), Ends: inIndia(opens + WINDOW * MINUTE) });
-  const night = Date.parse(`${inIndia(start + 3 * 1440 * MINUTE).slice(0, 10)}T02:30+05:30`);
-  await officer.go("Exams", exactly(EXAMS[0].title), "Plan a sitting…");
-  await officer.fill({ Title: "Shift 1", Paper: "1v1", Minutes: DURATION, ...times(start - 6 * MINUTE) });
-  await officer.press("Plan the sitting");
-  await officer.follow("Plan it all the same");
-  await officer.go("Exams", EXAMS[1].title, "Plan a sitting…");
-  await officer.fill({ Title: "Shift 1", Paper: "2v1", Minutes: DURATION, ...times(night) });
-  await officer.press("Plan the sitting");
-  await officer.sees("It opens at night");
-  await officer.look("exam-plan");
-  await officer.follow("Plan it all the same");
-  await officer.follow("Shift 1");
+  await officer.page.goto("/sittings/1");
+  await officer.fill({ "Change times": true, "New opening": inIndia(start - 6 * MINUTE) });
+  await officer.press("Show what would change");
+  await officer.follow("Plan it so");
+  await officer.page.goto("/sittings/2");
   // New times for one district take a second officer, and for the whole sitting they do not yet.
   await officer.fill({ "Change times": true, "New opening": inIndia(start + SECOND_OPENS * MINUTE), "Some districts": true, Pune: true, Reason: "Rain" });
   await officer.press("Show what would change");
@@ -461,6 +470,7 @@ test("an application site's export becomes two exams, somebody sits both without
   await aDoubtfulList(officers[0]);
   const codes = await theApplications(officers[0]);
   await theSeats(officers[0]);
+  await theRightTimes(officers[0]);
   const [who, other] = await theCards(officers[0], codes);
   await aCorrection(officers[0], other);
   await theLock(officers);

@@ -124,10 +124,10 @@ async function firstStart(device) {
   await preparesAnother(teacher);
 }
 
-/** It starts with the next full minute, so its release is scheduled. */
+/** It starts at a full minute, at least 20 seconds from now, so its release is scheduled. */
 async function preparesAnother(teacher) {
   await teacher.go("Exams", "New exam…");
-  await teacher.fill({ Title: "Geography, again", "Or type": NAMES[0], "File of": PAPER, Start: inIndia(Date.now() + 60_000) });
+  await teacher.fill({ Title: "Geography, again", "Or type": NAMES[0], "File of": PAPER, Start: inIndia(Date.now() + 80_000) });
   await teacher.press("Check names and paper");
   await teacher.follow(CREATE);
   writeFileSync(path("slips.json"), JSON.stringify(await slipsOf(teacher)));

@@ -29,6 +29,12 @@ export const nodeOf = (district) => `http://127.0.0.1:${Number(new URL(CONSOLE).
 /** A time as a `datetime-local` field takes it in India. */
 export const inIndia = (ms) => new Date(ms + 19_800_000).toISOString().slice(0, 16);
 
+/** Waits for the next day if India's ends within two minutes, so that "today" means one day for the next few steps. */
+export async function avoidMidnight() {
+  const left = 86_400_000 - ((Date.now() + 19_800_000) % 86_400_000);
+  if (left < 120_000) await sleep(left + 2_000);
+}
+
 export function file(name, lines) {
   writeFileSync(path(name), `${lines.join("\n")}\n`);
   return path(name);

@@ -5,7 +5,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Desk, MARKUP } from "../console/desk.mjs";
-import { Candidate, LINKS, atNode, both, ctl, eventually, local, path } from "../console/system.mjs";
+import { Candidate, LINKS, atNode, avoidMidnight, both, ctl, eventually, local, path } from "../console/system.mjs";
 import { FULL, inTurn } from "../full.mjs";
 import { WHOLE, withBrowser, withDevices } from "../page.mjs";
 import { Person } from "../person.mjs";
@@ -66,15 +66,17 @@ async function confirmsTheClock(tablet) {
   await local("start", NAMES[1]);
 }
 
+/** This counts from the test's start, because the code of a sitting's day stays valid past midnight while that sitting runs. */
+const YESTERDAY = Date.now() - 86_400_000;
+
 /** A code ends at midnight in India, also one that was fetched a moment ago. */
 async function todaysCode(hall) {
-  const left = 86_400_000 - ((Date.now() + 19_800_000) % 86_400_000);
-  if (left < 60_000) await sleep(left + 2_000);
+  await avoidMidnight();
   return codeOf(hall);
 }
 
 async function signsIn(tablet) {
-  await tablet.signIn("Meera Kale", await codeOf("Hall 3", -1));
+  await tablet.signIn("Meera Kale", await codeOf("Hall 3", YESTERDAY));
   await tablet.sees("This is not today's code.");
   await tablet.look("sign-in");
   await tablet.signIn("Meera Kale", (await todaysCode("Hall 3")).replaceAll("-", " "));
@@ -302,7 +304,7 @@ async function keepsOthersOut(_, device) {
     assert.equal((await ask(node, day.token, "record", { ...several, act: "code-given" })).status, 409);
   }
   assert.equal((await ask(NODES[1].replace(/\d+$/u, (port) => Number(port) + 1), day.token, "view")).status, 401, "another district");
-  const codes = [await codeOf("Hall 3", -1), await codeOf("Hall 3", 3), CODE, ...Array(7).fill("0000-0000-0000"), await codeOf("Hall 3")];
+  const codes = [await codeOf("Hall 3", YESTERDAY), await codeOf("Hall 3", Date.now() + 3 * 86_400_000), CODE, ...Array(7).fill("0000-0000-0000"), await codeOf("Hall 3")];
   const statuses = [];
   for (const code of codes) statuses.push((await ask(NODES[0], "", "../sign-in", { name: "Guess", code })).status);
   assert.deepEqual(statuses, [...Array(10).fill(401), 429]);

@@ -64,8 +64,8 @@ export async function killUnusedNodes() {
   for (const name of ["nagpur-1", "nashik-1", "aurangabad-1"]) await local("kill", name);
 }
 
-export async function codeOf(hall, daysAhead = 0) {
-  const day = inIndia(Date.now() + daysAhead * 86_400_000).slice(0, 10);
+export async function codeOf(hall, at = Date.now()) {
+  const day = inIndia(at).slice(0, 10);
   return (await ctl("hall", "sheet", "--district", "mumbai", "--day", day)).find((one) => one.hall === hall && one.centre === "Ruia College").code;
 }
 

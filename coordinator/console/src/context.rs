@@ -22,7 +22,7 @@ impl Context {
     }
 
     pub(crate) async fn call<O: Handler>(&self, request: O) -> Result<O::Output, ServiceError> {
-        Box::pin(self.service.call(self.caller.clone(), request)).await
+        self.service.call(self.caller.clone(), request).await
     }
 
     /// For a part of a page that only some roles have, and that the page can do without.

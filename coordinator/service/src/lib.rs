@@ -13,6 +13,7 @@ mod by_batch;
 mod cache;
 mod caller;
 pub mod close;
+mod dispatch;
 mod dry_run;
 mod error;
 mod exam_day;
@@ -146,27 +147,6 @@ impl Service {
         tasks.spawn("delivery-confirmer", confirmer);
         tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
         service
-    }
-
-    /// Carries out an operation, if the caller has the permission that it declares. Refusals and readings of personal data are audited.
-    pub async fn call<O: Handler>(&self, caller: Caller, request: O) -> Result<O::Output, ServiceError> {
-        let parameters = request.parameters();
-        let allowed = self.authorize(&caller, O::SPEC.permission, &parameters).await;
-        let outcome = match allowed.and(
-            request
-                .check_instants()
-                .map_err(|why| ServiceError::bad_request(why.0)),
-        ) {
-            Ok(()) => request.run(self.clone(), caller.clone()).await,
-            Err(error) => Err(error),
-        };
-        match outcome {
-            Ok(output) => {
-                self.audit_reading(&caller, O::SPEC, &parameters).await;
-                Ok(output)
-            }
-            Err(error) => Err(self.audit_refusal(&caller, O::SPEC, &parameters, error).await),
-        }
     }
 
     /// A place among the large files that may be in memory at once. It is free again when the permit is dropped.

@@ -26,9 +26,11 @@ pub enum Format {
 }
 
 /// Writes a table while its CSV arrives, and checks its header line.
-pub struct TableWriter<'t, W: Write + Send> {
+///
+/// It is not generic over its file, so that its loops are compiled here and not in the command line, which is optimised for size.
+pub struct TableWriter<'t> {
     rows: Rows<'t>,
-    sink: Sink<HashingWriter<W>>,
+    sink: Sink<HashingWriter<&'t mut (dyn Write + Send)>>,
 }
 
 enum Sink<W: Write + Send> {
@@ -37,9 +39,9 @@ enum Sink<W: Write + Send> {
     Parquet(Box<ParquetWriter<W>>),
 }
 
-impl<'t, W: Write + Send> TableWriter<'t, W> {
+impl<'t> TableWriter<'t> {
     /// The file is whole only after [`Self::finish`].
-    pub fn new(table: &'t Table, format: Format, file: W) -> Result<Self, Error> {
+    pub fn new(table: &'t Table, format: Format, file: &'t mut (dyn Write + Send)) -> Result<Self, Error> {
         let file = HashingWriter::new(file);
         let columns = table
             .columns

@@ -153,7 +153,9 @@ async function linkFile(link) {
   link.removeAttribute("data-file");
   let file = new Blob([new Uint8Array(text.length).map((_, at) => text.charCodeAt(at))]);
   if (link.hasAttribute("data-gzip")) file = await new Response(file.stream().pipeThrough(new DecompressionStream("gzip"))).blob();
-  const address = URL.createObjectURL(new Blob([file], { type: "application/octet-stream" }));
+  // Without a byte order mark, Excel does not read CSV as UTF-8.
+  const mark = link.getAttribute("download")?.endsWith(".csv") ? "\uFEFF" : "";
+  const address = URL.createObjectURL(new Blob([mark, file], { type: "application/octet-stream" }));
   link.setAttribute("href", link.hasAttribute("download") ? address : link.getAttribute("href") + address);
 }
 

@@ -22,7 +22,7 @@ use ops_api::{Method, Permission, Spec};
 use ops_http::{read_body, status_of};
 use service::{BrowserSession, Caller, Credentials, ErrorKind, Service};
 
-use crate::{assets, layout, prelude::*};
+use crate::{assets, layout, prelude::*, reply::for_excel};
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; \
                       base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
@@ -215,7 +215,11 @@ impl Site {
                         format!("attachment; filename=\"{name}\""),
                     ),
                 ];
-                (headers, Body::from_stream(blocking_stream(download.chunks))).into_response()
+                (
+                    headers,
+                    Body::from_stream(blocking_stream(for_excel(download).chunks)),
+                )
+                    .into_response()
             }
         })
     }

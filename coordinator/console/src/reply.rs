@@ -1,7 +1,7 @@
 //! What a page answers.
 
 use askama::Template;
-use ops_api::{Decided, Download};
+use ops_api::{Decided, Download, download::CSV};
 use service::ServiceError;
 
 use crate::texts::t;
@@ -77,6 +77,37 @@ impl Reply {
     }
 }
 
+/// Begins a CSV file with a byte order mark, without which Excel does not read it as UTF-8. Other files stay as they are.
+pub(crate) fn for_excel(mut file: Download) -> Download {
+    const MARK: &[u8] = "\u{feff}".as_bytes();
+    if file.media_type == CSV {
+        file.chunks = Box::new(file.chunks.enumerate().map(|(index, chunk)| match chunk {
+            Ok(first) if index == 0 && !first.starts_with(MARK) => Ok([MARK, &first].concat()),
+            other => other,
+        }));
+    }
+    file
+}
+
 pub(crate) fn render(template: &impl Template) -> Result<String, ServiceError> {
     template.render().map_err(ServiceError::fault)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_csv_gets_a_byte_order_mark_and_only_one() {
+        let sent = |media_type, header: &'static str| {
+            let file = Download::new(
+                media_type,
+                [header, "आशा"].into_iter().map(|text| Ok(text.into())),
+            );
+            String::from_utf8(for_excel(file).chunks.flat_map(Result::unwrap).collect()).unwrap()
+        };
+        assert_eq!(sent(CSV, "name\n"), "\u{feff}name\nआशा");
+        assert_eq!(sent(CSV, "\u{feff}name\n"), "\u{feff}name\nआशा");
+        assert_eq!(sent(ops_api::download::TEXT, "name\n"), "name\nआशा");
+    }
 }

@@ -67,7 +67,7 @@ async function theDoor(officer, { people, sitting }) {
   await officer.follow("Attendance and changes of details");
   for (const text of ["Began, although marked absent", "Began without a mark", "Medium ur instead of mr; seat B7"]) await officer.sees(text);
   await officer.look("cases-attendance");
-  assert.match(readFileSync(await officer.download("Everybody's attendance"), "utf8"), /absent,yes,"began, although marked absent"/u);
+  assert.match(readFileSync(await officer.download("Everybody's attendance"), "utf8"), /^\uFEFFnumber,.*absent,yes,"began, although marked absent"/su);
   await officer.follow(people[10].name);
   await officer.sees("Medium ur instead of mr");
   await officer.look("cases-candidate");

@@ -1,5 +1,6 @@
 // Finishes admit cards in the browser: adds photos from a folder that never leaves this computer, and fits each card on one page.
 // The server says what each person's photo may be called.
+import { isCutOff } from "./pictures.js";
 
 const BYTES_MAX = 20 * 1024 * 1024;
 /** The frame of 30 by 38 mm at 250 dots an inch, as in pariksha-cards. */
@@ -84,7 +85,7 @@ function reveal(result, kind) {
  * @param {File} file
  */
 async function shrink(file) {
-  if (file.size > BYTES_MAX) return "";
+  if (file.size > BYTES_MAX || isCutOff(new Uint8Array(await file.arrayBuffer()))) return "";
   const photo = await createImageBitmap(file);
   const scale = Math.min(1, WIDTH / photo.width, HEIGHT / photo.height);
   const [width, height] = [Math.ceil(photo.width * scale), Math.ceil(photo.height * scale)];

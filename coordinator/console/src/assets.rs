@@ -21,6 +21,7 @@ pub(crate) async fn console(Path(name): Path<String>) -> Result<impl IntoRespons
         "cards.js" => ("text/javascript", include_str!("../assets/cards.js")),
         "console.js" => ("text/javascript", include_str!("../assets/console.js")),
         "forms.js" => ("text/javascript", include_str!("../assets/forms.js")),
+        "pictures.js" => ("text/javascript", include_str!("../assets/pictures.js")),
         "session.js" => ("text/javascript", include_str!("../assets/session.js")),
         "settle.js" => ("text/javascript", include_str!("../assets/settle.js")),
         "live.js" => ("text/javascript", include_str!("../assets/live.js")),

@@ -73,7 +73,8 @@ pub fn start(
             tls,
             settings.connections_max,
             read_timeout,
-        );
+        )
+        .redirecting_plain_http();
         tasks.spawn(
             "console",
             listener.serve(

@@ -2,7 +2,11 @@
 
 use std::{io, net::SocketAddr, sync::Arc, time::Duration};
 
-use axum::Router;
+use axum::{
+    Router,
+    http::{HeaderMap, StatusCode, Uri, header, uri::Authority},
+    response::Redirect,
+};
 use daemon::CancellationToken;
 use hyper::service::{Service, service_fn};
 use hyper_util::{
@@ -50,6 +54,8 @@ pub type TlsSource = Box<dyn Fn() -> Arc<ServerConfig> + Send + Sync>;
 pub struct Listener {
     socket: TcpListener,
     tls: Option<TlsSource>,
+    /// Answers plain HTTP at a TLS port.
+    plain_router: Option<Router>,
     connections: Arc<Semaphore>,
     header_within: Duration,
 }
@@ -88,9 +94,23 @@ impl Listener {
         Self {
             socket,
             tls,
+            plain_router: None,
             connections: Arc::new(Semaphore::new(connections_max)),
             header_within,
         }
+    }
+
+    /// Sends a browser that comes with plain HTTP on to HTTPS. An API must not do this: its client would go on sending tokens unencrypted.
+    #[must_use]
+    pub fn redirecting_plain_http(mut self) -> Self {
+        self.plain_router = Some(Router::new().fallback(async |headers: HeaderMap, uri: Uri| {
+            let redirect = https_url(&headers, &uri).map(|url| Redirect::to(&url));
+            (
+                [(header::CONNECTION, "close")],
+                redirect.ok_or(StatusCode::BAD_REQUEST),
+            )
+        }));
+        self
     }
 
     /// The address that was bound, with the real port.
@@ -113,12 +133,22 @@ impl Listener {
             let tls = self.tls.as_ref().map(|settings| TlsAcceptor::from(settings()));
             let Ok(peer) = socket.peer_addr() else { continue };
             let (router, stop) = (router.clone(), stop.clone());
-            let header_within = self.header_within;
+            let (plain_router, header_within) = (self.plain_router.clone(), self.header_within);
             connections.spawn(async move {
                 let _place = place;
                 let Some(tls) = tls else {
                     return serve_connection(socket, peer, router, header_within, stop).await;
                 };
+                if let Some(plain_router) = plain_router {
+                    let mut first = [0];
+                    let Ok(Ok(_)) = timeout(HANDSHAKE_WITHIN, socket.peek(&mut first)).await else {
+                        return;
+                    };
+                    // TLS begins with the byte 22, and plain HTTP with the name of a method.
+                    if first[0].is_ascii_uppercase() {
+                        return serve_connection(socket, peer, plain_router, HANDSHAKE_WITHIN, stop).await;
+                    }
+                }
                 let Ok(Ok(stream)) = timeout(HANDSHAKE_WITHIN, tls.accept(socket)).await else {
                     return;
                 };
@@ -148,6 +178,11 @@ impl Listener {
             }
         }
     }
+}
+
+fn https_url(headers: &HeaderMap, uri: &Uri) -> Option<String> {
+    let host = Authority::try_from(headers.get(header::HOST)?.as_bytes()).ok()?;
+    Some(format!("https://{host}{}", uri.path_and_query()?))
 }
 
 async fn serve_connection(

@@ -1,7 +1,7 @@
 // The hall page: chooses the screen, draws the bar above it, and asks a node for news every three seconds.
 import { attendanceScreen } from "./attendance.js";
 import { candidateScreen } from "./candidate.js";
-import { Refusal, call, remember, session } from "./client.js";
+import { Refusal, call, nodesToAccept, remember, session } from "./client.js";
 import { dayEndScreen } from "./day_end.js";
 import { close, show } from "./dialog.js";
 import { h, inputOf, patch, redraw } from "./dom.js";
@@ -59,6 +59,7 @@ function draw() {
     h(session.token ? "header.signed-in" : "header", {}, h("b.brand", {}, "Pariksha परीक्षा"), isInHall && tabs(name), h("span.grow"), isInHall && freshness(), languages(), session.token && button(`${session.name} ▾`, signOut, "who")),
     h(isInHall ? "main" : "main.narrow", { "data-key": key, tabindex: -1 },
       isInHall && isStale() && h("p.note.stale", { role: "alert" }, t("stale", { time: seconds(hall.now) })),
+      certificateNote(),
       screen?.render())));
   if (!isNew) return;
   // A dialog must not act on another person than it was opened for.
@@ -74,6 +75,12 @@ function tabs(current) {
   const count = countOf(troubles());
   return h("nav", {}, Object.keys(TABS).map((name) => h("a", { href: `#${name}`, "aria-current": name === current.replace(/candidate|report.*/u, "seats") && "page" },
     t(`tab.${name}`), name === "seats" && count > 0 && h("span.count", {}, count))));
+}
+
+/** The browser shows its warning in a new tab, so this page keeps what it has. */
+function certificateNote() {
+  const links = nodesToAccept().map((node) => h("a", { href: `${node}/reached`, target: "_blank" }, t("stale.open", { address: new URL(node).host })));
+  return links.length > 0 && h("p.note.certificate", { role: "status" }, t("stale.warning"), links);
 }
 
 function freshness() {

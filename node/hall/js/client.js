@@ -1,12 +1,15 @@
 // Calls the district's nodes: the one that answered last, then the others.
 
 const ANSWER_WITHIN_MS = 4_000;
+/** After so long without any reply, the page suspects the certificate. */
+const FAILING_MS = 15_000;
 /** For a file, and for the doctor. */
 export const SLOW_MS = 300_000;
 
 /** Outlives a reload. `home` names the node that the page came from. @type {{ token: string, name: string, home: string, others: string[] }} */
 export const session = { token: "", name: "", home: "", others: [], ...JSON.parse(localStorage.getItem("hall") ?? "{}") };
 let current = location.origin;
+let failingSince = Infinity;
 /** The ids of requests that no node has answered. For five minutes, a second press is the same request. @type {Map<string, string>} */
 const unanswered = new Map();
 
@@ -32,6 +35,13 @@ export function learn(servers) {
   remember({ others: servers.map(addressOf) });
 }
 
+/** The nodes whose certificate the browser may be refusing. The exam page's `district/certificate.js` has the reasons. */
+export function nodesToAccept() {
+  if (performance.now() - failingSince < FAILING_MS || !navigator.onLine) return [];
+  const mayWarn = navigator.serviceWorker?.controller ? /^https:\/\/(?:[\d.:]+$|\[)/u : /^https:/u;
+  return nodes().filter((node) => mayWarn.test(node));
+}
+
 /**
  * A request with a body is a POST. Gives the JSON of the reply, a Blob, or null.
  * @param {string} path below `/hall/api/`
@@ -51,6 +61,7 @@ export async function call(path, body, { node, id, withinMs = body ? 2 * ANSWER_
     url.searchParams.set("id", request);
     const reply = await exchange(url, { method: body ? "POST" : "GET", headers, body: payload, signal: AbortSignal.timeout(withinMs) }).catch(() => null);
     if (!reply) continue;
+    failingSince = Infinity;
     failure = new Refusal(reply.value?.kind ?? (reply.status === 413 ? "too-large" : "other"), reply.value?.detail ?? `HTTP ${reply.status}`, origin);
     if (reply.status >= 500) continue;
     if (typeof payload === "string") unanswered.clear();
@@ -58,6 +69,7 @@ export async function call(path, body, { node, id, withinMs = body ? 2 * ANSWER_
     if (reply.status >= 400) throw failure;
     return reply.value;
   }
+  if (!node && failure.kind === "unreachable") failingSince = Math.min(failingSince, performance.now());
   if (typeof payload === "string") {
     unanswered.set(key, request);
     setTimeout(() => unanswered.delete(key), SLOW_MS);

@@ -305,7 +305,7 @@ export class App {
   #banner() {
     const { visit, say, language } = this;
     const call = visit?.call.words(this.#stage.isAside);
-    this.#parts?.updateBanner(visit?.room ?? { say, language, attempt: null, call, goBack: () => this.goBack() });
+    this.#parts?.updateBanner(visit?.room ?? { say, language, attempt: null, call, goBack: () => this.goBack() }, this.client);
   }
 
   async #readPreferences() {

@@ -185,7 +185,7 @@ export class Client {
     const { base } = this;
     const sent = performance.now();
     const { status, headers, content } = await this.#exchange.ask(base, method, path, asked).catch((problem) => {
-      this.connection.failed(sent);
+      this.connection.failed(sent, problem);
       throw problem;
     });
     const received = performance.now();

@@ -3,6 +3,8 @@
 
 /** After so long without an answer the candidate is told, in milliseconds. */
 export const LOST_MS = 5_000;
+/** After so long the page suspects the certificate. A node's restart is over by then. */
+export const FAILING_MS = 15_000;
 /** After so long the invigilator should be called. */
 export const LONG_MS = 180_000;
 
@@ -16,6 +18,7 @@ export class Connection {
   #answeredAt = -Infinity;
   /** @type {number | null} */
   #lostSince = null;
+  #isBlocked = false;
 
   /**
    * An answer came, whatever it said.
@@ -29,9 +32,19 @@ export class Connection {
   /**
    * A request that went out at `sent` got no answer. Others may have been answered while it waited.
    * @param {number} sent
+   * @param {{isBlocked?: boolean}} how whether the browser gave up by itself, without a response and before the time limit
    */
-  failed(sent) {
+  failed(sent, { isBlocked = false } = {}) {
+    this.#isBlocked = isBlocked || (this.#isBlocked && this.#lostSince !== null);
     this.#lostSince ??= Math.max(sent, this.#answeredAt);
+  }
+
+  /**
+   * Whether requests have been failing for a while in the way in which they do for a refused certificate.
+   * @param {number} now
+   */
+  keepsFailing(now) {
+    return this.#isBlocked && this.standing(now).lostForMs >= FAILING_MS;
   }
 
   /**

@@ -50,8 +50,8 @@ export class Exchange {
       const isOwn = drawn === null || this.#isOwn(node, drawn, response.headers.get("Asked"));
       if (!isOwn && !(response.ok && bytes === "shared")) throw new TypeError("not what was asked for");
       return { status: response.status, headers: response.headers, content: await contentOf(response, bytes !== undefined) };
-    } catch {
-      throw Object.assign(unreachable(performance.now() - sent), { isForeign: hasCome });
+    } catch (error) {
+      throw Object.assign(unreachable(performance.now() - sent), { isForeign: hasCome, isBlocked: !hasCome && error instanceof TypeError });
     }
   }
 

@@ -1,12 +1,15 @@
 // The quiet line above the buttons: the district does not answer, time was added, or the real exam waits. It lies over the page, so that
 // nothing moves under a finger; it takes no focus and stops nothing.
+import { nodesToAccept } from "../district/certificate.js";
 import { button, byId, h } from "../dom.js";
+import { serverLinks } from "../lobby/servers_note.js";
 import { areSafeHere, connectionLine } from "./banner_rules.js";
 import { watchEdges } from "./edges.js";
 import { fileNote } from "./file_offer.js";
 import { extensionWords } from "./words.js";
 
 /**
+ * @import {Client} from "../district/client.js"
  * @import {Line} from "./banner_rules.js"
  * @import {PlayedAttempt, Player} from "./player.js"
  *
@@ -26,8 +29,14 @@ class Banner {
   /** @type {{name: string | null, until: number} | null} */
   #file = null;
   #isSafe = false;
+  #client;
   #shown = "";
   #box = byId("banner");
+
+  /** @param {Client} client */
+  constructor(client) {
+    this.#client = client;
+  }
 
   /** @param {Page} app */
   update(app) {
@@ -37,11 +46,13 @@ class Banner {
     const { kind } = this.#line;
     if (kind !== "long" || now > (this.#file?.until ?? 0)) this.#file = null;
     this.#isSafe = kind === "lost" && areSafeHere(app.attempt?.answers.values() ?? []);
-    const shown = JSON.stringify([kind, extendedMs, app.attempt?.isFrozen, this.#isSafe, this.#file, app.language, app.call]);
+    const toAccept = app.attempt?.connection?.state === "ok" ? [] : nodesToAccept(this.#client, now);
+    const shown = JSON.stringify([kind, extendedMs, app.attempt?.isFrozen, this.#isSafe, this.#file, app.language, app.call, toAccept]);
     if (shown === this.#shown) return;
     this.#shown = shown;
     const hadFocus = this.#box.contains(document.activeElement);
     this.#box.replaceChildren(...this.#parts(app, kind, extendedMs));
+    if (toAccept.length > 0) this.#box.append(h("p", { "data-certificate": true }, app.say("warningAgain")), ...serverLinks(app.say, toAccept));
     if (hadFocus) (this.#box.querySelector("button") ?? byId("main")).focus({ preventScroll: true });
   }
 
@@ -79,9 +90,10 @@ let banner = null;
 /**
  * Shows what is to be said now; called with every change and four times a second.
  * @param {Page} app
+ * @param {Client} client
  */
-export function updateBanner(app) {
+export function updateBanner(app, client) {
   watchEdges();
-  banner ??= new Banner();
+  banner ??= new Banner(client);
   banner.update(app);
 }

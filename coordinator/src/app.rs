@@ -229,6 +229,7 @@ fn serve(
     let gateway = Gateway::new(
         centre.clone(),
         cluster_key.clone(),
+        data.join(IDENTITY_DIRECTORY),
         clock.clone(),
         settings.gateway.clone(),
         &metrics,

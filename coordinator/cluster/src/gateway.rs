@@ -24,7 +24,7 @@ mod ticks;
 mod web;
 mod whereabouts;
 
-use std::{net::SocketAddr, sync::Arc, time::Duration};
+use std::{net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 use daemon::{CancellationToken, Clock, Metrics, rate_limiter::RateLimiter};
 use futures::{FutureExt, future::BoxFuture};
@@ -104,6 +104,8 @@ struct Inner {
     sessions: Sessions,
     delivered_until: log_ends::DeliveredUntil,
     cluster_key: ClusterKey,
+    /// The certificates that nodes had at former addresses are kept here.
+    identity_directory: PathBuf,
     clock: CentreClock,
     settings: GatewaySettings,
     metrics: GatewayMetrics,
@@ -138,6 +140,7 @@ impl Gateway {
     pub fn new(
         centre: Centre,
         cluster_key: ClusterKey,
+        identity_directory: PathBuf,
         clock: CentreClock,
         settings: GatewaySettings,
         metrics: &Metrics,
@@ -148,6 +151,7 @@ impl Gateway {
             centre,
             sessions,
             cluster_key,
+            identity_directory,
             clock,
             throttle: throttle::Throttle::new(settings.paper_mbit_per_second),
             settings,

@@ -25,7 +25,7 @@ mod publish;
 pub mod query;
 
 use std::{
-    sync::{Arc, OnceLock},
+    sync::{Arc, OnceLock, atomic::AtomicBool},
     time::Duration,
 };
 
@@ -98,6 +98,8 @@ pub struct Service {
     limits: Arc<access::authentication::limits::Limits>,
     /// This coordinator's own address for operators.
     own_url: Arc<str>,
+    /// `pariksha serve` has said that no other computer has reached the exam page yet.
+    is_lan_untried: Arc<AtomicBool>,
     /// In a dry run, this takes the first command instead of Raft.
     intercepted: Option<Arc<OnceLock<Command>>>,
 }
@@ -135,6 +137,7 @@ impl Service {
             people_caches: Arc::default(),
             limits: Arc::default(),
             own_url: deps.own_url.into(),
+            is_lan_untried: Arc::default(),
             intercepted: None,
         };
         let caches = service.result_caches.clone();

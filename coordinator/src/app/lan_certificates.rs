@@ -50,6 +50,7 @@ pub(super) async fn tend(
         address,
         signing_request: &key.signing_request()?,
         held: &fs::read_to_string(&file).unwrap_or_default(),
+        archive: &own.directory.join("former-console.json"),
     };
     if let Some(chain) = lan_authority::issue_if_due(&ca, cluster_key, &request, now)? {
         whole_file::replace(&file, chain.as_bytes())?;

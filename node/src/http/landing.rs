@@ -17,6 +17,7 @@ use tokio::net::TcpStream;
 use super::backend::Backend;
 
 const HEAD_BYTES_MAX: usize = 16 * 1024;
+const PEM_BEGIN: &str = "-----BEGIN CERTIFICATE-----";
 
 static TEXTS: LazyLock<BTreeMap<String, Texts>> =
     LazyLock::new(|| serde_json::from_str(include_str!("landing.json")).expect("a test reads these texts"));
@@ -31,6 +32,9 @@ struct Texts {
     open: String,
     end_warning: String,
     limited: String,
+    not_on_android: String,
+    keep: String,
+    full_trust: String,
     download: String,
     install: String,
 }
@@ -45,6 +49,8 @@ struct Landing<'a> {
     url: &'a str,
     path: &'a str,
     has_certificate: bool,
+    /// A CA of 0.6.0 has its constraints only on the root, where Chrome on Android ignores them.
+    has_intermediate: bool,
 }
 
 /// Answers one request, and closes the connection. The caller bounds the time, as for a TLS handshake.
@@ -108,6 +114,7 @@ fn answer<B>(request: &Request<B>, url: &str, chain: Option<&str>) -> Response {
         url,
         path,
         has_certificate: certificate.is_some(),
+        has_intermediate: chain.is_some_and(|chain| chain.matches(PEM_BEGIN).count() > 2),
     };
     Html(page.render().expect("a template of texts alone always renders")).into_response()
 }
@@ -115,7 +122,7 @@ fn answer<B>(request: &Request<B>, url: &str, chain: Option<&str>) -> Response {
 /// In the feed, only the LAN CA's chains are for an address, and they end with the CA.
 fn lan_ca_in<'a>(chain: &'a str, url: &str) -> Option<&'a str> {
     let address = crate::identity::web_certificate::address_in(url)?;
-    let last = chain.rfind("-----BEGIN CERTIFICATE-----")?;
+    let last = chain.rfind(PEM_BEGIN)?;
     link::web::is_for(chain, &address.to_string()).then(|| &chain[last..])
 }
 

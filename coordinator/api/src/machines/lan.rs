@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::operation::operations;
 
 operations! {
-    /// Shows the address that candidates type, and the certificate that ends their browsers' warning. All fields are null unless the
+    /// Shows the address that candidates type, and the certificate that ends their browsers' warning. All fields are null or false unless the
     /// installation began on one PC.
     Get "/api/v1/lan", SignedIn,
     GetLan {} => Lan;
@@ -31,6 +31,15 @@ pub struct Lan {
     pub fingerprint: Option<String>,
     /// Its SHA-1 fingerprint, which Windows shows as the thumbprint.
     pub thumbprint: Option<String>,
+    /// Whether that CA may sign for the address, so that its certificate ends the warning.
+    #[serde(default)]
+    pub certifies_address: bool,
+    /// Whether an intermediate repeats the CA's constraints. Without one, Chrome on Android trusts the CA for every site.
+    #[serde(default)]
+    pub has_intermediate: bool,
+    /// Whether `pariksha serve` has told this coordinator that no other computer has connected to the address yet.
+    #[serde(default)]
+    pub untried: bool,
 }
 
 /// The address that candidates type from now on.
@@ -40,4 +49,7 @@ pub struct Lan {
 pub struct LanAddress {
     /// The URL of one of the nodes, with or without its `https://`.
     pub address: String,
+    /// Whether no other computer has connected to it yet. Only this coordinator remembers that, until it restarts.
+    #[serde(default)]
+    pub untried: bool,
 }

@@ -56,13 +56,19 @@ impl Gateway {
         let Some((ca, address, held)) = found else {
             return Ok(());
         };
-        let request = LeafRequest {
-            address,
-            signing_request,
-            held: &held,
-        };
+        let (key, signing_request) = (inner.cluster_key.clone(), signing_request.to_owned());
+        let archive = inner.identity_directory.join(format!("former-node-{node}.json"));
         let now = authority::system_time(self.now());
-        if let Some(chain) = lan_authority::issue_if_due(&ca, &inner.cluster_key, &request, now)? {
+        let issued = daemon::blocking::spawn(move || {
+            let request = LeafRequest {
+                address,
+                signing_request: &signing_request,
+                held: &held,
+                archive: &archive,
+            };
+            lan_authority::issue_if_due(&ca, &key, &request, now)
+        });
+        if let Some(chain) = issued.await?? {
             inner
                 .centre
                 .propose("coordinator", Command::SetWebCertificate { node, chain })

@@ -1,7 +1,10 @@
 //! The LAN CA, which signs browsers' certificates for nodes and consoles that have only a private address. People install it on their
 //! own devices, so its constraints allow no host name, no public address, and no use but HTTPS. No link trusts it.
+//!
+//! Chrome on Android ignores the constraints of a root that a user has installed, so an intermediate repeats them, and only its key is
+//! stored. A CA that 0.6.0 made has no intermediate. Only the root has a common name, because GnuTLS takes any other for a host name.
 
-use std::{net::IpAddr, time::SystemTime};
+use std::{fs, net::IpAddr, path::Path, time::SystemTime};
 
 use anyhow::{Result, ensure};
 use aws_lc_rs::digest::{SHA1_FOR_LEGACY_USE_ONLY, SHA256, digest};
@@ -14,6 +17,7 @@ use rcgen::{
 };
 use rustls_pki_types::{CertificateDer, pem::PemObject};
 use state::lan::LanAuthority;
+use store::whole_file;
 use webpki::EndEntityCert;
 
 use super::{
@@ -32,6 +36,9 @@ const NETWORKS: [&str; 5] = [
 /// A kind of name without a permitted subtree would be unrestricted. RFC 6761 reserves this domain, so it permits no real name.
 const NO_DOMAIN: &str = "invalid";
 
+/// The most former chains that are kept for one machine.
+const ARCHIVED_MAX: usize = 16;
+
 /// What decides whether a machine gets a new certificate, and which.
 pub struct LeafRequest<'a> {
     /// The address under which the machine is registered. Names in the signing request are ignored.
@@ -40,6 +47,8 @@ pub struct LeafRequest<'a> {
     pub signing_request: &'a str,
     /// The chain that the machine has now, or an empty text.
     pub held: &'a str,
+    /// The file in which this coordinator keeps the machine's former chains.
+    pub archive: &'a Path,
 }
 
 /// The host of a URL, if it is an address that the CA may sign for.
@@ -50,12 +59,29 @@ pub fn address_in(url: &str) -> Option<IpAddr> {
         .then_some(address)
 }
 
-/// Makes the CA of the installation with this name.
+/// Makes the CA of the installation with this name. The root's key signs the intermediate, and is then dropped.
 pub fn generate(name: &str, cluster_key: &ClusterKey, now: SystemTime) -> Result<LanAuthority> {
     // A common name has 64 characters at most. The suffix keeps two installations of one name apart in a browser's list.
     let subject = format!("Pariksha {name:.40} {}", hex::encode(rand::random::<[u8; 3]>()));
+    let (root_key, key) = (KeyPair::generate()?, KeyPair::generate()?);
+    let root = ca_params((DnType::CommonName, &subject), 1, now);
+    let mut intermediate = ca_params((DnType::OrganizationName, &subject), 0, now);
+    intermediate.use_authority_key_identifier_extension = true;
+    let intermediate = intermediate.signed_by(&key, &Issuer::from_params(&root, &root_key))?;
+    Ok(LanAuthority {
+        certificate: intermediate.pem() + &root.self_signed(&root_key)?.pem(),
+        wrapped_key: cluster_key.wrap(Secret::LanCa, key.serialize_pem().as_bytes())?,
+    })
+}
+
+/// The certificate that people install, PEM.
+pub fn root_of(ca: &LanAuthority) -> &str {
+    &ca.certificate[ca.certificate.rfind("-----BEGIN CERTIFICATE-----").unwrap_or(0)..]
+}
+
+fn ca_params(subject: (DnType, &str), intermediates: u8, now: SystemTime) -> CertificateParams {
     let mut params = params(subject, Validity::authority(now));
-    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(intermediates));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign];
     let subnets =
         networks().map(|network| CidrSubnet::from_addr_prefix(network.addr(), network.prefix_len()));
@@ -67,14 +93,12 @@ pub fn generate(name: &str, cluster_key: &ClusterKey, now: SystemTime) -> Result
         permitted_subtrees: subnets.map(GeneralSubtree::IpAddress).chain(names).collect(),
         excluded_subtrees: Vec::new(),
     });
-    let key = KeyPair::generate()?;
-    Ok(LanAuthority {
-        certificate: params.self_signed(&key)?.pem(),
-        wrapped_key: cluster_key.wrap(Secret::LanCa, key.serialize_pem().as_bytes())?,
-    })
+    params
 }
 
-/// A new chain that ends with the CA's own certificate, or `None` while the held one fits and is not due for renewal.
+/// The chain that replaces the held one, or `None` while that fits and is not due for renewal. It ends with the root. This blocks on the disk.
+///
+/// An address that comes back gets the chain that it had, because a browser accepts a warning for one certificate only.
 pub fn issue_if_due(
     ca: &LanAuthority,
     cluster_key: &ClusterKey,
@@ -85,22 +109,46 @@ pub fn issue_if_due(
         address,
         signing_request,
         held,
+        archive,
     } = *request;
     ensure!(
         signing_request.len() <= link::SIGNING_REQUEST_BYTES_MAX,
         "the signing request is too long"
     );
     let key = CertificateSigningRequestParams::from_pem(signing_request)?.public_key;
-    let fits = held.ends_with(&ca.certificate)
-        && public_key_of(held) == Some(key.subject_public_key_info())
-        && link::web::is_for(held, &address.to_string())
-        && link::validity_of(held)
-            .is_ok_and(|validity| validity.contains(now) && !validity.needs_renewal(now));
-    if fits {
+    let fits = |chain: &str| {
+        chain.ends_with(&ca.certificate)
+            && public_key_of(chain) == Some(key.subject_public_key_info())
+            && link::web::is_for(chain, &address.to_string())
+            && link::validity_of(chain)
+                .is_ok_and(|validity| validity.contains(now) && !validity.needs_renewal(now))
+    };
+    if fits(held) {
         return Ok(None);
+    }
+    if let Some(former) = add_to_archive(archive, held)
+        .into_iter()
+        .find(|chain| fits(chain))
+    {
+        return Ok(Some(former));
     }
     let leaf = sign(ca, cluster_key, SanType::IpAddress(address), &key, now)?;
     Ok(Some(leaf + &ca.certificate))
+}
+
+/// Returns all chains of the archive, the newest first. A lost archive only costs a warning, so no failure here withholds a certificate.
+fn add_to_archive(file: &Path, chain: &str) -> Vec<String> {
+    let mut chains: Vec<String> =
+        serde_json::from_slice(&fs::read(file).unwrap_or_default()).unwrap_or_default();
+    if !chain.is_empty() {
+        chains.retain(|other| other != chain);
+        chains.insert(0, chain.to_owned());
+        chains.truncate(ARCHIVED_MAX);
+        if let Err(error) = whole_file::replace(file, serde_json::json!(chains).to_string().as_bytes()) {
+            tracing::warn!(%error, "the certificate of a former address was not stored");
+        }
+    }
+    chains
 }
 
 /// The SHA-256 and the SHA-1 fingerprint of a certificate, in groups that people can compare.
@@ -140,8 +188,7 @@ fn sign(
 ) -> Result<String> {
     let ca_key = String::from_utf8(cluster_key.unwrap(Secret::LanCa, &ca.wrapped_key)?)?;
     let issuer = Issuer::from_ca_cert_pem(&ca.certificate, KeyPair::from_pem(&ca_key)?)?;
-    // With its space, no verifier takes the common name for a host name, which the constraints would refuse.
-    let mut params = params("Pariksha server".to_owned(), Validity::leaf(now));
+    let mut params = params((DnType::OrganizationName, "Pariksha server"), Validity::leaf(now));
     params.subject_alt_names = vec![name];
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
@@ -149,10 +196,10 @@ fn sign(
     Ok(params.signed_by(key, &issuer)?.pem())
 }
 
-fn params(subject: String, validity: Validity) -> CertificateParams {
+fn params((attribute, subject): (DnType, &str), validity: Validity) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name = DistinguishedName::new();
-    params.distinguished_name.push(DnType::CommonName, subject);
+    params.distinguished_name.push(attribute, subject);
     let at = |time: SystemTime| {
         rcgen::date_time_ymd(1970, 1, 1) + time.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default()
     };
@@ -183,8 +230,16 @@ mod tests {
     #[test]
     fn even_its_own_key_cannot_vouch_for_a_name_or_a_public_address() {
         let (ca, key, now) = authority();
-        let root = CertificateDer::from_pem_slice(ca.certificate.as_bytes()).unwrap();
-        let anchors = [webpki::anchor_from_trusted_cert(&root).unwrap()];
+        let root = CertificateDer::from_pem_slice(root_of(&ca).as_bytes()).unwrap();
+        let intermediates = [CertificateDer::from_pem_slice(ca.certificate.as_bytes()).unwrap()];
+        let mut anchors = [webpki::anchor_from_trusted_cert(&root).unwrap()];
+        // Like Chrome on Android, this verifier ignores the root's constraints, which equal the intermediate's.
+        let repeated = webpki::anchor_from_trusted_cert(&intermediates[0]).unwrap();
+        assert_eq!(anchors[0].name_constraints.take(), repeated.name_constraints);
+        assert_ne!(
+            anchors[0].subject_public_key_info,
+            repeated.subject_public_key_info
+        );
         let verified = |host: &str| {
             let name = host
                 .parse()
@@ -199,7 +254,7 @@ mod tests {
             leaf.verify_for_usage(
                 webpki::ALL_VERIFICATION_ALGS,
                 &anchors,
-                &[],
+                &intermediates,
                 at,
                 usage,
                 None,
@@ -223,19 +278,27 @@ mod tests {
     #[test]
     fn a_certificate_is_replaced_only_for_another_address_or_key_or_by_age() {
         let (ca, key, now) = authority();
+        let folder = tempfile::tempdir().unwrap();
         let issued = |address: &str, own: &PrivateKey, held: &str, days: u64| {
             let request = LeafRequest {
                 address: address.parse().unwrap(),
                 signing_request: &own.signing_request().unwrap(),
                 held,
+                archive: &folder.path().join("former.json"),
             };
             issue_if_due(&ca, &key, &request, now + Duration::from_hours(24 * days)).unwrap()
         };
         let (own, other) = (PrivateKey::generate().unwrap(), PrivateKey::generate().unwrap());
         let held = issued("10.0.0.1", &own, "", 0).unwrap();
         assert_eq!(issued("10.0.0.1", &own, &held, 100), None);
-        assert!(issued("10.0.0.1", &own, &held, 140).is_some());
-        assert!(issued("10.0.0.2", &own, &held, 0).is_some());
-        assert!(issued("10.0.0.1", &other, &held, 0).is_some());
+        let moved = issued("10.0.0.2", &own, &held, 0).unwrap();
+        assert_eq!(
+            issued("10.0.0.1", &own, &moved, 1).unwrap(),
+            held,
+            "the address came back"
+        );
+        assert_eq!(issued("10.0.0.2", &own, &held, 1).unwrap(), moved);
+        assert_ne!(issued("10.0.0.1", &own, &held, 140).unwrap(), held);
+        assert_ne!(issued("10.0.0.1", &other, &held, 0).unwrap(), held);
     }
 }

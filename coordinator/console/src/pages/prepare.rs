@@ -1,5 +1,6 @@
 //! The pages before the exam: exams, applicants, venues, papers, sittings, admit cards and slips.
 
+pub(crate) mod address_notes;
 pub(crate) mod applications;
 pub(crate) mod board;
 pub(crate) mod candidates;
@@ -10,7 +11,6 @@ pub(crate) mod exam_work;
 pub(crate) mod exams;
 pub(crate) mod meanings;
 pub(crate) mod new_exam;
-pub(crate) mod outdated_slips;
 pub(crate) mod papers;
 pub(crate) mod sittings;
 pub(crate) mod slips;

@@ -1,5 +1,7 @@
 //! The address that candidates type, and the certificate of the LAN CA.
 
+use std::sync::atomic::Ordering;
+
 use cluster::keys::lan_authority;
 use ops_api::machines::lan::{GetLan, Lan, SetLanAddress};
 use state::{Command, State, SubjectCommand, lan::LanCommand};
@@ -8,19 +10,21 @@ use crate::{Caller, Handler, Service, ServiceError};
 
 impl Handler for GetLan {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(service.centre.read(lan))
+        Ok(service.centre.read(|state| lan(&service, state)))
     }
 }
 
 impl Handler for SetLanAddress {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let address = self.body.address;
-        let once_set = |state: &State| (state.typed_address()?.address == address).then(|| lan(state));
+        service.is_lan_untried.store(self.body.untried, Ordering::Relaxed);
+        let once_set =
+            |state: &State| (state.typed_address()?.address == address).then(|| lan(&service, state));
         if let Some(unchanged) = service.centre.read(once_set) {
             return Ok(unchanged);
         }
         // Candidates type their access codes there, so it must not lead to a stranger.
-        let url = format!("https://{}", address.strip_prefix("https://").unwrap_or(&address));
+        let url = url_of(&address);
         let is_ours = service.centre.read(|state| {
             let mut contacts = state.nodes().filter_map(|(_, row)| row.contact.as_ref());
             contacts.any(|contact| contact.candidate_url == url)
@@ -36,10 +40,15 @@ impl Handler for SetLanAddress {
     }
 }
 
-fn lan(state: &State) -> Lan {
+fn url_of(address: &str) -> String {
+    format!("https://{}", address.strip_prefix("https://").unwrap_or(address))
+}
+
+fn lan(service: &Service, state: &State) -> Lan {
     let typed = state.typed_address();
     let (former_address, changed) = typed.and_then(|row| row.former.clone()).unzip();
-    let certificate = state.lan_authority().map(|ca| ca.certificate.clone());
+    let ca = state.lan_authority();
+    let certificate = ca.map(|ca| lan_authority::root_of(ca).to_owned());
     let (fingerprint, thumbprint) = certificate
         .as_deref()
         .and_then(lan_authority::fingerprints)
@@ -51,5 +60,10 @@ fn lan(state: &State) -> Lan {
         certificate,
         fingerprint,
         thumbprint,
+        certifies_address: ca
+            .and(typed)
+            .is_some_and(|row| lan_authority::address_in(&url_of(&row.address)).is_some()),
+        has_intermediate: ca.is_some_and(|ca| lan_authority::root_of(ca) != ca.certificate),
+        untried: service.is_lan_untried.load(Ordering::Relaxed),
     }
 }

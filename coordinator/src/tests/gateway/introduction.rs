@@ -24,7 +24,17 @@ fn gateway(cluster: &Cluster) -> (Gateway, ClusterKey) {
     let centre = cluster.running.centre().clone();
     let clock = CentreClock::new(centre.id(), Arc::new(SystemClock));
     let (settings, metrics) = (GatewaySettings::default(), Metrics::new("test"));
-    (Gateway::new(centre, key.clone(), clock, settings, &metrics), key)
+    (
+        Gateway::new(
+            centre,
+            key.clone(),
+            cluster.path("identity"),
+            clock,
+            settings,
+            &metrics,
+        ),
+        key,
+    )
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -35,9 +35,9 @@ pub enum LanCommand {
 /// The CA that signs browsers' certificates for private addresses.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LanAuthority {
-    /// The CA's certificate, PEM.
+    /// The intermediate's certificate and then the root's, PEM. A CA that 0.6.0 made has only the root.
     pub certificate: String,
-    /// The CA's private key, wrapped under the cluster key.
+    /// The private key of the first certificate, wrapped under the cluster key.
     pub wrapped_key: Vec<u8>,
 }
 

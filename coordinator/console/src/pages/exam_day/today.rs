@@ -41,7 +41,7 @@ struct Today<'a> {
     irregularities: Vec<Irregularity<'a>>,
     cases: Vec<cases::Line>,
     /// HTML that offers new slips after a change of address.
-    outdated_slips: String,
+    address_notes: String,
 }
 
 /// One that nobody has marked as seen.
@@ -79,7 +79,7 @@ impl Today<'_> {
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let overview = &*cx.call(GetOverview {}).await?;
-    let outdated_slips = crate::pages::prepare::outdated_slips::note(&cx, None).await?;
+    let address_notes = crate::pages::prepare::address_notes::html(&cx, None).await?;
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     let (problems, now, today) = (&problems::all(&cx, overview), overview.at, overview.at.day());
     let mut rows: Vec<_> = overview
@@ -126,7 +126,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             incidents: incidents(overview),
             irregularities,
             cases: cases::Line::all(overview),
-            outdated_slips,
+            address_notes,
         },
     )
 }

@@ -48,7 +48,7 @@ struct Steps<'a> {
     progress: Option<ResultProgress>,
     questions: Vec<Question>,
     /// HTML that offers new slips after a change of address.
-    outdated_slips: String,
+    address_notes: String,
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
@@ -67,7 +67,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         has_venues: !cx.call(ListVenues {}).await?.is_empty(),
         rules: rules.last().map(|row| row.rules.to_string()),
         progress: None,
-        outdated_slips: crate::pages::prepare::outdated_slips::note(&cx, Some(&exam.name)).await?,
+        address_notes: crate::pages::prepare::address_notes::html(&cx, Some(&exam.name)).await?,
         questions: detail.unmatched.iter().map(Question::of).collect(),
     };
     if exam.can(ExamAction::Results) {

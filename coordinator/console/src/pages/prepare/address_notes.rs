@@ -1,0 +1,39 @@
+//! The notes on Today and on an exam's page about this PC's address: nobody has tried it yet, or printed slips have an older one.
+
+use ops_api::{
+    machines::lan::GetLan,
+    prepare::exams::{ExamRow, ExamStep, ListExams},
+};
+
+use crate::{prelude::*, reply::render};
+
+#[derive(Template)]
+#[template(path = "prepare/slips/address_notes.html")]
+struct AddressNotes {
+    address: String,
+    is_untried: bool,
+    /// The coming exams whose slips are older than the address.
+    exams: Vec<ExamRow>,
+}
+
+/// Renders the notes for all exams, or for only one. Mostly there are none.
+pub(crate) async fn html(cx: &Context, only: Option<&str>) -> Result<String, ServiceError> {
+    let lan = cx.call_if_allowed(GetLan {}).await.unwrap_or_default();
+    let Some(address) = lan.address.filter(|_| cx.may(Permission::Manage)) else {
+        return Ok(String::new());
+    };
+    let mut exams = Vec::new();
+    if let Some(changed) = lan.changed {
+        exams = cx.call(ListExams {}).await?;
+        exams.retain(|exam| {
+            exam.step < ExamStep::Over
+                && exam.slips_since.is_some_and(|since| since < changed)
+                && only.is_none_or(|name| name == exam.name)
+        });
+    }
+    render(&AddressNotes {
+        address,
+        is_untried: lan.untried,
+        exams,
+    })
+}

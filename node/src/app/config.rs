@@ -113,6 +113,11 @@ impl DataDirectory {
         self.0.join("drill.json")
     }
 
+    /// On one PC, the address at which each open attempt was last used.
+    pub fn origins(&self) -> PathBuf {
+        self.0.join("origins.json")
+    }
+
     /// The older peers with which this node has yet to catch up.
     pub fn contacts(&self) -> PathBuf {
         self.0.join("contacts.json")

@@ -76,7 +76,7 @@ impl Maintenance<'_> {
             WebCertificate::start(deps, uplink.clone(), tasks)
         });
         if settings.one_pc {
-            readmission::start(feed.clone(), attempts.clone(), tasks);
+            readmission::start(data.origins(), feed.clone(), attempts.clone(), tasks);
         }
         dns::start(&settings.names, table.own(), feed.clone(), tasks);
         let drills = Drills::start(

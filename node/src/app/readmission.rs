@@ -1,24 +1,57 @@
 //! Lets candidates go on after the node of `pariksha serve` has got another address in mid-exam. A browser keeps its device token by
 //! origin, so at the new address every computer is another device, and one person would have to unlock a whole lab seat by seat.
+//!
+//! An attempt that was last used at the new address needs no unlock, and must not have one: its own browser still has the token.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, fs, path::PathBuf, time::Duration};
 
 use daemon::Tasks;
 use futures::future::join_all;
+use protocol::ids::{AttemptKey, DeviceTag};
+use serde::{Deserialize, Serialize};
+use store::whole_file;
 use tokio::time::sleep;
 
 use crate::{
     attempts::{Attempts, Author, Completion},
+    disk_work::disk_work,
     feed::Feed,
 };
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
-/// Must be called before the node can move. The unlocks are the ordinary ones: in the log, for one device, and for ten minutes.
-pub(super) fn start(feed: Feed, attempts: Attempts, tasks: &Tasks) {
+/// An attempt, and the device that holds it.
+type Holder = (AttemptKey, DeviceTag);
+
+/// Says at which of this node's URLs each browser has its token.
+#[derive(Default, Serialize, Deserialize)]
+struct Origins {
+    /// The node's URL since its last move. It is the origin of every device that is not listed.
+    current: Option<String>,
+    /// The attempts that were open at the last move.
+    listed: Vec<(Holder, String)>,
+}
+
+impl Origins {
+    fn moved_to(self, url: &str, holders: Vec<Holder>) -> Self {
+        let mut known: BTreeMap<_, _> = self.listed.into_iter().collect();
+        let with_origin = |holder| Some((holder, known.remove(&holder).or_else(|| self.current.clone())?));
+        Self {
+            current: Some(url.to_owned()),
+            listed: holders.into_iter().filter_map(with_origin).collect(),
+        }
+    }
+}
+
+/// Must be called before the node serves or moves. The unlocks are the ordinary ones: in the log, for one device, and for ten minutes.
+pub(super) fn start(file: PathBuf, feed: Feed, attempts: Attempts, tasks: &Tasks) {
     let own = attempts.table().own();
     let url = move || feed.catalogue().node(own).map(|node| node.candidate_url.clone());
-    let mut known = url();
+    let mut origins: Origins =
+        serde_json::from_slice(&fs::read(&file).unwrap_or_default()).unwrap_or_default();
+    origins.current = origins.current.or_else(&url);
+    // `serve` restarts the node for each move, so a device that comes after this moment is at the new address.
+    let at_start = holders(&attempts);
     tasks.spawn_endless("readmission", async move {
         loop {
             sleep(LOOK_EVERY).await;
@@ -26,23 +59,53 @@ pub(super) fn start(feed: Feed, attempts: Attempts, tasks: &Tasks) {
             if attempts.is_time_in_question() {
                 continue;
             }
-            let before = std::mem::replace(&mut known, url());
-            if before.is_some() && before != known {
-                unlock_open(&attempts).await;
+            let Some(url) = url().filter(|url| Some(url) != origins.current.as_ref()) else {
+                continue;
+            };
+            let now = attempts.when().at;
+            let open = holders(&attempts).into_iter().filter(|(key, device)| {
+                at_start.get(key) == Some(device) && attempts.table().completion(*key, now) == Completion::Open
+            });
+            origins = origins.moved_to(&url, open.collect());
+            readmit(&attempts, &origins.listed, &url).await;
+            let (file, json) = (file.clone(), serde_json::to_vec(&origins));
+            if let Err(error) = disk_work(move || whole_file::replace(&file, &json?)).await {
+                tracing::warn!(%error, "the change of address was not stored, so the next start may unlock open exams again");
             }
         }
     });
 }
 
-async fn unlock_open(attempts: &Attempts) {
-    let (table, now) = (attempts.table(), attempts.when().at);
-    let open =
-        table.select_keys(|key| table.has_begun(key) && table.completion(key, now) == Completion::Open);
-    let unlocks = open.into_iter().map(|key| async move {
-        if let Err(error) = attempts.unlock_for(key, None, &Author::command()).await {
-            tracing::warn!(candidate = %key.candidate, %error, "an invigilator must unlock this exam");
+/// Lists the attempts that this node serves and that are not handed in. A move does not concern those at a second PC.
+fn holders(attempts: &Attempts) -> BTreeMap<AttemptKey, DeviceTag> {
+    let (table, mut found) = (attempts.table(), BTreeMap::new());
+    table.each_slot(|slot| {
+        slot.read(|state| {
+            if state.node() == Some(table.own()) && state.merged.submission().is_none() {
+                found.extend(state.merged.epoch().map(|epoch| (state.key, epoch.device)));
+            }
+        });
+    });
+    found
+}
+
+async fn readmit(attempts: &Attempts, open: &[(Holder, String)], url: &str) {
+    let changes = open.iter().map(|((key, _), origin)| async move {
+        let changed = if origin == url {
+            attempts.revoke_unlock(*key, &Author::command()).await
+        } else {
+            attempts
+                .unlock_for(*key, None, &Author::command())
+                .await
+                .map(drop)
+        };
+        if let Err(error) = changed {
+            tracing::warn!(candidate = %key.candidate, %error, "an invigilator must look after this exam");
         }
     });
-    let exams = join_all(unlocks).await.len();
-    tracing::info!(exams, "open exams were unlocked for the new address");
+    join_all(changes).await;
+    if !open.is_empty() {
+        let exams = open.iter().filter(|(_, origin)| origin != url).count();
+        tracing::info!(exams, "open exams were unlocked for the new address");
+    }
 }

@@ -99,6 +99,22 @@ impl Attempts {
         Ok(when.at.plus_ms(UNLOCKED_MS))
     }
 
+    /// Ends an unused unlock that any device could take. Only the latest unlock counts, so this writes one for the device that holds the attempt.
+    pub async fn revoke_unlock(&self, key: AttemptKey, author: &Author) -> Result<(), Failure<NotUnlocked>> {
+        let (slot, turn) = self.turn_of(key).await;
+        let when = self.when();
+        let events = slot.read(|state| {
+            let from = state.merged.epoch()?;
+            let (device, stranger) = (Some(from.device), DeviceTag(!from.device.0));
+            let is_unlocked = state.may_move_to(stranger, when.at);
+            is_unlocked.then(|| author.events(state, Act::Unlocked { from, device }, when.at))
+        });
+        if let Some(events) = events {
+            self.append(key, when, events, turn).await?;
+        }
+        Ok(())
+    }
+
     /// The request as the rules are to judge it: who wants to move the attempt without an invigilator's leave may not.
     pub(super) fn within_leave<'a>(
         &self,

@@ -147,6 +147,7 @@ struct Shared {
     was_not_ready: AtomicBool,
     /// What the last checkup found; `None` before the first.
     faults: Mutex<Option<Vec<String>>>,
+    last_visitor: Mutex<Option<IpAddr>>,
     /// Since when this node has been waiting for an older peer, in monotonic time.
     awaits_since_ms: Mutex<Option<u64>>,
     unfinished: Mutex<hall::Unfinished>,
@@ -168,6 +169,7 @@ impl Service {
                 wrong_codes: RateLimiter::new(60_000),
                 was_not_ready: AtomicBool::default(),
                 faults: Mutex::default(),
+                last_visitor: Mutex::default(),
                 awaits_since_ms: Mutex::default(),
                 unfinished: Mutex::default(),
                 seating: tokio::sync::Mutex::default(),

@@ -1,6 +1,9 @@
 //! `GET /care` and `POST /drill`: what `doctor`, `upgrade` and `drill` ask of the running node. Both ask the district's other nodes first.
 
-use std::{net::SocketAddr, sync::Arc};
+use std::{
+    net::{IpAddr, SocketAddr},
+    sync::Arc,
+};
 
 use axum::{
     Json,
@@ -70,6 +73,9 @@ pub struct Diagnostics {
     /// Whether the whole installation is this one PC.
     #[serde(default)]
     pub is_only_pc: bool,
+    /// The last other computer that has connected to the exam page since this node started.
+    #[serde(default)]
+    pub last_visitor: Option<IpAddr>,
 }
 
 impl Diagnostics {
@@ -113,6 +119,7 @@ impl Diagnostics {
             web: deps.web.as_ref().map(WebCertificate::status).unwrap_or_default(),
             hindrances,
             is_only_pc: deps.time.is_one_pc() && catalogue.directory.nodes.len() <= 1,
+            last_visitor: service.last_visitor(),
         }
     }
 }

@@ -141,6 +141,13 @@ impl Backend {
         self.hall.take()
     }
 
+    /// Notes that another computer has connected.
+    pub(super) fn note_visitor(&self, address: std::net::IpAddr) {
+        if let Some(service) = &self.hall {
+            service.note_visitor(address);
+        }
+    }
+
     /// Candidates' photos, where there may be any.
     pub(super) fn photos(&self) -> Option<&Photos> {
         self.photos.as_ref()

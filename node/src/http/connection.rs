@@ -138,6 +138,9 @@ impl ConnectionContext {
         let Some(acceptor) = acceptor else {
             return self.requests(Box::new(stream), peer).await;
         };
+        if stream.local_addr().is_ok_and(|own| own.ip() != peer.address.ip()) {
+            self.backend.note_visitor(peer.address.ip());
+        }
         // Boxed: what a handshake needs is given back when it is over.
         if let Some(stream) = Box::pin(self.handshake(stream, peer, acceptor)).await {
             self.requests(stream, peer).await;

@@ -1,6 +1,9 @@
 //! Whether this node is ready, and if not, why. It is for people and monitoring: no candidate is turned away because of it.
 
-use std::sync::{PoisonError, atomic::Ordering};
+use std::{
+    net::IpAddr,
+    sync::{PoisonError, atomic::Ordering},
+};
 
 use daemon::machine::{files_alarm, open_files};
 use protocol::{
@@ -103,6 +106,24 @@ impl Service {
                  of {site}, and import it at either exam server. If {peer} was removed, turn it off"
             )
         })
+    }
+
+    /// Notes that another computer has connected to the exam page.
+    pub fn note_visitor(&self, address: IpAddr) {
+        *self
+            .shared
+            .last_visitor
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner) = Some(address);
+    }
+
+    /// The last other computer that has connected to the exam page since this node started.
+    pub fn last_visitor(&self) -> Option<IpAddr> {
+        *self
+            .shared
+            .last_visitor
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Keeps what the node's own checkup has found, for the centre.

@@ -1,4 +1,5 @@
-//! What a daemon tells systemd: that it is ready, and again and again that it is alive. Without systemd nothing happens.
+//! What a daemon tells systemd: that it is ready, and again and again that it is alive. `pariksha serve` listens in systemd's place.
+//! Without either, nothing happens.
 //!
 //! It is alive while its runtime runs tasks and its writer works, idles or refuses: a full disk is no reason to end a process that still
 //! serves and points to others. Only a write that does not come back leaves the watchdog unfed.
@@ -50,9 +51,12 @@ impl Service {
                 let mut before = 0;
                 loop {
                     if writer.get().is_some_and(|probe| probe.is_stuck(&mut before)) {
-                        tracing::error!("a write to the disk does not come back; if it stays so, systemd starts the program anew");
+                        tracing::error!(
+                            "a write to the disk does not come back; if it stays so, the program is restarted"
+                        );
                     } else {
-                        notify(NotifyState::Watchdog);
+                        // Sending blocks once the supervisor's queue is full, as when `pariksha serve` is stopped with Ctrl-Z.
+                        let _ = crate::blocking::spawn(|| notify(NotifyState::Watchdog)).await;
                     }
                     tokio::time::sleep(limit / FEEDS).await;
                 }

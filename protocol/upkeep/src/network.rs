@@ -14,8 +14,9 @@ const UNSTABLE: u32 = 0x01 | 0x08 | 0x20;
 #[derive(Debug, Clone)]
 pub struct Routes(Vec<Route>);
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 struct Route {
+    interface: String,
     destination: IpNet,
     /// Unspecified where the destination is reached without a router.
     gateway: IpAddr,
@@ -64,6 +65,7 @@ impl Routes {
         let of_ipv4 = |line: &str| {
             let fields: Vec<&str> = line.split_whitespace().collect();
             Some(Route {
+                interface: (*fields.first()?).to_owned(),
                 destination: IpNet::with_netmask(ipv4(fields.get(1)?)?, ipv4(fields.get(7)?)?).ok()?,
                 gateway: ipv4(fields.get(2)?)?,
             })
@@ -72,6 +74,7 @@ impl Routes {
             let fields: Vec<&str> = line.split_whitespace().collect();
             let prefix = u8::from_str_radix(fields.get(1)?, 16).ok()?;
             Some(Route {
+                interface: (*fields.last()?).to_owned(),
                 destination: IpNet::new(ipv6(fields.first()?)?, prefix).ok()?,
                 gateway: ipv6(fields.get(4)?)?,
             })
@@ -88,6 +91,14 @@ impl Routes {
             .filter(|network| network.contains(&address) && is_office_sized(*network))
             .filter(|network| network.prefix_len() < network.max_prefix_len())
             .max_by_key(IpNet::prefix_len)
+    }
+
+    /// The interfaces through which this machine reaches a network without a router. Cable and Wi-Fi may lead to the same one.
+    pub fn interfaces_to(&self, network: IpNet) -> impl Iterator<Item = &str> {
+        let direct = self.0.iter().filter(|route| route.gateway.is_unspecified());
+        direct
+            .filter(move |route| route.destination == network)
+            .map(|route| route.interface.as_str())
     }
 
     /// The routers of the default routes, but for link-local ones, which cannot be dialled by their address alone.

@@ -64,10 +64,11 @@ impl Processes {
             .args(&job.arguments)
             .env(PIPE_VARIABLE, "1")
             .env_remove("NOTIFY_SOCKET")
+            .env_remove("WATCHDOG_PID")
             // Nodes reach the centre by the relays alone, unless told otherwise: else no line could be cut.
             .env(FOLLOWS, std::env::var_os(FOLLOWS).unwrap_or_else(|| "false".into()))
-.envs(job.settings.clone())
-.envs(own_clock(&job.log))
+            .envs(job.settings.clone())
+            .envs(own_clock(&job.log))
             .stdin(Stdio::piped())
             .stdout(log.try_clone().context("the log file cannot be shared")?)
             .stderr(log)
@@ -98,6 +99,12 @@ impl Processes {
             .kill()
             .await
             .with_context(|| format!("{name} cannot be killed"))
+    }
+
+    /// Sends SIGKILL without waiting, because a child that is stuck in the kernel may not die soon. It then counts as having ended by itself.
+    pub fn start_kill(&mut self, name: &str) -> anyhow::Result<()> {
+        let sent = self.running.get_mut(name).map_or(Ok(()), Child::start_kill);
+        sent.with_context(|| format!("{name} cannot be killed"))
     }
 
     /// Asks a child to stop and waits for it; kills it after [`STOP_GRACE`].

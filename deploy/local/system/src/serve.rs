@@ -1,17 +1,22 @@
 //! `pariksha serve`: a real installation on one PC. It runs the ordinary coordinator and node as children on this PC's address, and
 //! does for them what an engineer would do by hand. It serves nothing itself, and holds no exam data.
 //!
-//! `folder` has the data directory, `network` chooses address and ports, `children` keeps the two programs running, `enrolment`
-//! registers the node, and `greeting` prints where to go. `package` does the same through the Debian package's service.
+//! `folder` has the data directory, `network` the ports, and `address_watch` follows this PC's address. `children` keeps the two
+//! programs running, `enrolment` registers the node, and `greeting` prints where to go.
+//! `package` does the same through the Debian package's service.
 
+mod address_choice;
+mod address_watch;
 mod children;
 mod client;
 mod enrolment;
 mod folder;
 mod greeting;
+mod interfaces;
 mod network;
 mod options;
 mod package;
+mod watchdog;
 
 use std::{convert::Infallible, net::IpAddr, path::Path, time::Duration};
 
@@ -19,7 +24,7 @@ use anyhow::Result;
 use daemon::{CancellationToken, Hangup, LivenessProbe, Service, Signals, stdout, telemetry::say};
 use tokio::time::sleep;
 
-use self::{children::Children, folder::Folder};
+use self::{address_watch::AddressWatch, children::Children, folder::Folder};
 pub(crate) use self::{
     folder::{advice_for_ctl, owns, refusal_of_demonstration},
     options::Options,
@@ -43,9 +48,10 @@ pub(crate) async fn run(data: &Path, options: &Options) -> Result<()> {
     let (mut folder, _lock) = opened?;
     // Said at once, because the boot must not wait for a router.
     service.ready(LivenessProbe::default());
+    let mut watch = AddressWatch::new(&folder, options);
     while !stop.is_cancelled() {
         let mut children = Children::default();
-        let served = Box::pin(until_the_address_changes(&mut folder, &mut children));
+        let served = Box::pin(until_the_address_changes(&mut folder, &mut children, &mut watch));
         let ended = stop.run_until_cancelled(served).await;
         children.stop().await;
         ended.transpose()?;
@@ -53,15 +59,19 @@ pub(crate) async fn run(data: &Path, options: &Options) -> Result<()> {
     Ok(())
 }
 
-async fn until_the_address_changes(folder: &mut Folder, children: &mut Children) -> Result<()> {
-    let address = network::wait_for_address(folder.place).await;
+async fn until_the_address_changes(
+    folder: &mut Folder,
+    children: &mut Children,
+    watch: &mut AddressWatch,
+) -> Result<()> {
+    let address = watch.first_address(folder).await;
     folder.move_to(address)?;
     folder.place.wait_for_free_ports().await?;
     say(format_args!("Starting at {address} …"));
     let next: IpAddr = tokio::select! {
         Err(error) = children.supervise(folder) => return Err(error),
         Err(error) = announce(folder) => return Err(error),
-        next = network::next_address(folder.place) => next,
+        next = watch.next_address(folder) => next?,
     };
     say(format_args!(
         "This PC has the address {next} now, so the servers start again."

@@ -1,12 +1,15 @@
-//! Keeps the coordinator and the node running. Either is started again when it ends, and the other goes on meanwhile.
+//! Keeps the coordinator and the node running. Either is started again when it ends or hangs, and the other goes on meanwhile.
 
-use std::{convert::Infallible, fs, io, path::Path, time::Duration};
+use std::{collections::BTreeMap, convert::Infallible, fs, io, path::Path, time::Duration};
 
 use anyhow::Result;
 use daemon::telemetry::say;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
-use super::folder::Folder;
+use super::{
+    folder::Folder,
+    watchdog::{SILENCE_MAX, Watchdog},
+};
 use crate::{
     process::{Job, ProcessState, Processes},
     role::Role,
@@ -19,31 +22,25 @@ const RESTART_AFTER: Duration = Duration::from_secs(2);
 const LOG_BYTES_MAX: u64 = 16 << 20;
 
 #[derive(Default)]
-pub(super) struct Children(Processes);
+pub(super) struct Children {
+    processes: Processes,
+    watchdogs: BTreeMap<String, Watchdog>,
+}
 
 impl Children {
     /// Starts the coordinator, and the node once it has joined. Fails only if one cannot be started for the first time.
     pub(super) async fn supervise(&mut self, folder: &Folder) -> Result<Infallible> {
         folder.configure_coordinator()?;
-        self.0.start(job(folder, "coordinator", Role::Coordinator))?;
+        self.start(job(folder, "coordinator", Role::Coordinator))?;
         loop {
-            if self.0.life("node") == ProcessState::Stopped && folder.has_node() {
+            if self.processes.life("node") == ProcessState::Stopped && folder.has_node() {
                 folder.configure_node()?;
-                self.0.start(job(folder, "node", Role::Node))?;
+                self.start(job(folder, "node", Role::Node))?;
             }
             for (name, title) in [("node", "exam server"), ("coordinator", "main server")] {
                 let log = folder.path.join(name).with_extension("log");
-                if let ProcessState::Ended(how) = self.0.life(name) {
-                    let text = fs::read_to_string(&log).unwrap_or_default();
-                    let last = text.lines().last().unwrap_or_default();
-                    say(format_args!(
-                        "The {title} has ended ({how}), and starts again. {} ends with: {last}",
-                        log.display()
-                    ));
-                    sleep(RESTART_AFTER).await;
-                    if let Err(error) = self.0.start_again(name) {
-                        say(format_args!("{error:#}"));
-                    }
+                if let Err(error) = self.keep_running(name, title, &log).await {
+                    say(format_args!("{error:#}"));
                 }
                 // The next look tries again.
                 let _ = rotate(&log);
@@ -52,10 +49,48 @@ impl Children {
         }
     }
 
+    fn start(&mut self, mut job: Job) -> Result<()> {
+        match Watchdog::new() {
+            Ok(watchdog) => {
+                job.settings.extend(watchdog.environment());
+                self.watchdogs.insert(job.name.clone(), watchdog);
+            }
+            Err(error) => say(format_args!(
+                "WARNING: a server that hangs will not be restarted: {error}. Make room in {}, or set TMPDIR to another folder.",
+                std::env::temp_dir().display()
+            )),
+        }
+        self.processes.start(job)
+    }
+
+    async fn keep_running(&mut self, name: &str, title: &str, log: &Path) -> Result<()> {
+        let watchdog = self.watchdogs.get_mut(name);
+        if let ProcessState::Ended(how) = self.processes.life(name) {
+            let text = fs::read_to_string(log).unwrap_or_default();
+            let last = text.lines().last().unwrap_or_default();
+            say(format_args!(
+                "The {title} has ended ({how}), and starts again. {} ends with: {last}",
+                log.display()
+            ));
+            if let Some(watchdog) = watchdog {
+                watchdog.reset();
+            }
+            sleep(RESTART_AFTER).await;
+            self.processes.start_again(name)?;
+        } else if watchdog.is_some_and(|watchdog| watchdog.has_expired(Instant::now())) {
+            say(format_args!(
+                "The {title} hangs: it has not answered for {} seconds.",
+                SILENCE_MAX.as_secs()
+            ));
+            self.processes.start_kill(name)?;
+        }
+        Ok(())
+    }
+
     /// Stops the node first, so that it can still deliver.
     pub(super) async fn stop(&mut self) {
         for name in ["node", "coordinator"] {
-            if let Err(error) = self.0.stop(name).await {
+            if let Err(error) = self.processes.stop(name).await {
                 say(format_args!("{error:#}"));
             }
         }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use reqwest::{Certificate, Method, RequestBuilder};
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
@@ -48,6 +49,11 @@ impl Client {
         answer(request)
             .await
             .context("the exam server does not answer; see node.log")
+    }
+
+    pub(super) async fn node_diagnostics<T: DeserializeOwned>(&self) -> Result<T> {
+        let request = self.http.get(format!("http://{}/care", self.place.operator()));
+        Ok(serde_json::from_value(answer(request).await?)?)
     }
 
     fn request(&self, method: Method, path: &str) -> RequestBuilder {

@@ -12,10 +12,7 @@ use daemon::{machine::OwnData, telemetry::say};
 use store::whole_file;
 use toml_edit::{DocumentMut, Item, Value};
 
-use super::{
-    network::{self, ListenSettings},
-    options::Options,
-};
+use super::{interfaces::is_own, network::ListenSettings, options::Options};
 use crate::{
     invocation::to_type,
     preflight,
@@ -79,11 +76,13 @@ impl Folder {
         );
         let mut folder = Self::read(data)?;
         match options.address {
-            Some(address) if network::is_own(address) => folder.place.chosen_address = address,
-            Some(address) => say(format_args!(
+            Some(address) if is_own(address) => {
+                (folder.place.chosen_address, folder.place.address) = (address, address);
+            }
+            Some(address) if address != folder.place.chosen_address => say(format_args!(
                 "{address} is not an address of this PC now, so --address is ignored."
             )),
-            None => {}
+            Some(_) | None => {}
         }
         let ports = &mut folder.place.ports;
         ports.exam = options.port.unwrap_or(ports.exam);
@@ -252,7 +251,7 @@ impl Folder {
 }
 
 /// An ordinary start writes nothing here, so a full disk does not prevent it.
-fn write_if_changed(file: &Path, text: &str) -> Result<()> {
+pub(super) fn write_if_changed(file: &Path, text: &str) -> Result<()> {
     if fs::read_to_string(file).is_ok_and(|held| held == text) {
         return Ok(());
     }

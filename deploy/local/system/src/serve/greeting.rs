@@ -9,10 +9,11 @@ use upkeep::{Verdict, machine};
 use super::{
     client::{self, Client, trusting, with_retry},
     folder::Folder,
+    interfaces::{Interface, Interfaces},
 };
 use crate::invocation::to_type;
 
-/// A public address never gets a certificate of the LAN CA, and neither does a server that was given its own.
+/// A server that was given its own certificate never shows one of the LAN CA.
 const CERTIFICATES_WITHIN: Duration = Duration::from_secs(30);
 
 /// `former` is the address that candidates typed before this start, if it was another.
@@ -25,7 +26,9 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
     );
     client.node_status().await?;
     // Whoever accepted the warning of an earlier certificate would be warned again a moment later.
-    let _ = tokio::time::timeout(CERTIFICATES_WITHIN, wait_for_certificates(folder, &lan)).await;
+    if lan["certifies_address"] != false {
+        let _ = tokio::time::timeout(CERTIFICATES_WITHIN, wait_for_certificates(folder, &lan)).await;
+    }
     let installation = client.get("installation").await?;
     let console = folder.place.url(folder.place.ports.console);
     let mut lines = vec![
@@ -39,8 +42,7 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
     lines.extend([
         format!("  Candidates type:  {address}"),
         format!("  Command line:     {}\n", to_type(&folder.path, "ctl status")),
-        "A browser warns at its first visit: press Advanced, and go on. The certificate that ends the warning has the fingerprint".to_owned(),
-        format!("  {}\n", client::text(&lan, "fingerprint")?),
+        about_the_warning(&lan)?,
     ]);
     if let Some(former) = former {
         lines.push(format!(
@@ -51,6 +53,14 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
     if folder.place.address.is_loopback() {
         lines.push("Only this PC reaches that address. For an exam, start with --address and the PC's address in the network.\n".to_owned());
     }
+    if let Some(remedy) = Interfaces::read()
+        .get(folder.place.address)
+        .and_then(Interface::nat_remedy)
+    {
+        lines.push(format!(
+            "WARNING: other computers probably cannot reach {address}.\n{remedy}\n"
+        ));
+    }
     if installation["time_unconfirmed"] == true {
         lines.push("CONFIRM THE TIME in the console. This PC has started without network time, so planned sittings wait for you.\n".to_owned());
     }
@@ -60,6 +70,21 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
     lines.extend(faults.map(|fault| format!("WARNING: {}\n", fault.said)));
     lines.push(format!("Ready. {last_words}"));
     Ok(lines.join("\n"))
+}
+
+fn about_the_warning(lan: &Value) -> Result<String> {
+    let remedy = if lan["certifies_address"] == false {
+        "Pariksha's certificate cannot end the warning at this address.\nFor that, give this PC a private address: one that begins with 10, \
+         172.16 to 172.31, or 192.168.".to_owned()
+    } else {
+        format!(
+            "The certificate that ends the warning has the fingerprint\n  {}",
+            client::text(lan, "fingerprint")?
+        )
+    };
+    Ok(format!(
+        "A browser warns at its first visit: press Advanced, and go on. {remedy}\n"
+    ))
 }
 
 async fn wait_for_certificates(folder: &Folder, lan: &Value) -> Result<()> {

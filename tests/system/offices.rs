@@ -3,6 +3,7 @@
 mod class_test;
 mod dual_boot;
 mod lab;
+mod lab_network;
 mod serve;
 mod venues;
 

@@ -90,12 +90,21 @@ async function aComputerFails(device, slip, [address, code]) {
   await handsIn(second);
 }
 
+/** Today stands in a second tab, so looking at it is no action. */
+async function suggestsAnotherComputer({ page }, state) {
+  const today = await page.context().newPage();
+  await today.goto(new URL("/today", page.url()).href);
+  await today.getByText(`Try ${ADDRESS} on one of the candidates' computers`).waitFor({ state });
+  await today.close();
+}
+
 async function firstStart(device) {
   const teacher = await Teacher.open(device, /https:\S+first\?code=\S+/u.exec(PRINTED)[0]);
   await teacher.fill({ Name: TEACHER, "New password": PASSWORD, "The same again": PASSWORD });
   await teacher.follow("Make the account");
   await teacher.download("Download the key");
   await teacher.follow("It is on a USB drive");
+  await suggestsAnotherComputer(teacher, "attached");
   await teacher.follow("New exam…");
   const list = file("class.csv", ["Roll No,Name of the Student", ...NAMES.map((name, n) => `${n + 1},${name}`)]);
   await teacher.fill({ Title: "Geography, unit test 1", "Class list": list, "File of": PAPER, Start: inIndia(Date.now()) });
@@ -107,6 +116,7 @@ async function firstStart(device) {
   await aComputerFails(device, slips[3], await teacher.page.locator("#invigilator dd").allInnerTexts());
 
   await teacher.follow("Go to the exam");
+  await suggestsAnotherComputer(teacher, "detached");
   await teacher.look("class-exam");
   await teacher.follow("Close the exam…");
   await teacher.sees("59 candidates have not begun");

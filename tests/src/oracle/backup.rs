@@ -16,12 +16,14 @@ const FRAMES_TAG: u8 = 0;
 pub(super) async fn frames(cluster: &Cluster) -> Result<BTreeMap<String, Vec<Frame>>> {
     let folder = tempfile::tempdir()?;
     let (file, mut errors) = (folder.path().join("centre.backup"), Vec::new());
-    for coordinator in cluster.plan.coordinators() {
+    let planned = cluster.plan.coordinators().into_iter().map(|one| one.data);
+    let of_serve = cluster.plan.cluster_key().with_file_name("coordinator");
+    for data in planned.chain([of_serve]).filter(|data| data.exists()) {
         let made = tokio::process::Command::new(&cluster.program)
             .args(["as-coordinator", "backup"])
             .arg(&file)
             .arg("--data")
-            .arg(&coordinator.data)
+            .arg(data)
             .stdin(Stdio::null())
             .output()
             .await?;

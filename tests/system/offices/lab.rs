@@ -218,6 +218,11 @@ impl Machine {
         self.namespace.sh(script).await
     }
 
+    /// A process in this machine's namespaces, for `nsenter`.
+    pub(super) fn pid(&self) -> &str {
+        &self.namespace.pid
+    }
+
     pub(super) async fn add_address(&self, card: &str, address: &str) -> anyhow::Result<()> {
         let at_once = if address.contains(':') { "nodad" } else { "" };
         self.sh(&format!("ip address add {address} dev {card} {at_once}"))

@@ -23,9 +23,9 @@ const CANDIDATES: u32 = 60;
 const QUESTIONS: usize = 20;
 
 /// The paper, and the browsers that have installed the certificate.
-struct Class {
+pub(super) struct Class {
     exam: Exam,
-    sitting: SittingId,
+    pub(super) sitting: SittingId,
     http: reqwest::Client,
 }
 
@@ -37,7 +37,7 @@ pub(super) async fn serve(pc: &mut Machine, flags: &str) -> Result<String> {
     printed(pc, "\nReady.").await
 }
 
-async fn printed(pc: &Machine, words: &str) -> Result<String> {
+pub(super) async fn printed(pc: &Machine, words: &str) -> Result<String> {
     until(words, async || {
         let said = fs::read_to_string(pc.data.with_extension("log"))?;
         ensure!(said.contains(words), "{said}");
@@ -52,28 +52,28 @@ pub(super) async fn ctl(pc: &Machine, words: &str) -> Result<Value> {
         .await
 }
 
-async fn get(http: &reqwest::Client, url: &str) -> Result<String> {
+pub(super) async fn get(http: &reqwest::Client, url: &str) -> Result<String> {
     Ok(http.get(url).send().await?.error_for_status()?.text().await?)
 }
 
-fn kill_child(pc: &Machine, name: &str) -> Result<()> {
+pub(super) fn signal_child(pc: &Machine, name: &str, signal: Signal) -> Result<()> {
     let pid = fs::read_to_string(pc.data.join(name).join("running"))?
         .trim()
         .parse()?;
     Ok(kill_process(
         Pid::from_raw(pid).context("it is a process")?,
-        Signal::KILL,
+        signal,
     )?)
 }
 
 pub(super) async fn cut_power(pc: &mut Machine) -> Result<()> {
-    kill_child(pc, "node")?;
-    kill_child(pc, "coordinator")?;
+    signal_child(pc, "node", Signal::KILL)?;
+    signal_child(pc, "coordinator", Signal::KILL)?;
     pc.kill().await
 }
 
 impl Class {
-    async fn prepare(pc: &Machine, http: reqwest::Client) -> Result<Self> {
+    pub(super) async fn prepare(pc: &Machine, http: reqwest::Client) -> Result<Self> {
         let (board, exam) = (Cluster::served_in(&pc.data), Exam::made(QUESTIONS));
         let mut list = "number,application,name,district,access_code\n".to_owned();
         for number in 1..=CANDIDATES {
@@ -104,7 +104,7 @@ impl Class {
     }
 
     /// A browser that has never been at this address.
-    async fn sign_in(&self, address: &str, number: u32) -> Result<Client> {
+    pub(super) async fn sign_in(&self, address: &str, number: u32) -> Result<Client> {
         let mut client = Client::new(
             self.http.clone(),
             vec![format!("https://{address}")],
@@ -190,12 +190,12 @@ impl Class {
     }
 }
 
-fn code(number: u32) -> String {
+pub(super) fn code(number: u32) -> String {
     protocol::roster::access_code(StdRng::seed_from_u64(number.into()).random())
 }
 
 /// Gives browsers that trust the offered certificate, and nothing else.
-async fn plain_http_leads_to_https(pc: &Machine) -> Result<reqwest::Client> {
+pub(super) async fn plain_http_leads_to_https(pc: &Machine) -> Result<reqwest::Client> {
     let stranger = patient_http("")?;
     for url in ["http://192.168.1.20", "http://192.168.1.20:443"] {
         let page = get(&stranger, url).await?;
@@ -205,10 +205,18 @@ async fn plain_http_leads_to_https(pc: &Machine) -> Result<reqwest::Client> {
     ensure!(certificate != fs::read_to_string(pc.data.join("node/identity/ca.crt"))?);
     let browser = patient_http(&certificate)?;
     reaches(&browser, "192.168.1.20").await?;
+    let console = browser
+        .get("http://192.168.1.20:7501/assets/forms.js?v=1")
+        .send()
+        .await?;
+    ensure!(
+        console.url().as_str() == "https://192.168.1.20:7501/assets/forms.js?v=1",
+        "{console:?}"
+    );
     Ok(browser)
 }
 
-async fn reaches(browser: &reqwest::Client, address: &str) -> Result<()> {
+pub(super) async fn reaches(browser: &reqwest::Client, address: &str) -> Result<()> {
     for port in [443, 7501] {
         until("HTTPS is trusted", async || {
             Ok(browser.get(format!("https://{address}:{port}")).send().await?)
@@ -383,7 +391,7 @@ async fn one_pc_loses_no_answer_to_a_power_cut_and_a_new_address_and_then_grows(
     );
     let browser = plain_http_leads_to_https(&pc).await?;
     folders_are_not_confused(&lab, &pc).await?;
-    kill_child(&pc, "node")?;
+    signal_child(&pc, "node", Signal::KILL)?;
     printed(&pc, "The exam server has ended").await?;
     reaches(&browser, "192.168.1.20").await?;
 

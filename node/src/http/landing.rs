@@ -33,6 +33,7 @@ struct Texts {
     end_warning: String,
     limited: String,
     not_on_android: String,
+    not_for_students: String,
     keep: String,
     full_trust: String,
     download: String,

@@ -47,7 +47,8 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
     if let Some(former) = former {
         lines.push(format!(
             "THE ADDRESS HAS CHANGED from {former} to {address}. Tell the candidates, or print new slips in the console.\nTheir numbers \
-             and access codes stay the same. To avoid this, give this PC a fixed address in the router.\n"
+             and access codes stay the same. To avoid this, give this PC a fixed address in the router.\nWhoever sat at the old address \
+             signs in at the new one within ten minutes, presses Continue here, and checks their last answers.\n"
         ));
     }
     if folder.place.address.is_loopback() {

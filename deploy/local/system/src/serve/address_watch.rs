@@ -114,15 +114,16 @@ impl AddressWatch {
         if let Some(card) = own.get(in_use).and_then(|one| one.card.clone()) {
             self.observed.card = Some(card);
         }
+        let demand = self.observed.demand_at(current_hour());
         let choice = AddressChoice {
             chosen: folder.place.chosen_address,
             in_use,
             card: self.observed.card.as_deref(),
-            demand: self.observed.demand_at(current_hour()).max(self.demand_min),
+            demand: demand.max(self.demand_min),
         };
         let best = choice.among(own);
         match (std::mem::replace(&mut self.is_waiting, best.is_none()), best) {
-            (false, None) => say(format_args!("{}", waiting_message(folder, &choice, own))),
+            (false, None) => say(format_args!("{}", waiting_message(folder, &choice, demand, own))),
             (true, Some(best)) if best == in_use => {
                 say(format_args!("This PC has {in_use} again. Candidates can go on."));
             }
@@ -186,11 +187,26 @@ fn interfaces(folder: &Folder) -> Interfaces {
     Interfaces::read().including(folder.place.chosen_address)
 }
 
-fn waiting_message(folder: &Folder, choice: &AddressChoice<'_>, own: &Interfaces) -> String {
+/// `reported` is the node's demand, which `--address` may have raised for the choice.
+fn waiting_message(
+    folder: &Folder,
+    choice: &AddressChoice<'_>,
+    reported: Demand,
+    own: &Interfaces,
+) -> String {
     if choice.demand == Demand::Idle {
         return format!("Waiting for an address. {}", own.advice());
     }
     let card = choice.card.map(|card| format!(" {card}")).unwrap_or_default();
+    let lost = format!(
+        "Waiting for an address: the network card{card} has lost {}. Check the cable, the switch and the router.",
+        choice.in_use
+    );
+    if reported == Demand::Idle {
+        return format!(
+            "{lost}\nTo work in another network meanwhile, press Ctrl-C, and start again without --address."
+        );
+    }
     let other = own
         .likeliest()
         .map_or("IP".to_owned(), |one| one.address.to_string());
@@ -200,10 +216,8 @@ fn waiting_message(folder: &Folder, choice: &AddressChoice<'_>, own: &Interfaces
         format!("press Ctrl-C, and run: {}", to_type(&folder.path, "serve"))
     };
     format!(
-        "Waiting for an address: the network card{card} has lost {}. Check the cable, the switch and the router.\n\
-         Whoever sits keeps answering, and their computer sends the answers later.\n\
-         Only if the candidates are in another network now, {restart} --address {other}",
-        choice.in_use
+        "{lost}\nWhoever sits keeps answering, and their computer sends the answers later.\n\
+         Only if the candidates are in another network now, {restart} --address {other}"
     )
 }
 

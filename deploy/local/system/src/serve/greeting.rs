@@ -51,6 +51,12 @@ pub(super) async fn text(folder: &Folder, former: Option<&str>, last_words: &str
              signs in at the new one within ten minutes, presses Continue here, and checks their last answers.\n"
         ));
     }
+    let chosen = folder.place.chosen_address;
+    if former.is_some() && folder.place.address != chosen {
+        lines.push(format!(
+            "Pariksha returns to {chosen} by itself when this PC has that address again and nobody sits.\n"
+        ));
+    }
     if folder.place.address.is_loopback() {
         lines.push("Only this PC reaches that address. For an exam, start with --address and the PC's address in the network.\n".to_owned());
     }

@@ -7,6 +7,7 @@ use rustls_pki_types::CertificateDer;
 
 /// The versions of the protocol between members that we speak, the newest first. `docs/reference/protocol.md` says what each one adds.
 pub const MEMBER_PROTOCOLS: &[&str] = &[
+    "pariksha/15",
     "pariksha/14",
     "pariksha/13",
     "pariksha/12",

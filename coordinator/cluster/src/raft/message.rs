@@ -32,8 +32,8 @@ pub(super) const PEER_HEARTBEAT_SINCE: u16 = 4;
 pub(super) const LEVELS_SINCE: u16 = 5;
 
 /// The version since which a coordinator knows all commands of [`state::LEVEL`]. A new level needs a new version.
-pub(super) const LEVEL_KNOWN_SINCE: u16 = 14;
-const _: () = assert!(state::LEVEL == 10, "say since which version this level is known");
+pub(super) const LEVEL_KNOWN_SINCE: u16 = 15;
+const _: () = assert!(state::LEVEL == 11, "say since which version this level is known");
 
 /// Entries for a follower; without any, a heartbeat.
 pub(super) type Append = AppendEntriesRequest<TypeConfig>;

@@ -6,8 +6,8 @@ use crate::{model::command::Command, state::State};
 
 /// The level of this program. A cluster that never finished an upgrade may be at level 0.
 ///
-/// Level 10 is released with 0.6.0, so the next new command raises it.
-pub const LEVEL: u16 = 10;
+/// Level 10 is released with 0.6.0. Level 11 is not released, so new commands share it.
+pub const LEVEL: u16 = 11;
 
 impl State {
     /// The level that all coordinators of this cluster have.

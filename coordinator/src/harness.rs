@@ -8,7 +8,7 @@ use std::{
     time::Duration,
 };
 
-use daemon::{CancellationToken, SystemClock};
+use daemon::{CancellationToken, Clock, SystemClock};
 use ed25519_dalek::SigningKey;
 use link::{Connection, Endpoint, Expect, Fingerprint, Guests, Identity, Limits, PrivateKey, join_connect};
 use ops_api::{JoinTokenMade, context_file::ContextFile};
@@ -51,10 +51,19 @@ impl Cluster {
 
     /// The same, with the settings that `change` makes.
     pub(crate) async fn start_with(names: &[&str], change: impl FnOnce(&mut CoordinatorSettings)) -> Self {
+        Self::start_on(Arc::new(SystemClock), names, change).await
+    }
+
+    /// Starts a cluster whose machine has this clock.
+    pub(crate) async fn start_on(
+        clock: Arc<dyn Clock>,
+        names: &[&str],
+        change: impl FnOnce(&mut CoordinatorSettings),
+    ) -> Self {
         let directory = tempfile::tempdir().unwrap();
         let data = directory.path().join("data");
         cli::init_for_test(&data, &directory.path().join("cluster.key"), names).unwrap();
-        let (running, shutdown) = run_with(&data, change).await;
+        let (running, shutdown) = run_with(&data, clock, change).await;
         let mut context = ContextFile::read(&data).unwrap().unwrap();
         context.urls = vec![format!("https://{}", running.ops_address())];
         let cluster = Self {
@@ -287,11 +296,12 @@ impl Cluster {
 
 /// Runs the coordinator of a data directory.
 pub(crate) async fn run(data: &Path) -> (Running, CancellationToken) {
-    run_with(data, |_| ()).await
+    run_with(data, Arc::new(SystemClock), |_| ()).await
 }
 
 async fn run_with(
     data: &Path,
+    clock: Arc<dyn Clock>,
     change: impl FnOnce(&mut CoordinatorSettings),
 ) -> (Running, CancellationToken) {
     let layers = config::layers(data, None, &Overrides::default()).unwrap();
@@ -302,7 +312,7 @@ async fn run_with(
     settings.raft.election_max_ms = 900;
     change(&mut settings);
     let shutdown = CancellationToken::new();
-    let running = app::start(&settings, data, |_| None, Arc::new(SystemClock), shutdown.clone())
+    let running = app::start(&settings, data, |_| None, clock, shutdown.clone())
         .await
         .unwrap();
     (running, shutdown)

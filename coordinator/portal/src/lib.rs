@@ -20,6 +20,7 @@ mod certificate_files;
 pub mod cli;
 mod data;
 mod disk;
+pub mod embedded;
 mod error;
 mod guessing;
 mod http;

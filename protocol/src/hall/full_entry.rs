@@ -96,6 +96,8 @@ pub enum Deed {
     },
     /// The page says that something else had the screen or the keyboard for some seconds. A system's message does that too.
     PageLeft,
+    /// Staff have replaced the photo by which the hall recognises the candidate. It stands with the original sitting.
+    PhotoReplaced,
     /// Any other.
     #[serde(untagged)]
     Act(Act),
@@ -239,6 +241,7 @@ impl fmt::Display for FullEntry {
             Deed::ComputerRefused(computer) => write!(f, "not let in at computer {computer}")?,
             Deed::LockWaived { why, .. } => write!(f, "computer without a lock allowed ({why})")?,
             Deed::PageLeft => f.write_str("the exam page was out of view for a while")?,
+            Deed::PhotoReplaced => f.write_str("photo replaced")?,
             Deed::Act(act) => {
                 let (at, by, act) = (self.at, String::new(), act.clone());
                 super::Entry { at, by, act }.fmt(f)?;
@@ -281,6 +284,7 @@ impl Deed {
             | Self::CodeReplaced { .. }
             | Self::ComputerUsed(_)
             | Self::ComputerRefused(_)
+            | Self::PhotoReplaced
             | Self::PageLeft
             | Self::Act(_) => Ok(0),
         }
@@ -305,6 +309,7 @@ impl Deed {
             | Self::ComputerUsed(_)
             | Self::ComputerRefused(_)
             | Self::LockWaived { .. }
+            | Self::PhotoReplaced
             | Self::PageLeft => return None,
             Self::Act(act) => act,
         };

@@ -11,6 +11,7 @@ mod endings;
 mod further_editions;
 mod hall;
 mod instants;
+mod life;
 mod lock;
 mod mediums;
 mod objections;

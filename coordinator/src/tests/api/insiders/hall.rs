@@ -14,7 +14,7 @@ use state::Command;
 
 use super::board::Board;
 
-fn answers(given: [u8; 3], from: u32, late: bool) -> Vec<Event> {
+pub(super) fn answers(given: [u8; 3], from: u32, late: bool) -> Vec<Event> {
     let answer = |(item, option)| {
         answered(
             item,

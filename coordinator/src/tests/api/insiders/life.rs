@@ -1,0 +1,112 @@
+//! A generated test of an exam's whole life, for faults that appear only where two features meet.
+//!
+//! [`steps`] draws what a board and its halls do. [`world`] runs that against a real coordinator and the portal's code, and keeps a small
+//! [`model`] of what was acknowledged and approved. [`rules`] compares the two after each step.
+//!
+//! To add an act, give it a [`Step`], a place in `steps::generate`, and an arm in `World::apply`.
+//! `PARIKSHA_LIFE_SEEDS=100..200` chooses the sequences.
+
+mod board_acts;
+mod examples;
+mod hall_acts;
+mod model;
+mod rules;
+mod steps;
+mod world;
+
+use std::{collections::BTreeMap, fmt::Write as _, ops::Range};
+
+use futures::{StreamExt as _, stream};
+
+use self::{rules::Breach, steps::Step, world::World};
+
+/// Most of a sequence's time is waiting, for Raft and for the writer of the answer sheets.
+const SEQUENCES_AT_ONCE: usize = 6;
+
+/// What came of one sequence.
+#[derive(Default)]
+struct Life {
+    /// The steps that were neither refused nor out of place.
+    accepted: Vec<Step>,
+    /// The first breach of each kind, with its details and the number of steps that were accepted until then.
+    breaches: BTreeMap<Breach, (String, usize)>,
+}
+
+async fn live(steps: &[Step]) -> Life {
+    let (mut world, mut life) = (World::new().await, Life::default());
+    for step in steps {
+        if Box::pin(world.apply(*step)).await.is_some() {
+            life.accepted.push(*step);
+            world.check().await;
+        }
+        for (breach, details) in world.breaches.drain(..) {
+            life.breaches
+                .entry(breach)
+                .or_insert((details, life.accepted.len()));
+        }
+    }
+    world.board.stop().await;
+    life
+}
+
+/// Leaves out ever shorter runs of steps while the same kind of breach remains, and tells the rest as a story.
+async fn shrunk_story(mut steps: Vec<Step>, breach: Breach, mut details: String) -> String {
+    for length in [8, 3, 1] {
+        for from in (0..steps.len()).step_by(length).rev() {
+            let mut fewer = steps.clone();
+            fewer.drain(from..steps.len().min(from + length));
+            if let Some((found, _)) = live(&fewer).await.breaches.remove(&breach) {
+                (steps, details) = (fewer, found);
+            }
+        }
+    }
+    let mut story = String::new();
+    for (number, step) in (1..).zip(&steps) {
+        writeln!(story, "{number:3}. {step}.").unwrap();
+    }
+    format!("{story}{breach:?}: {details}\nFor examples.rs: {steps:?}\n")
+}
+
+fn seeds() -> Range<u64> {
+    let Ok(text) = std::env::var("PARIKSHA_LIFE_SEEDS") else {
+        return 0..if fixtures::is_full() { 2_000 } else { 36 };
+    };
+    let (from, to) = text
+        .split_once("..")
+        .expect("PARIKSHA_LIFE_SEEDS is a range such as 0..50");
+    from.parse().unwrap()..to.parse().unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_rule_holds_through_generated_lives() {
+    let lives = stream::iter(seeds()).map(async |seed| (seed, live(&steps::generate(seed)).await));
+    let mut lives = lives.buffer_unordered(SEQUENCES_AT_ONCE);
+    let (mut counts, mut failures) = (BTreeMap::<String, u64>::new(), BTreeMap::new());
+    while let Some((seed, life)) = lives.next().await {
+        for step in &life.accepted {
+            *counts.entry(step.kind()).or_default() += 1;
+        }
+        for (breach, (details, length)) in life.breaches {
+            println!("seed {seed}: {breach:?}: {details}");
+            failures
+                .entry(breach)
+                .or_insert((life.accepted[..length].to_vec(), details));
+        }
+    }
+    println!(
+        "seeds {:?}: {} steps were accepted: {counts:?}",
+        seeds(),
+        counts.values().sum::<u64>()
+    );
+    let stories = failures
+        .into_iter()
+        .map(|(breach, (steps, details))| shrunk_story(steps, breach, details));
+    let stories = futures::future::join_all(stories).await;
+    assert!(stories.is_empty(), "\n{}", stories.join("\n"));
+    if seeds().count() >= 36 {
+        let untested = seeds()
+            .flat_map(steps::generate)
+            .find(|step| !counts.contains_key(&step.kind()));
+        assert_eq!(untested, None, "every step of this kind was refused");
+    }
+}

@@ -27,11 +27,17 @@ pub mod field {
     pub const ADDED_TIME: &str = "added time";
     /// Whether an attempt is handed in, paused or reopened.
     pub const ATTEMPT: &str = "attempt";
+    /// The photo by which the hall recognises the candidate.
+    pub const PHOTO: &str = "photo";
+    /// Stands beside a change of the personal details of somebody whom an order names.
+    pub const ORDER: &str = "named in an earlier order";
 }
 
 /// The fields of a candidate whose values the signed list shows. The auditor's set must not tell who somebody is,
 /// but its sheets have the category, disability and date of birth anyway.
-const DISCLOSED: [&str; 16] = [
+const DISCLOSED: [&str; 18] = [
+    field::PHOTO,
+    field::ORDER,
     field::IN_EXAM,
     field::ACCESS_CODE,
     field::EXTRA_TIME,
@@ -103,7 +109,7 @@ pub enum Attention {
     AfterStart,
     /// The candidate may have begun, because their exam centre has not delivered.
     StartUnknown,
-    /// The candidate got a new access code or name, or was added, and began afterwards.
+    /// The candidate began after getting a new access code, name, photo or registration, or got other details after an order.
     NewIdentity,
     /// A sitting or the exam itself changed.
     Exam,
@@ -155,13 +161,14 @@ impl Difference {
 
     /// Computed and never stored, because a start can reach the centre days after the change.
     pub fn attention(&self, start: FirstStart) -> Attention {
-        let gives_access = self.has(field::ACCESS_CODE) || self.has(field::IN_EXAM);
+        let gives_access = self.has(field::ACCESS_CODE) || self.has(field::IN_EXAM) || self.has(field::PHOTO);
         let is_another = gives_access || self.has(field::NAME);
         match start {
             _ if self.candidate.is_none() => Attention::Exam,
             _ if self.has(field::ATTEMPT) => Attention::AfterStart,
             _ if self.origin == Origin::Hall && !gives_access => Attention::Hall,
             FirstStart::At(start) if start <= self.at => Attention::AfterStart,
+            _ if self.has(field::ORDER) => Attention::NewIdentity,
             FirstStart::At(_) if is_another => Attention::NewIdentity,
             FirstStart::Unknown => Attention::StartUnknown,
             FirstStart::At(_) | FirstStart::Never => Attention::Routine,
@@ -246,7 +253,7 @@ impl fmt::Display for Attention {
         f.write_str(match self {
             Self::AfterStart => "changed after the candidate had begun",
             Self::StartUnknown => "changed while the candidate may have been writing",
-            Self::NewIdentity => "began with a new code, name or registration",
+            Self::NewIdentity => "may be another person than before",
             Self::Exam => "changed for everybody there",
             Self::Hall => "done in the halls, or by their exam servers",
             Self::Routine => "changed for people who had not begun",

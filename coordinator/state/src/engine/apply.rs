@@ -46,7 +46,9 @@ impl State {
             self.begin_rule_of_two_if_due(&mut changes);
             self.record_watched(watch, stamped, outcome, &mut changes);
             let asked_by = draft.as_ref().and_then(|draft| draft.asked_by.as_deref());
-            self.record_differences(before, (stamped, asked_by), &mut changes);
+            if let Some(before) = before {
+                self.record_differences(before, (stamped, asked_by), &mut changes);
+            }
         }
         if let (Some(draft), Ok(outcome)) = (draft, &outcome) {
             self.write_audit_entry(draft, stamped, outcome, &mut changes);

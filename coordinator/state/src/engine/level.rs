@@ -59,6 +59,12 @@ impl State {
     pub fn records_differences(&self) -> bool {
         self.level() >= 10
     }
+
+    /// Whether all coordinators record what may make a number stand for another person: a change to somebody whom an order names,
+    /// a replaced photo, and a new access code after the closing.
+    pub fn tracks_identities(&self) -> bool {
+        self.level() >= 11
+    }
 }
 
 impl Command {

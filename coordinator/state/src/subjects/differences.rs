@@ -1,9 +1,11 @@
-//! Records every difference in an exam, from the first moment at which anybody could begin it until its closing.
+//! Records every difference in an exam, from the first moment at which anybody could begin it until its closing. For somebody whom an
+//! order names, that begins with the order.
 //!
 //! [`State::apply`] compares the exam before and after each command, so a new command needs nothing here. Registrations and access codes
 //! come from the rows that the command overwrote, and everything else from a snapshot. No difference is ever deleted.
 
 mod halls;
+mod orders;
 mod registrations;
 mod snapshot;
 
@@ -79,6 +81,8 @@ pub(crate) struct Before {
     opens: Vec<(ExamId, Instant)>,
     /// The exams that have begun and await a closing.
     running: BTreeMap<ExamId, Snapshot>,
+    /// The exams that have orders, and have not begun.
+    ordered: Vec<ExamId>,
     /// The labels that the waiting closings and exceptions would sign.
     requested: BTreeMap<ExamId, Option<EditionLabels>>,
 }
@@ -150,12 +154,12 @@ impl State {
         }
     }
 
-    /// Reads what [`Self::record_differences`] compares with.
-    pub(crate) fn exams_before(&self, Stamped { at, command, .. }: &Stamped) -> Before {
+    /// Reads what [`Self::record_differences`] compares with. Returns `None` if there is nothing to compare.
+    pub(crate) fn exams_before(&self, Stamped { at, command, .. }: &Stamped) -> Option<Before> {
         let mut before = Before::default();
         // Nodes send these all the time, and they change no plan. Their records are compared in `halls`.
         if !self.records_differences() || matches!(command, Command::Frames { .. } | Command::NoteHead(_)) {
-            return before;
+            return None;
         }
         for (_, exam) in self.edition_requests() {
             before
@@ -182,7 +186,11 @@ impl State {
                 before.running.insert(exam, Snapshot::of(self, exam, *at));
             }
         }
-        before
+        if self.tracks_identities() {
+            before.ordered = self.open_exams_with_orders();
+            before.ordered.retain(|exam| !before.running.contains_key(exam));
+        }
+        Some(before)
     }
 
     /// `None` while no node can have the paper's key. A start that has arrived settles it, however the paper was opened.
@@ -216,44 +224,62 @@ impl State {
                 self.withdraw_edition_requests(exam, changes);
             }
         }
+        if self.tracks_identities() {
+            self.withdraw_order_requests(changes);
+        }
+        let (by, origin) = match asked_by {
+            Some(first) => (format!("{}, asked by {first}", stamped.by), Origin::Officers),
+            None => (stamped.by.clone(), Origin::Alone),
+        };
+        let blank = Difference {
+            at: stamped.at,
+            by,
+            origin,
+            candidate: None,
+            sitting: None,
+            places: Vec::new(),
+            changes: Vec::new(),
+        };
+        let about = |changed: registrations::Changed| Difference {
+            candidate: Some(changed.id),
+            changes: changed.fields,
+            ..blank.clone()
+        };
+        for exam in before.ordered {
+            let mut found = registrations::compare(self, exam, changes);
+            found.retain(|one| self.is_named_in_order(exam, one.id));
+            self.append_differences(exam, found.into_iter().map(about), changes);
+        }
         for (exam, snapshot) in before.running {
             // The closing itself is no difference.
             let Some(sitting) = self.unclosed_sittings(exam).next().map(|one| one.id) else {
                 continue;
             };
-            let (by, origin) = match asked_by {
-                Some(first) => (format!("{}, asked by {first}", stamped.by), Origin::Officers),
-                None => (stamped.by.clone(), Origin::Alone),
-            };
-            let blank = Difference {
-                at: stamped.at,
-                by,
-                origin,
-                candidate: None,
-                sitting: None,
-                places: Vec::new(),
-                changes: Vec::new(),
-            };
             let mut found = snapshot.compare(&Snapshot::of(self, exam, stamped.at), self, &blank);
             let mut other_persons = Vec::new();
             for changed in registrations::compare(self, exam, changes) {
                 other_persons.extend(changed.is_other_person.then_some(changed.id));
-                found.push(Difference {
-                    candidate: Some(changed.id),
-                    changes: changed.fields,
-                    ..blank.clone()
-                });
+                found.push(about(changed));
             }
             if origin == Origin::Alone {
                 self.record_changed_persons(sitting, other_persons, stamped, changes);
             }
-            for difference in found {
-                let one = Recorded {
-                    difference,
-                    record: None,
-                };
-                self.append_difference((exam, Arrival::BeforeClosing), one, changes);
-            }
+            self.append_differences(exam, found, changes);
+        }
+    }
+
+    fn append_differences(
+        &mut self,
+        exam: ExamId,
+        found: impl IntoIterator<Item = Difference>,
+        changes: &mut Changes,
+    ) {
+        for difference in found {
+            let one = Recorded {
+                difference,
+                record: None,
+            };
+            self.append_difference((exam, Arrival::BeforeClosing), one, changes);
         }
     }
 

@@ -282,6 +282,15 @@ pub(crate) async fn preview(
         .exceptions
         .get(key, service.feed_version(), compare(service, exam, new));
     let mut preview = ExceptionPreview::clone(&*found.await?);
+    service.centre.read(|state| {
+        let ordered =
+            |one: &&mut SheetChange| !patches.is_empty() && state.is_named_in_order(exam, one.candidate);
+        for one in preview.sheets.iter_mut().filter(ordered) {
+            one.changes.push(
+                "an earlier order names this number, and will concern the person with these details".into(),
+            );
+        }
+    });
     preview.signs_differently = further::manifest_changes(service, exam)?;
     preview.other_exams = blocking::run(move || other_exams::of_details(&reader, exam, &patches)).await?;
     Ok(preview)

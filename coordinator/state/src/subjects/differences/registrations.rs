@@ -43,10 +43,15 @@ pub(super) fn compare(state: &State, exam: ExamId, changes: &Changes) -> Vec<Cha
         let replaced = FieldChange::between(&[], &[(field::ACCESS_CODE, "replaced".into())]);
         found.entry(id).or_default().0.extend(replaced);
     }
-    let all = found.into_iter().map(|(id, (fields, is_other_person))| Changed {
-        id,
-        fields,
-        is_other_person,
+    let all = found.into_iter().map(|(id, (mut fields, is_other_person))| {
+        if is_other_person && state.tracks_identities() && state.is_named_in_order(exam, id) {
+            fields.extend(FieldChange::between(&[], &[(field::ORDER, "yes".into())]));
+        }
+        Changed {
+            id,
+            fields,
+            is_other_person,
+        }
     });
     all.collect()
 }

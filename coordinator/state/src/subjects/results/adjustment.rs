@@ -98,6 +98,14 @@ impl Adjustment {
         }
     }
 
+    pub(crate) fn names(&self, id: CandidateId) -> bool {
+        match &self.effect {
+            AdjustmentEffect::Annul { candidates, .. } => candidates.contains(&id),
+            AdjustmentEffect::Award(each) => each.contains_key(&id),
+            AdjustmentEffect::Revoke { .. } => false,
+        }
+    }
+
     pub(super) fn describe(&self, state: &State, exam: ExamId) -> String {
         let whom = candidates_in_words(&self.candidates());
         let what = match &self.effect {

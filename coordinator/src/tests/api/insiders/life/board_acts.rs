@@ -90,10 +90,7 @@ impl World {
 
     pub(super) async fn close(&mut self) -> Option<()> {
         let page = self.board.get("asha", "exams/tet").await.unwrap();
-        let is_offered = page["possible"]
-            .as_array()
-            .unwrap()
-            .contains(&json!("close"));
+        let is_offered = page["possible"].as_array().unwrap().contains(&json!("close"));
         let Some(shown) = self.agree("exams/tet/closing", json!({})).await else {
             return is_offered.then(|| self.breach(Breach::ReadyButRefused, "the closing"));
         };

@@ -1,0 +1,56 @@
+//! Officers approve an order about a person, but it stores a number. So from the first approval on, no change to that number's
+//! registration may go unseen, however long before the exam it is.
+
+use protocol::{exam::ExamId, ids::CandidateId};
+
+use super::registrations;
+use crate::{
+    SubjectCommand,
+    model::{act::Act, effects::Changes},
+    state::State,
+    subjects::results::ResultCommand,
+};
+
+impl State {
+    /// Whether any order of an exam names this candidate. One that was ended counts too, because publications list it.
+    pub fn is_named_in_order(&self, exam: ExamId, id: CandidateId) -> bool {
+        self.orders_of(exam).any(|one| one.value.candidates.contains(&id))
+            || self.adjustments_of(exam).any(|one| one.value.names(id))
+    }
+
+    /// The open exams that have an order.
+    pub(super) fn open_exams_with_orders(&self) -> Vec<ExamId> {
+        let has_orders = |exam: &ExamId| {
+            self.orders_of(*exam).next().is_some() || self.adjustments_of(*exam).next().is_some()
+        };
+        let all = self.exams().into_iter().map(crate::exam::Exam::id);
+        all.filter(|exam| self.editions(*exam).next().is_none())
+            .filter(has_orders)
+            .collect()
+    }
+
+    /// Withdraws each request for an order that names somebody whose personal details the current command has changed.
+    pub(super) fn withdraw_order_requests(&mut self, changes: &mut Changes) {
+        let other_persons = |exam: &ExamId| {
+            let all = registrations::compare(self, *exam, changes).into_iter();
+            all.filter(|one| one.is_other_person).map(|one| one.id)
+        };
+        let outdated = self
+            .registry
+            .consent
+            .approvals
+            .iter()
+            .filter(|(_, row)| match &row.act {
+                Act::Subject(SubjectCommand::Results(
+                    ResultCommand::Order(exam, order) | ResultCommand::OrderWithCases(exam, order, _),
+                )) => other_persons(exam).any(|id| order.candidates.contains(&id)),
+                Act::Subject(SubjectCommand::Results(ResultCommand::Adjust(exam, order))) => {
+                    other_persons(exam).any(|id| order.names(id))
+                }
+                _ => false,
+            });
+        for key in outdated.map(|(key, _)| *key).collect::<Vec<_>>() {
+            self.registry.consent.approvals.remove(changes, &key);
+        }
+    }
+}

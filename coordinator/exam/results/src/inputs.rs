@@ -62,7 +62,7 @@ pub struct Decisions {
     /// Those who may have sat at one of these sites, and have no attempt in that sitting.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub not_received: BTreeSet<CandidateId>,
-    /// Those whose attempt was sat at one of these sites and was not handed in by a person, so that their sheet may lack answers.
+    /// Those who have an attempt that counts, and may have given later answers at one of these sites: in that attempt, or in a resit.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub incomplete: BTreeSet<CandidateId>,
 }
@@ -256,10 +256,7 @@ impl Decisions {
 
     /// Of the attempts that were neither cancelled nor annulled, the last: a resit comes after all papers of the sitting that it repeats.
     pub fn counting<'a>(&self, entry: &'a Entry) -> Option<&'a Attempt> {
-        let order = |one: &&Attempt| {
-            let original = self.sittings.get(&one.sitting).and_then(|facts| facts.reserve_of);
-            (original.unwrap_or(one.sitting), one.sitting)
-        };
+        let order = |one: &&Attempt| (self.original_of(one.sitting), one.sitting);
         let standing = entry
             .attempts
             .iter()
@@ -286,8 +283,7 @@ impl Decisions {
 
     /// The standing order that annuls this sitting for a candidate, or the sitting that it is a reserve of.
     pub fn annulment(&self, sitting: SittingId, candidate: CandidateId) -> Option<&Adjustment> {
-        let original = self.sittings.get(&sitting).and_then(|facts| facts.reserve_of);
-        self.adjustments.annulment(original.unwrap_or(sitting), candidate)
+        self.adjustments.annulment(self.original_of(sitting), candidate)
     }
 
     /// Whether the candidate has an attempt in a sitting that was not cancelled at their place. An annulled attempt is one too.

@@ -14,6 +14,7 @@ mod json;
 pub mod keys;
 pub mod leads;
 pub mod listed;
+mod missing_answers;
 mod outcome;
 mod parallel;
 mod points;

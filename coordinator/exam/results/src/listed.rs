@@ -143,8 +143,9 @@ fn deliveries(now: &Decisions, before: &Decisions, districts: &DistrictNames) ->
 /// Names those whose marks may be too low, because the last of their answers may not have arrived.
 pub fn incomplete(decisions: &Decisions) -> Option<String> {
     let whom = all_of(decisions.incomplete.iter());
-    (!decisions.incomplete.is_empty())
-        .then(|| format!("the sheets may lack the last answers of {whom}, who began there"))
+    (!decisions.incomplete.is_empty()).then(|| {
+        format!("the sheets may lack the last answers of {whom}, who began there or had a resit there")
+    })
 }
 
 /// Such as `sitting 1: Modern College (Pune) has not confirmed that it has delivered all answers`.

@@ -35,7 +35,7 @@ use crate::{
 const SHEETS_PER_CHUNK: usize = 200;
 
 impl Service {
-    fn sheets(&self) -> Sheets {
+    pub(crate) fn sheets(&self) -> Sheets {
         Sheets {
             centre: self.centre.clone(),
             cluster_key: self.cluster_key.clone(),

@@ -69,7 +69,7 @@ pub(crate) fn current(
     let has_earlier =
         orders.iter().any(|one| one.at < closed_at) && service.centre.read(State::current_format) >= 2;
     inputs.decisions.closed_at = has_earlier.then_some(closed_at);
-    super::undelivered::add(service, sheets, &mut inputs.decisions);
+    super::undelivered::add(service, sheets, &mut inputs.decisions)?;
     Ok(inputs)
 }
 

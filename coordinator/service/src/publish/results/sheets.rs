@@ -1,9 +1,14 @@
 //! The answer sheets of an exam as of one edition, parsed and with their names.
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use exams::{sheet::Sheet, tlog::Tree, tree::Proof};
-use protocol::{exam::ExamId, hash::Hash, ids::CandidateId};
+use protocol::{
+    exam::ExamId,
+    hash::Hash,
+    ids::{CandidateId, SittingId},
+    site::Site,
+};
 use results::{Inputs, Table, TableBuilder, leads::Screened, publication::Publication};
 use serde::Deserialize;
 use state::{State, closings::StoredSheet};
@@ -15,6 +20,9 @@ use crate::{Service, ServiceError};
 const READ_AT_ONCE: usize = 256;
 const THREADS: usize = 2;
 
+/// The attempts of which the centre has other answers than the sheets, each with the site that delivered those.
+pub(super) type Unadmitted = BTreeMap<(SittingId, CandidateId), Site>;
+
 /// What is slow to make and never changes, each by its root.
 #[derive(Default)]
 pub(crate) struct ResultCaches {
@@ -22,6 +30,8 @@ pub(crate) struct ResultCaches {
     sheets: Recent<Hash, Sheets, 3>,
     pub(super) publications: Recent<Hash, Publication, 4>,
     pub(super) trees: Recent<Hash, Tree, 1>,
+    /// The key is the number of editions, and the ids of the irregularities that report late records.
+    pub(super) unadmitted: Recent<(usize, Vec<u64>), Unadmitted, 4>,
     /// By the sheets' root, what scores them, and the false leads that were accepted.
     pub(crate) screenings: Recent<(Hash, Inputs, Option<u32>), Screened, 2>,
 }
@@ -49,6 +59,7 @@ impl ResultCaches {
         self.sheets.evict_idle();
         self.publications.evict_idle();
         self.trees.evict_idle();
+        self.unadmitted.evict_idle();
         self.screenings.evict_idle();
     }
 }

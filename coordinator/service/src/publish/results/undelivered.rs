@@ -1,115 +1,183 @@
-//! The sites whose answers may be missing from an exam's sheets now, and the candidates whose results that may change.
+//! The sites whose answers may be missing from an exam's sheets now, and the candidates whose results that may change. Everything blocks.
 
-use std::collections::BTreeSet;
+use std::{
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
-use exams::edition::{Undelivered, UndeliveredSite};
-use protocol::{ids::SittingId, site::Site, sitting::Sitting};
+use exams::{
+    edition::{Basis, Undelivered, UndeliveredSite},
+    sheet::SheetAttempt,
+};
+use protocol::{
+    ids::{CandidateId, SittingId},
+    site::Site,
+    sitting::Sitting,
+};
 use results::{Decisions, Entry};
-use state::{RoaringBitmap, State, irregularities::Kind};
+use state::{
+    RoaringBitmap, State,
+    irregularities::{Kind, is_material},
+};
 
-use super::sheets::Sheets;
-use crate::{Service, query::CANDIDATES_AT_ONCE};
+use super::sheets::{Sheets, Unadmitted};
+use crate::{Service, ServiceError, query::CANDIDATES_AT_ONCE};
 
-/// Somebody whose sheet has no attempt that counts, or one that no person handed in.
-struct Unfinished<'a> {
-    entry: &'a Entry,
-    /// The sitting of the attempt that counts.
-    counting: Option<SittingId>,
+/// What may be missing of one original sitting.
+#[derive(Default)]
+struct Missing {
+    sites: BTreeSet<Site>,
+    /// Those who may have sat at a site that has not delivered.
+    awaited: RoaringBitmap,
+    /// Those whose answers have arrived, and are not on their sheet.
+    unadmitted: RoaringBitmap,
 }
 
-/// Fills in `undelivered`, `not_received` and `incomplete`. The sittings' facts must be there. Blocks.
-pub(super) fn add(service: &Service, sheets: &Sheets, decisions: &mut Decisions) {
+/// Fills in `undelivered`, `not_received` and `incomplete`. The sittings' facts must be there.
+pub(super) fn add(service: &Service, sheets: &Sheets, decisions: &mut Decisions) -> Result<(), ServiceError> {
     let originals: Vec<Sitting> = service.centre.read(|state| {
         let closed = state
             .originals()
             .filter(|one| decisions.sittings.contains_key(&one.id));
         closed.filter(|one| state.tracks(one)).cloned().collect()
     });
-    let unfinished = |entry| {
-        let attempt = decisions.counting(entry);
-        let counting = attempt.map(|one| one.sitting);
-        attempt
-            .is_none_or(|one| !one.is_handed_in_by_person)
-            .then_some(Unfinished { entry, counting })
-    };
-    let entries = sheets.table.entries().iter().filter(|entry| !entry.removed);
-    let unfinished: Vec<_> = entries.filter_map(unfinished).collect();
+    let unadmitted = unadmitted(service, sheets)?;
     for original in &originals {
-        add_sitting(service, original, &unfinished, decisions);
+        let missing = service
+            .centre
+            .read(|state| list_sites(state, original, &unadmitted, decisions));
+        if missing.sites.is_empty() {
+            continue;
+        }
+        for some in sheets.table.entries().chunks(CANDIDATES_AT_ONCE) {
+            service.centre.read(|state| {
+                for entry in some.iter().filter(|entry| !entry.removed) {
+                    name_if_concerned(state, (original.id, &missing), entry, decisions);
+                }
+            });
+        }
     }
+    Ok(())
 }
 
-fn add_sitting(
-    service: &Service,
+fn list_sites(
+    state: &State,
     original: &Sitting,
-    unfinished: &[Unfinished<'_>],
+    unadmitted: &Unadmitted,
+    decisions: &mut Decisions,
+) -> Missing {
+    let mut missing = Missing::default();
+    for shortfall in state.shortfalls(original, |_| true) {
+        decisions.undelivered.push(state.signed_form(&shortfall));
+        missing.sites.insert(shortfall.terms.site);
+        missing.awaited |= shortfall.candidates;
+    }
+    for (&(sitting, id), &site) in unadmitted {
+        if decisions.original_of(sitting) != original.id || state.terms(original, site).is_cancelled() {
+            continue;
+        }
+        missing.unadmitted.insert(id.0);
+        if missing.sites.insert(site) {
+            decisions.undelivered.push(UndeliveredSite {
+                sitting: original.id,
+                district: site.district,
+                venue: state.venue_name(site).unwrap_or_default().to_owned(),
+                state: Undelivered::NotAdmitted,
+            });
+        }
+    }
+    missing
+}
+
+/// Names a candidate whose missing answers in this sitting would count if they were on the sheet.
+fn name_if_concerned(
+    state: &State,
+    (original, missing): (SittingId, &Missing),
+    entry: &Entry,
     decisions: &mut Decisions,
 ) {
-    let (mut listed, mut ids) = (BTreeSet::new(), RoaringBitmap::new());
-    let late = service.centre.read(|state| {
-        for shortfall in state.shortfalls(original, |_| true) {
-            decisions.undelivered.push(state.signed_form(&shortfall));
-            listed.insert(shortfall.terms.site);
-            ids |= shortfall.candidates;
-        }
-        late_candidates(state, original)
-    });
-    if listed.is_empty() && late.is_none() {
-        return;
-    }
-    let mut begun = Vec::new();
-    for some in unfinished.chunks(CANDIDATES_AT_ONCE) {
-        service.centre.read(|state| {
-            let is_of_original = |sitting| state.original_of(sitting).is_ok_and(|of| of.id == original.id);
-            for one in some {
-                let id = one.entry.candidate;
-                let site = state.began_at(original.id, id);
-                let Some(site) = site.filter(|site| !state.terms(original, *site).is_cancelled()) else {
-                    continue;
-                };
-                let is_on_sheet = one.entry.attempts.iter().any(|own| is_of_original(own.sitting));
-                let is_late = late
-                    .as_ref()
-                    .is_some_and(|late| !is_on_sheet || late.contains(id.0));
-                if is_late && listed.insert(site) {
-                    decisions.undelivered.push(not_admitted(state, original, site));
-                }
-                ids.extend(is_late.then_some(id.0));
-                begun.extend(one.counting.is_some_and(is_of_original).then_some((id, site)));
-            }
+    let id = entry.candidate;
+    let is_unadmitted = missing.unadmitted.contains(id.0);
+    let may_have_sat =
+        (is_unadmitted || missing.awaited.contains(id.0)) && decisions.annulment(original, id).is_none();
+    let Some(counting) = decisions.counting(entry) else {
+        return decisions.not_received.extend(may_have_sat.then_some(id));
+    };
+    let began_there = || {
+        state
+            .began_at(original, id)
+            .is_some_and(|site| missing.sites.contains(&site))
+    };
+    let is_incomplete = match decisions.original_of(counting.sitting).cmp(&original) {
+        Ordering::Less => may_have_sat,
+        Ordering::Equal if counting.is_handed_in_by_person => is_unadmitted,
+        Ordering::Equal => may_have_sat || began_there() || decisions.is_surely_incomplete(entry),
+        Ordering::Greater => false,
+    };
+    decisions.incomplete.extend(is_incomplete.then_some(id));
+}
+
+/// Only the sittings of which something has arrived after the closing are read.
+fn unadmitted(service: &Service, sheets: &Sheets) -> Result<Arc<Unadmitted>, ServiceError> {
+    let (sittings, arrivals): (BTreeSet<_>, Vec<_>) = service.centre.read(|state| {
+        let late = state.irregularities().filter(|one| {
+            one.kind == Kind::AfterClosing && sheets.manifest().sittings.contains_key(&one.sitting)
         });
-    }
-    let without_attempt = unfinished.iter().filter(|one| one.counting.is_none());
-    let without_attempt = without_attempt.map(|one| one.entry.candidate);
-    // Annulled answers would count for nothing if they did arrive.
-    let awaited = without_attempt
-        .filter(|id| ids.contains(id.0) && decisions.adjustments.annulment(original.id, *id).is_none());
-    decisions.not_received.extend(awaited);
-    let cut_short = begun
-        .into_iter()
-        .filter(|(id, site)| listed.contains(site) || ids.contains(id.0));
-    decisions.incomplete.extend(cut_short.map(|(id, _)| id));
-}
-
-/// `None` unless records came after the closing that no exception has admitted. Otherwise those whose unfinished sheet is known to be
-/// out of date: they are named for such records, or have handed in since.
-fn late_candidates(state: &State, original: &Sitting) -> Option<RoaringBitmap> {
-    let late = state.irregularities().filter(|one| {
-        one.kind == Kind::AfterClosing
-            && state
-                .original_of(one.sitting)
-                .is_ok_and(|of| of.id == original.id)
-            && !state.is_admitted(one)
+        late.map(|one| (one.sitting, one.id())).unzip()
     });
-    let named: RoaringBitmap = late.flat_map(|one| &one.candidates).map(|id| id.0).collect();
-    (!named.is_empty()).then(|| named | state.stages(original.id).handed_in_by_person)
+    if sittings.is_empty() {
+        return Ok(Arc::default());
+    }
+    service
+        .result_caches
+        .unadmitted
+        .get((sheets.editions.len(), arrivals), || {
+            let mut found = Unadmitted::new();
+            for sitting in sittings {
+                if let Some(basis) =
+                    Basis::new(sitting, sheets.editions.iter().map(|one| &one.manifest.edition))
+                {
+                    found.extend(unadmitted_in(service, sheets, sitting, &basis)?);
+                }
+            }
+            Ok(found)
+        })
 }
 
-fn not_admitted(state: &State, original: &Sitting, site: Site) -> UndeliveredSite {
-    UndeliveredSite {
-        sitting: original.id,
-        district: site.district,
-        venue: state.venue_name(site).unwrap_or_default().to_owned(),
-        state: Undelivered::NotAdmitted,
+fn unadmitted_in(
+    service: &Service,
+    sheets: &Sheets,
+    sitting: SittingId,
+    basis: &Basis,
+) -> Result<Unadmitted, ServiceError> {
+    let (mut nodes, mut found) = (BTreeMap::new(), Unadmitted::new());
+    service
+        .sheets()
+        .visit_later(sitting, basis, |log, sequence, record| {
+            if is_material(record) && !basis.admits(log, sequence, record) {
+                nodes.insert(record.attempt.candidate, log.node);
+            }
+        })?;
+    if nodes.is_empty() {
+        return Ok(found);
     }
+    let loaded = service.centre.load_blocking(sitting)?;
+    for (id, node) in nodes
+        .into_iter()
+        .filter(|(id, _)| sheets.table.place_of(*id).is_some())
+    {
+        let (merged, site) = loaded.read(|state, attempts| (attempts.get(id), state.site_of_node(node)));
+        let recorded = merged.and_then(|merged| SheetAttempt::new(sitting, &merged, basis.policy(id)));
+        // A second node's log may only repeat what the sheet has.
+        if recorded.as_ref().map(SheetAttempt::answers)
+            != sheets
+                .sheet(service, id)?
+                .attempt(sitting)
+                .map(SheetAttempt::answers)
+        {
+            found.extend(site.map(|site| ((sitting, id), site)));
+        }
+    }
+    Ok(found)
 }

@@ -3,6 +3,7 @@
 //! What binds the board is the closing that the observer took away, and its own earlier publications. Everything after those must be listed,
 //! and every result must follow.
 
+mod claims;
 mod differences;
 mod edition;
 mod history;
@@ -78,6 +79,8 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
         &inputs.decisions,
     )?)?;
     differences::check(&mut report, &editions);
+    claims::check_places(&mut report, &inputs.decisions, &editions)?;
+    claims::check_missing_answers(&mut report, &inputs.decisions, &table);
     history::list_readmitted(&mut report, inputs, &table);
     history::check_keys(&mut report, &publication, &editions);
     history::check_sittings(&mut report, inputs, &editions);

@@ -7,7 +7,7 @@ use exams::{
 use protocol::ids::{CandidateId, DistrictId, SittingId};
 
 use super::{
-    assertions::assert_stands,
+    assertions::{assert_fault, assert_says, assert_stands},
     exam::{Exam, OFFICERS},
     samples::{attempt, day, ids, with},
 };
@@ -111,4 +111,48 @@ fn a_later_edition_may_write_an_attempts_place_down_but_not_change_it() {
     assert_eq!(faults(Sheet::fix_places), []);
     let moved = faults(|sheet| sat_in(sheet, 1));
     assert!(moved[0].text.contains("the place in sitting 1 was"), "{moved:?}");
+}
+
+#[test]
+fn began_at_is_only_for_an_attempt_that_was_signed_without_a_place() {
+    let claiming = |number| {
+        with(Exam::in_both_formats(), |exam| {
+            exam.except(Scope::Details(ids(&[700_101])), 700_101, Sheet::fix_places);
+            exam.sitting(1)
+                .began_at
+                .insert(CandidateId(number), (DistrictId(1), "clean".into()));
+        })
+    };
+    let honest = claiming(700_101);
+    assert_stands(&honest.publish(), &honest.kept());
+    for forged in [700_110, 700_109].map(claiming) {
+        assert_fault(
+            &forged.publish(),
+            &forged.kept(),
+            FaultKind::ChangedSheet,
+            "`began_at` overrides",
+        );
+    }
+}
+
+#[test]
+fn whoever_has_no_hand_in_at_a_silent_site_must_be_named() {
+    let mut exam = Exam::in_both_formats();
+    exam.inputs.decisions.undelivered = vec![site("OLD School", Undelivered::Waiting)];
+    assert_stands(&exam.publish(), &exam.kept());
+    exam.inputs.decisions.incomplete.clear();
+    assert_fault(
+        &exam.publish(),
+        &exam.kept(),
+        FaultKind::UnlistedChange,
+        "700110 has no hand-in",
+    );
+
+    // The school may have nodes of its own.
+    exam.inputs.decisions.undelivered = vec![site("", Undelivered::Waiting)];
+    exam.inputs.decisions.not_received.clear();
+    assert_says(
+        &assert_stands(&exam.publish(), &exam.kept()).unchecked,
+        "(700109, 700110) are missing too",
+    );
 }

@@ -112,12 +112,26 @@ operations! {
 pub struct ResultProgress {
     /// What the board should do next.
     pub step: ResultStep,
-    /// How many candidates have answers that wait for a marker or a decision. It is 0 once the final result is published.
+    /// How many candidates have answers that wait for a marker or a decision. It is 0 while the newest sheets have a final result.
     pub unmarked: u64,
+    /// Why the final result cannot be published, in English. Each says what to do.
+    #[serde(default)]
+    pub blockers: Vec<String>,
     /// Whether any portal is invited.
     pub has_portal: bool,
     /// The exam's publications, the oldest first.
     pub publications: Vec<super::portal::ScheduledPublication>,
+}
+
+impl ResultProgress {
+    /// The publication that should get a time on the portals next. A later provisional key does not stand in for a result.
+    pub fn unscheduled(&self) -> Option<&super::portal::ScheduledPublication> {
+        let result = self.publications.iter().rfind(|one| one.stage.is_final());
+        result
+            .into_iter()
+            .chain(self.publications.last())
+            .find(|one| one.live_at.is_none())
+    }
 }
 
 /// The next step of a closed exam.
@@ -127,11 +141,13 @@ pub struct ResultProgress {
 pub enum ResultStep {
     /// Answers wait for a person.
     Mark,
-    /// No rules say who qualifies.
+    /// No rules say who qualifies, or they leave something open.
     Rules,
-    /// The final result is not published.
+    /// A resit is not closed, or an edition of the sheets is not signed.
+    Close,
+    /// The final result can be published.
     Publish,
-    /// The newest publication has no time on the portals.
+    /// The newest publication, or the newest final or revised result, has no time on the portals.
     Schedule,
     /// Objections to the newest publication have no answer.
     Answer,

@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 pub use self::command::{OBJECTIONS_PER_COMMAND_MAX, PortalCommand};
 #[cfg(test)]
 pub(crate) use self::golden::golden;
-pub use self::irregularity::{CORRECTION_WITHIN_MS, PortalIrregularity};
+pub use self::irregularity::PortalIrregularity;
 use crate::{
     model::effects::Changes,
     state::State,

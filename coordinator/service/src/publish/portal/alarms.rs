@@ -8,7 +8,7 @@ use std::{
 use exams::Stage;
 use ops_api::{Alarm, AlarmKind, AlarmPlace};
 use protocol::time::Instant;
-use state::{State, portal::CORRECTION_WITHIN_MS};
+use state::State;
 
 use crate::{Service, cache::PortalTask};
 
@@ -84,11 +84,11 @@ fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
             .rfind(|one| one.value.stage == Stage::Correction)?
             .value;
         state.timings(exam.id()).next()?;
-        // A far date must not silence the alarm.
-        let is_due = state.timings(exam.id()).any(|(number, timing)| {
-            number >= newest.number && timing.live_at.since_ms(now) <= CORRECTION_WITHIN_MS
-        });
-        (!is_due).then(|| AlarmKind::CorrectionNotScheduled {
+        // The portals vouch for the old certificates until this very publication is live, whatever else is scheduled.
+        let is_live = state
+            .timings(exam.id())
+            .any(|(number, timing)| number == newest.number && timing.live_at <= now);
+        (!is_live).then(|| AlarmKind::CorrectionNotScheduled {
             exam: exam.name.clone(),
             publication: newest.number,
         })

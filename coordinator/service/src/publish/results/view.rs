@@ -68,6 +68,11 @@ impl View {
         Summary::new(&self.sheets.table, &self.results, &self.inputs, districts)
     }
 
+    /// Why this result cannot be declared.
+    pub(super) fn blockers(&self) -> Vec<String> {
+        results::summary::blockers(&self.sheets.table, &self.results, &self.inputs.current_rules())
+    }
+
     /// The line of the list at this place of the table.
     pub(super) fn line(&self, place: usize) -> ExamResult {
         let (entry, name, row) = (

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// A correction should be live within this time. Until it is, the portals vouch for certificates that it cancels.
-pub const CORRECTION_WITHIN_MS: i64 = 24 * 3_600_000;
+const CORRECTION_WITHIN_MS: i64 = 24 * 3_600_000;
 
 /// The oldest makes room. The audit log still has its command.
 const KEPT_MAX: u64 = 10_000;

@@ -101,7 +101,19 @@ impl Next {
 
     pub(super) fn after_closing(exam: &ExamRow, progress: &ResultProgress) -> Self {
         let at = |part: &str| format!("/exams/{}/{part}", exam.name);
-        match (progress.step, progress.publications.last()) {
+        let blocked = || {
+            t("steps.cannot_be_published").with("why", progress.blockers.first().map_or("", String::as_str))
+        };
+        let unscheduled = progress
+            .unscheduled()
+            .filter(|_| progress.step == ResultStep::Schedule);
+        match (progress.step, unscheduled.or(progress.publications.last())) {
+            (ResultStep::Close, _) => Step::Closing
+                .says(blocked())
+                .link(at("closing"), t("steps.see_why")),
+            (ResultStep::Rules, _) if !progress.blockers.is_empty() => Step::Rules
+                .says(blocked())
+                .link(at("rules"), t("steps.change_rules")),
             (ResultStep::Mark, _) => Step::Marking
                 .says(t("steps.count_wait_for_marks").count(progress.unmarked.grouped()))
                 .link(at("marking"), t("steps.go_to_marking")),

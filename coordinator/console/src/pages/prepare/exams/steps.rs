@@ -144,7 +144,8 @@ impl Steps<'_> {
             Step::Marking => self.progress.as_ref().is_some_and(|one| one.unmarked == 0),
             Step::Rules => self.rules.is_some(),
             Step::Publication => exam.published.is_some_and(exams::Stage::is_final),
-            Step::Portal => newest.is_some_and(|one| one.live_at.is_some()),
+            Step::Portal => newest.is_some() && self.unscheduled().is_none(),
+            Step::Result if self.progress.as_ref().is_some_and(|one| !one.blockers.is_empty()) => false,
             Step::Day | Step::Closing | Step::Result | Step::Objections | Step::End => step < self.next.step,
         };
         match (step == self.next.step, is_done) {
@@ -216,6 +217,10 @@ impl Steps<'_> {
 
     fn publications(&self) -> &[ScheduledPublication] {
         self.progress.as_ref().map_or(&[], |one| &one.publications)
+    }
+
+    fn unscheduled(&self) -> Option<&ScheduledPublication> {
+        self.progress.as_ref()?.unscheduled()
     }
 
     fn lacks_portal(&self) -> bool {

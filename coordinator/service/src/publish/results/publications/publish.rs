@@ -262,11 +262,7 @@ fn blockers(
     let exam = view.sheets.exam;
     let mut found = service.centre.read(|state| unfinished(state, exam, stage));
     if stage.has_results() {
-        found.extend(results::summary::blockers(
-            &view.sheets.table,
-            &view.results,
-            &view.inputs.current_rules(),
-        ));
+        found.extend(view.blockers());
     }
     if stage == Stage::Correction && note.is_empty() {
         found.push("a revised result needs a note that tells the public why".into());
@@ -290,7 +286,7 @@ fn blockers(
 }
 
 /// What must be done in the exam before this stage.
-fn unfinished(state: &State, exam: ExamId, stage: Stage) -> Vec<String> {
+pub(crate) fn unfinished(state: &State, exam: ExamId, stage: Stage) -> Vec<String> {
     let mut found = Vec::new();
     found.extend(
         stage

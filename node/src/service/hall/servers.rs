@@ -1,10 +1,13 @@
 //! What district IT does from the hall page: the doctor's findings, photos, a bundle, and the file for the centre.
 
-use std::io;
+use std::{collections::BTreeSet, io};
 
 use bytes::Bytes;
 use futures::{Stream, StreamExt, stream};
-use protocol::ids::{CandidateId, Sequence};
+use protocol::{
+    hall::Deed,
+    ids::{AttemptKey, CandidateId, Sequence},
+};
 use upkeep::Findings;
 
 use crate::{
@@ -12,7 +15,7 @@ use crate::{
     disk_work::disk_work,
     feed::bundles::Imported,
     photos::{Photo, PhotoError},
-    service::{Error, Invigilator, Operation, Service},
+    service::{Error, Invigilator, Operation, Service, lookup::exams_of},
 };
 
 /// Examines this node. It blocks for as long as the centre takes to answer.
@@ -85,14 +88,35 @@ impl Service {
                 candidate,
             ),
         );
-        disk_work(move || match photos.get(candidate) {
-            Some(held) if held == photo => Ok(()),
-            Some(_) if !is_own => Err(Error::OtherHall),
-            _ => photos.keep(candidate, &photo).map_err(Error::Disk),
-        })
-        .await?;
+        let reader = photos.clone();
+        let held = disk_work(move || reader.get(candidate)).await;
+        if held.as_ref() != Some(&photo) {
+            match held {
+                Some(_) if !is_own => return Err(Error::OtherHall),
+                Some(_) => self.note_replaced_photo(who, candidate).await?,
+                None => {}
+            }
+            disk_work(move || photos.keep(candidate, &photo).map_err(Error::Disk)).await?;
+        }
         // The photos of one import come under one request id.
         self.note_for_node(&who.caller(), "photos imported").await;
+        Ok(())
+    }
+
+    /// Writes an entry in each of the candidate's sittings that is on or still to come. Another face could sit those.
+    async fn note_replaced_photo(&self, who: &Invigilator, candidate: CandidateId) -> Result<(), Error> {
+        let (catalogue, attempts) = (self.deps.feed.catalogue(), &self.deps.attempts);
+        let mut own =
+            exams_of(&catalogue, attempts.table(), candidate, None).map_or(Vec::new(), |(_, all)| all);
+        own.retain(|one| self.deps.time.now() < one.closes || self.is_in_scope(&catalogue, who.scope(), one));
+        let originals: BTreeSet<_> = own.iter().map(|one| catalogue.original_of(one.id)).collect();
+        for sitting in originals {
+            let key = AttemptKey { sitting, candidate };
+            self.has_room_for_entries(&[key])?;
+            attempts
+                .write_entry(key, &who.author(), Deed::PhotoReplaced)
+                .await?;
+        }
         Ok(())
     }
 

@@ -128,7 +128,7 @@ impl State {
             }
         });
         for (sequence, record) in times {
-            self.record_grant((log, sequence), &record, "", changes);
+            self.record_grant((log, sequence), &record, changes);
         }
         for (sequence, record) in indexed {
             self.index_record((log, sequence), &record, bringer.at, changes);

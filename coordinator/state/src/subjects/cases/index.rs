@@ -98,11 +98,7 @@ impl State {
             Deed::Corrected(_) | Deed::Act(Act::Reseated { .. }) => {
                 self.index_correction((log, sequence), record, (*id, &entry), changes);
             }
-            Deed::Act(Act::CodeGiven) => self.record_grant((log, sequence), record, &entry.by, changes),
-            Deed::Act(Act::MoreTime { .. } | Act::Reopened { .. }) => {
-                self.attribute_grant(log, record, &entry.by, changes);
-            }
-            _ => {}
+            _ => self.record_help((log, sequence), record, &entry, changes),
         }
     }
 

@@ -7,7 +7,7 @@ use exams::difference::{Difference, FieldChange, Origin, field};
 use protocol::{
     choices,
     exam::ExamId,
-    hall,
+    hall::{self, Act, Deed, FullEntry},
     ids::{AttemptKey, GrantId, LogId, Sequence, SittingId},
     record::{Event, Record},
 };
@@ -33,12 +33,11 @@ pub(crate) fn changes_time(record: &Record) -> bool {
 }
 
 impl State {
-    /// Records a change of time or the entry of a one-time code, unless another log has brought it already.
+    /// Records a change of time, unless another log has brought it already.
     pub(crate) fn record_grant(
         &mut self,
         position: (LogId, Sequence),
         record: &Record,
-        invigilator: &str,
         changes: &mut Changes,
     ) {
         let time = |ms: u32| length(ms.div_ceil(1000));
@@ -46,28 +45,60 @@ impl State {
             Event::Extended { id, extra_ms } => (0, id, extra_ms, field::ADDED_TIME, time(extra_ms)),
             Event::Paused { id } => (1, id, 1, field::ATTEMPT, "paused".into()),
             Event::Reopened { id } => (2, id, 1, field::ATTEMPT, "opened again".into()),
-            Event::Incident { id, .. } => (3, id, 1, field::ACCESS_CODE, "one-time code".into()),
+
             _ => return,
         };
-        let AttemptKey { sitting, candidate } = record.attempt;
-        let key = ((sitting, candidate), (Offset(kind), Number(id.0)));
-        let amounts = &self.subjects.differences.amounts;
-        let held = amounts.get(&key).copied().unwrap_or_default();
-        if held < amount && self.list_of(sitting).is_some() {
-            self.subjects.differences.amounts.put(changes, key, amount);
+        if let Some(held) = self.raise_amount(record.attempt, (kind, id), amount, changes) {
             let fields = FieldChange::between(&[(name, time(held))], &[(name, value)]);
-            self.record_from_hall(position, record, (invigilator, fields), changes);
+            self.record_from_hall(position, record, ("", fields), changes);
         }
     }
 
-    /// Adds an invigilator's name to the time or the reopening that their entry follows. Those records have no name themselves.
-    pub(crate) fn attribute_grant(
+    /// Records an entry by which a hall has given time or access.
+    pub(crate) fn record_help(
         &mut self,
-        log: LogId,
-        entry: &Record,
-        invigilator: &str,
+        position: (LogId, Sequence),
+        record: &Record,
+        entry: &FullEntry,
         changes: &mut Changes,
     ) {
+        let (name, value) = match entry.deed {
+            Deed::Act(Act::CodeGiven) => (field::ACCESS_CODE, "one-time code"),
+            Deed::PhotoReplaced if self.tracks_identities() => (field::PHOTO, "replaced"),
+            Deed::TimeAdded { .. } if self.level() < 11 => return,
+            Deed::TimeAdded { .. } | Deed::Act(Act::MoreTime { .. } | Act::Reopened { .. }) => {
+                return self.attribute_grant(position.0, record, &entry.by, changes);
+            }
+            _ => return,
+        };
+        if let Event::Incident { id, .. } = record.event
+            && self.raise_amount(record.attempt, (3, id), 1, changes).is_some()
+        {
+            let fields = FieldChange::between(&[], &[(name, value.into())]);
+            self.record_from_hall(position, record, (&entry.by, fields), changes);
+        }
+    }
+
+    /// Returns the amount that a record had so far, or `None` if this copy of it brings nothing new.
+    fn raise_amount(
+        &mut self,
+        AttemptKey { sitting, candidate }: AttemptKey,
+        (kind, id): (u32, GrantId),
+        amount: u32,
+        changes: &mut Changes,
+    ) -> Option<u32> {
+        self.list_of(sitting)?;
+        let key = ((sitting, candidate), (Offset(kind), Number(id.0)));
+        let amounts = &mut self.subjects.differences.amounts;
+        let held = amounts.get(&key).copied().unwrap_or_default();
+        (held < amount).then(|| {
+            amounts.put(changes, key, amount);
+            held
+        })
+    }
+
+    /// Adds an invigilator's name to the time or the reopening that their entry follows. Those records have no name themselves.
+    fn attribute_grant(&mut self, log: LogId, entry: &Record, invigilator: &str, changes: &mut Changes) {
         let AttemptKey { sitting, candidate } = entry.attempt;
         let Some(list) = self.list_of(sitting) else { return };
         let (count, unnamed) = (self.difference_count(list), self.author(log, ""));

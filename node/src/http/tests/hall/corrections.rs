@@ -158,3 +158,23 @@ async fn somebody_in_the_wrong_room_is_told_their_place_as_it_is_now() {
     assert_eq!(places("4")[0][2], "B9");
     school.stop().await;
 }
+
+#[tokio::test]
+async fn a_replaced_photo_is_written_down_and_a_first_or_repeated_one_is_not() {
+    let school = School::open().await;
+    let token = school.token("1").await;
+    for (face, expected) in [(1, 0), (1, 0), (2, 1)] {
+        let who = school.who(&token, new_id());
+        school
+            .service
+            .import_photo(&who, CandidateId(1), vec![0xff, 0xd8, 0xff, face])
+            .await
+            .unwrap();
+        let shown = outcome(school.service.candidate(&who, key(1, 1)))
+            .await
+            .unwrap()
+            .to_string();
+        assert_eq!(shown.matches("photo-replaced").count(), expected, "{shown}");
+    }
+    school.stop().await;
+}

@@ -2,7 +2,7 @@
 //!
 //! Namesakes exist, so a match is only ever a warning. Nothing here is stored or decides a command, so the rule may change.
 
-use std::collections::HashMap;
+use std::{borrow::Cow, collections::HashMap};
 
 use crate::Registration;
 
@@ -35,10 +35,10 @@ pub struct Likeness {
 }
 
 impl PersonKey {
-    /// Returns `None` without a name or a date of birth. It allocates nothing, because every write of a registration calls it.
+    /// Returns `None` without a name or a date of birth. For ASCII it allocates nothing, because every write of a registration calls it.
     pub fn new(name: &str, date_of_birth: &str) -> Option<Self> {
         let born = (!date_of_birth.is_empty()).then(|| hash(date_of_birth))?;
-        Some(Self(words(name).reduce(u64::wrapping_add)? ^ born))
+        Some(Self(words(&comparable(name)).reduce(u64::wrapping_add)? ^ born))
     }
 
     /// Returns the key of a registration's name and date of birth.
@@ -55,9 +55,10 @@ impl PersonKey {
 impl Likeness {
     /// Returns `None` without a name or a date of birth. The mother's name may be empty.
     pub fn new(name: &str, date_of_birth: &str, mothers_name: &str) -> Option<Self> {
+        let (own, mothers) = (comparable(name), comparable(mothers_name));
         Some(Self {
             key: PersonKey::new(name, date_of_birth)?,
-            mother: words(mothers_name).find(|word| words(name).all(|own| own != *word)),
+            mother: words(&mothers).find(|word| words(&own).all(|own| own != *word)),
         })
     }
 
@@ -97,17 +98,24 @@ impl Likeness {
     }
 }
 
+/// Names that look the same are the same, by the rule that typed answers get.
+fn comparable(name: &str) -> Cow<'_, str> {
+    if name.is_ascii() {
+        name.into()
+    } else {
+        qti::typed::comparable(name).into()
+    }
+}
+
 fn words(name: &str) -> impl Iterator<Item = u64> {
     name.split(|letter: char| letter.is_whitespace() || matches!(letter, '.' | ',' | '-'))
         .filter(|word| !word.is_empty() && !TITLES.iter().any(|title| title.eq_ignore_ascii_case(word)))
         .map(hash)
 }
 
-/// Hashes with FNV-1a and then mixes the bits, because words' hashes are added. Apostrophes and zero-width joiners do not count.
+/// Hashes with FNV-1a and then mixes the bits, because words' hashes are added. Apostrophes do not count.
 fn hash(word: &str) -> u64 {
-    let letters = word
-        .chars()
-        .filter(|letter| !matches!(letter, '\'' | '’' | '\u{200c}' | '\u{200d}'));
+    let letters = word.chars().filter(|letter| !matches!(letter, '\'' | '`'));
     let sum = letters
         .flat_map(char::to_lowercase)
         .fold(0xcbf2_9ce4_8422_2325, |sum: u64, letter| {
@@ -144,6 +152,22 @@ mod tests {
             PersonKey::new("Asha Patil", "").or(PersonKey::new("Mr.", BORN)),
             None
         );
+    }
+
+    #[test]
+    fn what_cannot_be_seen_hides_nobody() {
+        for (plain, disguised) in [
+            ("Asha Patil", "Asha Pa\u{ad}til"),
+            ("Asha Patil", "\u{feff}As\u{200b}ha \u{200e} Patil"),
+            ("Asha D'Souza-Patil", "Asha D’Souza\u{2011}Patil"),
+            ("\u{91c}\u{93c}ोया खान", "\u{95b}ोया खान"),
+        ] {
+            assert_eq!(
+                Likeness::new(disguised, BORN, disguised),
+                Likeness::new(plain, BORN, plain),
+                "{plain}"
+            );
+        }
     }
 
     #[test]

@@ -340,7 +340,9 @@ pub(crate) fn evidence_for(key: &RecordKey, file: &[u8]) -> Result<Evidence, Ref
 }
 
 fn evidence_of(list: &[ListEntry]) -> BTreeSet<Hash> {
+    let earlier = list.iter().flat_map(|one| &one.earlier_evidence).copied();
     list.iter()
         .filter_map(|one| Some(one.objection.evidence?.id))
+        .chain(earlier)
         .collect()
 }

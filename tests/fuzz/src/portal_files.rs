@@ -106,6 +106,8 @@ pub fn objections(bytes: &[u8]) -> Option<()> {
 
     let all: Vec<Objection> = serde_json::from_slice(bytes).ok()?;
     let entry = |one: &Objection| ListEntry {
+        sent_with: None,
+        earlier_evidence: Vec::new(),
         objection: one.clone(),
         promised: one.evidence.map(|file| PromisedFile {
             blake3: file.id,

@@ -1,5 +1,5 @@
 //! Candidates' objections to a provisional key or to their result, and the board's answers. `number` is that of the publication that was
-//! objected to. Withdrawn objections are listed only among one candidate's.
+//! objected to. A withdrawn objection needs no answer, and stays listed with its evidence.
 //!
 //! An answer changes no result. The accepted ones become one key correction, which two officers approve like any other.
 
@@ -42,12 +42,12 @@ operations! {
     Get "/api/v1/exams/{exam}/objections/{number}/corrections/{paper}", Objections,
     ExportCorrection { exam: String, number: u32, paper: String } => Document as [CSV];
 
-    /// Lists the objections to a publication with who made them, those without an answer first.
+    /// Lists the objections to a publication with who made them, those without an answer first and the withdrawn ones last.
     Get "/api/v1/exams/{exam}/objections/{number}", Records [Shows("objections")],
     ListObjections {
         exam: String,
         number: u32,
-        /// Only this candidate's, with the withdrawn ones.
+        /// Only this candidate's.
         candidate: Option<CandidateId>,
         /// If true, only those about a candidate's own sheet or result.
         personal: Option<bool>,
@@ -60,6 +60,7 @@ operations! {
     AnswerResultObjection { exam: String, number: u32, candidate: CandidateId } with ResultAnswer => ();
 
     /// Fetches the file that was attached to an objection from the portal. It comes from a stranger: offer it only as a download.
+    /// The file of an objection to somebody's own sheet or result also takes the permission to read records.
     Get "/api/v1/exams/{exam}/objections/{number}/evidence/{id}", Objections [Shows("evidence of an objection")],
     ExportEvidence { exam: String, number: u32, id: String } => Document as [BINARY];
 
@@ -163,8 +164,15 @@ pub struct ObjectionRow {
     pub shown_as: Option<u16>,
     /// How the question begins, in the candidate's medium.
     pub question_words: Option<String>,
-    /// Whether the candidate took it back, at `at`.
+    /// Whether it was withdrawn with the candidate's access code, at `at`.
     pub is_withdrawn: bool,
+    /// The access codes that staff have made for this candidate since the closing. Whoever made one could act as the candidate.
+    /// Empty in the list of one question.
+    #[serde(default)]
+    pub new_codes: Vec<ReplacedCode>,
+    /// What it said before each change since such a code, the oldest first. Empty in the list of one question.
+    #[serde(default)]
+    pub earlier: Vec<EarlierObjection>,
     /// The code of the candidate's medium.
     pub medium: String,
     /// What they say is wrong.
@@ -187,6 +195,30 @@ pub struct ObjectionRow {
     pub at: i64,
     /// What they get to read.
     pub answer: Option<ResultAnswer>,
+}
+
+/// An access code that staff made after the closing.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct ReplacedCode {
+    /// Who made it, as the audit log names them.
+    pub by: String,
+    /// When it was made.
+    pub at: i64,
+}
+
+/// A version of an objection that a later one has replaced.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct EarlierObjection {
+    /// When the portal stored it.
+    pub at: i64,
+    /// What it said was wrong.
+    pub ground: Ground,
+    /// Its words, which are a stranger's.
+    pub text: String,
+    /// The file that it had.
+    pub evidence: Option<Evidence>,
 }
 
 /// What came of some encrypted lists.

@@ -200,6 +200,9 @@ pub struct ScheduledPublication {
     /// How many of the personal objections have no answer yet.
     #[serde(default)]
     pub personal_unanswered: u32,
+    /// How many personal objections were withdrawn. The other counts leave them out.
+    #[serde(default)]
+    pub personal_withdrawn: u32,
 }
 
 /// A notice as an officer writes it.

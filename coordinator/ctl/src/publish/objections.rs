@@ -54,7 +54,7 @@ pub(crate) async fn run(command: ObjectionCommand, client: &Client, output: &Out
             if by_candidate || personal || scheduled.stage.has_results() {
                 return list_objections(round, (None, personal.then_some(true)), skip, client, output).await;
             }
-            if scheduled.personal > 0 {
+            if scheduled.personal + scheduled.personal_withdrawn > 0 {
                 output.note(&format!(
                     "objections to candidates' own answer sheets: {}, without an answer: {}; list them with --personal",
                     scheduled.personal, scheduled.personal_unanswered

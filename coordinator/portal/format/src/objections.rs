@@ -34,6 +34,12 @@ pub struct ListEntry {
     /// The time on the candidate's slip, if the file's arrival has since raised the objection's `at`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sent_at: Option<Instant>,
+    /// A keyed hash of the access code that this version was sent with. Versions up to 0.6.0 do not write it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sent_with: Option<Hash>,
+    /// The evidence of earlier versions that were sent with another code. It stays on the disk, because staff can make a new code.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub earlier_evidence: Vec<Hash>,
 }
 
 /// A file of evidence that is uploaded after its objection is stored.
@@ -65,6 +71,8 @@ impl From<Objection> for ListEntry {
             objection,
             promised: None,
             sent_at: None,
+            sent_with: None,
+            earlier_evidence: Vec::new(),
         }
     }
 }
@@ -113,13 +121,18 @@ impl RecordKey {
         struct Added {
             promised: Option<PromisedFile>,
             sent_at: Option<Instant>,
+            sent_with: Option<Hash>,
+            #[serde(default)]
+            earlier_evidence: Vec<Hash>,
         }
         let objections = self.open_objections(sealed)?;
         let added: Vec<Added> = self.open_json(LIST, sealed)?.unwrap_or_default();
-        let entry = |(objection, Added { promised, sent_at })| ListEntry {
+        let entry = |(objection, added): (_, Added)| ListEntry {
             objection,
-            promised,
-            sent_at,
+            promised: added.promised,
+            sent_at: added.sent_at,
+            sent_with: added.sent_with,
+            earlier_evidence: added.earlier_evidence,
         };
         Ok(objections.into_iter().zip(added).map(entry).collect())
     }
@@ -137,6 +150,11 @@ impl RecordKey {
     /// A keyed hash, so that nobody can test a portal's disk for a known file.
     pub fn evidence_id(&self, file: &[u8]) -> Hash {
         Hash(derive(&self.0, &[b"evidence", file]))
+    }
+
+    /// Tells whether two requests came with the same access code.
+    pub fn code_id(&self, code: &str) -> Hash {
+        Hash(derive(&self.0, &[b"sent with", code.as_bytes()]))
     }
 
     /// The bytes are not looked at.

@@ -4,7 +4,7 @@
 
 use exams::portal::{Evidence, Objection};
 use portal_format::objections::{ListEntry, PromisedFile};
-use protocol::{ids::ItemNo, time::Instant};
+use protocol::{hash::Hash, ids::ItemNo, time::Instant};
 
 use crate::api::{Objecting, Refusal};
 
@@ -19,6 +19,8 @@ pub(crate) struct Draft {
     /// Whether the held version's evidence takes the place of its own.
     pub(crate) keeps_evidence: bool,
     pub(crate) replaces: Option<Instant>,
+    /// Identifies the access code of the request.
+    pub(crate) code: Hash,
 }
 
 /// Gives the version that the list then has.
@@ -50,13 +52,26 @@ pub(crate) fn put(
     if draft.replaces != standing.map(ListEntry::slip_time) {
         return Err(Refusal::Changed);
     }
+    let mut earlier_evidence = Vec::new();
     if let Some(held) = held {
         new.at = later(held.objection.at, new.at);
+        let anothers = held
+            .objection
+            .evidence
+            .filter(|_| held.sent_with != Some(draft.code));
+        earlier_evidence.extend(
+            held.earlier_evidence
+                .iter()
+                .copied()
+                .chain(anothers.map(|file| file.id)),
+        );
     }
     let (place, new) = (
         new.place(),
         ListEntry {
             promised,
+            sent_with: Some(draft.code),
+            earlier_evidence,
             ..ListEntry::from(new)
         },
     );
@@ -81,6 +96,7 @@ pub(crate) fn attach(list: &mut [ListEntry], promised: PromisedFile, evidence: E
     }
 }
 
+/// The words and the evidence stay. Only a file that has not arrived is given up.
 pub(crate) fn withdraw(
     list: &mut [ListEntry],
     place: (u32, ItemNo),
@@ -92,12 +108,9 @@ pub(crate) fn withdraw(
         _ if objecting != Objecting::Open => Err(Refusal::Closed),
         None => Err(Refusal::NotFound),
         Some(held) => {
-            *held = ListEntry::from(Objection {
-                is_withdrawn: true,
-                evidence: None,
-                at: later(held.objection.at, now),
-                ..held.objection.clone()
-            });
+            held.objection.is_withdrawn = true;
+            held.objection.at = later(held.objection.at, now);
+            (held.promised, held.sent_at) = (None, None);
             Ok(())
         }
     }
@@ -115,7 +128,6 @@ fn later(held: Instant, now: Instant) -> Instant {
 #[cfg(test)]
 mod tests {
     use exams::portal::{EvidenceKind, Ground, Question};
-    use protocol::hash::Hash;
 
     use super::*;
 
@@ -144,6 +156,7 @@ mod tests {
                     promised: None,
                     keeps_evidence: false,
                     replaces: None,
+                    code: Hash::ZERO,
                 },
                 Objecting::Open,
             )

@@ -38,7 +38,7 @@ impl Portal {
                 return Err(Refusal::Closed.into());
             }
             let objecting = signed_in.objecting();
-            let (draft, file) = match draft(signed_in, subject.item, new) {
+            let (draft, file) = match draft(signed_in, &credentials.code, subject.item, new) {
                 Err(Error::Refused(_)) if objecting != Objecting::Open => Err(Refusal::Closed.into()),
                 other => other,
             }?;
@@ -85,6 +85,7 @@ impl Portal {
 /// With the content of its new evidence.
 fn draft(
     signed_in: &SignedIn<'_>,
+    code: &str,
     item: ItemNo,
     new: NewObjection,
 ) -> Result<(Draft, Option<Vec<u8>>), Error> {
@@ -129,6 +130,7 @@ fn draft(
             promised,
             keeps_evidence,
             replaces: new.replaces,
+            code: signed_in.key.code_id(code),
         },
         file,
     ))

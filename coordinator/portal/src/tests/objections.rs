@@ -206,7 +206,7 @@ fn evidence_reaches_the_centre_encrypted_and_goes_when_no_objection_names_it() {
     )
     .json();
     assert_eq!(kept.evidence, third.evidence);
-    withdraw(&portal, "1/3").assert(204);
+    object(&portal, ASHA, "1/3", &json!({"replaces": kept.at})).assert(200);
 
     let id = fourth.evidence.unwrap().id;
     let fetch = || portal.as_centre(&format!("GET /evidence/tet/{ASHA}/{id}"), b"");
@@ -230,8 +230,26 @@ fn evidence_reaches_the_centre_encrypted_and_goes_when_no_objection_names_it() {
     )
     .assert(200);
     assert_eq!((fetch().status, evidence_files(&portal)), (404, 1));
-    withdraw(&portal, "1/4").assert(204);
-    assert_eq!(evidence_files(&portal), 0);
+}
+
+#[test]
+fn somebody_with_a_new_code_can_remove_no_evidence() {
+    let mut portal = Running::provisional();
+    let own: MyObjection = object(&portal, ASHA, "1/3", &json!({"evidence": file(b"%PDF-1")})).json();
+    portal.centre.codes.insert(ASHA, "ABCD-EFGH-JKLM-NPQR".into());
+    portal.send_small_files();
+    withdraw(&portal, "1/3").assert(204);
+    assert_eq!(
+        (collected(&portal)[0].evidence, evidence_files(&portal)),
+        (own.evidence, 1)
+    );
+    // Sending the same file again does not make it theirs to remove.
+    let again: MyObjection = object(&portal, ASHA, "1/3", &json!({"evidence": file(b"%PDF-1")})).json();
+    object(&portal, ASHA, "1/3", &json!({"replaces": again.at})).assert(200);
+    assert_eq!(
+        (collected(&portal)[0].evidence, evidence_files(&portal)),
+        (None, 1)
+    );
 }
 
 #[test]

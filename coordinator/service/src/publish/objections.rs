@@ -5,6 +5,7 @@
 
 mod collect;
 mod lists;
+mod new_codes;
 mod questions;
 mod remedy;
 mod round;
@@ -22,7 +23,7 @@ pub(crate) fn command(command: PortalCommand) -> Command {
 
 /// What officers should know of the objections before they publish again. Blocks.
 pub(crate) fn warnings(service: &Service, exam: ExamId) -> Result<Vec<String>, ServiceError> {
-    let (mut found, now) = (Vec::new(), service.now());
+    let (mut found, now) = (new_codes::since_last_publication(service, exam), service.now());
     let timings: Vec<_> = service.centre.read(|state| state.timings_at(exam, now).collect());
     for (number, timing) in timings {
         if timing.objections_until.is_some_and(|until| until > now) {
@@ -31,6 +32,7 @@ pub(crate) fn warnings(service: &Service, exam: ExamId) -> Result<Vec<String>, S
             ));
         }
         let round = Round::of(service, exam, number)?;
+        found.extend(new_codes::doubtful_changes(&round));
         let unanswered = round.counts().unanswered;
         if unanswered > 0 {
             found.push(format!(

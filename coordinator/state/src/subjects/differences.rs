@@ -226,6 +226,7 @@ impl State {
         }
         if self.tracks_identities() {
             self.withdraw_order_requests(changes);
+            self.record_new_codes(&stamped.by, stamped.at, changes);
         }
         let (by, origin) = match asked_by {
             Some(first) => (format!("{}, asked by {first}", stamped.by), Origin::Officers),

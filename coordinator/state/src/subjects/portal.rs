@@ -7,6 +7,7 @@ mod command;
 #[cfg(test)]
 mod golden;
 mod irregularity;
+mod new_codes;
 #[cfg(test)]
 mod tests;
 
@@ -25,7 +26,7 @@ use serde::{Deserialize, Serialize};
 pub use self::command::{OBJECTIONS_PER_COMMAND_MAX, PortalCommand};
 #[cfg(test)]
 pub(crate) use self::golden::golden;
-pub use self::irregularity::PortalIrregularity;
+pub use self::{irregularity::PortalIrregularity, new_codes::NewCode};
 use crate::{
     model::effects::Changes,
     state::State,
@@ -39,6 +40,9 @@ use crate::{
 
 /// An exam and one of its publications.
 type Round = (ExamId, Offset);
+
+/// A round, a candidate, and the item that they object to.
+type ObjectionKey = (Round, (CandidateId, ItemNo));
 
 /// A real test had 27,000, which is about 100 pages.
 const OBJECTIONS: Paging = Paging {
@@ -65,6 +69,9 @@ tables! {
         cursors: Table<(Hash, ExamId), String> = Table::new(112_u8),
         /// Numbered in the order in which they happened.
         irregularities: Table<Number, PortalIrregularity> = Table::new(225_u8),
+        /// Numbered from 0 for each registration.
+        new_codes: PagedTable<((ExamId, CandidateId), Number), NewCode> = PagedTable::new(226_u8),
+        earlier_versions: PagedTable<(ObjectionKey, Offset), Objection> = PagedTable::with_paging(227_u8, OBJECTIONS),
     }
 }
 

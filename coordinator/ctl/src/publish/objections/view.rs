@@ -203,8 +203,9 @@ fn objection(row: &ObjectionRow) -> String {
                 .map(|words| format!("  question: {}", printable(words))),
         );
     }
+    lines.extend(history(row));
     if row.is_withdrawn {
-        lines.push("  withdrawn by the candidate".to_owned());
+        lines.push("  withdrawn on the portal".to_owned());
     } else if row.candidate.is_some() {
         lines.extend(
             row.answer
@@ -213,6 +214,27 @@ fn objection(row: &ObjectionRow) -> String {
         );
     }
     lines.join("\n")
+}
+
+fn history(row: &ObjectionRow) -> Vec<String> {
+    let mut lines = Vec::new();
+    for one in &row.earlier {
+        lines.push(format!(
+            "  on {} it said: {}",
+            times::shown(one.at),
+            ground(one.ground)
+        ));
+        lines.extend(quoted(&one.text));
+        lines.extend(one.evidence.map(|file| format!("  evidence then: {}", file.id)));
+    }
+    lines.extend(row.new_codes.iter().map(|one| {
+        format!(
+            "  NEW ACCESS CODE: made by {} on {}",
+            printable(&one.by),
+            times::shown(one.at)
+        )
+    }));
+    lines
 }
 
 fn ground(ground: Ground) -> &'static str {

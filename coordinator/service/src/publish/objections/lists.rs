@@ -4,8 +4,8 @@ use std::{collections::BTreeMap, ops::Bound};
 
 use exams::portal::{Ground, Objection, ResultAnswer, plain_text};
 use ops_api::publish::objections::{
-    AnswerResultObjection, ListObjections, ListQuestionObjections, OBJECTIONS_PER_PAGE, ObjectionPage,
-    ObjectionRow,
+    AnswerResultObjection, EarlierObjection, ListObjections, ListQuestionObjections, OBJECTIONS_PER_PAGE,
+    ObjectionPage, ObjectionRow, ReplacedCode,
 };
 use papers::{
     analysis::ItemOrder,
@@ -34,6 +34,7 @@ impl Handler for ListQuestionObjections {
             let mut page = page(round, ranked.collect(), self.skip)?;
             for row in &mut page.rows {
                 (row.candidate, row.slip, row.shown_as) = (None, None, None);
+                (row.new_codes, row.earlier) = (Vec::new(), Vec::new());
             }
             Ok(page)
         })
@@ -50,9 +51,14 @@ impl Handler for ListObjections {
             let own = round
                 .objections_from(from)
                 .take_while(|(id, _)| self.candidate.is_none_or(|only| only == *id))
-                .filter(|(_, one)| self.personal != Some(true) || one.is_personal())
-                .filter(|(_, one)| self.candidate.is_some() || !one.is_withdrawn);
-            let ranked = own.map(|(id, one)| (round.answer(id, &one).is_some(), id, one.place().1));
+                .filter(|(_, one)| self.personal != Some(true) || one.is_personal());
+            let ranked = own.map(|(id, one)| {
+                (
+                    (one.is_withdrawn, round.answer(id, &one).is_some()),
+                    id,
+                    one.place().1,
+                )
+            });
             page(round, ranked.collect(), self.skip)
         })
         .await
@@ -115,8 +121,27 @@ fn row(round: &Round, id: CandidateId, one: Objection, keys: Option<&Keys>) -> O
     let item = keys.and_then(|keys| Some((keys, keys.item(one.place().1).ok()?)));
     let languages = |keys: &Keys| [std::slice::from_ref(&one.medium), &keys.paper.languages].concat();
     let proposed = item.zip(one.proposed.as_ref());
+    let earlier = |one: Objection| EarlierObjection {
+        at: one.at.0,
+        ground: one.ground,
+        text: one.text,
+        evidence: one.evidence,
+    };
     ObjectionRow {
         candidate: Some(id),
+        earlier: round
+            .earlier_versions(id, &one)
+            .into_iter()
+            .map(earlier)
+            .collect(),
+        new_codes: round.service.centre.read(|state| {
+            let all = state.new_codes(round.exam, id..=id);
+            all.map(|(_, code)| ReplacedCode {
+                by: code.by.clone(),
+                at: code.at.0,
+            })
+            .collect()
+        }),
         slip: Some(one.slip(&round.name, id)),
         answer: round.answer(id, &one).filter(|_| !one.is_withdrawn),
         shown_as: item.and_then(|(keys, item)| shown_as(round, id, keys, item.no)),

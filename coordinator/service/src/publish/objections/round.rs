@@ -36,6 +36,7 @@ pub(crate) struct Counts {
     pub(crate) unanswered: u32,
     pub(crate) personal: u32,
     pub(crate) personal_unanswered: u32,
+    pub(crate) personal_withdrawn: u32,
 }
 
 impl Round {
@@ -79,7 +80,7 @@ impl Round {
     }
 
     /// The objections that the experts answer question by question.
-    pub(super) fn key_objections(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
+    pub(crate) fn key_objections(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
         self.objections().filter(|(_, one)| !one.is_personal())
     }
 
@@ -106,6 +107,26 @@ impl Round {
         })
     }
 
+    /// The versions of an objection that were replaced after its candidate had got a new access code.
+    pub(super) fn earlier_versions(&self, id: CandidateId, objection: &Objection) -> Vec<Objection> {
+        self.service.centre.read(|state| {
+            state
+                .earlier_versions(self.exam, id, objection)
+                .cloned()
+                .collect()
+        })
+    }
+
+    /// Every version that is kept, the withdrawn ones too.
+    pub(crate) fn all_versions(&self) -> impl Iterator<Item = (CandidateId, Objection)> {
+        self.objections_from(Bound::Unbounded).flat_map(|(id, one)| {
+            self.earlier_versions(id, &one)
+                .into_iter()
+                .chain([one])
+                .map(move |one| (id, one))
+        })
+    }
+
     /// What the candidate gets to read.
     pub(super) fn answer(&self, id: CandidateId, objection: &Objection) -> Option<ResultAnswer> {
         let Some(question) = objection.question.as_ref().filter(|_| !objection.is_personal()) else {
@@ -124,7 +145,11 @@ impl Round {
 
     pub(crate) fn counts(&self) -> Counts {
         let mut counts = Counts::default();
-        for (id, one) in self.objections() {
+        for (id, one) in self.objections_from(Bound::Unbounded) {
+            if one.is_withdrawn {
+                counts.personal_withdrawn += u32::from(one.is_personal());
+                continue;
+            }
             let unanswered = u32::from(self.answer(id, &one).is_none());
             counts.objections += 1;
             counts.unanswered += unanswered;

@@ -1,7 +1,8 @@
 //! The files that candidates attached. They stay on the portal, and pass through a coordinator's memory only to be decrypted.
 
+use exams::portal::Objection;
 use ops_api::{
-    Document,
+    Document, Permission,
     download::BINARY,
     publish::objections::{ExportEvidence, OpenEvidence},
 };
@@ -21,8 +22,8 @@ struct Attached {
 }
 
 impl Handler for ExportEvidence {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        let attached = Attached::find(&service, (&self.exam, self.number), &self.id).await?;
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let attached = Attached::find(&service, &caller, (&self.exam, self.number), &self.id).await?;
         let mut portals = service.centre.read(State::portal_board).portals;
         // Another one may have taken objections earlier. The error that is reported is the last one's.
         portals.sort_by_key(|one| one.takes_objections);
@@ -45,25 +46,35 @@ impl Handler for ExportEvidence {
 }
 
 impl Handler for OpenEvidence {
-    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        Attached::find(&service, (&self.exam, self.number), &self.id)
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        Attached::find(&service, &caller, (&self.exam, self.number), &self.id)
             .await?
             .open(&service, &self.body.0)
     }
 }
 
 impl Attached {
-    async fn find(service: &Service, (exam, number): (&str, u32), id: &str) -> Result<Self, ServiceError> {
+    async fn find(
+        service: &Service,
+        caller: &Caller,
+        (exam, number): (&str, u32),
+        id: &str,
+    ) -> Result<Self, ServiceError> {
         let unknown =
             || ServiceError::not_found("no objection has this evidence; its candidate may have replaced it");
         let (exam, id) = (
             lookup::exam(service, exam)?.name,
             id.parse::<Hash>().map_err(|_| unknown())?,
         );
+        let reads_records = caller.has(Permission::Records);
         let found = Round::with(service, (&exam, number), move |round| {
-            Ok(round
-                .objections()
-                .find(|(_, one)| one.evidence.is_some_and(|file| file.id == id)))
+            let has_it = |(_, one): &(_, Objection)| one.evidence.is_some_and(|file| file.id == id);
+            // A caller gets the evidence of just the objections that they can list.
+            Ok(if reads_records {
+                round.all_versions().find(has_it)
+            } else {
+                round.key_objections().find(has_it)
+            })
         });
         let (candidate, _) = found.await?.ok_or_else(unknown)?;
         Ok(Self { exam, candidate, id })

@@ -33,6 +33,7 @@ impl Handler for GetSchedule {
                 objections: counts.objections,
                 unanswered: counts.unanswered,
                 personal: counts.personal,
+                personal_withdrawn: counts.personal_withdrawn,
                 personal_unanswered: counts.personal_unanswered,
             })
         };

@@ -442,6 +442,7 @@ fn collect(state: &mut State, exam: ExamId, all: &[(CandidateId, Objection)], ch
         if state.lacks_objection(exam, *id, one) {
             let (number, item) = one.place();
             let key = ((exam, Offset(number)), (*id, item));
+            state.keep_earlier_version(exam, *id, one, changes);
             state.subjects.portal.objections.put(changes, key, one.clone());
         }
     }

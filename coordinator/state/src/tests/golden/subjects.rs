@@ -64,7 +64,8 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Closing(_)) {
             plan_past_sitting(&mut state);
         }
-        if matches!(golden.commands[0].1, SubjectCommand::Portal(_)) {
+        let is_portal = matches!(golden.commands[0].1, SubjectCommand::Portal(_));
+        if is_portal {
             // Commands of other subjects write this table.
             state.note_new_code(ExamId::of("e"), Instant(120), &mut Changes::default());
             state.put_golden_portal_irregularities();
@@ -84,6 +85,9 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         for (_, command, expected) in golden.commands {
             let entry = apply(state, command);
             wrong.extend((entry != expected).then(|| format!("`{entry}` is not `{expected}`")));
+        }
+        if is_portal {
+            state.put_golden_new_code();
         }
         let held: Vec<_> = state.rows().collect();
         for row in rows::parse(golden.rows) {

@@ -39,8 +39,7 @@ async fn a_callers_objections_have_their_own_numbers_and_such_a_number_answers_n
     let rank = |item| rank_of_item(&secret, CandidateId(1), ItemNo(item));
     let shown_as = [1, 2].map(|item| (1..=3).filter(|other| rank(*other) <= rank(item)).count());
     assert_eq!(column(&rows, "shown_as"), json!(shown_as));
-    assert_eq!(board.get("asha", FIRST).await.unwrap()["total"], 1);
-
+    assert_eq!(board.get("asha", FIRST).await.unwrap()["total"], 2);
     for item in [2, 3] {
         refused(
             board.answer(item, json!("bonus"), &[]).await,

@@ -102,3 +102,62 @@ async fn staff_see_that_a_promised_file_is_missing_until_it_arrives() {
     }
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_officer_with_a_new_code_cannot_make_a_complaint_disappear() {
+    const FILE: &[u8] = b"%PDF-1";
+    let board = Board::with_provisional_key(PAPER).await;
+    let key = board.record_key("tet", 1);
+    let evidence = Evidence {
+        id: key.evidence_id(FILE),
+        kind: EvidenceKind::Pdf,
+        bytes: 6,
+    };
+    let own = Objection {
+        ground: Ground::NotMyAnswer,
+        evidence: Some(evidence),
+        ..objection(1, "")
+    };
+    let open = async |who| {
+        let path = format!("/api/v1/{FIRST}/evidence/{}", evidence.id);
+        board
+            .bytes(
+                who,
+                reqwest::Method::POST,
+                &path,
+                key.seal_evidence(FILE).unwrap(),
+            )
+            .await
+    };
+    board
+        .import(vec![board.sealed(1, std::slice::from_ref(&own))])
+        .await;
+    refused(open("setter").await, "no objection has this evidence");
+
+    let code = json!({ "access_code": "ABCD-EFGH-JKLM-NPQR", "patch": {} });
+    board
+        .post("asha", "candidates/1/registrations", code)
+        .await
+        .unwrap();
+    let forged = Objection {
+        text: "All is well".into(),
+        evidence: None,
+        is_withdrawn: true,
+        at: Instant(Board::now()),
+        ..own.clone()
+    };
+    board.import(vec![board.sealed(1, &[forged])]).await;
+    let row = &board
+        .get("bala", &format!("{FIRST}?personal=true"))
+        .await
+        .unwrap()["rows"][0];
+    assert_eq!(row["new_codes"][0]["by"], "officer asha");
+    assert_eq!(row["earlier"][0]["text"], own.text);
+    assert_eq!(open("bala").await.unwrap(), FILE);
+    let warnings = board.warnings().await.join("\n");
+    assert!(
+        warnings.contains("of candidate 1 was withdrawn, and officer asha made"),
+        "{warnings}"
+    );
+    board.stop().await;
+}

@@ -1,0 +1,52 @@
+//! Tells the officers who publish which access codes staff have replaced, and which objections have changed since. Everything blocks.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ops::Bound,
+};
+
+use protocol::{exam::ExamId, ids::CandidateId};
+use results::listed::some_of;
+
+use super::Round;
+use crate::{Service, query::CANDIDATES_AT_ONCE};
+
+/// One line for each account that has made codes since the last publication.
+pub(super) fn since_last_publication(service: &Service, exam: ExamId) -> Vec<String> {
+    let (since, holders) = service.centre.read(|state| {
+        (
+            state.publications(exam).next_back().map(|one| one.at),
+            state.sheet_holders(exam),
+        )
+    });
+    let mut made = BTreeMap::<String, BTreeSet<CandidateId>>::new();
+    for some in holders.chunks(CANDIDATES_AT_ONCE) {
+        service.centre.read(|state| {
+            let all = state.new_codes(exam, some[0]..=some[some.len() - 1]);
+            for (id, code) in all.filter(|(_, code)| since <= Some(code.at)) {
+                made.entry(code.by.clone()).or_default().insert(id);
+            }
+        });
+    }
+    made.into_iter()
+        .map(|(by, ids)| {
+            format!(
+                "after the closing, {by} made a new access code for {}",
+                some_of(ids.iter())
+            )
+        })
+        .collect()
+}
+
+/// One line for each objection that somebody else than its candidate may have withdrawn or changed.
+pub(super) fn doubtful_changes(round: &Round) -> impl Iterator<Item = String> {
+    round.objections_from(Bound::Unbounded).filter_map(|(id, one)| {
+        let makers: BTreeSet<_> = round.service.centre.read(|state| state.new_codes(round.exam, id..=id).map(|(_, code)| code.by.clone()).collect());
+        let is_doubtful = !makers.is_empty() && (one.is_withdrawn || !round.earlier_versions(id, &one).is_empty());
+        is_doubtful.then(|| {
+            let (slip, makers) = (one.slip(&round.name, id), Vec::from_iter(makers).join(" and "));
+            let what = if one.is_withdrawn { "withdrawn" } else { "changed" };
+            format!("objection {slip} of candidate {id} was {what}, and {makers} made their access code; ask the candidate whether they did it")
+        })
+    })
+}

@@ -3,7 +3,12 @@
 //! Only the founding enters that mode. It ends for good as soon as two officers can approve.
 
 use numbered::numbered;
-use protocol::{exam::ExamId, ids::SittingId, sitting::Sitting, time::Instant};
+use protocol::{
+    exam::ExamId,
+    ids::{PaperRef, SittingId},
+    sitting::Sitting,
+    time::Instant,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -137,9 +142,33 @@ impl State {
             format!("{by} (one officer, approving alone)")
         } else if self.was_begun_alone(exam) {
             format!("{by} (exam begun under one officer, approving alone)")
+        } else if self.level() >= 11
+            && self.has_officers()
+            && self
+                .sittings()
+                .any(|one| one.exam() == Some(exam) && self.was_released_alone(one.paper))
+        {
+            format!("{by} (with a paper that one person released alone)")
         } else {
             by.to_owned()
         }
+    }
+
+    /// Whether a paper was released, or its release approved, before the rule of two began.
+    fn was_released_alone(&self, paper: PaperRef) -> bool {
+        let consent = &self.registry.consent;
+        let second_since = consent.officers.values().nth(1).map(|row| row.since);
+        let approvers = [
+            consent.authorised.get(&paper).map(|row| &row.by),
+            consent.schedules.get(&paper).map(|row| &row.by),
+        ];
+        let is_one_person = |by: &String| by == "ops" || consent.officers.values().any(|row| row.name == *by);
+        approvers.into_iter().flatten().any(is_one_person)
+            || self
+                .registry
+                .releases
+                .get(&paper)
+                .is_some_and(|row| Some(row.at) < second_since)
     }
 
     /// Whether one person's mark decides an essay. It is fixed when the exam is created, so a second officer changes no result.

@@ -131,7 +131,7 @@ fn the_rule_of_two_begins_when_a_second_officer_can_approve_and_never_ends() {
 }
 
 #[test]
-fn an_exam_from_before_the_second_officer_keeps_the_mark() {
+fn an_exam_or_a_release_from_before_the_second_officer_keeps_the_mark() {
     let create = |name: &str| {
         let settings = ExamSettings {
             title: "t".into(),
@@ -143,6 +143,7 @@ fn an_exam_from_before_the_second_officer_keeps_the_mark() {
     let by = |world: &World, exam| world.state.signed_by(ExamId::of(exam), "X");
     let mut world = alone();
     world.apply(create("old"));
+    assert!(asha_releases_alone(&mut world, b"first"));
     assert_eq!(by(&world, "old"), "X (one officer, approving alone)");
     world.apply(invite("Bala"));
     activate(&mut world, "Bala");
@@ -152,6 +153,22 @@ fn an_exam_from_before_the_second_officer_keeps_the_mark() {
         "X (exam begun under one officer, approving alone)"
     );
     assert_eq!(by(&world, "new"), "X");
+
+    let district = world.district("Pune");
+    world.apply(Command::CreateSitting(NewSitting {
+        batch: protocol::exam::batch_of("new"),
+        ..sitting(vec![district])
+    }));
+    for officer in ["Asha", "Bala"] {
+        world.apply(Command::Decide {
+            act: Act::Release(PAPER),
+            officer: Some(officer.into()),
+        });
+    }
+    assert_eq!(
+        by(&world, "new"),
+        "X (with a paper that one person released alone)"
+    );
 }
 
 #[test]

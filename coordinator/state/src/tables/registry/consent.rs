@@ -348,6 +348,9 @@ impl Registry {
     ) -> Result<(), Rejection> {
         let (consent, by) = (&mut self.consent, approvers.join(" and "));
         match act {
+            // A repeated approval must not hide who gave the one that let the paper out.
+            Act::Release(paper) if consent.authorised.contains(paper) && self.level.get(&()) >= Some(&11) => {
+            }
             Act::Release(paper) => {
                 let row = AuthorisedRow { by, at };
                 consent.authorised.put(changes, *paper, row);

@@ -170,7 +170,7 @@ async fn a_replaced_photo_is_written_down_and_a_first_or_repeated_one_is_not() {
             .import_photo(&who, CandidateId(1), vec![0xff, 0xd8, 0xff, face])
             .await
             .unwrap();
-        let shown = outcome(school.service.candidate(&who, key(1, 1)))
+        let shown = outcome(school.service.candidate_detail(&who, key(1, 1)))
             .await
             .unwrap()
             .to_string();

@@ -1,1 +1,84 @@
-//! Examples.
+//! Short sequences in which two features meet. They run whatever the generator draws.
+
+use exams::{
+    Hold::Disqualify,
+    Stage::{Correction, Final, Provisional},
+};
+
+use super::{
+    live,
+    steps::{
+        District::Mumbai,
+        Papers,
+        Step::{self, *},
+    },
+};
+
+const RULES: Step = SetRules(Papers::AsScored);
+
+async fn assert_holds(parts: &[&[Step]]) {
+    let steps = parts.concat();
+    let life = live(&steps).await;
+    assert_eq!((life.accepted, life.breaches), (steps, [].into()));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_order_moves_to_another_person_unseen() {
+    assert_holds(&[
+        &[Award(1), Order(Disqualify, 3), SwapNames(1, 2)],
+        &[SwapNames(3, 101), AwardDuringSwap(102, 2)],
+        &[Open(None), Wait, Close, AdmitSwap(1, 2)],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_resit_behind_a_cut_line_is_named_until_it_is_admitted() {
+    assert_holds(&[
+        &[Open(None), HandIn(1, 0), Wait],
+        &[Resit(1, 2), Cut(Mumbai), HandIn(1, 3), Wait],
+        &[Close, RULES, Publish(Final)],
+        &[Heal(Mumbai), Publish(Correction)],
+        &[AdmitAttempts(1), Publish(Correction)],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_reopening_that_arrives_after_the_closing_is_named() {
+    assert_holds(&[
+        &[Open(None), HandIn(1, 0), Cut(Mumbai), Reopen(1, 3)],
+        &[Wait, Close, Heal(Mumbai), Publish(Final)],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_alarm_stands_until_the_revised_result_itself_is_live() {
+    assert_holds(&[
+        &[Open(None), HandIn(1, 3), Wait, Close],
+        &[RULES, Publish(Final), Show(0)],
+        &[Order(Disqualify, 1), Publish(Correction), ShowLater],
+        &[Publish(Provisional), Show(0), Wait],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn time_a_photo_and_a_late_code_are_shown_with_who_gave_them() {
+    assert_holds(&[
+        &[Open(None), Begin(1, 3), AddTime(1), ReplacePhoto(1)],
+        &[Wait, Close, NewCode(2), Publish(Final)],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_open_resit_or_an_undecided_paper_is_not_called_ready() {
+    assert_holds(&[
+        &[Open(None), HandIn(1, 3), Wait, Close],
+        &[SetRules(Papers::Undecided), Resit(2, 3), HandIn(2, 1)],
+        &[Wait, Close, RULES, Publish(Final)],
+    ])
+    .await;
+}

@@ -154,10 +154,12 @@ fn an_exam_or_a_release_from_before_the_second_officer_keeps_the_mark() {
     );
     assert_eq!(by(&world, "new"), "X");
 
-    let district = world.district("Pune");
+    world.apply(Command::AddDistrict {
+        name: "Mumbai".into(),
+    });
     world.apply(Command::CreateSitting(NewSitting {
         batch: protocol::exam::batch_of("new"),
-        ..sitting(vec![district])
+        ..sitting(vec![MUMBAI])
     }));
     for officer in ["Asha", "Bala"] {
         world.apply(Command::Decide {

@@ -136,11 +136,11 @@ impl World {
         }
     }
 
-    /// The first officer's request. It may be refused, but must not be malformed or meet a fault.
+    /// The first officer's request. It may be refused, but must not meet a fault.
     pub(super) async fn ask(&self, path: &str, body: Value) -> Option<Value> {
         let reply = self.board.post("asha", path, body).await;
         reply
-            .inspect_err(|why| assert!(!why.starts_with('5') && !why.starts_with("400"), "{path}: {why}"))
+            .inspect_err(|why| assert!(!why.starts_with('5'), "{path}: {why}"))
             .ok()
     }
 

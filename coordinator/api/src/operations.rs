@@ -12,8 +12,8 @@ use crate::{
     machines::{districts, lan, logs, members, one_pc},
     mark::{marks, stored_scores},
     prepare::{
-        board, candidate_data, candidates, cards, debarments, exams, papers, registrations, shares, sittings,
-        slips, venues,
+        board, candidate_data, candidates, cards, debarments, exams, papers, registrations, shares, shifts,
+        sittings, slips, venues,
     },
     publish::{objections, portal, publications, results},
 };
@@ -28,7 +28,7 @@ where
     V: board::Visitor + roster::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
-    V: debarments::Visitor,
+    V: debarments::Visitor + shifts::Visitor,
     V: readiness::Visitor + screening::Visitor + deliveries::Visitor + candidate_data::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
@@ -49,6 +49,7 @@ where
     slips::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
+    shifts::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);
     amendments::Visitor::visit_all(visitor);

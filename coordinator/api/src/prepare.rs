@@ -14,6 +14,7 @@ pub mod papers;
 pub mod registrations;
 pub(crate) mod release;
 pub mod shares;
+pub mod shifts;
 pub mod sittings;
 pub mod slips;
 pub mod venues;

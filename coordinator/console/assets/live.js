@@ -89,6 +89,8 @@ function patch(shown, fresh) {
     return;
   }
   if (shown.hasAttribute("aria-busy")) return;
+  // A stage never folds away while somebody may be reading it.
+  if (shown.matches(".stage[open]")) fresh.setAttribute("open", "");
   shown.getAttributeNames().filter((name) => !fresh.hasAttribute(name)).forEach((name) => shown.removeAttribute(name));
   for (const { name, value } of fresh.attributes) shown.setAttribute(name, value);
   const before = [...shown.childNodes].filter((child) => !(child instanceof Element && child.matches(".result")));

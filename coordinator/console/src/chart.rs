@@ -1,6 +1,6 @@
 //! The geometry of charts. They are SVG with attributes, because the content policy allows no inline styles.
 
-use std::collections::BTreeMap;
+use std::{borrow::Borrow, collections::BTreeMap};
 
 /// More would be too thin to point at.
 const COLUMNS_MAX: i64 = 60;
@@ -18,6 +18,14 @@ pub(crate) struct Chart {
     pub(crate) max: u64,
     /// Spread evenly under the columns, from the left edge to the right.
     pub(crate) ticks: Vec<String>,
+}
+
+/// Such as `12.5%`. It is empty if there is no whole.
+pub(crate) fn percent(part: impl Borrow<u32>, whole: impl Borrow<u32>) -> String {
+    match *whole.borrow() {
+        0 => String::new(),
+        whole => format!("{:.1}%", 100.0 * f64::from(*part.borrow()) / f64::from(whole)),
+    }
 }
 
 /// One bar that the parts fill.

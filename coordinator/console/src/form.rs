@@ -138,6 +138,16 @@ impl Form {
             .ok_or_else(|| ServiceError::bad_request(t("form.field_name_needs_date").with("name", name)))
     }
 
+    /// The lines of a text area that are not empty.
+    pub(crate) fn lines(&self, name: &str) -> Vec<String> {
+        self.text(name)
+            .lines()
+            .map(str::trim)
+            .filter(|line| !line.is_empty())
+            .map(str::to_owned)
+            .collect()
+    }
+
     /// The filled fields whose names begin so, by the rest of their names.
     pub(crate) fn with_prefix(&self, prefix: &str) -> impl Iterator<Item = (&str, &str)> {
         let filled = self.fields.iter().filter(|(_, value)| !value.is_empty());

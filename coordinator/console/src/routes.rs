@@ -148,6 +148,10 @@ fn the_day_and_after() -> Vec<Route> {
         Get "/sittings", exam_day::overview::GetOverview => sittings::list;
         Get "/sittings/new", prepare::sittings::PlanSitting => sittings::plan::new;
         Post "/sittings/new", prepare::sittings::PlanSitting => sittings::plan::plan;
+        Get "/exams/{exam}/shifts", prepare::sittings::PlanSitting => sittings::shifts::page;
+        Post "/exams/{exam}/shifts", prepare::sittings::PlanSitting => sittings::shifts::plan;
+        Get "/exams/{exam}/releases", prepare::shifts::ScheduleReleases => sittings::releases::page;
+        Post "/exams/{exam}/releases", prepare::shifts::ScheduleReleases => sittings::releases::schedule;
         Post "/sittings/{sitting}/replan", prepare::sittings::ReplanSitting => sittings::plan::replan;
         Get "/sittings/{sitting}", exam_day::overview::GetProgress => sittings::page;
         Post "/sittings/{sitting}/write-off", exam_day::deliveries::WriteOff => sittings::write_off;
@@ -227,6 +231,7 @@ fn the_result() -> Vec<Route> {
         Get "/exams/{exam}/result/summary", publish::results::SummariseExam => results::summary;
         Get "/exams/{exam}/result/file", publish::results::ExportExamResults => results::list::file;
         Get "/exams/{exam}/result/venues", publish::results::SummariseExam => results::list::venues_file;
+        Get "/exams/{exam}/result/conversion", publish::results::SummariseExam => results::shifts::conversion_file;
         Get "/exams/{exam}/ranking", publish::results::ListExamResults => results::list::ranking;
         Get "/exams/{exam}/ranking/{candidate}", publish::results::ExplainResult => results::list::explain;
         Get "/exams/{exam}/screening", close::screening::ScreenExam => crate::pages::close::screening::page;

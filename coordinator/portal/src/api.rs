@@ -102,6 +102,9 @@ pub struct Heading {
 /// All that is public of a publication.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct PublicationView {
+    /// The result by sitting, without the small ones. Empty for an exam with one sitting.
+    #[serde(default)]
+    pub shifts: Vec<results::summary::SittingResult>,
     /// The exam's title.
     pub title: String,
     /// Which publication it is.

@@ -69,7 +69,8 @@ pub(crate) struct Caches {
     pub(crate) closings: Cache<ExamId, ClosingPreview>,
     pub(crate) resit_changes: Cache<ExamId, Vec<String>>,
     pub(crate) arrivals: Cache<ExamId, Arrivals>,
-    pub(crate) exceptions: Cache<Hash, ExceptionPreview>,
+    /// Each preview comes with the sheets that the exception would write.
+    pub(crate) exceptions: Cache<Hash, (ExceptionPreview, results::Table)>,
     pub(crate) reviews: Cache<SittingId, Vec<ReviewRow>>,
     pub(crate) portal_problems: Mutex<BTreeMap<(String, PortalTask), Vec<String>>>,
     /// The version that each portal last gave, by its address.

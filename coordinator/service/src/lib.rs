@@ -228,9 +228,9 @@ impl Service {
         )
     }
 
-    /// Refuses something that a coordinator of version 0.5 would misread. `what` names it.
-    fn require_level_10(&self, what: &str) -> Result<(), ServiceError> {
-        if self.centre.read(State::level) >= 10 {
+    /// Refuses something that a coordinator below this command level would misread. `what` names it.
+    fn require_level(&self, level: u16, what: &str) -> Result<(), ServiceError> {
+        if self.centre.read(State::level) >= level {
             return Ok(());
         }
         let why = format!("{what} is possible once the upgrade of the main server is finished");

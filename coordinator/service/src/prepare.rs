@@ -9,5 +9,6 @@ pub(crate) mod debarments;
 pub(crate) mod exams;
 pub(crate) mod namesakes;
 pub(crate) mod papers;
+pub(crate) mod shifts;
 pub(crate) mod sittings;
 pub(crate) mod venues;

@@ -70,7 +70,7 @@ pub use storage::{
 pub use subjects::{
     access, cases, closings, countersigned, debarments, deliveries, departures, differences, exam,
     hall_codes, incidents, irregularities, joint_draws, keys, lan, languages, locks, occupancy, one_pc,
-    places, plans, portal, results, retirement, shares, sites, slips, venues,
+    places, plans, portal, results, retirement, shares, shifts, sites, slips, venues,
 };
 pub use tables::{
     cohorts::{Cohort, Group},
@@ -142,6 +142,8 @@ pub enum SubjectCommand {
     Debarments(debarments::DebarmentCommand) = 22,
     /// Records a sealed paper's languages for the halls.
     Languages(languages::LanguageCommand) = 23,
+    /// Chooses an exam's venues, or schedules all its releases.
+    Shifts(shifts::ShiftCommand) = 24,
 }
 
 impl SubjectCommand {
@@ -165,6 +167,7 @@ impl SubjectCommand {
             Self::Retirement(command) => command,
             Self::Locks(command) => command,
             Self::Languages(command) => command,
+            Self::Shifts(command) => command,
             Self::Deliveries(command) => command,
             Self::Lan(command) => command,
             Self::Slips(command) => command,
@@ -200,6 +203,7 @@ storage::any_table::tables! {
         one_pc: one_pc::OnePc = one_pc::OnePc::new(),
         debarments: debarments::Debarments = debarments::Debarments::new(),
         slips: slips::Slips = slips::Slips::new(),
+        shifts: shifts::Shifts = shifts::Shifts::new(),
         joint_draws: joint_draws::JointDraws = joint_draws::JointDraws::new(),
     }
 }
@@ -230,6 +234,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     joint_draws::golden,
     debarments::golden,
     languages::golden,
+    shifts::golden,
 ];
 
 #[cfg(test)]

@@ -26,6 +26,7 @@ pub mod portal;
 pub mod results;
 pub mod retirement;
 pub mod shares;
+pub mod shifts;
 pub mod sites;
 pub mod slips;
 pub mod venues;

@@ -64,6 +64,7 @@ class Officer extends Desk {
   }
 
   async reach(controls) {
+    await this.unfold(controls);
     const control = controls.filter({ visible: true }).first();
     await control.waitFor().catch((error) => this.fail(error));
     return control;
@@ -99,7 +100,7 @@ async function everyOffer({ page }) {
     assert.deepEqual(await tab.locator("#page [role=alert]").allInnerTexts(), [], address);
   }
   await tab.close();
-  return page.locator("#steps .button").allInnerTexts();
+  return page.locator("#steps .button").allTextContents();
 }
 
 async function theExams(officer) {

@@ -36,7 +36,15 @@ export class Desk {
     return desk;
   }
 
+  /** Opens the finished stage of an exam's page that hides what is looked for. */
+  async unfold(wanted) {
+    if (!/\/exams\/[^/]+$/u.test(this.page.url()) || await wanted.filter({ visible: true }).count()) return;
+    const hidden = wanted.and(this.page.locator(".stage:not([open]) *")).first();
+    if (await hidden.count()) await hidden.locator("xpath=ancestor::details[last()]/summary").press("Enter");
+  }
+
   async sees(text, within = "main") {
+    await this.unfold(this.page.locator(within).getByText(text));
     await this.page.locator(within).getByText(text).filter({ visible: true }).first().waitFor().catch((error) => this.fail(error));
   }
 
@@ -45,6 +53,7 @@ export class Desk {
   }
 
   async reach(controls) {
+    await this.unfold(controls);
     const control = controls.filter({ visible: true }).first();
     await (FULL ? control.waitFor() : control.focus()).catch((error) => this.fail(error));
     if (!FULL) {

@@ -16,6 +16,7 @@ import { MARKUP, findings } from "./desk.mjs";
 import { firstOfficers, giveCode } from "./people.mjs";
 import { reckon } from "./reckoning.mjs";
 import { anExamWithCopying, theScreening } from "./screening.mjs";
+import { theShifts } from "./shifts.mjs";
 import { Candidate, DISTRICTS, ctl, eventually, file, inIndia, local, nodeOf, path, workbook } from "./system.mjs";
 
 const MINUTE = 60_000;
@@ -237,17 +238,17 @@ async function theResit(officers, exam) {
   await first.sees("This cannot be published yet");
   assert.equal(await first.page.locator("[name=confirmed]").count(), 0);
   await first.follow(/^Result$/u, ".tabs");
-  await first.sees(`3 sat paper ${paper.id}`);
+  await first.sees(`(paper ${paper.id}), and only shifts of`);
   await look(first, exam, "result-blocked");
   await first.follow("Change the rules", ".note.bad");
   await first.fill({ [`Paper ${paper.id}`]: "equate" });
   await first.press("Show what would change");
-  for (const words of ["is equated although 3 sat it", "Largest loss", "Fail only by equating"]) await first.sees(words, ".result");
+  for (const words of ["is normalised although 3 sat it", "Largest loss", "Fail only by normalisation"]) await first.sees(words, ".result");
   await look(first, exam, "rules-equating");
   // The form has all the other rules, which the final list shows.
   await first.fill({ [`Paper ${paper.id}`]: "as-scored" });
   await first.press("Show what would change");
-  await decide(officers, exam, { words: [`paper ${paper.id} as-scored`] });
+  await decide(officers, exam, { words: [`paper ${paper.id} is not normalised`] });
 }
 
 const reckoned = (exam) => reckon(exam.people, exam.rules, exam.orders);
@@ -369,6 +370,7 @@ test("two officers declare the results of two exams, and another program comes t
   await allIsUnderTheExam(officers[0], EXAMS[0]);
   await theScreening(officers);
   await theDebarred(officers);
+  await theShifts(officers);
 }));
 
 test("every page passes axe, shows markup as text, and fits a phone", () => {

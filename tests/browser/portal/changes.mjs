@@ -62,7 +62,7 @@ for (const person of PEOPLE.slice(2, 4)) {
 inStep("orders", "her award stands apart, and the public sees how many qualify by one", signedIn(PEOPLE[0], async (phone) => {
   const { page, say } = phone;
   assert.deepEqual((await changes(phone))["change.status"], [say("status.not-qualified"), say("status.qualified"), say("cause.awarded")]);
-  assert.deepEqual([await phone.total(), await page.locator("[data-awarded]").innerText()], ["6.25 / 10", "+1"]);
+  assert.deepEqual([await phone.total(), await page.locator("[data-awarded]").innerText()], ["6.3333 / 10", "+1"]);
   assert.deepEqual(await page.locator("[data-order] .quoted").allInnerTexts(), ["Judgment", "Petition", "Appeal"]);
   await reads(phone, "awarded");
   await phone.taps("public");

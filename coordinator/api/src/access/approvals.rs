@@ -92,6 +92,9 @@ pub struct PendingRequest {
     /// For a corrected key, the whole preview. `key_changes` and `key_effects` repeat two of its fields.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key: Option<Box<KeyPreview>>,
+    /// For the releases of a whole exam, each paper with its time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub releases: Option<Box<crate::prepare::shifts::ReleasesPreview>>,
     /// For a write-off, the site and who could be affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub write_off: Option<Box<OutstandingSite>>,

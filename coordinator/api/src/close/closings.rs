@@ -286,6 +286,9 @@ pub struct NewDetails {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExceptionPreview {
+    /// What it does to the result. Null until the exam has published one.
+    #[serde(default)]
+    pub result: Option<crate::publish::results::ResultDifference>,
     /// What the halls changed in the records that it admits.
     #[serde(default)]
     pub differences: crate::close::differences::Differences,

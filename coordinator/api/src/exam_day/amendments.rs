@@ -100,7 +100,7 @@ pub enum Change {
 }
 
 /// A resit to be planned. It has the original's duration.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResitRequest {
@@ -113,6 +113,13 @@ pub struct ResitRequest {
     /// Also all who are seated at these exam centres, as `Modern College` or `Pune/Modern College`. They need no nodes of their own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub venues: Vec<String>,
+    /// Keeps `venues` to the hall of this name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hall: Option<String>,
+    /// Keeps `districts` and `venues` to those with this status. Without either, it takes all of the sitting who have it.
+    /// Until the exam is closed, only `absent` is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub status: Option<results::Status>,
     /// The paper's version, such as `2v1`.
     pub paper: String,
     /// Without it, the original's title with `(resit)`.

@@ -103,6 +103,9 @@ pub struct KeyEffect {
     /// In an exam, how many no longer qualify.
     #[serde(default)]
     pub no_longer_qualified: u64,
+    /// How many of those have a certificate by the latest final or revised result.
+    #[serde(default)]
+    pub lost_certificates: u64,
     /// The first of those whose marks change, at most 1,000.
     pub candidates: Vec<MarksChange>,
 }

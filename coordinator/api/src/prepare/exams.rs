@@ -260,6 +260,9 @@ pub struct ExamDetail {
     /// As the list of exams has it.
     #[serde(flatten)]
     pub exam: ExamRow,
+    /// The only exam centres that its draws use, as `Pune/Modern College`. Empty if they use all.
+    #[serde(default)]
+    pub own_venues: Vec<String>,
     /// Each venue and sitting in which somebody is seated.
     pub venues: Vec<VenueFill>,
     /// How many candidates each category has, whatever its capitals. The empty one is of those without any.
@@ -399,6 +402,9 @@ pub struct Draw {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct JointDraw {
+    /// The exam centres of these exams, for this draw and later ones, or `all`. Left out: those that were named last, or else all.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub venues: Vec<String>,
     /// The names of 1 to 16 exams that share a day, in any order.
     pub exams: Vec<String>,
     /// The same seed, exams, registrations, sittings and venues give the same seats.

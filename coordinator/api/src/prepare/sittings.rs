@@ -303,8 +303,11 @@ pub struct RepeatedQuestions {
     pub repeated: usize,
     /// How many questions it has.
     pub questions: usize,
-    /// The papers with an open key that have any of those questions, or that are versions of the same paper.
+    /// The papers that were sat or have an open key, and that have any of those questions, or that are versions of the same paper.
     pub sources: Vec<String>,
+    /// Whether the key of any of those is still sealed, because its exam is open.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_key_sealed: bool,
 }
 
 impl std::fmt::Display for RepeatedQuestions {
@@ -314,6 +317,7 @@ impl std::fmt::Display for RepeatedQuestions {
             repeated,
             questions,
             sources,
+            is_key_sealed,
         } = self;
         match repeated {
             0 => write!(f, "paper {paper} is a version of ")?,
@@ -323,6 +327,7 @@ impl std::fmt::Display for RepeatedQuestions {
             )?,
         }
         match sources.as_slice() {
+            all if *is_key_sealed => write!(f, "paper {}, which others have sat", all.join(" and paper "))?,
             [only] => write!(f, "paper {only}, whose answer key has been open")?,
             all => write!(f, "papers {}, whose answer keys have been open", all.join(", "))?,
         }

@@ -9,7 +9,7 @@ pub use exams::Hold;
 use protocol::ids::{CandidateId, ItemNo, SittingId};
 pub use results::{
     OutOf, PaperGroup, Points, Rules, Status,
-    summary::{Counts, EquatedMarks, EquatingEffect, PassMark, Summary, VenueCounts},
+    summary::{Counts, EquatedMarks, EquatingEffect, PassMark, SittingResult, Summary, VenueCounts},
 };
 use serde::{Deserialize, Serialize};
 
@@ -73,7 +73,7 @@ operations! {
     Post "/api/v1/exams/{exam}/adjustments", Officers [Quotes],
     GiveAdjustment { exam: String } with NewAdjustment => Decided;
 
-    /// Counts an exam's results by status, district, exam centre, category and medium, and says what blocks them.
+    /// Counts an exam's results by status, sitting, district, exam centre, category and medium, and says what blocks them.
     Get "/api/v1/exams/{exam}/summary", Records,
     SummariseExam { exam: String, publication: Option<u32> } => Summary;
 
@@ -202,7 +202,13 @@ pub struct ResultDifference {
     pub other_status: u32,
     /// How many have other marks or another maximum.
     pub other_marks: u32,
-    /// The first 1,000 who have another status: those who no longer qualify, those who now do, and then the rest.
+    /// How many get other marks or another status although the change does not name them. Null if it names nobody, as new rules do.
+    #[serde(default)]
+    pub bystanders: Option<u32>,
+    /// How many certificates of the latest final or revised result it cancels or suspends, once it is published.
+    #[serde(default)]
+    pub lost_certificates: u32,
+    /// The first 1,000 who have another status, bystanders first: those who no longer qualify, those who now do, and then the rest.
     pub candidates: Vec<StatusChange>,
 }
 
@@ -214,6 +220,9 @@ pub struct StatusChange {
     pub candidate: CandidateId,
     /// As their sheet has it.
     pub name: String,
+    /// Whether the change names others, and not this candidate.
+    #[serde(default)]
+    pub is_bystander: bool,
     /// Null if they had no sheet.
     pub from: Option<Status>,
     /// What they have then.

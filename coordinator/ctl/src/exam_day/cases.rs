@@ -176,13 +176,11 @@ async fn decide(options: DecideOptions, client: &Client, output: &Output) -> Res
     let (sitting, opens) = (first.sitting, opens.resolve_ms(times::now_ms()));
     let body = ResitRequest {
         candidates,
-        districts: Vec::new(),
-        venues: Vec::new(),
         paper,
-        title: None,
         opens,
         closes: closes.resolve_ms(opens),
         reason,
+        ..ResitRequest::default()
     };
 
     if cases.iter().any(|one| one.kind == CaseKind::UnfairMeans) {

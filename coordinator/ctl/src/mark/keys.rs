@@ -113,6 +113,7 @@ fn key_effect(effect: &KeyEffect) -> String {
         same,
         now_qualified,
         no_longer_qualified,
+        lost_certificates,
         candidates,
     } = effect;
     let counts = format!(
@@ -128,6 +129,9 @@ fn key_effect(effect: &KeyEffect) -> String {
             "by this, {now_qualified} qualify, and {no_longer_qualified} no longer do"
         ));
     }
+    lines.extend(crate::publish::results::view::lost_certificates(
+        *lost_certificates,
+    ));
     lines.extend(named);
     let changed = gain + lose;
     if changed > NAMED_MAX as u64 {

@@ -1,6 +1,7 @@
 //! `parikshactl exam`: create an exam, see where it stands, draw its seats and write its lists.
 
 mod arguments;
+pub(crate) mod releases;
 mod resit_seats;
 mod view;
 
@@ -8,10 +9,11 @@ use std::path::Path;
 
 use export::workbook::Layout;
 use ops_api::prepare::exams::{
-    AllotJointly, AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExportExam, GetExam, JointDraw,
-    ListExams, ListSebFiles, NewExam, PreviewAllotment, PreviewJointAllotment, Unseat, UnseatCandidates,
-    UpdateExam,
+    AllotJointly, AllotSeats, Allotment, CreateExam, Draw, ExamChange, ExamStep, ExportExam, GetExam,
+    JointDraw, ListExams, ListSebFiles, NewExam, PreviewAllotment, PreviewJointAllotment, Unseat,
+    UnseatCandidates, UpdateExam,
 };
+use ops_api::publish::results::GetResultProgress;
 use papers::plural::counted;
 
 pub(crate) use self::arguments::ExamCommand;
@@ -22,6 +24,7 @@ use crate::{
     failure::Failure,
     files::NewFile,
     output::Output,
+    prepare::sittings::venues::VenueOptions,
     publish::{publications, results},
     table_file,
 };
@@ -62,16 +65,12 @@ pub(crate) async fn run(command: ExamCommand, client: &Client, output: &Output) 
                 &output
                     .spin("counting", client.call(UpdateExam { exam: name, body }))
                     .await?,
-                view::detail,
+                |detail| view::detail(detail, &[]),
             )
         }
         ExamCommand::List => output.show(&client.call(ListExams {}).await?, |rows| view::list(rows)),
-        ExamCommand::Show { name } => output.show(
-            &output
-                .spin("counting", client.call(GetExam { exam: name }))
-                .await?,
-            view::detail,
-        ),
+        ExamCommand::Show { name } => show(name, client, output).await,
+        ExamCommand::Schedule(options) => releases::run(options, client, output).await,
         ExamCommand::Seb(options) => seb_files(options, client, output).await,
         ExamCommand::Allot(options) => allot(options, client, output).await,
         ExamCommand::Unseat { name, among } => unseat(name, among, client, output).await,
@@ -87,6 +86,23 @@ pub(crate) async fn run(command: ExamCommand, client: &Client, output: &Output) 
         ExamCommand::Result(command) => results::run(command, client, output).await,
         ExamCommand::Publication(command) => publications::run(command, client, output).await,
     }
+}
+
+async fn show(exam: String, client: &Client, output: &Output) -> Result<(), Failure> {
+    let detail = output
+        .spin("counting", client.call(GetExam { exam: exam.clone() }))
+        .await?;
+    let mut blockers = Vec::new();
+    // Some roles may read an exam but not its result, so a refusal only leaves the blockers out.
+    if detail.exam.step == ExamStep::Closed
+        && !output.is_json()
+        && let Ok(progress) = output
+            .spin("computing the result", client.call(GetResultProgress { exam }))
+            .await
+    {
+        blockers = progress.blockers;
+    }
+    output.show(&detail, |detail| view::detail(detail, &blockers))
 }
 
 async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Result<(), Failure> {
@@ -137,7 +153,12 @@ async fn seb_files(options: SebOptions, client: &Client, output: &Output) -> Res
     Ok(())
 }
 
-async fn allot(options: AllotOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    options.venue = VenueOptions {
+        venue: options.venue,
+        venues_file: options.venues_file.take(),
+    }
+    .names()?;
     // Short enough to be read out, and to survive a program that takes JSON numbers for floats.
     let seed = options.seed.unwrap_or_else(|| rand::random::<u32>().into());
     if options.seed.is_none() {
@@ -161,7 +182,12 @@ async fn allot(options: AllotOptions, client: &Client, output: &Output) -> Resul
     }
     let names = options.names.join(" ");
     if let Some(first) = all.first().filter(|_| options.dry_run) {
-        output.note(&format!("this was a dry run. To give these seats: parikshactl exam allot {names} --seed {seed} --spare {}%", first.spare_percent));
+        let venues = if options.venue.is_empty() {
+            ""
+        } else {
+            ", with the same exam centres"
+        };
+        output.note(&format!("this was a dry run. To give these seats: parikshactl exam allot {names} --seed {seed} --spare {}%{venues}", first.spare_percent));
     }
     if let Some(others) = all
         .iter()
@@ -176,9 +202,10 @@ async fn allot(options: AllotOptions, client: &Client, output: &Output) -> Resul
 /// One exam takes the route that a centre of 0.5.0 has too.
 async fn draw(options: &AllotOptions, seed: u64, client: &Client) -> Result<Vec<Allotment>, Failure> {
     let spare_percent = options.spare;
-    let [name] = options.names.as_slice() else {
+    let ([name], []) = (options.names.as_slice(), options.venue.as_slice()) else {
         let body = JointDraw {
             exams: options.names.clone(),
+            venues: options.venue.clone(),
             seed,
             spare_percent,
         };

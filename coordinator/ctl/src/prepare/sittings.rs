@@ -2,7 +2,7 @@
 
 mod change;
 mod resit;
-mod venues;
+pub(crate) mod venues;
 pub(crate) mod view;
 pub(crate) mod warnings;
 

@@ -5,6 +5,7 @@ mod adjustments;
 mod arguments;
 mod list;
 mod screen;
+mod shifts;
 pub(crate) mod view;
 
 use std::path::Path;

@@ -1,17 +1,39 @@
 //! Equipercentile equating, unsmoothed, as in Kolen and Brennan, *Test Equating, Scaling, and Linking*, chapter 2. A total on one paper is
-//! worth the total on the base paper that has the same percentile rank.
+//! worth the mean, over the papers of the scale, of the totals that have the same percentile rank.
 //!
 //! Totals are counted at the nearest whole mark, and each such count is spread evenly from half a mark below to half a mark above. All
 //! arithmetic is on whole numbers, and only the equivalent is rounded.
 
 use std::collections::BTreeMap;
 
-use crate::Points;
+use serde::{Deserialize, Serialize};
+
+use crate::{OutOf, Points};
 
 /// With fewer candidates on either paper, chance moves an equivalent by whole marks. The board must then decide.
 pub const CANDIDATES_MIN: u32 = 1_500;
 
 const ONE: i128 = Points::ONE.0 as i128;
+
+/// The totals of those who are ranked on one paper, as a publication signs them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Totals {
+    /// The greatest of their maxima.
+    pub max: Points,
+    /// How many have each whole mark.
+    pub counts: BTreeMap<i32, u32>,
+}
+
+/// The papers whose totals say what a percentile is worth, by name: the regular ones, or the base alone.
+pub type Scale = BTreeMap<String, Totals>;
+
+/// Turns marks on one paper into marks on a [`Scale`].
+#[derive(Debug, Clone)]
+pub struct Conversion {
+    own: (Distribution, Points),
+    scale: Vec<(Distribution, Points)>,
+}
 
 /// How many candidates have each whole mark on one paper.
 #[derive(Debug, Clone)]
@@ -30,23 +52,84 @@ struct Bin {
     below: i128,
 }
 
+impl Totals {
+    /// Scales each total to the greatest of their maxima, and counts it at its nearest whole mark.
+    pub fn of(all: impl Iterator<Item = OutOf> + Clone) -> Self {
+        let max = all.clone().map(|one| one.max).max().unwrap_or_default();
+        Self {
+            max,
+            counts: count(all.map(|one| one.scaled_to(max))),
+        }
+    }
+
+    /// How many attempts were counted.
+    pub fn candidates(&self) -> u64 {
+        self.counts.values().copied().map(u64::from).sum()
+    }
+}
+
+fn count(totals: impl IntoIterator<Item = Points>) -> BTreeMap<i32, u32> {
+    let mut counts = BTreeMap::new();
+    for total in totals {
+        *counts
+            .entry((total.0 + Points::ONE.0 / 2).div_euclid(Points::ONE.0) as i32)
+            .or_default() += 1;
+    }
+    counts
+}
+
+impl Conversion {
+    /// Converts from a paper with these totals to the mean of the papers in `scale`. With one paper there, that is the base.
+    pub fn new(own: &Totals, scale: &Scale) -> Self {
+        let prepared = |one: &Totals| (Distribution::from(&one.counts), one.max);
+        Self {
+            own: prepared(own),
+            scale: scale.values().map(prepared).collect(),
+        }
+    }
+
+    /// What these marks are worth, out of the greatest maximum in the scale.
+    pub fn apply(&self, marks: OutOf) -> OutOf {
+        let max = self.scale.iter().map(|(_, max)| *max).max().unwrap_or_default();
+        let each = self.scale.iter().map(|(other, its_max)| {
+            let total = self
+                .own
+                .0
+                .equivalent(marks.scaled_to(self.own.1), other)
+                .unwrap_or_default();
+            i128::from(OutOf { total, max: *its_max }.scaled_to(max).0)
+        });
+        let mean = Points::quotient(each.sum(), self.scale.len().max(1) as i128);
+        // The half marks at both ends of the scale are an artefact of the method.
+        let least = marks.scaled_to(max).min(Points(0));
+        OutOf {
+            total: mean.max(least).min(max),
+            max,
+        }
+    }
+}
+
 impl FromIterator<Points> for Distribution {
     fn from_iter<I: IntoIterator<Item = Points>>(totals: I) -> Self {
-        let mut counts = BTreeMap::<i64, i128>::new();
-        for total in totals {
-            *counts
-                .entry((total.0 + Points::ONE.0 / 2).div_euclid(Points::ONE.0))
-                .or_default() += 1;
-        }
+        Self::from(&count(totals))
+    }
+}
+
+impl From<&BTreeMap<i32, u32>> for Distribution {
+    fn from(counts: &BTreeMap<i32, u32>) -> Self {
         let mut candidates = 0;
-        let bins = counts.into_iter().map(|(mark, count)| {
-            candidates += count;
-            Bin {
-                from: i128::from(mark) * ONE - ONE / 2,
-                count,
-                below: candidates - count,
-            }
-        });
+        let bins = counts
+            .iter()
+            .filter(|(_, count)| **count > 0)
+            .map(|(&mark, &count)| {
+                let count = i128::from(count);
+                candidates += count;
+                Bin {
+                    from: i128::from(mark) * ONE - ONE / 2,
+                    count,
+                    below: candidates - count,
+                }
+            });
         let bins = bins.collect();
         Self { bins, candidates }
     }

@@ -13,7 +13,11 @@ use protocol::{
 use rust_decimal::Decimal;
 use serde::{Deserialize, Serialize};
 
-use crate::{Adjustment, Adjustments, Attempt, Entry, Rules, keys::KeyVersion};
+use crate::{
+    Adjustment, Adjustments, Attempt, Entry, Rules,
+    keys::KeyVersion,
+    normalisation::{FixedScale, Normalisation},
+};
 
 /// What people decided in one exam.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -65,6 +69,29 @@ pub struct Decisions {
     /// Those who have an attempt that counts, and may have given later answers at one of these sites: in that attempt, or in a resit.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub incomplete: BTreeSet<CandidateId>,
+    /// The method of an exam with several papers. This and the next two are only in format 3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub normalisation: Option<Normalisation>,
+    /// What the results in `fixed_by` have fixed. Read it through [`Inputs::fixed_scale`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fixed: Option<FixedScale>,
+    /// The result that fixed the scale, and each later one that first ranked a paper. It must stay the last field: see [`FixingResult`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub fixed_by: Vec<FixingResult>,
+}
+
+/// The files of an earlier final or revised result, as a later publication carries them. Its keys and sheets begin the later one's.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FixingResult {
+    /// Its leaf 0.
+    pub manifest: String,
+    /// The inclusion proof of that leaf, under the root that the later publication names.
+    pub path: Vec<Hash>,
+    /// Its `decisions.json` without the field `fixed_by`, which is the list before this entry. Otherwise each entry would double the file.
+    pub decisions: String,
+    /// Its `marks.jsonl`.
+    pub marks: String,
 }
 
 /// What decides whether an attempt in a sitting counts.
@@ -92,6 +119,11 @@ pub struct SittingFacts {
 pub type VenueKey = (DistrictId, String);
 
 impl SittingFacts {
+    /// Whether it is neither a reserve nor a resit.
+    pub fn is_shift(&self) -> bool {
+        self.reserve_of.is_none() && self.resit.is_empty()
+    }
+
     /// Why it was cancelled at a venue, or else in that venue's district.
     pub fn cancellation(&self, district: DistrictId, venue: &str) -> Option<&str> {
         let own = self
@@ -167,6 +199,42 @@ impl Inputs {
     /// Those that count; the default until officers have set any.
     pub fn current_rules(&self) -> Rules {
         self.rules.last().map(|one| one.rules.clone()).unwrap_or_default()
+    }
+
+    /// The last publication whose scale officers have set aside, or 0. Later rules do not take that back.
+    pub fn normalised_anew_after(&self) -> u32 {
+        self.rules
+            .iter()
+            .filter_map(|one| one.rules.normalise_anew_after)
+            .max()
+            .unwrap_or_default()
+    }
+
+    /// The scale that an earlier result has fixed, unless officers have ordered a new normalisation since.
+    pub fn fixed_scale(&self) -> Option<&FixedScale> {
+        self.decisions
+            .fixed
+            .as_ref()
+            .filter(|one| one.publication > self.normalised_anew_after())
+    }
+
+    /// Whether they have anything that version 0.6 cannot read. Other publications stay in format 2, which older portals show.
+    pub fn needs_format_3(&self) -> bool {
+        let Decisions {
+            normalisation,
+            fixed,
+            fixed_by,
+            ..
+        } = &self.decisions;
+        normalisation.is_some()
+            || fixed.is_some()
+            || !fixed_by.is_empty()
+            || self.rules.iter().any(|one| one.rules.needs_format_3())
+    }
+
+    /// Whether more than one paper's key is open, so that there may be something to normalise.
+    pub fn has_several_papers(&self) -> bool {
+        self.keys.windows(2).any(|pair| pair[0].paper != pair[1].paper)
     }
 
     /// The key that counts for a paper.

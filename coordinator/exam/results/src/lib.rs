@@ -9,12 +9,14 @@ mod adjustments;
 pub mod analysis;
 pub mod candidate_file;
 pub mod equating;
+pub mod fixing;
 mod inputs;
 mod json;
 pub mod keys;
 pub mod leads;
 pub mod listed;
 mod missing_answers;
+pub mod normalisation;
 mod outcome;
 mod parallel;
 mod points;
@@ -28,8 +30,11 @@ mod tests;
 pub mod verify;
 
 pub use adjustments::{Adjustment, Adjustments, Effect, ListedAdjustment};
-pub use inputs::{Decisions, Inputs, Mark, Order, RulesVersion, Ruling, SittingFacts, VenueKey};
-pub use outcome::{PaperGroup, Results, Row, Status, compute};
+pub use inputs::{
+    Decisions, FixingResult, Inputs, Mark, Order, RulesVersion, Ruling, SittingFacts, VenueKey,
+};
+pub use normalisation::PaperGroup;
+pub use outcome::{Results, Row, Status, compute};
 pub use points::{OutOf, Points};
 pub use rules::Rules;
 pub use scorer::{ScaledSection, Score, ScoredItem, Scorer, SectionScore};
@@ -40,7 +45,8 @@ pub use table::{Attempt, Entry, Location, Table, TableBuilder};
 /// A change that gives anybody another result takes a new version, and the old one must stay for the publications that name it.
 /// Version 2 reads only what format 2 has added: each attempt's place, and who may have undelivered answers. So the same code is version 1
 /// for files in format 1, and a publication's version is that of its format.
-pub const SCORING: u16 = 2;
+/// Version 3 likewise reads only what format 3 has added: the mean of the regular papers as the scale, and a scale that is fixed.
+pub const SCORING: u16 = 3;
 
 /// Why a result cannot be computed, or a file cannot be read. The text names the place.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -3,6 +3,7 @@
 
 pub mod adjustments;
 pub mod manifests;
+mod normalisation;
 pub mod sheets;
 
 use std::{collections::BTreeMap, fmt::Display};
@@ -49,6 +50,7 @@ pub fn changes(inputs: &Inputs, editions: &[&Manifest], previous: Option<&Public
     for one in inputs.rules.iter().skip(previous.rules.len()) {
         lines.push(format!("rules, by {}, {}: {}", one.by, day(one.at), one.rules));
     }
+    lines.extend(normalisation::changes(inputs, previous, editions));
     for (id, facts) in &inputs.decisions.sittings {
         let before = previous.decisions.sittings.get(id);
         if let (None, Some(original)) = (before, facts.reserve_of) {

@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     Entry, Error, Inputs, OutOf, Points, Rules, Score, Scorer, Table,
-    equating::{CANDIDATES_MIN, Distribution},
+    equating::{Conversion, Scale, Totals},
+    normalisation::{PaperGroup, decide_by_size},
     parallel::map_chunks,
     rules::{TieBreak, Treatment},
 };
@@ -58,6 +59,12 @@ pub struct Results {
     pub papers: Vec<PaperGroup>,
     /// How many have a rank. The withheld are among them.
     pub ranked: u32,
+    /// What the equated papers are converted to.
+    pub scale: Scale,
+    /// The number of the earlier publication that has fixed the scale.
+    pub fixed_by: Option<u32>,
+    /// The totals that give each paper's percentiles.
+    pub(crate) totals: BTreeMap<String, Totals>,
     paper_of: BTreeMap<SittingId, String>,
 }
 
@@ -68,7 +75,7 @@ pub struct Row {
     pub status: Status,
     /// Of the attempt that counts.
     pub score: Option<Score>,
-    /// On the base paper's scale, if theirs was equated.
+    /// On the common scale, if theirs was equated.
     pub equated: Option<OutOf>,
     /// What the standing awards add, after the maximum has limited them. `None` without an award, or without marks to add it to.
     pub awarded: Option<Points>,
@@ -82,19 +89,6 @@ pub struct Row {
     pub wrong_answers: Option<u32>,
     /// How many of the ranked have at most their share.
     at_most: u32,
-}
-
-/// Those who sat one paper.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-pub struct PaperGroup {
-    /// Such as `1v1`.
-    pub paper: String,
-    /// Without the disqualified.
-    pub candidates: u32,
-    /// The greatest of their maxima.
-    pub max: Points,
-    /// Null while it cannot be equated, and the rules do not say what to do.
-    pub treatment: Option<Treatment>,
 }
 
 /// Fails only if the inputs lack a sitting or a key that a sheet needs.
@@ -111,9 +105,12 @@ pub fn compute(table: &Table, inputs: &Inputs) -> Result<Results, Error> {
         sections: Scorer::new(inputs).sections().to_vec(),
         papers: Vec::new(),
         ranked: 0,
+        scale: Scale::new(),
+        fixed_by: None,
+        totals: BTreeMap::new(),
         paper_of: sittings.map(|(id, one)| (*id, one.paper.clone())).collect(),
     };
-    let counted = results.equate(&rules);
+    let counted = results.equate(table, inputs, &rules);
     for place in &counted {
         let ordered = inputs.decisions.adjustments.marks_for(entries[*place].candidate);
         results.rows[*place].award(ordered);
@@ -174,6 +171,12 @@ impl Results {
         self.paper_of.get(&score.sitting).map_or("", String::as_str)
     }
 
+    /// How a paper's marks are converted, if it is equated.
+    pub fn conversion(&self, group: &PaperGroup) -> Option<Conversion> {
+        let own = self.totals.get(&group.paper)?;
+        (group.treatment == Some(Treatment::Equate)).then(|| Conversion::new(own, &self.scale))
+    }
+
     /// 100 × those with at most this share ÷ all who are ranked.
     pub fn percentile(&self, row: &Row) -> Option<Percentile> {
         row.rank.map(|_| Percentile::of(row.at_most, self.ranked))
@@ -195,7 +198,7 @@ impl Results {
     }
 
     /// Fills `papers` and each row's `equated`. Returns the places of those who can be ranked.
-    fn equate(&mut self, rules: &Rules) -> Vec<usize> {
+    fn equate(&mut self, table: &Table, inputs: &Inputs, rules: &Rules) -> Vec<usize> {
         let mut by_sitting = BTreeMap::<SittingId, Vec<_>>::new();
         for (place, row) in self.rows.iter().enumerate() {
             if let Some(score) = row.counted() {
@@ -205,43 +208,70 @@ impl Results {
                     .push((place, score.marks));
             }
         }
-        let mut groups = BTreeMap::<&str, Vec<(usize, OutOf)>>::new();
+        let mut groups = BTreeMap::<String, (Vec<&str>, Vec<(usize, OutOf)>)>::new();
         for (sitting, some) in by_sitting {
-            groups.entry(&self.paper_of[&sitting]).or_default().extend(some);
+            let (titles, all) = groups.entry(self.paper_of[&sitting].clone()).or_default();
+            titles.extend(table.title(sitting).filter(|title| !titles.contains(title)));
+            all.extend(some);
         }
-        let group = |(paper, all): (&&str, &Vec<(usize, OutOf)>)| PaperGroup {
-            paper: (*paper).to_owned(),
-            candidates: all.len() as u32,
-            max: all.iter().map(|(_, marks)| marks.max).max().unwrap_or_default(),
-            treatment: rules.papers.get(*paper).copied(),
-        };
-        self.papers = groups.iter().map(group).collect();
-        let base = choose_treatments(&mut self.papers, rules);
-        let distribution = |group: &PaperGroup| -> Distribution {
-            let all = groups[group.paper.as_str()].iter();
-            all.map(|(_, marks)| marks.scaled_to(group.max)).collect()
-        };
+        for (paper, (titles, all)) in &groups {
+            let totals = Totals::of(all.iter().map(|(_, marks)| *marks));
+            self.papers.push(PaperGroup {
+                paper: paper.clone(),
+                title: titles.join(", "),
+                candidates: all.len() as u32,
+                max: totals.max,
+                treatment: rules.papers.get(paper).copied(),
+            });
+            self.totals.insert(paper.clone(), totals);
+        }
+        self.choose_scale(inputs, rules);
         let mut counted = Vec::new();
         for group in self.papers.iter().filter(|one| one.treatment.is_some()) {
-            let all = &groups[group.paper.as_str()];
+            let all = &groups[&group.paper].1;
             counted.extend(all.iter().map(|(place, _)| *place));
-            let (Some(Treatment::Equate), Some(base)) = (group.treatment, &base) else {
+            let Some(conversion) = self.conversion(group) else {
                 continue;
             };
-            let (from, to) = (distribution(group), distribution(base));
+            let mut known = HashMap::new();
             for (place, marks) in all {
-                let total = from
-                    .equivalent(marks.scaled_to(group.max), &to)
-                    .unwrap_or_default();
-                // The half marks at both ends of the scale are an artefact of the method.
-                let least = marks.scaled_to(base.max).min(Points(0));
-                self.rows[*place].equated = Some(OutOf {
-                    total: total.max(least).min(base.max),
-                    max: base.max,
-                });
+                self.rows[*place].equated = Some(
+                    *known
+                        .entry((marks.total, marks.max))
+                        .or_insert_with(|| conversion.apply(*marks)),
+                );
             }
         }
         counted
+    }
+
+    fn choose_scale(&mut self, inputs: &Inputs, rules: &Rules) {
+        if let Some(fixed) = inputs.fixed_scale() {
+            fixed.decide(&mut self.papers);
+            self.totals.extend(
+                fixed
+                    .papers
+                    .iter()
+                    .map(|(paper, one)| (paper.clone(), one.totals.clone())),
+            );
+            (self.scale, self.fixed_by) = (fixed.scale.clone(), Some(fixed.publication));
+        } else {
+            let shifts = inputs
+                .decisions
+                .sittings
+                .values()
+                .filter(|one| one.is_shift())
+                .map(|one| &one.paper);
+            let names = match &inputs.decisions.normalisation {
+                Some(method) => method.decide(&mut self.papers, rules.base(), &shifts.collect()),
+                None => decide_by_size(&mut self.papers, rules.base()),
+            };
+            self.scale = self.totals.clone();
+            self.scale.retain(|paper, _| names.contains(paper));
+        }
+        for one in self.papers.iter_mut().filter(|_| self.scale.is_empty()) {
+            one.treatment.take_if(|how| *how == Treatment::Equate);
+        }
     }
 
     fn rank(&mut self, table: &Table, counted: &[usize], tie_breaks: &[TieBreak]) {
@@ -283,31 +313,6 @@ impl Results {
             }
         }
     }
-}
-
-/// Fills in what the rules leave open, and returns the base paper.
-fn choose_treatments(papers: &mut [PaperGroup], rules: &Rules) -> Option<PaperGroup> {
-    let is_named = rules.papers.values().any(|one| *one == Treatment::Base);
-    let open = papers
-        .iter_mut()
-        .filter(|one| !is_named && one.treatment.is_none());
-    if let Some(largest) = open.min_by_key(|one| Reverse(one.candidates)) {
-        largest.treatment = Some(Treatment::Base);
-    }
-    let base = papers
-        .iter()
-        .find(|one| one.treatment == Some(Treatment::Base))
-        .cloned();
-    for one in papers {
-        one.treatment = match (one.treatment, &base) {
-            (Some(Treatment::Equate), None) => None,
-            (None, Some(base)) if one.candidates.min(base.candidates) >= CANDIDATES_MIN => {
-                Some(Treatment::Equate)
-            }
-            (said, _) => said,
-        };
-    }
-    base
 }
 
 /// The greater comes first, and `None` last.
@@ -421,6 +426,16 @@ impl Status {
 }
 
 /// As files have it: `not-qualified`.
+impl std::str::FromStr for Status {
+    type Err = serde::de::value::Error;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        Self::deserialize(serde::de::value::StringDeserializer::new(
+            text.to_lowercase().replace(' ', "-"),
+        ))
+    }
+}
+
 impl fmt::Display for Status {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.serialize(f)

@@ -76,6 +76,7 @@ pub struct Publication {
 
 impl Publication {
     /// `editions` are all signed ones, the oldest first, and `results` follow from their sheets and the inputs.
+    /// `format` is raised if the inputs need that.
     pub fn new(
         format: u16,
         heading: Heading,
@@ -93,6 +94,7 @@ impl Publication {
             .sittings
             .values()
             .filter(|one| inputs.key(&one.paper).is_some());
+        let format = if inputs.needs_format_3() { FORMAT } else { format };
         let manifest = Manifest {
             format,
             scoring: format,
@@ -174,6 +176,11 @@ impl Publication {
                 "the publication has a tie-break or a cancelled question that format 1 cannot have".into(),
             ));
         }
+        if manifest.format < 3 && inputs.needs_format_3() {
+            return Err(Error(
+                "the publication has a normalisation or a rule that only format 3 can have".into(),
+            ));
+        }
         inputs.current_rules().check()?;
         Ok(Self {
             files,
@@ -215,6 +222,19 @@ fn check_decisions(format: u16, decisions: &Decisions) -> Result<(), Error> {
     {
         return Err(Error(format!(
             "{} has answers that were not received, and the publication cannot have any",
+            names::DECISIONS
+        )));
+    }
+    let mut totals = decisions.fixed.iter().flat_map(|fixed| {
+        fixed
+            .papers
+            .values()
+            .map(|one| &one.totals)
+            .chain(fixed.scale.values())
+    });
+    if totals.any(|one| one.candidates() > u32::MAX.into()) {
+        return Err(Error(format!(
+            "{} has a scale with more candidates than an exam can have",
             names::DECISIONS
         )));
     }

@@ -54,10 +54,16 @@ pub struct Rules {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     pub tie_breaks: Vec<TieBreak>,
+    /// Orders a new normalisation: the results up to the publication with this number fix no scale. Anybody's marks may change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub normalise_anew_after: Option<u32>,
+    /// The questions whose key is to stand although another paper has the same question with another key, such as `2v1:7`.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub keep_keys: BTreeSet<String>,
     /// Lower pass marks. Somebody whom several name gets the lowest.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub relaxed: Vec<Relaxed>,
-    /// By a paper's version, such as `2v1`. Needed only for another base paper, or for a group that is too small to equate.
+    /// By a paper's version, such as `2v1`. Needed only to name a base, or for a paper that is not regular.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub papers: BTreeMap<String, Treatment>,
 }
@@ -114,7 +120,7 @@ pub enum TieBreak {
 pub enum Treatment {
     /// The others are equated to it.
     Base,
-    /// It is equated to the base paper, however few sat either.
+    /// It is equated, however few sat it and however they were chosen.
     Equate,
     /// Its marks count as they are, as if it were as hard as the base paper.
     AsScored,
@@ -192,6 +198,18 @@ impl Rules {
             .any(|step| matches!(step, TieBreak::FewerWrong | TieBreak::Number))
     }
 
+    /// Whether they have a setting that version 0.6 and format 2 do not know.
+    pub fn needs_format_3(&self) -> bool {
+        self.normalise_anew_after.is_some() || !self.keep_keys.is_empty()
+    }
+
+    /// The paper that they name as the base.
+    pub fn base(&self) -> Option<&String> {
+        self.papers
+            .iter()
+            .find_map(|(paper, how)| (*how == Treatment::Base).then_some(paper))
+    }
+
     /// The relaxed rule that gives somebody their pass mark, by its place in the list.
     pub fn relaxation(&self, category: &str, has_disability: bool) -> Option<usize> {
         let category = fold(category);
@@ -259,9 +277,15 @@ impl fmt::Display for Rules {
             let lead = if place == 0 { "; ties by" } else { ", then" };
             write!(f, "{lead} {}", String::from(step.clone()))?;
         }
-        self.papers
+        for (paper, how) in &self.papers {
+            write!(f, "; paper {paper} {}", how.in_words())?;
+        }
+        if let Some(number) = self.normalise_anew_after {
+            write!(f, "; normalised anew after publication {number}")?;
+        }
+        self.keep_keys
             .iter()
-            .try_for_each(|(paper, how)| write!(f, "; paper {paper} {how}"))
+            .try_for_each(|question| write!(f, "; the differing key of question {question} stands"))
     }
 }
 
@@ -283,6 +307,17 @@ impl Rounding {
 impl fmt::Display for Rounding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.serialize(f)
+    }
+}
+
+impl Treatment {
+    /// What a screen says after a paper's name.
+    pub fn in_words(self) -> &'static str {
+        match self {
+            Self::Base => "is the base",
+            Self::Equate => "is normalised",
+            Self::AsScored => "is not normalised",
+        }
     }
 }
 

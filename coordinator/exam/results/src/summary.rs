@@ -1,6 +1,7 @@
 //! A result in figures: how many have each status, who needs which marks, and what the board must look at before it declares it.
 
 mod equating;
+mod sittings;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -10,11 +11,13 @@ use protocol::ids::DistrictId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-pub use self::equating::{EquatedMarks, EquatingEffect};
+pub use self::{
+    equating::{EquatedMarks, EquatingEffect},
+    sittings::{CURVE_STEPS, GroupMarks, SittingResult},
+};
 pub use crate::outcome::Counts;
 use crate::{
     Entry, Inputs, Location, PaperGroup, Points, Results, Rules, Status, Table,
-    equating::CANDIDATES_MIN,
     listed::some_of,
     rules::{Percent, TieBreak},
 };
@@ -37,6 +40,21 @@ pub struct Summary {
     pub pass_marks: Vec<PassMark>,
     /// How the papers are compared.
     pub papers: Vec<PaperGroup>,
+    /// One row for each sitting that anybody was allotted to or sat.
+    #[serde(default)]
+    pub sittings: Vec<SittingResult>,
+    /// The papers whose totals make the scale: the regular ones, or the base.
+    #[serde(default)]
+    pub scale: Vec<String>,
+    /// The number of the earlier publication that has fixed the scale.
+    #[serde(default)]
+    pub scale_fixed_by: Option<u32>,
+    /// How many have a sitting that no draw gave them. Null with one paper, and for an exam from before version 0.7.0.
+    #[serde(default)]
+    pub placed_by_hand: Option<u32>,
+    /// The questions whose key differs from that of the same question in another paper, such as `2v1:7`, each with a sentence.
+    #[serde(default)]
+    pub differing_keys: BTreeMap<String, String>,
     /// What equating does, for each paper that is equated.
     #[serde(default)]
     pub equating: Vec<EquatingEffect>,
@@ -103,11 +121,20 @@ impl Summary {
         let mut warnings = category_warnings(rules, &sizes.collect());
         warnings.extend(other_warnings(table, results, rules));
         let equating = equating::effects(table, results, inputs);
-        warnings.extend(equating.iter().filter_map(|one| one.warning(&results.papers)));
+        warnings.extend(equating.iter().filter_map(|one| one.warning(results)));
         let awarded = results.rows.iter().filter(|row| row.awarded.is_some());
         Self {
             counts: results.counts(),
             venues: venue_counts(table, results, districts),
+            sittings: sittings::rows(table, results, inputs),
+            scale: results.scale.keys().cloned().collect(),
+            scale_fixed_by: results.fixed_by,
+            placed_by_hand: inputs
+                .decisions
+                .normalisation
+                .as_ref()
+                .map(|one| one.placed_by_hand),
+            differing_keys: BTreeMap::new(),
             equating,
             awarded: awarded.clone().map(|row| u32::from(row.is_declared())).sum(),
             qualified_by_award: awarded.map(|row| u32::from(row.qualifies_only_by_awards())).sum(),
@@ -120,6 +147,28 @@ impl Summary {
             blockers: blockers(table, results, rules),
             warnings,
         }
+    }
+
+    /// A paper with the titles of its sittings.
+    pub fn paper_name(&self, paper: &str) -> String {
+        self.papers
+            .iter()
+            .find(|one| one.paper == paper)
+            .map_or_else(|| format!("paper {paper}"), PaperGroup::name)
+    }
+
+    /// Says in English what the marks are normalised to, if any are.
+    pub fn scale_in_words(&self) -> Option<String> {
+        self.equating.first()?;
+        let scale = match self.scale.as_slice() {
+            [base] => self.paper_name(base),
+            all => format!("the mean of {} papers", all.len()),
+        };
+        let fixed = self
+            .scale_fixed_by
+            .map(|number| format!(", as publication {number} has fixed it"))
+            .unwrap_or_default();
+        Some(format!("marks are normalised to {scale}{fixed}"))
     }
 
     /// Says in English what awards have done, if anybody has one.
@@ -227,14 +276,7 @@ pub fn blockers(table: &Table, results: &Results, rules: &Rules) -> Vec<String> 
             some_of(undecided.iter())
         ));
     }
-    for PaperGroup {
-        paper, candidates, ..
-    } in results.papers.iter().filter(|one| one.treatment.is_none())
-    {
-        found.push(format!(
-            "{candidates} sat paper {paper}, and equating it takes {CANDIDATES_MIN} on it and on a base paper; say in the rules whether it counts as-scored, or is equated all the same"
-        ));
-    }
+    found.extend(equating::blockers(results, rules));
     for step in &rules.tie_breaks {
         if let TieBreak::Section(name) = step
             && !results.sections.iter().any(|one| fold(one) == fold(name))

@@ -27,6 +27,7 @@ pub struct Table {
     entries: Vec<Entry>,
     /// How the sheets spell each venue, by its district and its folded name.
     venue_names: BTreeMap<(DistrictId, Arc<str>), Box<str>>,
+    titles: BTreeMap<SittingId, String>,
 }
 
 /// One sheet. `docs/reference/closing.md` explains the fields that it has of it.
@@ -162,7 +163,11 @@ impl Table {
             .find(|pair| pair[0].candidate == pair[1].candidate)
         {
             Some(pair) => Err(Error(format!("candidate {} has two sheets", pair[0].candidate))),
-            None => Ok(Self { entries, venue_names }),
+            None => Ok(Self {
+                entries,
+                venue_names,
+                titles: BTreeMap::new(),
+            }),
         }
     }
 
@@ -174,6 +179,40 @@ impl Table {
             chunk.iter().try_for_each(|line| builder.push(line))?;
             Ok(builder)
         })?)
+    }
+
+    /// Takes the sittings' titles from an edition. They are only for people, and change no result.
+    #[must_use]
+    pub fn with_titles(self, edition: &exams::edition::Manifest) -> Self {
+        Self {
+            titles: edition
+                .sittings
+                .iter()
+                .map(|(id, one)| (*id, one.title.clone()))
+                .collect(),
+            ..self
+        }
+    }
+
+    /// What people call a sitting, if [`Self::with_titles`] has said.
+    pub fn title(&self, sitting: SittingId) -> Option<&str> {
+        self.titles.get(&sitting).map(String::as_str)
+    }
+
+    /// A copy in which the sheets of `newer` replace their candidates'. Nobody is added, so everybody keeps their place.
+    #[must_use]
+    pub fn with_replaced(&self, newer: &Self) -> Self {
+        let newest = |one: &Entry| {
+            newer
+                .place_of(one.candidate)
+                .map_or(one, |place| &newer.entries[place])
+                .clone()
+        };
+        Self {
+            entries: self.entries.iter().map(newest).collect(),
+            venue_names: self.venue_names.clone(),
+            titles: self.titles.clone(),
+        }
     }
 
     /// All sheets, by ascending number.

@@ -16,4 +16,6 @@ mod outcome;
 mod outside;
 mod rules;
 mod samples;
+mod shifts;
+mod simulation;
 mod size;

@@ -9,6 +9,7 @@ mod edition;
 mod history;
 mod leaves;
 mod report;
+mod scale;
 mod sheets;
 
 use exams::tlog::{self, ProofFile};
@@ -85,9 +86,11 @@ pub fn audit_set(set: &AuditSet, evidence: &Evidence) -> Result<Report, Error> {
     history::check_keys(&mut report, &publication, &editions);
     history::check_sittings(&mut report, inputs, &editions);
     history::check_deliveries(&mut report, &publication, &editions);
+    scale::check(&mut report, &publication, &editions)?;
     leaves::check(&mut report, &publication, &table, &set.results)?;
     if let Some((previous, root)) = &previous {
         history::check_previous(&mut report, &publication, (previous, *root));
+        scale::check_previous(&mut report, &publication, previous);
     } else if manifest.heading.number > 1 {
         report
             .unchecked
@@ -132,7 +135,7 @@ pub fn candidate_file(text: &str, evidence: &Evidence) -> Result<Report, Error> 
         history::check_chain(&mut report, &manifest, (&other.manifest, its_root));
     }
     report.unchecked.push(
-        "the rank, equated marks, the counts, each single mark of a marker, and whether the sheet is the closing's: those take the auditor's set".into(),
+        "the rank, normalised marks, the counts, each single mark of a marker, and whether the sheet is the closing's: those take the auditor's set".into(),
     );
     if leaf.result.as_ref().is_some_and(|one| one.awarded.is_some()) {
         report

@@ -2,6 +2,7 @@
 //! which is encrypted and outside the signed tree.
 
 mod orders;
+mod shifts;
 mod write;
 
 use std::collections::BTreeMap;
@@ -55,6 +56,12 @@ pub struct Head {
     /// How many are qualified and would not be without their awards. `None` if no declared result has an award.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub qualified_by_award: Option<u32>,
+    /// The result by sitting, if there are several. Groups so small that they would identify people are left out.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shifts: Vec<results::summary::SittingResult>,
+    /// The number of the earlier publication that has fixed the scale.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scale_fixed_by: Option<u32>,
 }
 
 /// What one group needs out of one maximum. How many reached it is left out, because that would show whether the withheld passed.

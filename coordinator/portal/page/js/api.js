@@ -19,8 +19,10 @@
  * @typedef {{group: string, pass: string, max: string, needed: string}} PassMark
  * @typedef {{
  *   title: string, heading: Heading, root: string, candidates: number, counts: Counts, districts: Record<string, Counts>,
- *   pass_marks: PassMark[], qualified_by_award: number | null, papers: string[],
+ *   pass_marks: PassMark[], qualified_by_award: number | null, papers: string[], shifts: Shift[],
  * }} PublicationView
+ * @typedef {{mean: OutOf, passed: number | null}} GroupMarks
+ * @typedef {{title: string, allotted: number, sat: number, counted: number, before: GroupMarks | null, after: GroupMarks | null}} Shift
  */
 
 /**
@@ -84,7 +86,7 @@
  * @typedef {{elective: string, sections: {name: string, titles: Record<string, string>}[]}} Subject
  * @typedef {{
  *   board: string, title: string, person: Person, date_of_birth: string, subjects: Subject[], exam_day: number | null,
- *   marks: OutOf | null, awarded: string | null,
+ *   marks: OutOf | null, awarded: string | null, is_normalised: boolean,
  * }} Particulars
  * @typedef {{until: number, particulars: Particulars}} EarlierCertificate
  * @typedef {{particulars: Particulars, result: MyResult, at: number}} MyStatement

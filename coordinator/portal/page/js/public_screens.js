@@ -7,7 +7,7 @@ import { TONES } from "./result.js";
 import { pathOf } from "./routes.js";
 
 /**
- * @import {Counts, ExamView, PassMark, PublicationView, Status} from "./api.js"
+ * @import {Counts, ExamView, PassMark, PublicationView, Shift, Status} from "./api.js"
  * @import {View} from "./view.js"
  */
 
@@ -50,6 +50,7 @@ export async function showPublication(view, exam, number) {
     until !== null && facts([[say("public.until"), timeOf(until, language)]]),
     [...keyTitles(view, papers)].map(([paper, words]) => way("key", ["key", exam, number, paper], words)),
     summaryOf(view, publication),
+    publication.shifts.length > 0 && shiftsOf(view, publication.shifts),
     passMarks.length > 0 && [h("h2", {}, say("public.passMarks")), passMarks.map((mark) => passMarkOf(view, mark))],
     passMarks.some((one) => passMarks.some(({ group, max }) => group === one.group && max !== one.max)) && h("p", {}, say("public.maxima")),
     folded("signed", say("public.signed"), h("p", {}, say("public.signedLead")),
@@ -78,6 +79,21 @@ function summaryOf({ say }, { candidates, counts, districts, qualified_by_award:
       h("div", { class: "wide-table", tabindex: 0, role: "group", "aria-label": say("public.districts") },
         h("table", {}, h("thead", {}, h("tr", {}, names.map((name) => h("th", { scope: "col" }, name)))), h("tbody", {}, lines)))),
   ];
+}
+
+/**
+ * Each shift is a small table of its own, because seven columns do not fit a phone.
+ * @param {View} view
+ * @param {Shift[]} shifts
+ */
+function shiftsOf({ say }, shifts) {
+  return folded("shifts", say("public.shifts"), h("p", { class: "hint" }, say("public.shiftsLead")), shifts.map(({ title, allotted, sat, counted, before, after }) => {
+    const row = (/** @type {string} */ label, /** @type {Shift["before"]} */ marks) => marks && h("tr", {}, h("th", { scope: "row" }, label),
+      [marks.mean.total, marks.passed === null ? "–" : `${(100 * marks.passed / counted).toFixed(1)}%`].map((cell) => h("td", {}, h("bdi", {}, cell))));
+    return h("div", { class: "posted" }, h("b", {}, h("bdi", {}, title)), h("div", {}, say("public.sat", { sat: countOf(sat), count: countOf(allotted) })),
+      h("table", {}, h("tr", {}, h("td", {}), [say("public.mean"), say("status.qualified")].map((name) => h("th", { scope: "col" }, name))),
+        row(say("public.before"), before), row(say("public.after"), after)));
+  }));
 }
 
 /**

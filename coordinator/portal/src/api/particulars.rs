@@ -28,6 +28,9 @@ pub struct Particulars {
     pub marks: Option<OutOf>,
     /// How many of those marks were awarded by orders.
     pub awarded: Option<Points>,
+    /// Whether `marks` are normalised.
+    #[serde(default)]
+    pub is_normalised: bool,
 }
 
 /// An elective of the paper.

@@ -32,6 +32,7 @@ impl Snapshot {
             exam_day: declared.and_then(|one| exam_day(sheet.attempt(one.sitting)?)),
             marks: declared.map(Declared::total),
             awarded: declared.and_then(|one| one.awarded),
+            is_normalised: declared.is_some_and(|one| one.equated.is_some()),
             date_of_birth: sheet.date_of_birth,
         })
     }

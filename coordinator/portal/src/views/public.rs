@@ -56,6 +56,7 @@ impl Snapshot {
             candidates: manifest.candidates,
             counts: manifest.counts.clone(),
             districts: head.districts.clone(),
+            shifts: head.shifts.clone(),
             pass_marks: head.pass_marks.clone(),
             qualified_by_award: head.qualified_by_award,
             papers: manifest.papers.keys().cloned().collect(),

@@ -15,7 +15,7 @@ use protocol::{
 use state::{
     AccessChange, Act, Command, Profile, State, SubjectCommand, cases::CaseCommand, closings::ClosingCommand,
     deliveries::DeliveryCommand, departures::DepartureCommand, locks::LockCommand, results::ResultCommand,
-    shares::ShareCommand,
+    shares::ShareCommand, shifts::ShiftCommand,
 };
 
 use crate::{
@@ -119,6 +119,10 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
             command,
             crate::prepare::debarments::preview_waiting,
         )),
+        SubjectCommand::Shifts(ShiftCommand::ScheduleReleases(exam, times)) => {
+            about_exam(ActKind::Schedule, state, *exam)
+                .preview(crate::prepare::shifts::preview(service, *exam, times))
+        }
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),
         _ => undeclared(),
@@ -127,12 +131,18 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
 
 fn of_results<'a>(state: &State, service: &'a Service, command: &'a ResultCommand) -> Declaration<'a> {
     match *command {
-        ResultCommand::SetRules(exam, ref json) => {
-            about_exam(ActKind::Rules, state, exam).preview(compute(service, json, move |service, json| {
+        ResultCommand::SetRules(exam, ref json) => about_exam(ActKind::Rules, state, exam)
+            .preview(compute(service, json, move |service, json| {
                 let rules = serde_json::from_str(&json).map_err(ServiceError::fault)?;
                 results::preview_rules(service, exam, rules)
             }))
-        }
+            .needs(compute(service, json, move |service, json| {
+                results::check_anew(
+                    service,
+                    exam,
+                    &serde_json::from_str(&json).map_err(ServiceError::fault)?,
+                )
+            })),
         ResultCommand::Order(exam, ref order) => {
             about_exam(ActKind::Order, state, exam).preview(compute(service, order, move |service, order| {
                 results::preview_order(service, exam, order, None)

@@ -6,9 +6,10 @@ mod codes;
 mod nodes;
 pub(crate) mod preview;
 mod reopen;
+mod resitters;
 mod troubled;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ops_api::{
     Decided,
@@ -26,9 +27,8 @@ use protocol::{
 use state::{Act, Change, NewResit, SittingChange};
 
 use crate::{
-    Caller, Handler, Remedy, Service, ServiceError,
+    Caller, Handler, Service, ServiceError,
     access::approvals,
-    exam_day::attempt_scan,
     lookup::{paper_ref, unknown_sitting},
     machines::districts,
     prepare::venues::names,
@@ -180,55 +180,7 @@ fn usual_districts(service: &Service, sitting: &Sitting) -> Result<BTreeSet<Dist
 async fn resit(service: &Service, id: SittingId, request: ResitRequest) -> Result<NewResit, ServiceError> {
     service.require_upgrade()?;
     let original = service.centre.read(|state| state.original_of(id).cloned())?;
-    let districts = if request.districts == [districts::ALL] {
-        original.districts.iter().copied().collect()
-    } else {
-        districts::find_all(service, &request.districts)?
-    };
-    let (mut candidates, mut strangers) = (request.candidates.clone(), request.candidates);
-    let mut seated = BTreeMap::<(DistrictId, String), Vec<_>>::new();
-    attempt_scan::visit(service, &original, |state, sitter| {
-        strangers.remove(&sitter.id);
-        let is_listed = || {
-            state
-                .entrant(original.exam(), sitter.id)
-                .is_some_and(|one| !one.is_removed)
-        };
-        let venue = &sitter.hall.centre;
-        if districts.contains(&sitter.district) && is_listed() {
-            candidates.insert(sitter.id);
-        }
-        if !request.venues.is_empty() && !venue.is_empty() && is_listed() {
-            seated
-                .entry((sitter.district, venue.clone()))
-                .or_default()
-                .push(sitter.id);
-        }
-    })
-    .await?;
-    let site = |(district, venue): &(DistrictId, String)| exams::Venue::site_named(*district, venue);
-    let known = seated.keys().map(|key| (site(key), key.1.as_str()));
-    let venues = service
-        .centre
-        .read(|state| names::find(state, known, &request.venues))?;
-    candidates.extend(
-        seated
-            .iter()
-            .filter(|(key, _)| venues.contains(&site(key)))
-            .flat_map(|(_, ids)| ids),
-    );
-    if let Some(first) = strangers.first() {
-        let message = format!(
-            "sitting {id} was not for candidate {first}; numbers like that in your list: {}",
-            strangers.len()
-        );
-        return Err(ServiceError::not_found(message).remedy(Remedy::FindCandidate));
-    }
-    if candidates.is_empty() {
-        return Err(ServiceError::bad_request(format!(
-            "the resit would be for nobody; name candidates, exam centres or districts of sitting {id}"
-        )));
-    }
+    let candidates = resitters::of(service, &original, &request).await?;
     Ok(NewResit {
         original: original.id,
         title: request

@@ -84,7 +84,7 @@ impl Held {
         if self.is_open && self.exam.is_some() {
             let made = apply(Scope::ByMedium)?;
             if !made.set.cancellations.is_empty() {
-                service.require_level_10("a key correction with `spread` or `attempted`")?;
+                service.require_level(10, "a key correction with `spread` or `attempted`")?;
             }
             return Ok(made);
         }

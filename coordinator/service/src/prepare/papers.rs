@@ -3,7 +3,7 @@
 
 pub(crate) mod answer_key;
 pub(crate) mod electives;
-mod fingerprints;
+pub(crate) mod fingerprints;
 pub(crate) mod publish;
 mod release;
 pub(crate) mod repeats;

@@ -7,8 +7,8 @@ use state::portal::Portal;
 
 use crate::Service;
 
-/// A warning for each portal of version 0.5, and for each that may have that version and cannot be asked.
-pub(crate) fn warnings(service: &Service) -> Vec<String> {
+/// A warning for each portal that is too old, and for each that may be and cannot be asked. Without a `format`, it is that of the editions.
+pub(crate) fn warnings(service: &Service, format: Option<u16>) -> Vec<String> {
     let versions = service
         .caches
         .portal_versions
@@ -19,6 +19,12 @@ pub(crate) fn warnings(service: &Service) -> Vec<String> {
         // An installation that never signed format 1 has had no use for a portal of 0.5.
         let is_upgraded = state.all_editions().any(|(exam, row)| state.edition_format(exam, row.edition.number).0 == 1);
         let warning = |Portal { url, is_offline, .. }| match versions.get(&url).filter(|_| !is_offline) {
+            Some(version) if format >= Some(3) && version.starts_with("0.6.") => {
+                Some(format!("the portal {url} has version 0.6, which cannot show this publication; upgrade it first"))
+            }
+            None if format >= Some(3) && state.exams().iter().any(|exam| !state.records_lots(exam.id())) => {
+                Some(format!("the portal {url} cannot be asked for its version, and this publication needs 0.7; make sure that it is upgraded"))
+            }
             Some(version) => version.starts_with("0.5.").then(|| {
                 format!("the portal {url} has version 0.5, which cannot show new publications; upgrade it first")
             }),

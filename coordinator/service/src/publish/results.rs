@@ -4,6 +4,7 @@
 
 mod adjustments;
 mod difference;
+mod differing_keys;
 mod explain;
 pub(crate) mod handler;
 pub(crate) mod inputs;
@@ -15,6 +16,7 @@ mod progress;
 mod publications;
 mod recent;
 mod rules;
+mod scale;
 pub(crate) mod sheets;
 mod stored;
 mod trials;
@@ -30,8 +32,8 @@ pub(crate) use self::{
         portal_file::write_portal_file,
         publish::{preview_of_draft, require_current},
     },
-    rules::preview as preview_rules,
+    rules::{check_anew, preview as preview_rules},
     sheets::ResultCaches,
-    stored::asked_at,
-    trials::{analysis, key_effects},
+    stored::{asked_at, format_of},
+    trials::{analysis, key_effects, sheet_effects, with_status},
 };

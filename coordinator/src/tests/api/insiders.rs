@@ -4,6 +4,7 @@ mod approvals;
 mod board;
 mod cards;
 mod cases;
+mod clock;
 mod differences;
 mod door;
 mod editions;
@@ -22,6 +23,7 @@ mod properties;
 mod publications;
 mod repeats;
 mod screening;
+mod shifts;
 mod steps;
 mod venues;
 

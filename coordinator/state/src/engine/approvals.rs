@@ -154,6 +154,7 @@ impl State {
             Act::Subject(SubjectCommand::Closing(command)) => command.describe(self),
             Act::Subject(SubjectCommand::Debarments(command)) => command.describe(self),
             Act::Subject(SubjectCommand::Results(command)) => command.describe(self),
+            Act::Subject(SubjectCommand::Shifts(command)) => command.describe(self),
             Act::Subject(command) => format!("{act}: {}", command.rules().describe(self)),
             _ => self.registry.describe(act),
         }

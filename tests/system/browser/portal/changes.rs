@@ -15,7 +15,7 @@ use tests::{
 use super::Script;
 
 /// Candidates 1 and 2 sit another paper in Nashik, and their 7 marks are equated to 6. Candidates 3 and 4 pass with the 5 marks of the
-/// category SC. The rest lose a mark when question 3 of the base paper is corrected.
+/// category SC. The rest lose a mark when question 3 of the base paper is corrected, and the board normalises anew.
 const PEOPLE: [(&str, &str, &str, &[u8]); 7] = [
     ("आशा काळे", "mr", "nashik,Open", &[1, 2, 2, 3, 2, 1, 3]),
     ("عائشہ شیخ", "ur", "nashik,Open", &[1, 2, 2, 3, 2, 1, 3]),
@@ -46,6 +46,7 @@ async fn browser_portal_says_what_has_changed_and_why() -> Result<()> {
         sample::show(&cluster, "tet", number, "").await
     };
     cluster.file("rules.toml", RULES)?;
+    cluster.file("anew.toml", format!("normalise_anew_after = 2\n{RULES}"))?;
     cluster.file("key.csv", "item,key\n3,A\n")?;
     cluster.file("open.csv", "number,category\n3,Open\n4,Open\n")?;
 
@@ -66,6 +67,7 @@ async fn browser_portal_says_what_has_changed_and_why() -> Result<()> {
 
     publish(&["exam reinstate tet 3 --reason Received"], "final").await?;
     let revisions = [
+        "exam rules tet @anew.toml",
         "paper key correct 1v1 @key.csv --yes",
         "exam exception add tet --file @open.csv --reason Scrutiny",
     ];

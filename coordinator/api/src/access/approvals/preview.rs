@@ -7,7 +7,7 @@ use crate::{
     ChangedMark, KeyPreview, OutstandingSite,
     close::closings::{ClosingPreview, ExceptionPreview},
     exam_day::amendments::AmendmentPreview,
-    prepare::debarments::DebarmentPreview,
+    prepare::{debarments::DebarmentPreview, shifts::ReleasesPreview},
     publish::{
         publications::PublicationPreview,
         results::{AdjustmentPreview, OrderPreview, RulesPreview},
@@ -78,6 +78,8 @@ previews! {
     WriteOff(OutstandingSite) in write_off,
     /// The people whom the request debars, or whose debarment it lifts.
     Debarment(DebarmentPreview) in debarment,
+    /// When each paper of an exam would be released.
+    Releases(ReleasesPreview) in releases,
 }
 
 impl ActPreview {

@@ -10,6 +10,7 @@ use ops_api::{
         overview::{GetOverview, GetProgress, ListTroubled, Overview, Troubled},
     },
     prepare::papers::ListPapers,
+    publish::results::Status,
 };
 use protocol::ids::SittingId;
 
@@ -56,16 +57,6 @@ impl Codes<'_> {
     }
 }
 
-/// One on each line of the field.
-fn named_venues(form: &Form) -> Vec<String> {
-    let text = form.text("venues");
-    text.lines()
-        .map(str::trim)
-        .filter(|name| !name.is_empty())
-        .map(str::to_owned)
-        .collect()
-}
-
 pub(crate) async fn change(cx: Context) -> PageResult {
     // The form has this field while new times need no second officer.
     if cx.form.has("replan") {
@@ -102,7 +93,7 @@ pub(crate) async fn change(cx: Context) -> PageResult {
         other => return Err(unreadable(other)),
     };
     let (districts, venues) = if form.text("where") == "venues" {
-        let venues = Some(named_venues(form)).filter(|names| !names.is_empty());
+        let venues = Some(form.lines("venues")).filter(|names| !names.is_empty());
         (
             Vec::new(),
             venues.ok_or_else(|| ServiceError::bad_request(t("changes.name_at_least_one")))?,
@@ -171,6 +162,17 @@ pub(crate) async fn trouble(cx: Context) -> PageResult {
     )
 }
 
+fn resit_statuses() -> [(Status, Text); 5] {
+    [
+        Status::Absent,
+        Status::Cancelled,
+        Status::NotReceived,
+        Status::NotQualified,
+        Status::Withheld,
+    ]
+    .map(|status| (status, crate::naming::Named::name(status)))
+}
+
 pub(crate) async fn resit(cx: Context) -> PageResult {
     let (form, sitting) = (&cx.form, cx.form.get("sitting")?);
     let numbers = form.all("candidates").join(" ").replace([',', ';'], " ");
@@ -181,9 +183,14 @@ pub(crate) async fn resit(cx: Context) -> PageResult {
     let body = ResitRequest {
         candidates: candidates.collect::<Result<_, _>>()?,
         districts: form.all("district"),
-        venues: named_venues(form),
+        venues: form.lines("venues"),
         paper: form.text("paper"),
         title: None,
+        hall: form.has("hall").then(|| form.text("hall")),
+        status: form
+            .has("status")
+            .then(|| form.text("status").parse().map_err(unreadable))
+            .transpose()?,
         opens: form.time("opens")?,
         closes: form.time("closes")?,
         reason: form.text("why"),

@@ -82,3 +82,21 @@ pub(crate) async fn file(cx: Context) -> PageResult {
     };
     Ok(Reply::File(name, cx.call(request).await?))
 }
+
+/// A paper with the titles of its sittings, such as `Paper 2v1 (Evening)`.
+pub(crate) fn paper_label(exam: &ExamRow, paper: &str) -> String {
+    let titles: Vec<_> = exam
+        .sittings
+        .iter()
+        .filter(|row| row.paper == paper)
+        .map(|row| match row.reserve_of {
+            Some(_) => format!("{}: {}", t("common.reserve"), row.title),
+            None => row.title.clone(),
+        })
+        .collect();
+    let name = t("common.paper_paper").with("paper", paper);
+    if titles.is_empty() {
+        return name.into();
+    }
+    format!("{name} ({})", protocol::wording::first_few(titles.into_iter(), 3))
+}

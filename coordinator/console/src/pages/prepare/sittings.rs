@@ -1,6 +1,8 @@
 //! The list of sittings, and watching one.
 
 pub(crate) mod plan;
+pub(crate) mod releases;
+pub(crate) mod shifts;
 
 use std::cmp::Reverse;
 

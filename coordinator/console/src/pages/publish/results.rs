@@ -4,20 +4,20 @@ pub(crate) mod adjustments;
 pub(crate) mod list;
 pub(crate) mod orders;
 pub(crate) mod rules;
+pub(crate) mod shifts;
 
 use std::collections::BTreeMap;
 
 use ops_api::{
-    SittingRow,
     prepare::exams::ExamRow,
     publish::{
         publications::{ListPublications, PublicationRow},
-        results::{Counts, PaperGroup, SummariseExam, Summary},
+        results::{Counts, Status, SummariseExam, Summary},
     },
 };
-use results::rules::Treatment;
 
 use crate::{
+    chart::{self, Segment},
     naming::{self, Named},
     pages::prepare::exams::{self, has_closing},
     prelude::*,
@@ -43,13 +43,13 @@ struct SummaryFragment<'a> {
     chosen: &'a Chosen,
     summary: &'a Summary,
     breakdowns: [Breakdown; 3],
+    shifts: shifts::ByShift<'a>,
 }
 
 /// The counts by district, category or medium.
 struct Breakdown {
     title: Text,
-    /// Each has a count for every status that occurs in the exam.
-    rows: Vec<(String, Vec<u32>)>,
+    rows: Vec<(String, Counts)>,
 }
 
 impl Chosen {
@@ -88,33 +88,44 @@ impl SummaryFragment<'_> {
             .count()
     }
 
-    fn sittings(&self, group: &PaperGroup) -> Vec<&SittingRow> {
-        let all = self.chosen.exam.sittings.iter();
-        all.filter(|row| row.paper == group.paper && row.is_closed && !row.cancelled)
-            .collect()
+    /// A group's count and percentage for each status that occurs in the exam.
+    fn shares(&self, counts: &Counts) -> Vec<(u32, String)> {
+        let whole: u32 = counts.values().sum();
+        let each = self
+            .summary
+            .counts
+            .keys()
+            .map(|status| counts.get(status).copied().unwrap_or_default());
+        each.map(|count| (count, chart::percent(count, whole))).collect()
     }
 }
 
 impl Breakdown {
-    fn new(title: Text, all: &Counts, groups: &BTreeMap<String, Counts>, label: fn(&str) -> &str) -> Self {
-        let row = |(name, counts): (&String, &Counts)| {
-            let cells = all
-                .keys()
-                .map(|status| counts.get(status).copied().unwrap_or_default());
-            (label(name).to_owned(), cells.collect())
-        };
-        let rows = groups.iter().map(row).collect();
+    fn new(title: Text, groups: &BTreeMap<String, Counts>, label: fn(&str) -> &str) -> Self {
+        let rows = groups
+            .iter()
+            .map(|(name, counts)| (label(name).to_owned(), counts.clone()))
+            .collect();
         Self { title, rows }
     }
 }
 
-fn treatment(group: &PaperGroup) -> Text {
-    match group.treatment {
-        Some(Treatment::Base) => t("results.is_base"),
-        Some(Treatment::Equate) => t("results.is_equated"),
-        Some(Treatment::AsScored) => t("results.is_as_scored"),
-        None => t("results.is_undecided"),
+fn colour(status: Status) -> &'static str {
+    match status {
+        Status::Qualified | Status::Scored => "done",
+        Status::NotQualified => "absent",
+        Status::Absent | Status::Cancelled => "unknown",
+        Status::Withheld | Status::Pending | Status::NotReceived => "sitting",
+        Status::Disqualified => "waiting",
     }
+}
+
+fn bar(counts: &Counts) -> Vec<Segment> {
+    let parts: Vec<_> = counts
+        .iter()
+        .map(|(status, count)| (colour(*status), u64::from(*count)))
+        .collect();
+    chart::split(&parts)
 }
 
 /// One publication of the exam that the address names.
@@ -135,15 +146,16 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 pub(crate) async fn summary(cx: Context) -> PageResult {
     let chosen = &Chosen::read(&cx).await?;
     let summary = &chosen.summary(&cx).await?;
-    let all = &summary.counts;
+
     let breakdowns = [
-        Breakdown::new(t("results.by_district"), all, &summary.districts, |name| name),
-        Breakdown::new(t("results.by_category"), all, &summary.categories, |name| name),
-        Breakdown::new(t("results.by_medium"), all, &summary.mediums, exams::medium),
+        Breakdown::new(t("results.by_district"), &summary.districts, |name| name),
+        Breakdown::new(t("results.by_category"), &summary.categories, |name| name),
+        Breakdown::new(t("results.by_medium"), &summary.mediums, exams::medium),
     ];
     Reply::fragment(&SummaryFragment {
         chosen,
         summary,
         breakdowns,
+        shifts: shifts::ByShift { chosen, summary },
     })
 }

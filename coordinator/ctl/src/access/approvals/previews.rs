@@ -15,6 +15,7 @@ impl View for ActPreview {
     fn text(&self) -> String {
         let own = match self {
             Self::Debarment(preview) => crate::prepare::debarments::preview(preview),
+            Self::Releases(preview) => crate::prepare::exams::releases::preview(preview),
             Self::Change(preview) => sittings::view::preview(preview),
             Self::Key(preview) => keys::key_preview(preview),
             Self::Closing(preview) => closings::view::closing(preview),

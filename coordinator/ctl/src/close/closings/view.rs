@@ -135,6 +135,12 @@ pub(crate) fn exception(preview: &ExceptionPreview) -> String {
     if let more @ 1.. = preview.changed.saturating_sub(shown as u64) {
         lines.push(format!("  {} (--json lists the first 1,000)", and_more(more)));
     }
+    lines.extend(
+        preview
+            .result
+            .as_ref()
+            .map(crate::publish::results::view::difference),
+    );
     lines.join("\n")
 }
 

@@ -67,6 +67,8 @@ pub(crate) enum ExamCommand {
         #[command(flatten)]
         among: Among,
     },
+    /// Schedules the release of every shift's paper, each before its own sitting; it takes two officers
+    Schedule(super::releases::ScheduleOptions),
     /// Writes one of an exam's lists
     Export(ExportOptions),
     #[command(flatten)]
@@ -91,9 +93,14 @@ pub(crate) struct AllotOptions {
     /// Give new seats to the candidates of this resit instead; its number, as `sitting list` shows it
     #[arg(long, value_name = "SITTING")]
     pub(super) resit: Option<protocol::ids::SittingId>,
-    /// An exam centre for the resit's candidates of its district; repeat it for more [default: each stays at theirs]
-    #[arg(long, value_name = "NAME", requires = "resit")]
+    /// One of the exam's own exam centres, or `all`; repeat it for more. Later draws keep to them [default: as last named, else all]
+    ///
+    /// With --resit, an exam centre for the resit's candidates of its district [default: each stays at theirs]
+    #[arg(long, value_name = "NAME")]
     pub(super) venue: Vec<String>,
+    /// A text file with one such exam centre on each line
+    #[arg(long, value_name = "FILE")]
+    pub(super) venues_file: Option<PathBuf>,
     /// Only show the seats that it would give
     #[arg(long)]
     pub(super) dry_run: bool,
@@ -138,7 +145,7 @@ pub(crate) struct Among {
     pub(super) venue: Option<String>,
 }
 
-fn minutes(text: &str) -> Result<u16, String> {
+pub(super) fn minutes(text: &str) -> Result<u16, String> {
     let seconds = times::seconds(text)?;
     let minutes = u16::try_from(seconds / 60)
         .ok()

@@ -3,7 +3,11 @@
 use ops_api::prepare::exams::{Allotment, ExamDetail, ExamRow, ExamStep, SebFile, VenueFill};
 use papers::plural::counted;
 
-use crate::{output::table, prepare::sittings, times};
+use crate::{
+    output::{printable, table},
+    prepare::sittings,
+    times,
+};
 
 pub(super) fn list(rows: &[ExamRow]) -> String {
     if rows.is_empty() {
@@ -59,6 +63,16 @@ pub(super) fn next_step(exam: &ExamRow) -> String {
         ),
         ExamStep::Allot => format!("exam allot {name} --dry-run, once the exam centres are imported"),
         ExamStep::Cards => format!("candidate cards --exam {name} --codes codes.csv --out cards"),
+        ExamStep::Release
+            if exam
+                .sittings
+                .iter()
+                .filter(|row| row.reserve_of.is_none())
+                .count()
+                > 1 =>
+        {
+            format!("exam schedule {name} --before 15m")
+        }
         ExamStep::Release => "paper schedule PAPER --at TIME".to_owned(),
         ExamStep::Ready => "hall sheet --out halls.html prints the invigilators' codes".to_owned(),
         ExamStep::Running => "status".to_owned(),
@@ -73,7 +87,7 @@ pub(super) fn next_step(exam: &ExamRow) -> String {
     format!("{}: parikshactl {command}", step(exam.step))
 }
 
-pub(super) fn detail(detail: &ExamDetail) -> String {
+pub(super) fn detail(detail: &ExamDetail, blockers: &[String]) -> String {
     let exam = &detail.exam;
     let mut lines = vec![
         format!("exam {}, {}", exam.name, exam.title),
@@ -108,6 +122,36 @@ pub(super) fn detail(detail: &ExamDetail) -> String {
     }
     lines.extend((!exam.sittings.is_empty()).then(|| sittings::view::list(&exam.sittings)));
     lines.extend((!detail.venues.is_empty()).then(|| venues(&detail.venues)));
+    lines.extend(draws(detail));
+    lines.extend(
+        detail
+            .problems
+            .iter()
+            .map(|problem| format!("PROBLEM: {}: {}", problem.candidates, problem.what)),
+    );
+    lines.extend(crate::prepare::namesakes::to_check(&detail.people));
+    lines.extend(
+        blockers
+            .iter()
+            .map(|text| format!("the result cannot be published: {}", printable(text))),
+    );
+    let next = if detail.unmatched.iter().any(|one| one.loses_questions) {
+        sittings::warnings::matching_advice(Some(&exam.name))
+    } else {
+        next_step(exam)
+    };
+    lines.push(format!("next: {next}"));
+    lines.join("\n")
+}
+
+fn draws(detail: &ExamDetail) -> Vec<String> {
+    let mut lines = Vec::new();
+    if !detail.own_venues.is_empty() {
+        lines.push(format!(
+            "its own exam centres: {}",
+            protocol::wording::first_few(detail.own_venues.iter().map(|name| printable(name)), 10)
+        ));
+    }
     lines.extend(detail.draws.iter().map(|draw| {
         let together = match draw.together_with.as_slice() {
             [] => String::new(),
@@ -121,20 +165,7 @@ pub(super) fn detail(detail: &ExamDetail) -> String {
             draw.spare_percent
         )
     }));
-    lines.extend(
-        detail
-            .problems
-            .iter()
-            .map(|problem| format!("PROBLEM: {}: {}", problem.candidates, problem.what)),
-    );
-    lines.extend(crate::prepare::namesakes::to_check(&detail.people));
-    let next = if detail.unmatched.iter().any(|one| one.loses_questions) {
-        sittings::warnings::matching_advice(Some(&exam.name))
-    } else {
-        next_step(exam)
-    };
-    lines.push(format!("next: {next}"));
-    lines.join("\n")
+    lines
 }
 
 pub(super) fn seb_files(files: &[SebFile]) -> String {

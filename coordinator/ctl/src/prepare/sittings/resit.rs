@@ -24,6 +24,12 @@ pub(crate) struct ResitOptions {
     districts: Vec<String>,
     #[command(flatten)]
     venues: VenueOptions,
+    /// Only this hall of the exam centre
+    #[arg(long, value_name = "NAME")]
+    hall: Option<String>,
+    /// Everybody of the sitting with this status, such as absent; with --districts or --venue, only those there
+    #[arg(long, group = "who")]
+    status: Option<results::Status>,
     /// The paper's version, e.g. 2v1
     #[arg(long)]
     paper: String,
@@ -55,6 +61,8 @@ pub(super) async fn run(options: ResitOptions, client: &Client, output: &Output)
         candidates: options.candidates.into_iter().chain(listed).collect(),
         districts: options.districts,
         venues: options.venues.names()?,
+        hall: options.hall,
+        status: options.status,
         paper: options.paper,
         title: options.title,
         opens,

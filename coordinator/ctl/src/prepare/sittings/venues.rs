@@ -5,17 +5,17 @@ use std::path::PathBuf;
 use crate::{failure::Failure, files};
 
 #[derive(Debug, clap::Args)]
-pub(super) struct VenueOptions {
+pub(crate) struct VenueOptions {
     /// An exam centre; repeat it for more. Where two have one name, add the district: "Pune/Modern College"
     #[arg(long, value_name = "NAME")]
-    venue: Vec<String>,
+    pub(crate) venue: Vec<String>,
     /// A text file that names one exam centre on each line
     #[arg(long, value_name = "FILE")]
-    venues_file: Option<PathBuf>,
+    pub(crate) venues_file: Option<PathBuf>,
 }
 
 impl VenueOptions {
-    pub(super) fn names(&self) -> Result<Vec<String>, Failure> {
+    pub(crate) fn names(&self) -> Result<Vec<String>, Failure> {
         let Some(path) = &self.venues_file else {
             return Ok(self.venue.clone());
         };

@@ -105,7 +105,7 @@ fn candidate(Candidate { name, declared }: &Candidate) -> String {
     ];
     if let Some(result) = &declared.result {
         facts.push(result.marks.to_string());
-        facts.extend(result.equated.map(|marks| format!("equated to {marks}")));
+        facts.extend(result.equated.map(|marks| format!("normalised to {marks}")));
         facts.extend(
             result
                 .awarded

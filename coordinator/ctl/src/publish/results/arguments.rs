@@ -25,7 +25,7 @@ pub(crate) enum ExamResultCommand {
     Annul(AnnulOptions),
     /// Gives candidates marks, which every result shows separately; takes two officers
     ///
-    /// The marks are added after equating, and no total passes its maximum.
+    /// The marks are added after normalisation, and no total passes its maximum.
     Award(AwardOptions),
     /// Ends one annulment or award; takes two officers
     Revoke(RevokeOptions),

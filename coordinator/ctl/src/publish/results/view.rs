@@ -3,15 +3,11 @@
 use std::collections::BTreeMap;
 
 use ops_api::publish::results::{
-    AdjustmentPreview, Counts, EquatedMarks, EquatingEffect, ExplainedQuestion, Explanation, NamedInOrder,
-    OrderPreview, OrderRow, OutOf, PaperGroup, PassMark, ResultDifference, RulesPreview, RulesRow,
-    StatusChange, Summary,
+    AdjustmentPreview, Counts, ExplainedQuestion, Explanation, NamedInOrder, OrderPreview, OrderRow, OutOf,
+    PassMark, ResultDifference, RulesPreview, RulesRow, StatusChange, Summary,
 };
 use protocol::wording::and_more;
-use results::{
-    listed::{all_of, some_of},
-    rules::Treatment,
-};
+use results::listed::{all_of, some_of};
 
 use crate::{
     output::{printable, table},
@@ -19,7 +15,7 @@ use crate::{
 };
 
 /// Changed statuses that a person is shown; `--json` has more.
-const SHOWN_MAX: usize = 50;
+pub(super) const SHOWN_MAX: usize = 50;
 
 /// Of a question or an answer in a table's cell.
 const CELL_CHARS_MAX: usize = 40;
@@ -187,45 +183,8 @@ pub(crate) fn summary(summary: &Summary) -> String {
             summary.pass_marks.iter().map(cells),
         ));
     }
-    if summary.papers.len() > 1 {
-        lines.extend(summary.papers.iter().map(paper));
-    }
-    lines.extend(summary.equating.iter().map(equating));
+    lines.extend(super::shifts::lines(summary));
     lines.join("\n")
-}
-
-fn paper(one: &PaperGroup) -> String {
-    let how = match one.treatment {
-        Some(Treatment::Base) => "the base paper",
-        Some(Treatment::Equate) => "equated to the base paper",
-        Some(Treatment::AsScored) => "counts as scored",
-        None => "waits for a decision",
-    };
-    format!("paper {}, sat by {}: {how}", one.paper, one.candidates)
-}
-
-fn equating(effect: &EquatingEffect) -> String {
-    let largest = |one: Option<EquatedMarks>| {
-        one.map_or_else(
-            || "none".to_owned(),
-            |one| format!("{} ({} becomes {})", one.by, one.from, one.to),
-        )
-    };
-    let who = |all: &[protocol::ids::CandidateId]| match all.len() {
-        0 => "nobody".to_owned(),
-        count => format!(
-            "{count} ({})",
-            protocol::wording::first_few(all.iter().map(ToString::to_string), SHOWN_MAX)
-        ),
-    };
-    format!(
-        "equating paper {}:\n  largest gain: {}\n  largest loss: {}\n  pass only by it: {}\n  fail only by it: {}",
-        effect.paper,
-        largest(effect.largest_gain),
-        largest(effect.largest_loss),
-        who(&effect.lifted),
-        who(&effect.lowered)
-    )
 }
 
 pub(super) fn summary_by_venue(all: &Summary) -> String {
@@ -312,6 +271,11 @@ pub(crate) fn difference(difference: &ResultDifference) -> String {
             difference.other_marks
         ),
     ];
+    lines.extend(lost_certificates(difference.lost_certificates.into()));
+    lines.extend(difference.bystanders.map(|count| match count {
+        0 => "nobody whom it does not name gets other marks or another status".to_owned(),
+        count => format!("WARNING: it changes the marks or the status of {count} whom it does not name"),
+    }));
     let shown = &difference.candidates[..difference.candidates.len().min(SHOWN_MAX)];
     lines.extend(shown.iter().map(status_change));
     if let more @ 1.. = (difference.other_status as usize).saturating_sub(shown.len()) {
@@ -320,10 +284,20 @@ pub(crate) fn difference(difference: &ResultDifference) -> String {
     lines.join("\n")
 }
 
+pub(crate) fn lost_certificates(count: u64) -> Option<String> {
+    (count > 0).then(|| {
+        format!(
+            "once it is published, it cancels or suspends {}",
+            papers::plural::counted(count, "certificate", "certificates")
+        )
+    })
+}
+
 fn status_change(one: &StatusChange) -> String {
     let marks = |marks: Option<OutOf>| marks.map(|marks| format!(" ({marks})")).unwrap_or_default();
     format!(
-        "  {} {}: {}{} becomes {}{}",
+        "  {}{} {}: {}{} becomes {}{}",
+        if one.is_bystander { "NOT NAMED: " } else { "" },
         one.candidate,
         printable(&one.name),
         one.from
@@ -418,6 +392,7 @@ mod tests {
             to: Status::Withheld,
             marks_before: None,
             marks_after: None,
+            is_bystander: false,
         };
         let text = difference(&ResultDifference {
             other_status: 6_319,

@@ -18,8 +18,8 @@ use crate::{
 };
 
 /// The newest version of the manifest and of all files under it. Format 2 adds the undelivered sites and their candidates' status, and
-/// may rest on editions in format 2.
-pub const FORMAT: u16 = 2;
+/// may rest on editions in format 2. Format 3 adds the method of normalisation, and the scale that earlier results have fixed.
+pub const FORMAT: u16 = 3;
 
 /// Leaf 0. Every candidate gets it, so it names none of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,6 +121,10 @@ impl Manifest {
             Versions {
                 format: 1,
                 scoring: 1,
+            }
+            | Versions {
+                format: 2,
+                scoring: 2,
             }
             | Versions {
                 format: FORMAT,

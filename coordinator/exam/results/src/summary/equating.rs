@@ -1,12 +1,18 @@
 //! What equating does to the candidates of each paper, compared with counting their marks as scored.
 
+use std::collections::BTreeMap;
+
 use protocol::ids::CandidateId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Inputs, OutOf, PaperGroup, Points, Results, Row, Rules, Table, equating::CANDIDATES_MIN, rules::Treatment,
+    Inputs, OutOf, PaperGroup, Points, Results, Row, Rules, Table,
+    equating::{CANDIDATES_MIN, Totals},
 };
+
+/// A paper with more marks than this has a conversion table in larger steps.
+const TABLE_ROWS_MAX: i64 = 1_001;
 
 /// What equating does to those who are ranked on one paper. The withheld are among them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -21,6 +27,9 @@ pub struct EquatingEffect {
     pub lifted: Vec<CandidateId>,
     /// Everybody who fails, and would pass if the paper counted as scored.
     pub lowered: Vec<CandidateId>,
+    /// The conversion table: each whole total from 0 to the maximum, and what it is worth.
+    #[serde(default)]
+    pub table: Vec<[OutOf; 2]>,
 }
 
 /// One total before and after equating, without awards.
@@ -28,44 +37,65 @@ pub struct EquatingEffect {
 pub struct EquatedMarks {
     /// The marks on the candidate's own paper.
     pub from: OutOf,
-    /// What they are worth on the base paper.
+    /// What they are worth on the common scale.
     pub to: OutOf,
-    /// The size of the gain or loss, in marks of the base paper.
+    /// The size of the gain or loss, in marks of that scale.
     pub by: Points,
 }
 
 /// One effect for each paper that is equated.
 pub(super) fn effects(table: &Table, results: &Results, inputs: &Inputs) -> Vec<EquatingEffect> {
     let rules = inputs.current_rules();
-    let effect = |group: &PaperGroup| {
-        let mut effect = EquatingEffect {
-            paper: group.paper.clone(),
-            ..EquatingEffect::default()
-        };
-        for (entry, row) in table.entries().iter().zip(&results.rows) {
-            let both = row.score.as_ref().zip(row.equated);
-            let Some((score, to)) = both.filter(|(score, _)| results.paper(score) == group.paper) else {
-                continue;
-            };
-            effect.note(score.marks, to);
-            let ordered = inputs.decisions.adjustments.marks_for(entry.candidate);
-            match row.passes().zip(passes_as_scored(row, ordered, &rules)) {
-                Some((true, false)) => effect.lifted.push(entry.candidate),
-                Some((false, true)) => effect.lowered.push(entry.candidate),
-                Some(_) | None => {}
-            }
-        }
-        effect
+    let blank = |group: &PaperGroup| {
+        let (conversion, max) = (results.conversion(group)?, group.max);
+        let step = (max.0 / Points::ONE.0 / TABLE_ROWS_MAX + 1) * Points::ONE.0;
+        let totals = (0..max.0)
+            .step_by(step as usize)
+            .chain([max.0])
+            .map(|total| OutOf {
+                total: Points(total),
+                max,
+            });
+        let table = totals.map(|marks| [marks, conversion.apply(marks)]).collect();
+        Some((
+            group.paper.clone(),
+            EquatingEffect {
+                paper: group.paper.clone(),
+                table,
+                ..EquatingEffect::default()
+            },
+        ))
     };
-    results
-        .papers
-        .iter()
-        .filter(|one| one.treatment == Some(Treatment::Equate))
-        .map(effect)
-        .collect()
+    let mut all: BTreeMap<_, _> = results.papers.iter().filter_map(blank).collect();
+    for (entry, row) in table.entries().iter().zip(&results.rows) {
+        let Some((score, to)) = row.score.as_ref().zip(row.equated) else {
+            continue;
+        };
+        let Some(effect) = all.get_mut(results.paper(score)) else {
+            continue;
+        };
+        effect.note(score.marks, to);
+        let ordered = inputs.decisions.adjustments.marks_for(entry.candidate);
+        match row.passes().zip(passes_as_scored(row, ordered, &rules)) {
+            Some((true, false)) => effect.lifted.push(entry.candidate),
+            Some((false, true)) => effect.lowered.push(entry.candidate),
+            Some(_) | None => {}
+        }
+    }
+    all.into_values().collect()
 }
 
-fn passes_as_scored(row: &Row, ordered: Option<Points>, rules: &Rules) -> Option<bool> {
+/// Why each undecided paper is so, and what the rules must say.
+pub(super) fn blockers(results: &Results, rules: &Rules) -> impl Iterator<Item = String> {
+    results.papers.iter().filter(|one| one.treatment.is_none()).map(|one| {
+let (name, count) = (one.name(), one.candidates);
+match (rules.papers.get(&one.paper), results.fixed_by) {
+(Some(_), Some(number)) => format!("the rules for {name} need another scale than publication {number} has fixed; take that back, or order a new normalisation in the rules"),
+(Some(_), None) => format!("{name} has no scale to be normalised to; in the rules, make a paper that was sat the base"),
+(None, _) => format!("{count} sat {name}, and only shifts of {CANDIDATES_MIN} that were drawn by lot are normalised without asking; say in the rules whether it is normalised"), } })
+}
+
+pub(super) fn passes_as_scored(row: &Row, ordered: Option<Points>, rules: &Rules) -> Option<bool> {
     let mut row = row.clone();
     row.equated = None;
     row.award(ordered);
@@ -88,23 +118,15 @@ impl EquatingEffect {
     }
 
     /// Warns if the rules force equating on groups that are too small for it, and that changes anybody's marks.
-    pub(super) fn warning(&self, papers: &[PaperGroup]) -> Option<String> {
-        let own = papers.iter().find(|one| one.paper == self.paper)?.candidates;
-        let base = papers
-            .iter()
-            .find(|one| one.treatment == Some(Treatment::Base))?
-            .candidates;
+    pub(super) fn warning(&self, results: &Results) -> Option<String> {
+        let name = results.papers.iter().find(|one| one.paper == self.paper)?.name();
+        let own = results.totals.get(&self.paper)?.candidates();
+        let base: u64 = results.scale.values().map(Totals::candidates).sum();
         let EquatedMarks { from, to, .. } = self
             .largest_gain
             .into_iter()
             .chain(self.largest_loss)
             .max_by_key(|one| one.by)?;
-        (own.min(base) < CANDIDATES_MIN).then(|| {
-            format!(
-                "paper {} is equated although {own} sat it and {base} the base paper, where each needs {CANDIDATES_MIN}: chance decides \
-                 the marks, and turns {from} into {to}; the rules can count it as-scored instead",
-                self.paper
-            )
-        })
+        (own.min(base) < CANDIDATES_MIN.into()).then(|| format!("{name} is normalised although {own} sat it and {base} make the scale, where each needs {CANDIDATES_MIN}: chance decides the marks, and turns {from} into {to}; the rules can leave its marks as they are"))
     }
 }

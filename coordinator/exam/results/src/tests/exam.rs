@@ -162,7 +162,7 @@ impl Exam {
         };
         let reason = "Order of the council".to_owned();
         let manifest = edition::Manifest {
-            format: self.format,
+            format: self.format.min(2),
             undelivered: Vec::new(),
             outside_scope: Vec::new(),
             differences: None,

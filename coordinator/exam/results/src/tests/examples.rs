@@ -162,7 +162,7 @@ fn write_folder(set: AuditSet, folder: &Path) {
 }
 
 /// Runs `recompute.py`, which follows the reference pages and shares no code with the product. Returns its exit code and its output.
-fn recompute(set: AuditSet) -> (Option<i32>, String) {
+pub(super) fn recompute(set: AuditSet) -> (Option<i32>, String) {
     let folder = tempfile::tempdir().unwrap();
     write_folder(set, folder.path());
     let output = Command::new("python3")
@@ -176,7 +176,11 @@ fn recompute(set: AuditSet) -> (Option<i32>, String) {
 
 #[test]
 fn an_independent_program_computes_the_same_results() {
-    let golden = [("format-1", Exam::small()), ("format-2", Exam::in_both_formats())];
+    let golden = [
+        ("format-1", Exam::small()),
+        ("format-2", Exam::in_both_formats()),
+        ("format-3", Exam::small_revised()),
+    ];
     for (name, exam) in examples().chain(golden) {
         let (code, printed) = recompute(exam.publish());
         assert_eq!(code, Some(0), "{name}: {printed}");

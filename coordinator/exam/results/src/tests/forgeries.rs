@@ -6,6 +6,7 @@ mod history;
 mod keys;
 mod long_lists;
 mod marks;
+mod scale;
 mod sheets;
 
 use exams::{

@@ -26,6 +26,7 @@ fn edition_names(number: u32) -> [String; 2] {
 fn the_golden_publications_stand() {
     assert_golden_stands(1, 3, [5, 2, 0, 1, 1, 1, 1, 0, 0]);
     assert_golden_stands(2, 4, [6, 2, 0, 0, 0, 1, 1, 0, 1]);
+    assert_golden_stands(3, 3, [5, 1, 0, 1, 1, 1, 2, 0, 0]);
 }
 
 fn assert_golden_stands(format: u16, editions: u32, expected: [u32; 9]) {
@@ -65,8 +66,9 @@ fn assert_golden_stands(format: u16, editions: u32, expected: [u32; 9]) {
 /// A centre stores no leaves, so it must give the same bytes again after an upgrade.
 #[test]
 fn building_them_anew_gives_the_same_bytes() {
-    assert_same_bytes(Exam::small());
-    assert_same_bytes(Exam::in_both_formats());
+    assert_same_bytes(&after_an_interim_result(Exam::small()));
+    assert_same_bytes(&after_an_interim_result(Exam::in_both_formats()));
+    assert_same_bytes(&Exam::small_revised());
 }
 
 /// The name and text of each file in the auditor's folder.
@@ -93,13 +95,17 @@ pub(super) fn files_of(set: AuditSet) -> Vec<(String, String)> {
     all
 }
 
-fn assert_same_bytes(exam: Exam) {
-    let format = exam.format;
+fn after_an_interim_result(exam: Exam) -> Exam {
     let interim = with(exam, |one| one.mark((700_101, 9), None, Some("2")));
     let mut exam = with(interim.next(Stage::Final), |one| {
         one.mark((700_101, 9), None, Some("2.5"));
     });
     exam.inputs.continue_from(&interim.inputs);
+    exam
+}
+
+fn assert_same_bytes(exam: &Exam) {
+    let format = exam.format;
     let mut all = files_of(exam.publish());
     all.push((CANDIDATE.into(), exam.file_of(700_101).to_string()));
     for (name, text) in all {

@@ -16,9 +16,10 @@ import sys
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from fractions import Fraction
+from functools import cache
 from math import ceil, floor
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -55,6 +56,7 @@ class Publication:
     keys: dict[str, Json]
     rulings: dict[tuple[int, int, int], Json]
     sheet_lines: dict[int, bytes]
+    fixed_by: list["Publication"]
 
 
 @dataclass
@@ -137,14 +139,26 @@ def read_sheets(folder: Path, editions: int) -> dict[int, bytes]:
 
 
 def load(folder: Path) -> Publication:
-    manifest = json.loads(read_proof(folder / "publication.tlog-proof")[0])
-    require_known("version", (manifest["format"], manifest["scoring"]), (1, 1), (2, 2))
-    keys = [json.loads(line)["key"] for line in lines(folder / "keys.jsonl")]
-    marks = [json.loads(line) for line in lines(folder / "marks.jsonl")]
+    files = {
+        "manifest": read_proof(folder / "publication.tlog-proof")[0],
+        "decisions": read(folder / "decisions.json"),
+        "marks": read(folder / "marks.jsonl"),
+    }
+    return parse(folder, files)
+
+
+def parse(folder: Path, files: Json) -> Publication:
+    manifest, decisions = json.loads(files["manifest"]), json.loads(files["decisions"])
+    version = manifest["format"], manifest["scoring"]
+    require_known("version", version, (1, 1), (2, 2), (3, 3))
+    key_lines = lines(folder / "keys.jsonl")[: len(manifest["keys"])]
+    keys = [json.loads(line)["key"] for line in key_lines]
+    marks = [json.loads(line) for line in files["marks"].splitlines()]
     return Publication(
         manifest=manifest,
         rules=manifest["rules"][-1]["rules"] if manifest["rules"] else {},
-        decisions=json.loads(read(folder / "decisions.json")),
+        decisions=decisions,
+        fixed_by=[parse(folder, each) for each in decisions.get("fixed_by", [])],
         keys={"{paper}v{version}".format(**key["paper"]): key for key in keys},
         rulings={(m["candidate"], m["sitting"], m["item"]): m["ruling"] for m in marks},
         sheet_lines=read_sheets(folder, len(manifest["editions"])),
@@ -391,38 +405,96 @@ class Distribution:
 
     def total_at(self, proportion: Fraction) -> Fraction:
         position = proportion * len(self.wholes)
-        mark = self.wholes[floor(position)]
+        mark = self.wholes[min(floor(position), len(self.wholes) - 1)]
         below, at = self.below_and_at(mark)
         if below and position == below:
             return Fraction(mark + self.wholes[below - 1], 2)
         return rounded(mark - HALF + (position - below) / at)
 
 
-def equate_group(group: list[Score], base: Distribution) -> None:
-    own = Distribution(group)
-    for score in group:
-        least = min(ZERO, scaled(score.marks, base.maximum))
-        total = max(least, base.total_at(own.proportion(score.marks)))
-        score.equated = Marks(min(total, base.maximum), base.maximum)
+@dataclass
+class Normalisation:
+    scale: list[Distribution]
+    treatments: dict[str, str]
+    percentiles: dict[str, Distribution]
+
+    def worth(self, paper: str, marks: Marks) -> Marks:
+        proportion = self.percentiles[paper].proportion(marks)
+        maximum = max(each.maximum for each in self.scale)
+        totals = (Marks(each.total_at(proportion), each.maximum) for each in self.scale)
+        added = sum((scaled(total, maximum) for total in totals), ZERO)
+        total = max(min(ZERO, scaled(marks, maximum)), rounded(added / len(self.scale)))
+        return Marks(min(total, maximum), maximum)
 
 
-def base_paper(said: Json, sizes: Counter[str]) -> str:
+def choose_scale(
+    decisions: Json, said: Json, sizes: dict[str, int]
+) -> tuple[list[str], set[str]]:
+    """Returns the papers of the scale, and the regular papers."""
     named = [paper for paper in said if said[paper] == "base"]
     free = sorted(paper for paper in sizes if paper not in said)
-    return max(named or free, key=lambda paper: sizes[paper], default="")
+    large = {paper for paper in sizes if sizes[paper] >= LEAST_TO_EQUATE}
+    if "normalisation" not in decisions:
+        return named or sorted(free, key=lambda paper: -sizes[paper])[:1], large
+    require_known("method", decisions["normalisation"]["method"], "mean")
+    shifts = sizes.keys() & {
+        each["paper"]
+        for each in decisions["sittings"].values()
+        if len(sizes) == 1 or not (each["reserve_of"] or each["resit"])
+    }
+    regular = large & shifts & set(decisions["normalisation"]["by_lot"])
+    regular = {paper for paper in regular if said.get(paper) != "as-scored"}
+    unnamed = [paper for paper in free if paper in shifts]
+    forced = [paper for paper in shifts if said.get(paper) == "equate"]
+    return named or list(regular) or (unnamed if len(unnamed) == 1 else forced), regular
 
 
-def equate(said: Json, ranked: list[Score]) -> None:
-    sizes = Counter(score.paper for score in ranked)
-    groups = {paper: [s for s in ranked if s.paper == paper] for paper in sizes}
-    base = base_paper(said, sizes)
-    for paper, group in groups.items():
-        if paper == base or said.get(paper) == "as-scored":
-            continue
-        is_large = min(sizes[paper], sizes[base]) >= LEAST_TO_EQUATE
-        if not sizes[base] or not (said.get(paper) == "equate" or is_large):
-            raise UnsupportedError(f"the rules do not decide how paper {paper} counts")
-        equate_group(group, Distribution(groups[base]))
+def distributions(ranked: list[Score]) -> dict[str, Distribution]:
+    papers = {score.paper for score in ranked}
+    return {p: Distribution([s for s in ranked if s.paper == p]) for p in papers}
+
+
+def fresh_normalisation(publication: Publication, ranked: list[Score]) -> Normalisation:
+    said, own = publication.rules.get("papers", {}), distributions(ranked)
+    sizes = {paper: len(each.wholes) for paper, each in own.items()}
+    scale, regular = choose_scale(publication.decisions, said, sizes)
+    treatments = dict.fromkeys(regular if regular >= set(scale) else (), "equate")
+    treatments |= said | ({scale[0]: "base"} if len(scale) == 1 else {})
+    return Normalisation([own[p] for p in scale if p in own], treatments, own)
+
+
+def fixed_normalisation(publication: Publication, ranked: list[Score]) -> Normalisation:
+    """It works from the carried results, and does not trust the numbers in `fixed`."""
+    first = publication.fixed_by[0]
+    declared = fresh_normalisation(first, score_ranked(first))
+    found = Normalisation(declared.scale, {}, distributions(ranked))
+    for result in reversed(publication.fixed_by):
+        totals = distributions(score_ranked(with_keys(result, publication.keys)))
+        said = declared.treatments if result is first else result.rules["papers"]
+        found.percentiles |= totals
+        found.treatments |= {paper: said[paper] for paper in totals if paper in said}
+    found.treatments |= publication.rules.get("papers", {})
+    return found
+
+
+def with_keys(result: Publication, keys: dict[str, Json]) -> Publication:
+    for _, sitting, item in result.rulings:
+        paper = result.decisions["sittings"][str(sitting)]["paper"]
+        old, new = (k[paper]["items"][str(item)]["marks"] for k in (result.keys, keys))
+        require_known("changed worth of a marked question", new, old)
+    return replace(result, keys=keys)
+
+
+def equate(publication: Publication, ranked: list[Score]) -> None:
+    choose = fixed_normalisation if publication.fixed_by else fresh_normalisation
+    normalisation = choose(publication, ranked)
+    worth = cache(normalisation.worth)
+    for score in ranked:
+        treatment = normalisation.treatments.get(score.paper)
+        if treatment == "equate" and normalisation.scale:
+            score.equated = worth(score.paper, score.marks)
+        elif treatment not in ("base", "as-scored"):
+            raise UnsupportedError(f"the rules do not decide how {score.paper} counts")
 
 
 def award(decisions: Json, ranked: list[Score]) -> None:
@@ -511,18 +583,21 @@ def result_of(rules: Json, score: Score) -> Json:
     }
 
 
-def score_all(publication: Publication, sheets: list[Json]) -> dict[int, Score]:
-    """Returns the scores of the ranked."""
-    decisions, scores = publication.decisions, {}
-    for sheet in sheets:
+def score_ranked(publication: Publication) -> list[Score]:
+    decisions, ranked = publication.decisions, []
+    for sheet in map(json.loads, publication.sheet_lines.values()):
         attempt = counting_attempt(decisions, sheet)
         if attempt and ordered_status(decisions, sheet) != "disqualified":
-            scores[sheet["candidate"]] = score_attempt(publication, sheet, attempt)
-    ranked = list(scores.values())
-    equate(publication.rules.get("papers", {}), ranked)
-    award(decisions, ranked)
+            ranked.append(score_attempt(publication, sheet, attempt))
+    return ranked
+
+
+def score_all(publication: Publication) -> dict[int, Score]:
+    ranked = score_ranked(publication)
+    equate(publication, ranked)
+    award(publication.decisions, ranked)
     rank(publication.rules.get("tie_breaks", []), ranked)
-    return scores
+    return {score.sheet["candidate"]: score for score in ranked}
 
 
 def outcome(publication: Publication, sheet: Json, score: Score | None) -> Json:
@@ -542,7 +617,7 @@ def compute(publication: Publication) -> dict[int, Json]:
     leaves = {n: {"candidate": n, "sheet": sha256(s)} for n, s in sheet_lines.items()}
     if publication.manifest["heading"]["stage"] != "provisional":
         sheets = [json.loads(line) for line in sheet_lines.values()]
-        scores = score_all(publication, sheets)
+        scores = score_all(publication)
         for sheet in sheets:
             number = sheet["candidate"]
             leaves[number] |= outcome(publication, sheet, scores.get(number))

@@ -13,7 +13,7 @@ fn rules_read_back_from_toml_and_json() {
         serde_json::from_value::<Rules>(serde_json::to_value(&rules).unwrap()).unwrap(),
         rules
     );
-    let line = "pass 60%, rounding marks-down; 55% for SC, ST, OBC, a disability; ties by section:Maths, then older; paper 2v1 as-scored";
+    let line = "pass 60%, rounding marks-down; 55% for SC, ST, OBC, a disability; ties by section:Maths, then older; paper 2v1 is not normalised";
     assert_eq!(rules.to_string(), line);
     assert_eq!(Rules::from_toml(b"").unwrap(), Rules::default());
 }

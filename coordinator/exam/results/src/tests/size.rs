@@ -6,7 +6,7 @@ use protocol::hash::Hash;
 
 use super::{
     exam::{Exam, TET},
-    samples::{plain_key, sheet},
+    samples::sheet,
 };
 use crate::{Status, Table, compute, summary::Summary};
 
@@ -19,7 +19,7 @@ fn line(number: u32) -> Vec<u8> {
         .take(150)
         .map(|draw| char::from(b"11123"[usize::from(draw % 5)]))
         .collect();
-    serde_json::to_vec(&sheet(number, 1 + number % 2, &choices)).unwrap()
+    serde_json::to_vec(&sheet(number, 1 + number % 40, &choices)).unwrap()
 }
 
 #[test]
@@ -37,11 +37,10 @@ fn the_states_results_are_timed() {
         println!("results and summary {what}: {:.2?}", began.elapsed());
         (results.counts().get(&Status::Cancelled).copied(), summary.awarded)
     };
-    let mut exam = Exam::closed(&[&plain_key("1v1", 150), &plain_key("2v1", 150)], Vec::new());
-    exam.rules(TET);
+    let mut exam = Exam::in_shifts(40, Vec::new());
     assert_eq!(timed("without orders", &exam), (None, 0));
     exam.rules(&format!("tie_breaks = [\"fewer-wrong\", \"number\"]\n{TET}"));
-    exam.annul(1, &(2..=10_000).step_by(2).collect::<Vec<_>>());
-    exam.award(&(20_000..30_000).map(|number| (number, "1")).collect::<Vec<_>>());
+    exam.annul(1, &(40..=200_000).step_by(40).collect::<Vec<_>>());
+    exam.award(&(220_000..230_000).map(|number| (number, "1")).collect::<Vec<_>>());
     assert_eq!(timed("with orders and tie-breaks", &exam), (Some(5_000), 10_000));
 }

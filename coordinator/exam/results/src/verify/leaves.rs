@@ -131,7 +131,7 @@ fn wrong(published: &Leaf, own: &Leaf) -> String {
             ("the marks", of(|one| Some(one.marks.to_string()))),
             (AWARDED, of(|one| Some(one.awarded?.to_string()))),
             ("the status", leaf.status.map(|one| one.to_string())),
-            ("the equated marks", of(|one| Some(one.equated?.to_string()))),
+            ("the normalised marks", of(|one| Some(one.equated?.to_string()))),
             ("the pass mark", of(|one| Some(one.needed?.to_string()))),
             ("the sections", of(|one| Some(json(&one.sections)))),
             (

@@ -178,7 +178,7 @@ pub(super) fn counting<'a>(
     Ok(counting.into_values().collect())
 }
 
-fn by_number(text: &[u8]) -> Result<Lines<'_>, Error> {
+pub(super) fn by_number(text: &[u8]) -> Result<Lines<'_>, Error> {
     #[derive(Deserialize)]
     struct Numbered {
         candidate: CandidateId,

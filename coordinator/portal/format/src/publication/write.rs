@@ -135,6 +135,8 @@ impl Source<'_> {
             districts: summary.districts,
             pass_marks: pass_marks.collect(),
             papers: summary.papers,
+            shifts: super::shifts::for_the_public(summary.sittings),
+            scale_fixed_by: summary.scale_fixed_by,
             qualified_by_award: awarded
                 .map(|row| u32::from(row.qualifies_only_by_awards()))
                 .reduce(|sum, one| sum + one),

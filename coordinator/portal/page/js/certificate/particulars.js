@@ -48,8 +48,10 @@ export function personLines({ say, language }, { person, date_of_birth: birth, s
  * @param {Particulars} particulars
  * @returns {Line[]}
  */
-export const marksLines = ({ say }, { marks, awarded }) =>
-  [[say("check.marks"), marks ? `${marksOf(marks.total)} / ${marks.max}` : ""], [say("certificate.awarded"), awarded ?? ""]];
+export function marksLines({ say }, { marks, awarded, is_normalised: isNormalised }) {
+  const total = marks ? `${marksOf(marks.total)} / ${marks.max}` : "";
+  return [[say("check.marks"), isNormalised ? say("certificate.normalised", { marks: total }) : total], [say("certificate.awarded"), awarded ?? ""]];
+}
 
 /**
  * @param {Speaker} speaker

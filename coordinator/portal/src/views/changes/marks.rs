@@ -169,6 +169,23 @@ impl<'a> Comparison<'a> {
             return vec![Cause::OtherBase];
         }
         let base = bases.map(|(_, new)| new);
+        // Without a base, the scale is the mean of the papers. Once it is fixed, only the candidate's own paper can move their marks.
+        let is_fixed = is
+            .live
+            .file
+            .head
+            .scale_fixed_by
+            .is_some_and(|number| number <= was.live.number());
+        let others = || {
+            is.live
+                .file
+                .head
+                .papers
+                .iter()
+                .map(|one| one.paper.as_str())
+                .filter(|one| base.is_none() && *one != paper)
+                .chain(base)
+        };
         let is_corrected = |paper: &str| was.key_hash(paper) != is.key_hash(paper);
         let is_resized = |paper: &str| {
             was.group_size(paper)
@@ -176,13 +193,13 @@ impl<'a> Comparison<'a> {
                 .is_some_and(|(old, new)| old != new)
         };
         let mut found = Vec::new();
-        if base.is_some_and(is_corrected) {
+        if !is_fixed && others().any(is_corrected) {
             found.push(Cause::OtherKey);
         }
         if is_corrected(paper) && own.iter().all(|(cause, _)| *cause != Cause::Key) {
             found.push(Cause::GroupKey);
         }
-        if is_resized(paper) || base.is_some_and(is_resized) || (found.is_empty() && own.is_empty()) {
+        if (!is_fixed && others().chain([paper]).any(is_resized)) || (found.is_empty() && own.is_empty()) {
             found.push(Cause::Others);
         }
         found

@@ -18,7 +18,7 @@ use protocol::{
     ids::{CandidateId, LogId},
     record::Event,
 };
-use results::listed::sheets::is_routine;
+use results::{Table, listed::sheets::is_routine};
 use state::{
     State,
     closings::{ClosingCommand, NewException},
@@ -34,6 +34,7 @@ use crate::{
     lookup,
     machines::{districts, logs::reconciliation},
     prepare::namesakes::other_exams,
+    publish::results::sheet_effects,
     query::district_name,
 };
 
@@ -281,7 +282,9 @@ pub(crate) async fn preview(
         .caches
         .exceptions
         .get(key, service.feed_version(), compare(service, exam, new));
-    let mut preview = ExceptionPreview::clone(&*found.await?);
+    let (found, worker) = (found.await?, service.clone());
+    let mut preview = found.0.clone();
+    preview.result = blocking::run(move || sheet_effects(&worker, exam, &found.1)).await??;
     service.centre.read(|state| {
         let ordered =
             |one: &&mut SheetChange| !patches.is_empty() && state.is_named_in_order(exam, one.candidate);
@@ -300,11 +303,11 @@ async fn compare(
     service: &Service,
     exam: ExamId,
     new: NewException,
-) -> Result<ExceptionPreview, ServiceError> {
+) -> Result<(ExceptionPreview, Table), ServiceError> {
     let scope = new.exception.scope.clone();
     let what = service.centre.read(|state| state.describe_scope(&scope));
     let mut differences = ops_api::close::differences::Differences::default();
-    let mut changes: Vec<ChangedSheet> = if new.patches.is_empty() {
+    let (changes, lines): (Vec<ChangedSheet>, Vec<_>) = if new.patches.is_empty() {
         let edition = Edition {
             exception: Some(new.exception),
             ..further::edition(service, exam, new.heads)
@@ -328,7 +331,14 @@ async fn compare(
                 .iter()
                 .filter_map(|id| sheets.replaced(&draft, *id).transpose());
             replaced
-                .map(|one| one.map(|(before, after, _)| changed_sheet(&scope, before.as_ref(), &after)))
+                .map(|one| {
+                    one.map(|(before, after, _)| {
+                        (
+                            changed_sheet(&scope, before.as_ref(), &after),
+                            serde_json::to_vec(&after).ok(),
+                        )
+                    })
+                })
                 .collect()
         });
         compared.await?
@@ -336,10 +346,40 @@ async fn compare(
         service.centre.read(|state| {
             new.patches
                 .iter()
-                .map(|(id, patch)| (Attention::Expected, *id, other_details(state, exam, *id, patch)))
+                .map(|(id, patch)| {
+                    (
+                        (Attention::Expected, *id, other_details(state, exam, *id, patch)),
+                        patched_sheet(state, exam, *id, patch),
+                    )
+                })
                 .collect()
         })
     };
+    let table = blocking::run(move || Table::from_lines(lines.iter().flatten().map(Vec::as_slice))).await?;
+    Ok((
+        listed(service, exam, (what, differences), changes),
+        table.map_err(ServiceError::fault)?,
+    ))
+}
+
+/// The line of a sheet with those of the new details that a result depends on.
+fn patched_sheet(state: &State, exam: ExamId, id: CandidateId, patch: &Patch) -> Option<Vec<u8>> {
+    let (sheet, patch) = (state.sheet(exam, id)?.sheet().ok()?, patch.clone());
+    serde_json::to_vec(&Sheet {
+        category: patch.category.unwrap_or(sheet.category),
+        disability: patch.disability.unwrap_or(sheet.disability),
+        medium: patch.medium.unwrap_or(sheet.medium),
+        ..sheet
+    })
+    .ok()
+}
+
+fn listed(
+    service: &Service,
+    exam: ExamId,
+    (what, differences): (String, ops_api::close::differences::Differences),
+    mut changes: Vec<ChangedSheet>,
+) -> ExceptionPreview {
     changes.retain(|(.., changes)| !changes.is_empty());
     changes.sort();
     let unusual = changes.partition_point(|(attention, ..)| *attention < Attention::Expected);
@@ -352,7 +392,8 @@ async fn compare(
             .unwrap_or_default(),
         changes,
     };
-    Ok(ExceptionPreview {
+    ExceptionPreview {
+        result: None,
         differences,
         what,
         changed,
@@ -360,7 +401,7 @@ async fn compare(
         unusual,
         signs_differently: Vec::new(),
         other_exams: Vec::new(),
-    })
+    }
 }
 
 fn changed_sheet(scope: &Scope, before: Option<&Sheet>, after: &Sheet) -> ChangedSheet {

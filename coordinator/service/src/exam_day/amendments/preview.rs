@@ -180,6 +180,7 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Amen
         }
     });
     warn_of_first_attempts(&mut preview, service).await?;
+    warn_of_seats(&mut preview, service, sitting.clone()).await?;
     warn_of_repeats(&mut preview, service, &sitting, resit.paper).await?;
     if sitting.closes.since_ms(sitting.opens) < sitting.duration_ms.into() {
         warn(
@@ -192,6 +193,36 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Amen
         .warnings
         .extend(nodes::warnings(service, &sites, "a bundle").await);
     Ok(preview)
+}
+
+/// A resit keeps its candidates' seats, which another shift may have at that time.
+async fn warn_of_seats(
+    preview: &mut AmendmentPreview,
+    service: &Service,
+    resit: Sitting,
+) -> Result<(), ServiceError> {
+    let (service, mut named) = (service.clone(), preview.named.clone());
+    let clashing = blocking::run(move || {
+        let timetable = service.centre.read(State::timetable);
+        named.retain(|id| {
+            service
+                .centre
+                .read(|state| state.is_seat_needed_during(&timetable, &resit, *id))
+        });
+        named
+    })
+    .await?;
+    if !clashing.is_empty() {
+        let whom = results::listed::some_of(clashing.iter());
+        warn(
+            preview,
+            Kind::Clash,
+            format!(
+                "others need the seats of {whom} at that time; choose another time, or draw the resit's seats once it is approved"
+            ),
+        );
+    }
+    Ok(())
 }
 
 /// After a leak, those who gained by it would simply stay away from the resit.

@@ -25,6 +25,8 @@ pub(super) struct Reader<'a> {
     by_batch: Option<&'a Sitting>,
     /// The exams' resits, which the timetable lacks.
     resits: Vec<&'a Sitting>,
+    /// The exams with several sittings. Their cards name the sitting too.
+    in_shifts: Vec<ExamId>,
     now: Instant,
 }
 
@@ -53,6 +55,18 @@ impl<'a> Reader<'a> {
             timetable: state.timetable(),
             by_batch: sitting.filter(|sitting| sitting.exam().is_none()),
             resits: state.sittings().filter(is_resit).collect(),
+            in_shifts: state
+                .exams()
+                .into_iter()
+                .map(state::exam::Exam::id)
+                .filter(|exam| {
+                    state
+                        .originals()
+                        .filter(|one| one.exam() == Some(*exam))
+                        .nth(1)
+                        .is_some()
+                })
+                .collect(),
             now,
         })
     }
@@ -196,7 +210,10 @@ impl<'a> Reader<'a> {
         let (state, one, mut shown) = (self.state, &entry.entrant, CardExam::default());
         let exam = one.group.exam().and_then(|exam| state.exam(exam));
         if let Some(exam) = exam {
-            shown.title.clone_from(&exam.settings.title);
+            shown.title = match entry.terms.filter(|_| self.in_shifts.contains(&exam.id())) {
+                Some(terms) => format!("{}: {}", exam.settings.title, terms.planned.title),
+                None => exam.settings.title.clone(),
+            };
             if let Some(row) = state.registered(exam.id(), one.id) {
                 shown.application.clone_from(&row.registration.application);
                 shown.roll.clone_from(&row.registration.roll);

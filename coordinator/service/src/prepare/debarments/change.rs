@@ -35,7 +35,7 @@ pub(super) struct Change {
 
 impl Change {
     pub(super) fn asked(service: &Service, asked: DebarmentChange) -> Result<Self, ServiceError> {
-        service.require_level_10("debarring")?;
+        service.require_level(10, "debarring")?;
         let given = match asked {
             DebarmentChange::Lift(asked) => return Self::lifting(service, asked),
             DebarmentChange::Add(given) => given,
@@ -61,7 +61,7 @@ impl Change {
     }
 
     pub(super) fn of_file(service: &Service, file: ImportDebarments) -> Result<Self, ServiceError> {
-        service.require_level_10("debarring")?;
+        service.require_level(10, "debarring")?;
         let [columns, until, reason] =
             [file.columns, file.until, file.reason].map(|text| text.unwrap_or_default().trim().to_owned());
         let columns: ColumnMapping = columns

@@ -28,9 +28,10 @@ use state::{
     bounds::SEATS_PER_COMMAND_MAX,
     exam::{DrawnSeat, Entry, Exam, ExamCommand, Timetable},
     joint_draws::{JOINT_EXAMS_MAX, JointDrawCommand},
+    shifts::ShiftCommand,
 };
 
-use self::gathering::{Before, gather, has_opened, no_sitting};
+use self::gathering::{Before, chosen_venues, gather, has_opened, no_sitting};
 use super::{command, district_name, lists, registrations::register, walk};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 
@@ -58,6 +59,7 @@ impl Handler for AllotSeats {
 fn alone(exam: String, Draw { seed, spare_percent }: Draw) -> JointDraw {
     JointDraw {
         exams: vec![exam],
+        venues: Vec::new(),
         seed,
         spare_percent,
     }
@@ -72,7 +74,17 @@ impl Handler for PreviewJointAllotment {
 impl Handler for AllotJointly {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let worker = service.clone();
+        let (exams, asked) = (exams_of_one_day(&service, &self.body.exams)?, self.body.clone());
         let (allotments, seats) = blocking::run(move || draw(&worker, &self.body)).await??;
+        let venues = service
+            .centre
+            .read(|state| chosen_venues(state, &exams, &asked))?;
+        for exam in exams.iter().map(Exam::id) {
+            if service.centre.read(|state| state.venues_of(exam) != venues) {
+                let choice = SubjectCommand::Shifts(ShiftCommand::SetVenues(exam, venues.clone()));
+                service.propose(&caller, Command::Subject(choice)).await?;
+            }
+        }
         let Some(&Allotment {
             seed, spare_percent, ..
         }) = allotments.iter().find(|one| one.seated > 0)

@@ -369,6 +369,7 @@ pub(super) async fn survey(service: &Service, exam: &Exam) -> Result<ExamDetail,
                 what,
             });
         service.centre.read(|state| ExamDetail {
+            own_venues: crate::prepare::venues::names::of_exam(state, exam),
             people: ops_api::prepare::namesakes::PeopleToCheck::default(),
             exam: ExamRow::default(),
             venues: fill.rows(state),

@@ -1,16 +1,17 @@
 //! Recognises a question in another paper, whatever its number, its marks, the order of its options, or the file that it came from.
 //!
-//! Fingerprints never depend on the answer key. They stay in memory, because they would confirm a guess at a sealed question.
+//! A question's fingerprints never depend on the key. They stay in memory, because they would confirm a guess at a sealed question.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 
+use papers::{ItemKey, Key, Marks, answer_key::words};
 use protocol::paper::{Choice, Flow, Image, Item, KindOf, Node, Paper, Text};
 
 /// Sentence marks and invisible joiners change when a question is typed again. Signs such as `+` and `-` are part of its meaning.
 const IGNORED: &str = ".,:;?!'\"‘’“”।\u{200c}\u{200d}";
 
 /// A question has one fingerprint in each language of its paper. Two questions are the same if they share any.
-pub(super) type Fingerprints = Vec<u64>;
+pub(crate) type Fingerprints = Vec<u64>;
 
 /// Collects the words and pictures of one question in one language.
 struct Content<'a> {
@@ -28,6 +29,22 @@ pub(super) fn of_paper(paper: &Paper) -> Vec<Fingerprints> {
             .collect()
     };
     paper.items.iter().map(of_item).collect()
+}
+
+/// The fingerprints of what a key accepts, by the options' words and not by their places. Use it only once the key is open.
+pub(crate) fn of_key(paper: &Paper, item: &Item, key: &ItemKey) -> Fingerprints {
+    let in_language = |language: &String| {
+        let mut content = Content {
+            paper,
+            language,
+            pieces: Vec::new(),
+        };
+        for one in [&key.key].into_iter().chain(&key.also) {
+            content.add_key(item, one);
+        }
+        content.finish()
+    };
+    paper.languages.iter().filter_map(in_language).collect()
 }
 
 fn fingerprint(paper: &Paper, item: &Item, language: &str) -> Option<u64> {
@@ -50,15 +67,36 @@ fn fingerprint(paper: &Paper, item: &Item, language: &str) -> Option<u64> {
             content.add_options(&part.kind);
         }
     }
-    let mut pieces = content.pieces;
-    pieces.retain(|piece| !piece.is_empty());
-    pieces.sort_unstable();
-    let mut hasher = DefaultHasher::new();
-    pieces.hash(&mut hasher);
-    (!pieces.is_empty()).then(|| hasher.finish())
+    content.finish()
 }
 
 impl Content<'_> {
+    fn finish(self) -> Option<u64> {
+        let mut pieces = self.pieces;
+        pieces.retain(|piece| !piece.is_empty());
+        pieces.sort_unstable();
+        let mut hasher = DefaultHasher::new();
+        pieces.hash(&mut hasher);
+        (!pieces.is_empty()).then(|| hasher.finish())
+    }
+
+    fn add_key(&mut self, item: &Item, key: &Key) {
+        let chosen: Vec<_> = match key {
+            Key::Named(named) => return self.add_key(item, &named.key),
+            Key::Choice(id) => vec![*id],
+            Key::Choices(ids) => ids.iter().copied().collect(),
+            _ => Vec::new(),
+        };
+        if chosen.is_empty() || item.kind.options().is_empty() {
+            let alone = ItemKey::new(key.clone(), Marks::ONE, Marks::ZERO);
+            self.pieces
+                .push(words(item, &alone, &[self.language.to_owned()]).to_lowercase());
+        }
+        for option in item.kind.options().iter().filter(|one| chosen.contains(&one.id)) {
+            self.add(&option.text, &option.body);
+        }
+    }
+
     /// Takes the words from the plain text where there is one, so that formatting makes no difference.
     fn add(&mut self, plain: &Text, formatted: &Flow) {
         let mut words = String::new();

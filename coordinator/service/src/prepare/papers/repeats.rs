@@ -1,4 +1,4 @@
-//! Finds the questions of a paper whose answer key has been open in another paper. Plans, releases and closings warn of them.
+//! Finds the questions of a paper that an earlier shift has had, or whose key has been open in another paper. Plans, releases and closings warn of them.
 
 use std::{
     collections::{BTreeSet, HashSet},
@@ -85,12 +85,34 @@ fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
     state.sittings().filter(is_open).map(|one| one.paper).collect()
 }
 
+/// The papers of open exams whose sittings had all ended before this paper's last one opens. Any earlier, a warning would confirm a guess.
+fn sat_before(state: &State, paper: PaperRef, now: Instant) -> BTreeSet<PaperRef> {
+    let terms_of = |paper| {
+        state
+            .sittings()
+            .filter(move |one| one.paper == paper)
+            .flat_map(|one| state.all_terms(one))
+    };
+    let until = terms_of(paper)
+        .map(|terms| terms.opens())
+        .max()
+        .map_or(now, |opens| opens.min(now));
+    let open = state
+        .sittings()
+        .filter(|one| one.exam().is_some() && !state.is_closed(one.id));
+    open.map(|one| one.paper)
+        .filter(|other| terms_of(*other).all(|terms| terms.ends() <= until) && state.was_sat(*other, now))
+        .collect()
+}
+
 /// Compares fingerprints, so it misses a question that was reworded. An earlier version of the same paper is named even if nothing matches.
 fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
     let now = service.now();
     let mut others = service
         .centre
         .read(|state| state.paper(paper).map(|_| papers_with_open_keys(state, now)))?;
+    let sealed = &service.centre.read(|state| sat_before(state, paper, now)) - &others;
+    others.extend(&sealed);
     others.remove(&paper);
     if others.is_empty() {
         return None;
@@ -110,12 +132,13 @@ fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
         paper: paper.to_string(),
         repeated: repeated.len(),
         questions: own.len(),
+        is_key_sealed: sealed.iter().any(|one| sources.contains(&one.to_string())),
         sources,
     })
 }
 
 /// Opens each paper once, because it never changes. An old paper that cannot be opened must not stop today's release.
-fn questions(service: &Service, paper: PaperRef) -> Arc<[Fingerprints]> {
+pub(crate) fn questions(service: &Service, paper: PaperRef) -> Arc<[Fingerprints]> {
     let cache = || {
         service
             .caches

@@ -39,7 +39,7 @@ pub(crate) fn find<'a>(
                 .map(|name| format!("`{}`", name.escape_debug())),
         );
         return Err(
-            ServiceError::not_found(format!("this sitting has no exam centre {unknown}"))
+            ServiceError::not_found(format!("there is no exam centre {unknown} to choose here"))
                 .remedy(Remedy::ListVenues),
         );
     }
@@ -60,6 +60,14 @@ pub(crate) fn find<'a>(
             })
     };
     names.iter().map(only).collect()
+}
+
+/// An exam's own venues, each as [`find`] reads it.
+pub(crate) fn of_exam(state: &State, exam: protocol::exam::ExamId) -> Vec<String> {
+    let own = state.venues_of(exam);
+    let all = state.venues().into_iter().filter(|one| own.contains(&one.site()));
+    all.map(|one| format!("{}/{}", district_name(state, one.district), one.name))
+        .collect()
 }
 
 /// The first few, and how many more there are.

@@ -1,12 +1,14 @@
 //! Compares two results of one exam, and warns of slips, for the officer who approves the change between them.
 
+use std::collections::BTreeSet;
+
 use ops_api::{
     CHANGES_NAMED_MAX,
     publish::results::{ResultDifference, StatusChange},
 };
 use papers::plural;
 use protocol::ids::CandidateId;
-use results::{Row, Status};
+use results::{Decisions, Entry, Row, Status};
 
 use super::{sheets::Sheets, stored, view::View};
 use crate::{Service, ServiceError};
@@ -14,13 +16,22 @@ use crate::{Service, ServiceError};
 /// The candidates that one warning names.
 const WARNED_OF_MAX: usize = 10;
 
-pub(super) fn between(before: &View, after: &View) -> ResultDifference {
+pub(super) fn between(
+    service: &Service,
+    before: &View,
+    after: &View,
+) -> Result<ResultDifference, ServiceError> {
+    let (meant, certified) = (
+        named_between(before, after),
+        View::certified(service, after.sheets.exam)?,
+    );
+    let mut bystanders = 0;
     let mut found = ResultDifference {
         before: before.results.counts(),
         ..ResultDifference::default()
     };
-    // Those who lose most come first.
-    let mut named: [Vec<StatusChange>; 3] = Default::default();
+    // Bystanders come first, and within each half those who lose most.
+    let mut named: [Vec<StatusChange>; 6] = Default::default();
     for (place, (entry, new)) in after
         .sheets
         .table
@@ -36,6 +47,8 @@ pub(super) fn between(before: &View, after: &View) -> ResultDifference {
             .map(|place| &before.results.rows[place]);
         let (from, marks_before) = (old.map(|old| old.status), old.and_then(Row::marks));
         found.other_marks += u32::from(marks_before != new.marks());
+        let is_bystander = !meant.is_empty() && !meant.contains(&entry.candidate);
+        bystanders += u32::from(is_bystander && (from, marks_before) != (Some(new.status), new.marks()));
         if from == Some(new.status) {
             continue;
         }
@@ -43,20 +56,59 @@ pub(super) fn between(before: &View, after: &View) -> ResultDifference {
         found.other_status += 1;
         found.no_longer_qualified += u32::from(did);
         found.now_qualified += u32::from(does);
-        let list = &mut named[if did { 0 } else { 2 - usize::from(does) }];
+        found.lost_certificates += u32::from(did && certified.contains(&entry.candidate));
+        let loss = if did { 0 } else { 2 - usize::from(does) };
+        let list = &mut named[loss + 3 * usize::from(!is_bystander)];
         if list.len() < CHANGES_NAMED_MAX {
             list.push(StatusChange {
                 candidate: entry.candidate,
                 name: after.sheets.names[place].name.to_string(),
                 from,
                 to: new.status,
+                is_bystander,
                 marks_before,
                 marks_after: new.marks(),
             });
         }
     }
     found.candidates = named.into_iter().flatten().take(CHANGES_NAMED_MAX).collect();
-    found
+    found.bystanders = (!meant.is_empty()).then_some(bystanders);
+    Ok(found)
+}
+
+/// Those who have another sheet, or whom a new order or a new cancellation covers.
+fn named_between(before: &View, after: &View) -> BTreeSet<CandidateId> {
+    let (then, now, table) = (
+        &before.inputs.decisions,
+        &after.inputs.decisions,
+        &before.sheets.table,
+    );
+    let holds = now
+        .orders
+        .iter()
+        .skip(then.orders.len())
+        .flat_map(|one| one.candidates.iter().copied());
+    let numbered = now
+        .adjustments
+        .as_slice()
+        .iter()
+        .skip(then.adjustments.as_slice().len());
+    let facts = |decisions: &Decisions, entry: &Entry| {
+        (
+            entry.sheet,
+            decisions.why_cancelled(entry).is_some(),
+            decisions.not_received.contains(&entry.candidate),
+        )
+    };
+    let changed = after.sheets.table.entries().iter().filter(|entry| {
+        table
+            .place_of(entry.candidate)
+            .is_none_or(|place| facts(then, &table.entries()[place]) != facts(now, entry))
+    });
+    holds
+        .chain(numbered.flat_map(|one| now.adjustments.target_of(&one.effect).candidates()))
+        .chain(changed.map(|entry| entry.candidate))
+        .collect()
 }
 
 /// Warns of accepted personal objections after which nothing has changed for the candidate. Blocks.

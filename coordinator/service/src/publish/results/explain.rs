@@ -214,7 +214,7 @@ fn mark_steps(view: &View, entry: &Entry, row: &Row) -> Vec<String> {
     }
     steps.extend(
         row.equated
-            .map(|marks| format!("Equated to the base paper, that is worth {marks}.")),
+            .map(|marks| format!("After normalisation, that is worth {marks}.")),
     );
     if let Some((awarded, marks)) = row.awarded.zip(row.marks()) {
         let is_limited = Some(awarded) < view.inputs.decisions.adjustments.marks_for(entry.candidate);

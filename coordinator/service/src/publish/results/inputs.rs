@@ -62,9 +62,15 @@ pub(crate) fn current(
         was: None,
     };
     inputs.marks = rulings.into_iter().map(mark).collect();
-    if let Some(previous) = previous {
+    if let Some(previous) = &previous {
         inputs.continue_from(&previous.inputs);
     }
+    super::scale::add(
+        service,
+        sheets,
+        previous.as_ref().map(|one| &one.inputs),
+        &mut inputs,
+    )?;
     let (closed_at, orders) = (sheets.editions[0].manifest.edition.at, &inputs.decisions.orders);
     let has_earlier =
         orders.iter().any(|one| one.at < closed_at) && service.centre.read(State::current_format) >= 2;

@@ -15,7 +15,7 @@ const ROWS_PER_CHUNK: usize = 2_000;
 impl Handler for SummariseExam {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         on_exam(&service, &self.exam, move |service, exam| {
-            Ok(View::of(service, exam, self.publication)?.summary())
+            View::of(service, exam, self.publication)?.summary(service)
         })
         .await
     }

@@ -23,7 +23,7 @@ impl<'a> ExamPeople<'a> {
             Some(Sheets::load(service, exam, None)?)
         } else {
             // Format 1 cannot say that an order is older than the closing.
-            service.require_level_10("an order before the closing")?;
+            service.require_level(10, "an order before the closing")?;
             None
         };
         Ok(Self {

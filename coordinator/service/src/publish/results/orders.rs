@@ -161,7 +161,7 @@ pub(crate) fn preview(
         kind,
         named: places.len() as u32,
         unchanged: places.iter().filter(is_unchanged).count() as u32,
-        difference: difference::between(&before, &after),
+        difference: difference::between(service, &before, &after)?,
         is_open: false,
         people: Vec::new(),
     })

@@ -20,7 +20,10 @@ impl Handler for GetResultProgress {
             let (mut unmarked, mut blockers) = (0, Vec::new());
             if service.centre.read(|state| has_undeclared_sheets(state, exam)) {
                 let view = View::of(service, exam, None)?;
-                (unmarked, blockers) = (view.results.undecided().count() as u64, view.blockers());
+                (unmarked, blockers) = (
+                    view.results.undecided().count() as u64,
+                    view.summary(service)?.blockers,
+                );
             }
             let (has_rules, has_portal, unfinished) = service.centre.read(|state| {
                 let stage = if is_final { Stage::Correction } else { Stage::Final };

@@ -37,6 +37,7 @@ impl Handler for SetRules {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let rules = checked(&service, self.body)?;
         let command = on_exam(&service, &self.exam, move |service, exam| {
+            check_anew(service, exam, &rules)?;
             if rules == present(service, exam)? {
                 return Err(ServiceError::conflict(
                     "these are the rules that count already; nothing was done",
@@ -51,12 +52,33 @@ impl Handler for SetRules {
 
 fn checked(service: &Service, rules: Rules) -> Result<Rules, ServiceError> {
     if rules.needs_format_2() {
-        service.require_level_10("a tie-break by wrong answers or by number")?;
+        service.require_level(10, "a tie-break by wrong answers or by number")?;
+    }
+    if rules.needs_format_3() {
+        service.require_level(11, "a new normalisation, or keeping a differing key,")?;
     }
     rules
         .check()
         .map(|()| rules)
         .map_err(|why| ServiceError::bad_request(why.0))
+}
+
+/// A new normalisation names the result that it sets aside. So it counts once, however long it stays in the rules.
+pub(crate) fn check_anew(service: &Service, exam: ExamId, rules: &Rules) -> Result<(), ServiceError> {
+    let (asked, (earlier, _)) = (
+        rules.normalise_anew_after,
+        inputs::rules_and_orders(service, exam)?,
+    );
+    let last = super::stored::last_final(service, exam).map(|one| one.number);
+    if asked.is_none() || asked == last || earlier.iter().any(|one| one.rules.normalise_anew_after == asked) {
+        return Ok(());
+    }
+    Err(ServiceError::conflict(match last {
+        Some(number) => format!(
+            "the latest final or revised result is publication {number}; write normalise_anew_after = {number}"
+        ),
+        None => "no final result has fixed a scale yet; leave normalise_anew_after out".into(),
+    }))
 }
 
 fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
@@ -66,6 +88,7 @@ fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
 
 /// Compares the results under both rules, once the exam is closed. Blocks.
 pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<RulesPreview, ServiceError> {
+    check_anew(service, exam, &rules)?;
     let mut preview = RulesPreview {
         before: present(service, exam)?.to_string(),
         after: rules.to_string(),
@@ -88,7 +111,10 @@ pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<R
             at,
         });
     })?;
-    (preview.summary, preview.difference) = (after.summary(), difference::between(&before, &after));
+    (preview.summary, preview.difference) = (
+        after.summary(service)?,
+        difference::between(service, &before, &after)?,
+    );
     Ok(preview)
 }
 

@@ -9,7 +9,10 @@ use protocol::{
     ids::{CandidateId, SittingId},
     site::Site,
 };
-use results::{Inputs, Table, TableBuilder, leads::Screened, publication::Publication};
+use results::{
+    FixingResult, Inputs, Table, TableBuilder, keys::KeyVersion, leads::Screened, normalisation::FixedScale,
+    publication::Publication,
+};
 use serde::Deserialize;
 use state::{State, closings::StoredSheet};
 
@@ -23,6 +26,9 @@ const THREADS: usize = 2;
 /// The attempts of which the centre has other answers than the sheets, each with the site that delivered those.
 pub(super) type Unadmitted = BTreeMap<(SittingId, CandidateId), Site>;
 
+/// A fixed scale, and the results that have fixed it.
+pub(super) type Fixed = (Option<FixedScale>, Vec<FixingResult>);
+
 /// What is slow to make and never changes, each by its root.
 #[derive(Default)]
 pub(crate) struct ResultCaches {
@@ -32,6 +38,8 @@ pub(crate) struct ResultCaches {
     pub(super) trees: Recent<Hash, Tree, 1>,
     /// The key is the number of editions, and the ids of the irregularities that report late records.
     pub(super) unadmitted: Recent<(usize, Vec<u64>), Unadmitted, 4>,
+    /// The key is the root of the latest final or revised result, and the answer keys.
+    pub(super) scales: Recent<(Hash, Vec<KeyVersion>), Fixed, 4>,
     /// By the sheets' root, what scores them, and the false leads that were accepted.
     pub(crate) screenings: Recent<(Hash, Inputs, Option<u32>), Screened, 2>,
 }
@@ -46,7 +54,7 @@ pub(crate) struct Sheets {
 }
 
 /// What a list shows of an [`exams::sheet::Identity`].
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 pub(crate) struct Person {
     pub(crate) name: Box<str>,
     roll: Box<str>,
@@ -59,6 +67,7 @@ impl ResultCaches {
         self.sheets.evict_idle();
         self.publications.evict_idle();
         self.trees.evict_idle();
+        self.scales.evict_idle();
         self.unadmitted.evict_idle();
         self.screenings.evict_idle();
     }
@@ -127,10 +136,11 @@ impl Sheets {
                 .collect::<Result<_, _>>()
         })?;
         let (builders, names): (Vec<_>, Vec<_>) = parts.into_iter().unzip();
+        let table = Table::new(builders).map_err(ServiceError::fault)?;
         Ok(Self {
             exam,
+            table: table.with_titles(&editions[editions.len() - 1].manifest),
             editions,
-            table: Table::new(builders).map_err(ServiceError::fault)?,
             names: names.into_iter().flatten().collect(),
         })
     }

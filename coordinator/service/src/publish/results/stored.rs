@@ -2,6 +2,7 @@
 
 use std::{io::Write as _, sync::Arc};
 
+use exams::tlog::Tree;
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use protocol::{exam::ExamId, hash::Hash};
 use results::{publication::Publication, summary::Counts};
@@ -11,6 +12,7 @@ use state::{
     results::{Draft, PART_BYTES_MAX, ResultCommand},
 };
 
+use super::sheets::Sheets;
 use crate::{Caller, Service, ServiceError, blocking};
 
 /// What a list shows of a publication without reading its files.
@@ -111,4 +113,43 @@ pub(super) async fn propose(
 ) -> Result<(), ServiceError> {
     let command = Command::Subject(SubjectCommand::Results(command));
     service.propose(caller, command).await.map(drop)
+}
+
+/// Never a tree with another root than the published one. Blocks.
+pub(super) fn tree(
+    service: &Service,
+    exam: ExamId,
+    row: &state::results::Publication,
+    publication: &Publication,
+) -> Result<Arc<Tree>, ServiceError> {
+    service.result_caches.trees.get(row.root, || {
+        let sheets = Sheets::load(service, exam, Some(publication.manifest.editions.len()))?;
+        let results = results::compute(&sheets.table, &publication.inputs).map_err(ServiceError::fault)?;
+        let tree = publication.tree(&sheets.table, &results);
+        if tree.root() != row.root {
+            let number = row.number;
+            return Err(ServiceError::fault(format!(
+                "the sheets no longer give the root of publication {number}; use the board's copy"
+            )));
+        }
+        Ok(tree)
+    })
+}
+
+/// The row of an exam's latest final or revised result.
+pub(super) fn last_final(service: &Service, exam: ExamId) -> Option<state::results::Publication> {
+    service.centre.read(|state| {
+        Some(
+            state
+                .publications(exam)
+                .rfind(|one| one.value.stage.is_final())?
+                .value
+                .clone(),
+        )
+    })
+}
+
+/// The format in which a publication is signed. Blocks.
+pub(crate) fn format_of(service: &Service, exam: ExamId, number: u32) -> Result<u16, ServiceError> {
+    Ok(read(service, exam, &row(service, exam, number)?)?.manifest.format)
 }

@@ -1,16 +1,22 @@
-//! What officers try on a closed exam's sheets before they correct its key: the item analysis, and whose marks another key changes.
+//! What officers try on a closed exam's sheets before they act: the item analysis, and whose marks another key or other sheets change.
 
-use std::{cmp::Ordering, collections::BTreeMap};
+use std::{
+    cmp::Ordering,
+    collections::{BTreeMap, BTreeSet},
+};
 
-use ops_api::{CHANGES_NAMED_MAX, KeyEffect, MarksChange};
+use ops_api::{CHANGES_NAMED_MAX, KeyEffect, MarksChange, publish::results::ResultDifference};
 use papers::{
     KeySet,
     analysis::{Analysis, ItemOrder},
 };
-use protocol::{exam::ExamId, ids::SittingId};
-use results::Status;
+use protocol::{
+    exam::ExamId,
+    ids::{CandidateId, SittingId},
+};
+use results::{Status, Table};
 
-use super::{inputs, sheets::Sheets, view::View};
+use super::{difference, inputs, sheets::Sheets, view::View};
 use crate::{Service, ServiceError};
 
 /// The sums of one sitting by this key, and how many have each whole number of marks. Blocks.
@@ -38,6 +44,7 @@ pub(crate) fn key_effects(
         inputs::current(service, &before.sheets, Some(key))?,
     )?;
     let (sheets, paper) = (&before.sheets, key.common.paper.to_string());
+    let certified = View::certified(service, exam)?;
     let mut effects = BTreeMap::<SittingId, KeyEffect>::new();
     for (place, (old, new)) in before.results.rows.iter().zip(&after.results.rows).enumerate() {
         let Some((from, to)) = old.score.as_ref().zip(new.score.as_ref()) else {
@@ -52,6 +59,8 @@ pub(crate) fn key_effects(
         let [did, does] = [old, new].map(|row| row.status == Status::Qualified);
         effect.now_qualified += u64::from(does && !did);
         effect.no_longer_qualified += u64::from(did && !does);
+        effect.lost_certificates +=
+            u64::from(did && !does && certified.contains(&sheets.table.entries()[place].candidate));
         if (from.total != to.total || did != does) && effect.candidates.len() < CHANGES_NAMED_MAX {
             let max = (from.max != to.max).then(|| format!("out of {} instead of {}", to.max, from.max));
             let status = (did != does).then(|| format!("now {}", new.status));
@@ -75,4 +84,39 @@ pub(crate) fn key_effects(
         })
     });
     Ok(named.collect())
+}
+
+/// What these sheets would do to the result in place of their candidates' present ones. Blocks.
+///
+/// Returns `None` until a result is published, so that officers admit answers without knowing what they bring, and while a key is sealed.
+pub(crate) fn sheet_effects(
+    service: &Service,
+    exam: ExamId,
+    newer: &Table,
+) -> Result<Option<ResultDifference>, ServiceError> {
+    let is_published = service
+        .centre
+        .read(|state| state.publications(exam).any(|one| one.value.stage.has_results()));
+    let Some(Ok(before)) = is_published.then(|| View::of(service, exam, None)) else {
+        return Ok(None);
+    };
+    let sheets = Sheets {
+        exam,
+        editions: before.sheets.editions.clone(),
+        table: before.sheets.table.with_replaced(newer),
+        names: before.sheets.names.clone(),
+    };
+    let after = View::new(sheets.into(), before.inputs.clone()).ok();
+    after
+        .map(|after| difference::between(service, &before, &after))
+        .transpose()
+}
+
+/// Those who have this status now. Blocks.
+pub(crate) fn with_status(
+    service: &Service,
+    exam: ExamId,
+    status: Status,
+) -> Result<BTreeSet<CandidateId>, ServiceError> {
+    Ok(View::of(service, exam, None)?.with_status(status).collect())
 }

@@ -10,11 +10,7 @@ use exams::{
     edition::{Basis, Undelivered, UndeliveredSite},
     sheet::SheetAttempt,
 };
-use protocol::{
-    ids::{CandidateId, SittingId},
-    site::Site,
-    sitting::Sitting,
-};
+use protocol::{ids::SittingId, site::Site, sitting::Sitting};
 use results::{Decisions, Entry};
 use state::{
     RoaringBitmap, State,

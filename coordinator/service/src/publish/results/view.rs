@@ -1,13 +1,13 @@
 //! One result of an exam, with the sheets and inputs that it follows from. Making one blocks.
 
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 use exams::Hold;
 use ops_api::publish::results::{ExamResult, SectionResult};
 use protocol::{exam::ExamId, ids::CandidateId};
 use results::{Inputs, Order, Results, Row, Status, publication::Publication, summary::Summary};
 
-use super::{inputs, sheets::Sheets, stored};
+use super::{differing_keys, inputs, sheets::Sheets, stored};
 use crate::{Service, ServiceError};
 
 pub(super) struct View {
@@ -63,14 +63,42 @@ impl View {
         Self::new(self.sheets.clone(), inputs)
     }
 
-    pub(super) fn summary(&self) -> Summary {
+    /// The result in figures, with all that blocks it.
+    pub(super) fn summary(&self, service: &Service) -> Result<Summary, ServiceError> {
         let districts = &self.sheets.manifest().districts;
-        Summary::new(&self.sheets.table, &self.results, &self.inputs, districts)
+        let mut summary = Summary::new(&self.sheets.table, &self.results, &self.inputs, districts);
+        summary.differing_keys = differing_keys::find(service, &self.inputs, &self.results.papers)?;
+        // Until the upgrade is finished, the rules cannot decide.
+        let (kept, can_decide) = (
+            self.inputs.current_rules().keep_keys,
+            service.centre.read(state::State::has_shifts),
+        );
+        for (question, text) in &summary.differing_keys {
+            if can_decide && !kept.contains(question) {
+                summary.blockers.push(format!(
+                    "{text}; correct one key, or say in the rules that the key of {question} stands"
+                ));
+            } else {
+                summary.warnings.push(text.clone());
+            }
+        }
+        Ok(summary)
     }
 
-    /// Why this result cannot be declared.
-    pub(super) fn blockers(&self) -> Vec<String> {
-        results::summary::blockers(&self.sheets.table, &self.results, &self.inputs.current_rules())
+    /// Those who qualify in the exam's latest final or revised result.
+    pub(super) fn certified(service: &Service, exam: ExamId) -> Result<BTreeSet<CandidateId>, ServiceError> {
+        let Some(last) = stored::last_final(service, exam) else {
+            return Ok(BTreeSet::new());
+        };
+        Ok(Self::of(service, exam, Some(last.number))?
+            .with_status(Status::Qualified)
+            .collect())
+    }
+
+    pub(super) fn with_status(&self, status: Status) -> impl Iterator<Item = CandidateId> {
+        let all = self.sheets.table.entries().iter().zip(&self.results.rows);
+        all.filter(move |(_, row)| row.status == status)
+            .map(|(entry, _)| entry.candidate)
     }
 
     /// The line of the list at this place of the table.

@@ -122,6 +122,48 @@ impl State {
         on_seat.filter(|holder| holder.1 != key.1).filter(holds).collect()
     }
 
+    /// Whether somebody else would need a candidate's present seat during a resit that is not planned yet.
+    pub fn is_seat_needed_during(
+        &self,
+        timetable: &Timetable,
+        resit: &protocol::sitting::Sitting,
+        id: CandidateId,
+    ) -> bool {
+        let own = resit
+            .exam()
+            .and_then(|exam| self.registered(exam, id))
+            .map(|row| &row.registration);
+        let Some((one, site)) = own
+            .filter(|one| one.is_seated())
+            .and_then(|one| Some((one, seated_at(one)?)))
+        else {
+            return false;
+        };
+        let (stay, label) = (
+            self.terms(resit, site).shift().stay(one.extra_permille),
+            fold(&one.seat.label),
+        );
+        self.exams_seated_during(timetable, site, stay)
+            .into_iter()
+            .any(|exam| {
+                let on_seat = self
+                    .subjects
+                    .exams
+                    .index
+                    .on_seat((exam, site.district, one.seat.hall.id()), &label);
+                let mut others = on_seat
+                    .filter(|other| *other != id)
+                    .filter_map(|other| Some((other, &self.registered(exam, other)?.registration)));
+                others.any(|(other, theirs)| {
+                    let mut stays = self
+                        .resit_stay(timetable, (exam, other), theirs)
+                        .into_iter()
+                        .chain(timetable.stay(exam, theirs));
+                    fold(&theirs.seat.label) == label && stays.any(|theirs| theirs.overlaps(stay))
+                })
+            })
+    }
+
     /// The times of somebody's sittings outside this exam that overlap `within`, each with its registration if it is of an exam.
     pub fn other_stays(
         &self,

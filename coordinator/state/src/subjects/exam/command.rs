@@ -189,7 +189,10 @@ impl Rules for ExamCommand {
     ) -> Result<Outcome, Rejection> {
         let mut touched = Touched::default();
         match self {
-            Self::Create(name, settings) => create(state, name, settings, changes),
+            Self::Create(name, settings) => {
+                state.begin_recording_lots(ExamId::of(name), at, changes);
+                create(state, name, settings, changes);
+            }
             Self::Update(id, settings) => {
                 let revision = state.registry.bump(changes);
                 let exam = Exam {
@@ -246,11 +249,7 @@ impl Rules for ExamCommand {
                 };
                 state.subjects.exams.draws.put(changes, (*exam, number), draw);
             }
-            Self::Seat(exam, seats) => {
-                for (id, one) in state.check_drawn(*exam, seats)? {
-                    state.put_registration((*exam, id), one, None, (&mut touched, changes));
-                }
-            }
+            Self::Seat(exam, seats) => seat(state, *exam, seats, (&mut touched, changes))?,
             Self::NoteCards(exam, cards) => state.note_cards(*exam, cards, changes),
         }
         state.send_entrants(touched, changes);
@@ -360,6 +359,24 @@ fn correct(
         .corrections
         .put(changes, (exam, entry.id), corrections);
     Ok(outcome)
+}
+
+fn seat(
+    state: &mut State,
+    exam: ExamId,
+    seats: &[DrawnSeat],
+    (touched, changes): (&mut Touched, &mut Changes),
+) -> Result<(), Rejection> {
+    let seated = state.check_drawn(exam, seats)?;
+    state.record_lots(
+        exam,
+        seated.iter().filter_map(|(id, one)| Some((*id, one.sitting?))),
+        changes,
+    );
+    for (id, one) in seated {
+        state.put_registration((exam, id), one, None, (touched, changes));
+    }
+    Ok(())
 }
 
 fn create(state: &mut State, name: &str, settings: &ExamSettings, changes: &mut Changes) {

@@ -80,6 +80,10 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
             state = with_an_exam();
             must_apply(&mut state, Command::FinishUpgrade { level: 10 });
         }
+        if matches!(golden.commands[0].1, SubjectCommand::Shifts(_)) {
+            must_apply(&mut state, Command::FinishUpgrade { level: 11 });
+            crate::shifts::prepare_golden(&mut state);
+        }
         let mut founding = matches!(golden.commands[0].1, SubjectCommand::OnePc(_)).then(being_founded);
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {

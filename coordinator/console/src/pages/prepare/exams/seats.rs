@@ -128,7 +128,12 @@ pub(crate) async fn page(cx: Context) -> PageResult {
 
 pub(crate) async fn draw(cx: Context) -> PageResult {
     let exam = super::named(&cx).await?.name;
+    let mut venues = cx.form.lines("venues");
+    if venues.is_empty() && cx.form.has("had-venues") {
+        venues.push("all".into());
+    }
     let body = JointDraw {
+        venues,
         exams: [vec![exam.clone()], cx.form.all("with")].concat(),
         seed: cx.form.get("seed")?,
         spare_percent: cx

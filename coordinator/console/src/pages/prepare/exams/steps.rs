@@ -25,7 +25,10 @@ use super::{
 };
 use crate::{
     naming::Named,
-    pages::exam_day::sitting_summary::{self, Gate},
+    pages::{
+        exam_day::sitting_summary::{self, Gate},
+        prepare::sittings::{releases::LEAD_MINUTES, shifts},
+    },
     prelude::*,
 };
 
@@ -90,7 +93,7 @@ impl Steps<'_> {
             _ if self.detail.unmatched.iter().any(|one| one.loses_questions) => {
                 Step::Paper.says(t("steps.match_electives"))
             }
-            ExamStep::Plan if !self.has_unused_paper() && exam.sittings.is_empty() => Step::Paper
+            ExamStep::Plan if self.unused_papers() == 0 && exam.sittings.is_empty() => Step::Paper
                 .says(t("steps.it_has_no_paper"))
                 .link(format!("/papers?exam={name}"), t("steps.upload_paper")),
             ExamStep::Allot if !self.has_venues => Step::Seats
@@ -108,9 +111,12 @@ impl Steps<'_> {
             ExamStep::Over if !exam.can(ExamAction::Close) => Step::Day
                 .says(t("steps.cannot_be_closed_yet"))
                 .link(format!("/exams/{name}/closing"), t("steps.see_why")),
-            ExamStep::Release | ExamStep::Running => Step::Release
-                .says(t("exams.paper_is_not_approved"))
-                .link(self.release_address()?, t("exams.approve_paper")),
+            ExamStep::Release | ExamStep::Running => {
+                let (address, label) = self.release_link()?;
+                Step::Release
+                    .says(t("exams.paper_is_not_approved"))
+                    .link(address, label)
+            }
             ExamStep::Closed => Next::after_closing(exam, self.progress.as_ref()?),
             _ => return None,
         })
@@ -140,7 +146,7 @@ impl Steps<'_> {
             Step::Paper => is_planned,
             Step::Seats => has_all(exam.seated),
             Step::Cards => exam.has_slips() || has_all(exam.cards),
-            Step::Release => is_planned && self.release_address().is_none(),
+            Step::Release => is_planned && self.release_link().is_none(),
             Step::Marking => self.progress.as_ref().is_some_and(|one| one.unmarked == 0),
             Step::Rules => self.rules.is_some(),
             Step::Publication => exam.published.is_some_and(exams::Stage::is_final),
@@ -196,23 +202,38 @@ impl Steps<'_> {
         .collect()
     }
 
-    /// The page of the first paper that a coming sitting needs and that has no release.
-    fn release_address(&self) -> Option<String> {
-        let is_needed = |paper: &PaperRow| {
-            let mut all = self.exam.sittings.iter();
-            all.any(|row| self.is_coming(row) && is_sat_in(paper, row))
-        };
-        let mut all = self.papers.iter();
-        let sealed =
-            all.find(|one| !one.released && !one.withdrawn && one.release_at.is_none() && is_needed(one))?;
-        Some(format!("/papers/{}?exam={}", sealed.paper, self.exam.name))
+    /// Where the papers that coming sittings need get their release: on one page if several shifts lie ahead, or else on the first one's.
+    fn release_link(&self) -> Option<(String, Text)> {
+        let sealed = self
+            .papers
+            .iter()
+            .filter(|one| !one.released && !one.withdrawn && one.release_at.is_none());
+        let needed = sealed.filter_map(|paper| {
+            let own = self
+                .exam
+                .sittings
+                .iter()
+                .filter(|row| self.is_coming(row) && is_sat_in(paper, row));
+            Some((own.map(|row| row.opens).min()?, &paper.paper))
+        });
+        let (needed, exam): (Vec<_>, _) = (needed.collect(), &self.exam.name);
+        let (opens, first) = needed.iter().min()?;
+        Some(
+            if needed.len() > 1 && self.cx.now() + i64::from(LEAD_MINUTES) * 60_000 < *opens {
+                (format!("/exams/{exam}/releases"), t("shifts.release_all"))
+            } else {
+                (format!("/papers/{first}?exam={exam}"), t("exams.approve_paper"))
+            },
+        )
     }
 
-    fn has_unused_paper(&self) -> bool {
-        let is_used = |paper: &PaperRow| self.all_sittings.iter().any(|row| row.paper == paper.paper);
-        self.papers
-            .iter()
-            .any(|paper| !paper.withdrawn && !is_used(paper))
+    fn unused_papers(&self) -> usize {
+        shifts::unused(&self.papers, &self.all_sittings).count()
+    }
+
+    /// Whether the stage that ends with this step is finished. Until the last sitting is over, any preparation may be needed again.
+    fn is_past(&self, last: impl Borrow<Step>) -> bool {
+        self.exam.step >= ExamStep::Over && *last.borrow() < self.next.step
     }
 
     fn publications(&self) -> &[ScheduledPublication] {

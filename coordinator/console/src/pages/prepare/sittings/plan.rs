@@ -29,8 +29,8 @@ struct New<'a> {
 
 #[derive(Template)]
 #[template(path = "prepare/sittings/doubts.html")]
-struct Doubts {
-    warnings: Vec<Text>,
+pub(super) struct Doubts {
+    pub(super) warnings: Vec<Text>,
 }
 
 #[derive(Template)]
@@ -163,7 +163,7 @@ pub(crate) async fn replan(cx: Context) -> PageResult {
     })
 }
 
-fn duration_ms(form: &Form) -> Result<u32, ServiceError> {
+pub(super) fn duration_ms(form: &Form) -> Result<u32, ServiceError> {
     Ok(u32::from(form.get::<u16>("minutes")?) * 60_000)
 }
 
@@ -173,7 +173,7 @@ pub(crate) fn in_words(warnings: &[PlanWarning]) -> Vec<Text> {
 }
 
 /// An exam's page asks about the electives and mediums that its paper lacks, so those need no other advice here.
-fn in_exams_words(warnings: &[PlanWarning]) -> Vec<Text> {
+pub(super) fn in_exams_words(warnings: &[PlanWarning]) -> Vec<Text> {
     let (mut lacking, mut others) = (Vec::new(), Vec::new());
     for warning in warnings {
         match warning {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use exams::fold;
 use ops_api::{
     prepare::exams::{ExamDetail, ExamRow, GetExam},
+    publish::publications::ListPublications,
     publish::results::{ListRules, PreviewRules, Rules, RulesRow, SetRules, SummariseExam, Summary},
 };
 use results::rules::{Percent, Relaxed, TIE_BREAKS_MAX, TieBreak};
@@ -12,7 +13,10 @@ use serde::de::{DeserializeOwned, value::StrDeserializer};
 
 use crate::{
     form::unreadable,
-    pages::{access::approval_steps, prepare::exams::has_closing},
+    pages::{
+        access::approval_steps,
+        prepare::exams::{has_closing, paper_label},
+    },
     prelude::*,
 };
 
@@ -35,6 +39,14 @@ struct RulesForm<'a> {
     sections: Vec<String>,
     /// Each with its treatment, which is empty where the rules name none.
     papers: BTreeMap<String, String>,
+    /// The publication that has fixed the scale.
+    fixed_by: Option<u32>,
+    /// The new normalisation that the rules have ordered already.
+    anew_after: Option<u32>,
+    /// The number of the newest publication.
+    latest: u32,
+    /// Each question whose keys differ, with its sentence and whether the rules let it stand.
+    differing_keys: Vec<(String, String, bool)>,
 }
 
 /// The fields of one pass mark.
@@ -90,9 +102,14 @@ impl<'a> RulesForm<'a> {
             .papers
             .iter()
             .map(|(paper, how)| (paper.clone(), how.to_string()));
+        let differing_keys = differing_keys(&rules, summary.differing_keys);
         Self {
             cx,
             exam: &detail.exam,
+            latest: 0,
+            differing_keys,
+            fixed_by: summary.scale_fixed_by,
+            anew_after: rules.normalise_anew_after,
             versions,
             general: group(rules.pass, &rules.categories, false),
             rounding: rules.rounding.map(|how| how.to_string()).unwrap_or_default(),
@@ -107,6 +124,31 @@ impl<'a> RulesForm<'a> {
             papers: planned.chain(named).collect(),
         }
     }
+
+    /// The papers in the order of their sittings, each with its label and its treatment.
+    fn paper_choices(&self) -> Vec<(&str, String, &str)> {
+        let each = self
+            .papers
+            .iter()
+            .map(|(paper, how)| (paper.as_str(), paper_label(self.exam, paper), how.as_str()));
+        let mut all: Vec<_> = each.collect();
+        all.sort_by_key(|(paper, ..)| self.exam.sittings.iter().position(|row| row.paper == *paper));
+        all
+    }
+}
+
+/// What the rules keep stays in the form even if the summary could not be read.
+fn differing_keys(rules: &Rules, mut found: BTreeMap<String, String>) -> Vec<(String, String, bool)> {
+    for question in &rules.keep_keys {
+        found.entry(question.clone()).or_insert_with(|| question.clone());
+    }
+    found
+        .into_iter()
+        .map(|(question, words)| {
+            let is_kept = rules.keep_keys.contains(&question);
+            (question, words, is_kept)
+        })
+        .collect()
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
@@ -124,9 +166,19 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     } else {
         None
     };
+    let published = cx.call_if_allowed(ListPublications { exam: name() }).await;
+    let latest = published
+        .iter()
+        .flatten()
+        .map(|row| row.number)
+        .max()
+        .unwrap_or_default();
     Reply::page(
         t("results.rules_of_title").with("title", &detail.exam.title),
-        &RulesForm::new(&cx, &detail, &versions, summary.unwrap_or_default()),
+        &RulesForm {
+            latest,
+            ..RulesForm::new(&cx, &detail, &versions, summary.unwrap_or_default())
+        },
     )
 }
 
@@ -152,6 +204,8 @@ fn read(form: &Form) -> Result<Rules, ServiceError> {
             .then(|| choice(&form.text("rounding")))
             .transpose()?,
         categories: form.all("category"),
+        keep_keys: form.all("keep").into_iter().collect(),
+        normalise_anew_after: form.get::<Option<u32>>("anew")?.or(form.get("anew-earlier")?),
         ..Rules::default()
     };
     for (row, pass) in form.all("relaxed").iter().enumerate() {

@@ -11,6 +11,7 @@ use protocol::{
     exam::ExamId,
     ids::{CandidateId, DistrictId},
     needs::Need,
+    site::Site,
     time::Instant,
 };
 use state::{
@@ -21,11 +22,13 @@ use state::{
 
 use crate::{
     Remedy, Service, ServiceError,
+    machines::districts::ALL,
     prepare::exams::{
         district_name,
         problems::{Fill, days_of, needs_access},
         resitting, walk,
     },
+    prepare::venues::names,
 };
 
 /// A [`Request`] while it is gathered.
@@ -107,6 +110,38 @@ pub(super) fn has_opened(state: &State, one: &Registration, slot: Slot, now: Ins
     paper.is_some_and(|paper| state.is_released(paper) || state.authorised(paper).is_some())
 }
 
+/// The only venues that a draw uses: those that it names, or else its exams' own. An empty set stands for all.
+pub(super) fn chosen_venues(
+    state: &State,
+    exams: &[Exam],
+    asked: &JointDraw,
+) -> Result<BTreeSet<Site>, ServiceError> {
+    if asked.venues == [ALL] {
+        return Ok(BTreeSet::new());
+    }
+    if !asked.venues.is_empty() {
+        let known = state
+            .venues()
+            .into_iter()
+            .map(|one| (one.site(), one.name.as_str()));
+        return names::find(state, known, &asked.venues);
+    }
+    let mut own: BTreeSet<_> = exams.iter().map(|exam| state.venues_of(exam.id())).collect();
+    own.pop_first().filter(|_| own.is_empty()).ok_or_else(|| {
+        ServiceError::conflict(
+            "these exams have different exam centres; name those that they share, or draw each by itself",
+        )
+    })
+}
+
+pub(super) fn checked_spare(percent: Option<u8>) -> Result<u8, ServiceError> {
+    Some(percent.unwrap_or(SPARE_PERCENT))
+        .filter(|percent| *percent <= SPARE_PERCENT_MAX)
+        .ok_or_else(|| {
+            ServiceError::bad_request(format!("keep 0 to {SPARE_PERCENT_MAX} % of the computers spare"))
+        })
+}
+
 pub(super) fn no_sitting(exam: &Exam) -> ServiceError {
     ServiceError::conflict(format!(
         "exam {} has no coming sitting to draw seats in; plan one first",
@@ -122,12 +157,8 @@ impl Gathering {
         asked: &JointDraw,
         now: Instant,
     ) -> Result<Self, ServiceError> {
-        let (timetable, spare_percent) = (state.timetable(), asked.spare_percent.unwrap_or(SPARE_PERCENT));
-        if spare_percent > SPARE_PERCENT_MAX {
-            return Err(ServiceError::bad_request(format!(
-                "keep 0 to {SPARE_PERCENT_MAX} % of the computers spare"
-            )));
-        }
+        let (timetable, spare_percent) = (state.timetable(), checked_spare(asked.spare_percent)?);
+
         let shifts: Vec<_> = timetable
             .shifts(exam.id())
             .filter(|shift| now < shift.ends)
@@ -145,6 +176,8 @@ impl Gathering {
         });
         let span = span.ok_or_else(|| no_sitting(exam))?;
         let mut venues: Vec<Venue> = state.venues().into_iter().cloned().collect();
+        let chosen = chosen_venues(state, all, asked)?;
+        venues.retain(|venue| chosen.is_empty() || chosen.contains(&venue.site()));
         venues.retain(|venue| {
             let mut own = of_all
                 .iter()

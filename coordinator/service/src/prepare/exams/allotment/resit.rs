@@ -9,7 +9,7 @@ use exams::{
     fold,
 };
 use ops_api::prepare::{
-    exams::{AllotResitSeats, Allotment, PreviewResitSeats, ResitDraw, SPARE_PERCENT},
+    exams::{AllotResitSeats, Allotment, PreviewResitSeats, ResitDraw},
     registrations::CHUNK_MAX,
 };
 use protocol::{
@@ -23,11 +23,10 @@ use protocol::{
 };
 use state::{
     State,
-    bounds::SPARE_PERCENT_MAX,
     exam::{Entry, Exam, ExamCommand, Timetable, seated_at},
 };
 
-use super::{Before, report};
+use super::{Before, gathering::checked_spare, report};
 use crate::{
     Caller, Handler, Service, ServiceError, blocking, lookup,
     prepare::{
@@ -110,7 +109,7 @@ fn draw(
     resit: SittingId,
     asked: &ResitDraw,
 ) -> Result<(Allotment, [Vec<Entry>; 2]), ServiceError> {
-    service.require_level_10("drawing the seats of a resit")?;
+    service.require_level(10, "drawing the seats of a resit")?;
     let (id, now) = (exam.id(), service.now());
     let (mut gathering, named) = service.centre.read(|state| {
         let (sitting, named) = movable(state, exam, resit, now)?;
@@ -190,12 +189,8 @@ fn movable<'a>(
 
 impl ResitGathering {
     fn new(state: &State, exam: &Exam, resit: &Sitting, asked: &ResitDraw) -> Result<Self, ServiceError> {
-        let (timetable, spare_percent) = (state.timetable(), asked.spare_percent.unwrap_or(SPARE_PERCENT));
-        if spare_percent > SPARE_PERCENT_MAX {
-            return Err(ServiceError::bad_request(format!(
-                "keep 0 to {SPARE_PERCENT_MAX} % of the computers spare"
-            )));
-        }
+        let (timetable, spare_percent) = (state.timetable(), checked_spare(asked.spare_percent)?);
+
         let mut venues = state.venues();
         let is_held = |venue: &Venue| {
             resit.districts.contains(&venue.district) && state.selected(resit, venue.site()).takes_place()
@@ -205,7 +200,12 @@ impl ResitGathering {
             .filter(|one| is_held(one))
             .map(|one| (one.site(), one.name.as_str()));
         let named = names::find(state, known, &asked.venues)?;
-        venues.retain(|one| is_held(one) && (named.is_empty() || named.contains(&one.site())));
+        let allowed = if named.is_empty() {
+            state.venues_of(exam.id())
+        } else {
+            named.clone()
+        };
+        venues.retain(|one| is_held(one) && (allowed.is_empty() || allowed.contains(&one.site())));
         // By names, so that another system with the same files draws the same seats.
         venues.sort_by_cached_key(|one| fold(&district_name(state, Some(one.district))));
         let during = |venue: &&Venue| {

@@ -52,7 +52,7 @@ pub(crate) fn preview(
     if is_award {
         found.warnings.extend(shortfalls(&after, &named));
     }
-    found.difference = Some(difference::between(&before, &after));
+    found.difference = Some(difference::between(service, &before, &after)?);
     Ok(found)
 }
 

@@ -9,7 +9,7 @@ use ops_api::{
     download::TEXT,
     publish::publications::{ExportCandidateFile, ExportPublication, ListPublications, PublicationRow},
 };
-use protocol::exam::ExamId;
+
 use results::{
     candidate_file,
     publication::{Publication, names},
@@ -22,7 +22,6 @@ use crate::{
         handler::on_exam,
         sheets::Sheets,
         stored::{self, Brief},
-        view::View,
     },
 };
 
@@ -58,7 +57,7 @@ impl Handler for ExportPublication {
         on_exam(&service, &self.exam, move |service, exam| {
             let row = stored::row(service, exam, number)?;
             let publication = stored::read(service, exam, &row)?;
-            let tree = || tree(service, exam, &row, &publication);
+            let tree = || stored::tree(service, exam, &row, &publication);
             let text = match file.as_str() {
                 names::DECISIONS => publication.files.decisions.clone(),
                 names::KEYS => publication.files.keys.clone(),
@@ -86,7 +85,7 @@ impl Handler for ExportCandidateFile {
             let place = sheets.place_of(self.candidate)?;
             let own = service.centre.read(|state| sheets.stored(state, self.candidate));
             let own = own.ok_or_else(|| ServiceError::fault("an answer sheet is missing"))?;
-            let tree = tree(service, exam, &row, &publication)?;
+            let tree = stored::tree(service, exam, &row, &publication)?;
             let note = sign(service, &publication, &tree)?.note;
             let file = candidate_file::make(
                 (&publication, &tree, &note),
@@ -124,24 +123,4 @@ fn sign(
     publication
         .sign(tree, &service.cluster_key.board_key())
         .map_err(ServiceError::fault)
-}
-
-/// Never a tree with another root than the published one. Blocks.
-pub(super) fn tree(
-    service: &Service,
-    exam: ExamId,
-    row: &state::results::Publication,
-    publication: &Publication,
-) -> Result<Arc<Tree>, ServiceError> {
-    service.result_caches.trees.get(row.root, || {
-        let view = View::published(service, exam, publication)?;
-        let tree = publication.tree(&view.sheets.table, &view.results);
-        if tree.root() != row.root {
-            let number = row.number;
-            return Err(ServiceError::fault(format!(
-                "the sheets no longer give the root of publication {number}; use the board's copy"
-            )));
-        }
-        Ok(tree)
-    })
 }

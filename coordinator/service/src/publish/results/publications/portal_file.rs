@@ -6,7 +6,6 @@ use portal_format::{PortalKeys, publication::Source};
 use protocol::{exam::ExamId, ids::CandidateId};
 use results::Status;
 
-use super::files;
 use crate::{
     Service, ServiceError, lookup,
     prepare::papers::publish,
@@ -27,7 +26,7 @@ pub(crate) fn write_portal_file(
     } else {
         BTreeSet::new()
     };
-    let tree = files::tree(service, exam, &row, &publication)?;
+    let tree = stored::tree(service, exam, &row, &publication)?;
     let view = View::published(service, exam, &publication)?;
     let papers = publication.manifest.papers.keys();
     let papers = papers.map(|name| publish::opened(service, lookup::paper_ref(name)?));
@@ -66,11 +65,7 @@ fn ever_qualified(
     for number in 1..=up_to {
         if stored::row(service, exam, number)?.stage.is_final() {
             let view = View::of(service, exam, Some(number))?;
-            let rows = view.sheets.table.entries().iter().zip(&view.results.rows);
-            all.extend(
-                rows.filter(|(_, row)| row.status == Status::Qualified)
-                    .map(|(entry, _)| entry.candidate),
-            );
+            all.extend(view.with_status(Status::Qualified));
         }
     }
     Ok(all)

@@ -213,12 +213,12 @@ fn preview(
         )
     });
     let difference = match compared_with {
-        Some(_) => difference::between(&View::of(service, exam, compared_with)?, view),
+        Some(_) => difference::between(service, &View::of(service, exam, compared_with)?, view)?,
         None => ResultDifference::default(),
     };
     let previous = stored::last(service, exam)?;
     let editions: Vec<_> = view.sheets.editions.iter().map(|one| &one.manifest).collect();
-    let mut summary = view.summary();
+    let mut summary = view.summary(service)?;
     summary.blockers = blockers(service, view, (stage, &note))?;
     if stage.has_results() && view.inputs.current_rules().pass.is_none() {
         summary
@@ -228,9 +228,10 @@ fn preview(
     summary
         .warnings
         .extend(service.centre.read(|state| warnings(state, view)));
-    summary
-        .warnings
-        .extend(crate::publish::portal_versions::warnings(service));
+    summary.warnings.extend(crate::publish::portal_versions::warnings(
+        service,
+        view.inputs.needs_format_3().then_some(3),
+    ));
     let people = crate::prepare::namesakes::publication_warnings(service, exam);
     summary.warnings.extend(people);
     summary.warnings.extend(objections::warnings(service, exam)?);
@@ -262,7 +263,7 @@ fn blockers(
     let exam = view.sheets.exam;
     let mut found = service.centre.read(|state| unfinished(state, exam, stage));
     if stage.has_results() {
-        found.extend(view.blockers());
+        found.extend(view.summary(service)?.blockers);
     }
     if stage == Stage::Correction && note.is_empty() {
         found.push("a revised result needs a note that tells the public why".into());
@@ -273,6 +274,17 @@ fn blockers(
             one.was = None;
             one.ruling != results::Ruling::default()
         });
+        // Carrying the scale that the last result has fixed is no change.
+        as_continued
+            .inputs
+            .decisions
+            .fixed
+            .clone_from(&view.inputs.decisions.fixed);
+        as_continued
+            .inputs
+            .decisions
+            .fixed_by
+            .clone_from(&view.inputs.decisions.fixed_by);
         let is_same_stage =
             heading.stage == stage || (heading.stage, stage) == (Stage::Final, Stage::Correction);
         if is_same_stage && has(&as_continued, &view.sheets, &view.inputs) {

@@ -78,6 +78,8 @@ impl World {
 
     pub(super) async fn give_other_paper(&mut self, district: District) -> Option<()> {
         let sitting = self.model.running()?.id;
+        let late = json!({ "change": { "kind": "start-late", "seconds": 60 }, "districts": [district.name()], "reason": "A leak" });
+        self.agree(&format!("sittings/{sitting}/changes"), late).await?;
         let change = json!({ "kind": "paper", "paper": self.new_paper().await });
         let body = json!({ "change": change, "districts": [district.name()], "reason": "A leak" });
         self.agree(&format!("sittings/{sitting}/changes"), body).await?;
@@ -204,6 +206,7 @@ impl World {
             Papers::Undecided => None,
             Papers::AsScored => Some("as-scored"),
             Papers::Normalised => Some(if paper == "1v1" { "base" } else { "equate" }),
+            Papers::ToTheMean => Some("equate"),
         };
         let papers: BTreeMap<_, _> = planned
             .iter()

@@ -8,7 +8,7 @@ use exams::{
 use super::{
     live,
     steps::{
-        District::Mumbai,
+        District::{Mumbai, Pune},
         Papers,
         Step::{self, *},
     },
@@ -79,6 +79,20 @@ async fn an_open_resit_or_an_undecided_paper_is_not_called_ready() {
         &[Open(None), HandIn(1, 3), Wait, Close],
         &[SetRules(Papers::Undecided), Resit(2, 3), HandIn(2, 1)],
         &[Wait, Close, RULES, Publish(Final)],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_order_and_a_resit_after_the_final_result_move_no_bystander() {
+    assert_holds(&[
+        &[Open(Some(Mumbai)), HandIn(1, 3), HandIn(2, 1), Wait],
+        &[Open(Some(Pune)), HandIn(101, 2), HandIn(102, 0), Wait],
+        &[Close, SetRules(Papers::ToTheMean), Publish(Final)],
+        &[Order(Disqualify, 1), Publish(Correction)],
+        &[Resit(2, 3), HandIn(2, 3), HandIn(3, 0), Wait, Close],
+        &[SetRules(Papers::ToTheMean), Publish(Correction)],
+        &[Annul(2), CorrectKey(0), Publish(Correction)],
     ])
     .await;
 }

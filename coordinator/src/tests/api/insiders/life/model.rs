@@ -21,6 +21,8 @@ pub(super) struct Model {
     pub(super) publications: u32,
     /// Those who qualify in the latest final or revised result.
     pub(super) certified: BTreeSet<u32>,
+    /// Each normalised total of a final or revised result, by its paper, that paper's key and the marks on it.
+    pub(super) worth: BTreeMap<(usize, [u8; 3], usize), results::OutOf>,
 }
 
 pub(super) struct Sitting {

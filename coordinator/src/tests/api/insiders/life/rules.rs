@@ -5,6 +5,7 @@
 //! 3. A certificate that the portal calls valid is valid by the latest final or revised result, or else an alarm stands.
 //! 4. The second officer sees what one account changed after the opening, or of somebody whom an order names, and who did it.
 //! 5. `verify` accepts each publication, and what the exam's page calls ready is accepted.
+//! 6. From the final result on, marks on a paper keep their worth until that paper's key changes. So no act moves a bystander.
 
 use cluster::keys::cluster_key::ClusterKey;
 use portal::api::{CertificateQuery, CertificateStatus};
@@ -34,6 +35,7 @@ pub(super) enum Breach {
     UnseenChange(&'static str),
     VerifyRefuses,
     ReadyButRefused,
+    BystanderMoved,
 }
 
 impl World {
@@ -138,11 +140,30 @@ impl World {
             self.check_answers(leaf, &publication.inputs.decisions);
         }
         if publication.manifest.heading.stage.is_final() {
+            for leaf in &leaves {
+                self.check_worth(leaf);
+            }
             let qualified = leaves
                 .iter()
                 .filter(|leaf| leaf.status == Some(Status::Qualified));
             self.model.certified = qualified.map(|leaf| leaf.candidate.0).collect();
         }
+    }
+
+    fn check_worth(&mut self, leaf: &Leaf) -> Option<()> {
+        let result = leaf.result.as_ref()?;
+        let paper = result.paper.trim_end_matches("v1").parse::<usize>().unwrap() - 1;
+        let (marks, now) = (result.marks.total.to_string().parse().unwrap(), result.equated?);
+        let before = self
+            .model
+            .worth
+            .insert((paper, self.model.keys[paper], marks), now)?;
+        (before != now).then(|| {
+            self.breach(
+                Breach::BystanderMoved,
+                format!("{} had {before}, and has {now}", leaf.candidate),
+            )
+        })
     }
 
     fn check_answers(&mut self, leaf: &Leaf, decisions: &Decisions) {

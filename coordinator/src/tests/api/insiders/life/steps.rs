@@ -56,6 +56,7 @@ pub(super) enum Papers {
     Undecided,
     AsScored,
     Normalised,
+    ToTheMean,
 }
 
 struct Dice(StdRng);
@@ -82,6 +83,8 @@ pub(super) fn generate(seed: u64) -> Vec<Step> {
             .filter(|id| district.is_none_or(|only| District::of(*id) == only));
         steps.extend(dice.sitting(Step::Open(*district), &own.collect::<Vec<_>>()));
     }
+    let decided = [Papers::AsScored, Papers::Normalised, Papers::ToTheMean];
+    let usual = dice.pick(&decided);
     for stage in [Stage::Final, Stage::Correction] {
         if dice.0.random_bool(0.5) {
             let (one, other) = (dice.person(), dice.person());
@@ -89,7 +92,8 @@ pub(super) fn generate(seed: u64) -> Vec<Step> {
         }
         steps.push(Step::Close);
         steps.extend(dice.several(1..5, Dice::after_closing));
-        steps.push(Step::SetRules(dice.pick(&[Papers::AsScored, Papers::Normalised])));
+        let other = dice.pick(&decided);
+        steps.push(Step::SetRules(dice.pick(&[usual, usual, other])));
         steps.push(Step::Publish(stage));
         steps.extend(dice.pick::<&[_]>(&[
             &[Step::Show(0)],

@@ -1,14 +1,7 @@
 //! One exam's coordinator, nodes and portal, under a clock that can skip ahead.
 
-use std::{
-    collections::BTreeMap,
-    sync::{
-        Arc,
-        atomic::{AtomicI64, Ordering},
-    },
-};
+use std::{collections::BTreeMap, sync::Arc};
 
-use daemon::{Clock, SystemClock};
 use portal::embedded::EmbeddedPortal;
 use protocol::frame::Frame;
 use reqwest::Method;
@@ -16,7 +9,10 @@ use results::publication::SignedFiles;
 use serde_json::{Value, json};
 
 use super::{
-    super::board::{Board, Mode, PAPER},
+    super::{
+        board::{Board, Mode, PAPER},
+        clock::SkippingClock,
+    },
     model::{LoneChange, Model},
     rules::Breach,
     steps::{District, PEOPLE, Step},
@@ -37,22 +33,6 @@ pub(super) struct World {
     clock: Arc<SkippingClock>,
     /// The revision of each file that the portal has.
     carried: BTreeMap<String, Value>,
-}
-
-/// Both readings skip together, so the centre sees time pass, and not a clock that jumps.
-#[derive(Debug, Default)]
-struct SkippingClock {
-    ahead_ms: AtomicI64,
-}
-
-impl Clock for SkippingClock {
-    fn monotonic_us(&self) -> u64 {
-        SystemClock.monotonic_us() + 1000 * self.ahead_ms.load(Ordering::SeqCst).unsigned_abs()
-    }
-
-    fn wall_ms(&self) -> i64 {
-        SystemClock.wall_ms() + self.ahead_ms.load(Ordering::SeqCst)
-    }
 }
 
 impl World {
@@ -94,7 +74,7 @@ impl World {
     /// Returns `None` if the step was refused, or cannot happen now.
     pub(super) async fn apply(&mut self, step: Step) -> Option<()> {
         // No two steps have the same time, however fast the machine is.
-        self.clock.ahead_ms.fetch_add(10, Ordering::SeqCst);
+        self.clock.skip(10);
         match step {
             Step::Register(id) => self.register(id).await,
             Step::SwapNames(one, other) => self.swap_names(one, other).await,
@@ -111,7 +91,7 @@ impl World {
             Step::Cut(district) => self.cut_line(district),
             Step::Heal(district) => self.heal(district).await,
             Step::Wait => {
-                self.clock.ahead_ms.fetch_add(30 * MINUTE, Ordering::SeqCst);
+                self.clock.skip(30 * MINUTE);
                 if let Some(sitting) = self.model.running() {
                     sitting.is_running = false;
                 }
@@ -184,7 +164,7 @@ impl World {
                 self.portal.import(&path, &name.parse().unwrap()).unwrap();
             }
         }
-        self.clock.ahead_ms.fetch_add(1000, Ordering::SeqCst);
+        self.clock.skip(1000);
         Some(())
     }
 }

@@ -1,0 +1,48 @@
+//! What is done for all shifts of an exam at once.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{Decided, operation::operations};
+
+operations! {
+    /// Says when `ScheduleReleases` would release each paper. Changes nothing.
+    Post "/api/v1/exams/{exam}/releases/preview", Manage,
+    PreviewReleases { exam: String } with ReleaseLead => ReleasesPreview;
+
+    /// Schedules the release of each sealed paper that a coming sitting of the exam has, by one approval. Unused reserves stay sealed.
+    Post "/api/v1/exams/{exam}/releases", Officers,
+    ScheduleReleases { exam: String } with ReleaseLead => Decided;
+}
+
+/// How long before its first sitting each paper is released.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct ReleaseLead {
+    /// From 0 to 1,440.
+    pub minutes_before: u16,
+}
+
+/// The releases that one approval would schedule.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct ReleasesPreview {
+    /// The earliest first.
+    pub releases: Vec<PlannedRelease>,
+    /// What the officers should know before they approve, in English.
+    pub warnings: Vec<String>,
+}
+
+/// One paper's release.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct PlannedRelease {
+    /// Such as `1v1`.
+    pub paper: String,
+    /// The title of its first coming sitting.
+    pub title: String,
+    /// When that sitting opens.
+    pub opens: i64,
+    /// When the paper is released.
+    pub at: i64,
+}

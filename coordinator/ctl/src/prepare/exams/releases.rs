@@ -1,0 +1,73 @@
+//! `parikshactl exam schedule`: the releases of all shifts, by one request.
+
+use ops_api::prepare::shifts::{
+    PlannedRelease, PreviewReleases, ReleaseLead, ReleasesPreview, ScheduleReleases,
+};
+
+use crate::{
+    access::approver::{Approved, Approver},
+    client::Client,
+    failure::Failure,
+    output::{Output, printable, table},
+    prepare::release::{OfficerToken, summary},
+    times,
+};
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct ScheduleOptions {
+    /// Its name, as `exam list` shows it
+    name: String,
+    /// How long before its first sitting each paper is released, such as 15m
+    #[arg(long, value_name = "DURATION", value_parser = super::arguments::minutes)]
+    before: u16,
+    /// Only show when each paper would be released
+    #[arg(long)]
+    dry_run: bool,
+    #[command(flatten)]
+    officer: OfficerToken,
+}
+
+pub(super) async fn run(options: ScheduleOptions, client: &Client, output: &Output) -> Result<(), Failure> {
+    let (exam, body) = (
+        options.name,
+        ReleaseLead {
+            minutes_before: options.before,
+        },
+    );
+    let client = options.officer.on(client)?;
+    let approver = Approver::new(&client, output).dry_run(options.dry_run);
+    let request = PreviewReleases {
+        exam: exam.clone(),
+        body: body.clone(),
+    };
+    let Some(preview) = approver.review(request, "Release them at these times?").await? else {
+        return Ok(());
+    };
+    let (decided, preview) = (
+        approver.approve(ScheduleReleases { exam, body }).await?,
+        Some(preview),
+    );
+    output.show(&Approved { decided, preview }, |one| summary(&one.decided))
+}
+
+pub(crate) fn preview(preview: &ReleasesPreview) -> String {
+    let cells = |one: &PlannedRelease| {
+        vec![
+            printable(&one.title),
+            one.paper.clone(),
+            times::shown(one.at),
+            times::shown(one.opens),
+        ]
+    };
+    let mut lines = vec![table(
+        &["sitting", "paper", "released", "opens"],
+        preview.releases.iter().map(cells),
+    )];
+    lines.extend(
+        preview
+            .warnings
+            .iter()
+            .map(|text| format!("WARNING: {}", printable(text))),
+    );
+    lines.join("\n")
+}

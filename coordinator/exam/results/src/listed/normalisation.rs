@@ -1,0 +1,63 @@
+//! The method of normalisation in words. A board that chooses one after the closing has seen the marks, so that is said apart.
+
+use std::collections::BTreeSet;
+
+use exams::edition::Manifest;
+use protocol::wording::first_few;
+
+use super::day;
+use crate::{Inputs, Rules};
+
+pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]) -> Vec<String> {
+    let (mut lines, none) = (Vec::new(), Rules::default());
+    if let (Some(method), None) = (&inputs.decisions.normalisation, &previous.decisions.normalisation) {
+        let by_lot = if method.by_lot.is_empty() {
+            "none".into()
+        } else {
+            first_few(&method.by_lot, usize::MAX)
+        };
+        lines.push(format!(
+            "papers whose shifts were drawn by lot: {by_lot}; candidates whose sitting was not drawn: {}",
+            method.placed_by_hand
+        ));
+    }
+    let closing_with = |paper: &String| {
+        editions
+            .iter()
+            .find(|one| one.sittings.values().any(|sitting| sitting.paper == *paper))
+    };
+    let earlier = [&none]
+        .into_iter()
+        .chain(inputs.rules.iter().map(|one| &one.rules));
+    for (before, one) in earlier.zip(&inputs.rules).skip(previous.rules.len()) {
+        let named: BTreeSet<_> = before.papers.keys().chain(one.rules.papers.keys()).collect();
+        let changed = named
+            .into_iter()
+            .filter(|paper| before.papers.get(*paper) != one.rules.papers.get(*paper));
+        let late =
+            changed.filter(|paper| closing_with(paper).is_some_and(|closing| closing.edition.at < one.at));
+        let mut each: Vec<_> = late
+            .map(|paper| {
+                format!(
+                    "paper {paper} {}",
+                    one.rules
+                        .papers
+                        .get(paper)
+                        .map_or("follows the default", |how| how.in_words())
+                )
+            })
+            .collect();
+        if one.rules.normalise_anew_after > before.normalise_anew_after {
+            each.push("all papers are normalised anew".into());
+        }
+        if !each.is_empty() {
+            lines.push(format!(
+                "the normalisation was changed after the closing, by {}, {}: {}",
+                one.by,
+                day(one.at),
+                each.join("; ")
+            ));
+        }
+    }
+    lines
+}

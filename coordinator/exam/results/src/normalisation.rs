@@ -1,0 +1,161 @@
+//! Chooses the scale, and how each paper counts. A paper is left undecided wherever only an accident could choose for the board.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Points,
+    equating::{CANDIDATES_MIN, Scale, Totals},
+    rules::Treatment,
+};
+
+/// Those who sat one paper.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PaperGroup {
+    /// Such as `1v1`.
+    pub paper: String,
+    /// The titles of its sittings.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub title: String,
+    /// Without the disqualified.
+    pub candidates: u32,
+    /// The greatest of their maxima.
+    pub max: Points,
+    /// Null while it cannot be equated, and the rules do not say what to do.
+    pub treatment: Option<Treatment>,
+}
+
+/// An exam's method, and what the centre's records say of its shifts. An exam from before scoring 3 has none, and takes its largest paper as the base.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Normalisation {
+    /// What applies unless the rules name a base.
+    pub method: Method,
+    /// The papers whose candidates were drawn by lot from the whole exam.
+    pub by_lot: BTreeSet<String>,
+    /// How many registrations have a sitting that no draw gave them.
+    pub placed_by_hand: u32,
+}
+
+/// How the scale is made.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Method {
+    /// A total is worth the mean, over the regular papers, of the totals at its percentile.
+    Mean,
+}
+
+/// What earlier final or revised results have fixed. [`crate::fixing::derive`] computes it from their inputs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FixedScale {
+    /// The number of the publication that fixed the scale.
+    pub publication: u32,
+    /// The scale of that publication. No key correction changes it.
+    pub scale: Scale,
+    /// Each paper as the first of those results with it had it.
+    pub papers: BTreeMap<String, FixedPaper>,
+}
+
+/// One paper in a [`FixedScale`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FixedPaper {
+    /// How it counts unless the rules say otherwise.
+    pub treatment: Treatment,
+    /// The totals of the attempts that were ranked then, under the newest key.
+    pub totals: Totals,
+}
+
+impl PaperGroup {
+    /// Such as `Evening (paper 2v1)`.
+    pub fn name(&self) -> String {
+        match self.title.as_str() {
+            "" => format!("paper {}", self.paper),
+            title => format!("{title} (paper {})", self.paper),
+        }
+    }
+}
+
+impl FixedScale {
+    /// Another base would be another scale, so it stays undecided until officers order a new normalisation.
+    pub(crate) fn decide(&self, papers: &mut [PaperGroup]) {
+        for one in papers {
+            let fixed = self.papers.get(&one.paper).map(|fixed| fixed.treatment);
+            one.treatment = one
+                .treatment
+                .or(fixed)
+                .filter(|how| *how != Treatment::Base || fixed == Some(Treatment::Base));
+        }
+    }
+}
+
+impl Normalisation {
+    /// Fills in what the rules leave open, and returns the papers of the scale. `shifts` are the papers of sittings that are no reserve or resit.
+    pub(crate) fn decide(
+        &self,
+        papers: &mut [PaperGroup],
+        base: Option<&String>,
+        shifts: &BTreeSet<&String>,
+    ) -> Vec<String> {
+        let names = |is_wanted: &dyn Fn(&PaperGroup) -> bool| -> Vec<String> {
+            papers
+                .iter()
+                .filter(|one| is_wanted(one))
+                .map(|one| one.paper.clone())
+                .collect()
+        };
+        let shifts_with =
+            |how| names(&|one| one.treatment == how && (shifts.contains(&one.paper) || papers.len() == 1));
+        let regular = names(&|one| {
+            shifts.contains(&one.paper)
+                && self.by_lot.contains(&one.paper)
+                && one.candidates >= CANDIDATES_MIN
+                && one.treatment != Some(Treatment::AsScored)
+        });
+        let scale = match (base, shifts_with(None)) {
+            (Some(base), _) => names(&|one| one.paper == *base),
+            _ if !regular.is_empty() => regular.clone(),
+            (None, only) if only.len() == 1 => only,
+            (None, _) => shifts_with(Some(Treatment::Equate)),
+        };
+        let is_scale_regular = scale.iter().all(|paper| regular.contains(paper));
+        for one in papers {
+            if scale == [one.paper.as_str()] {
+                one.treatment = Some(Treatment::Base);
+            } else if is_scale_regular && regular.contains(&one.paper) {
+                one.treatment = Some(Treatment::Equate);
+            }
+        }
+        scale
+    }
+}
+
+/// The rule of scoring 1 and 2: the largest paper is the base, and every large one is equated to it. Returns the base, if anybody is ranked on it.
+pub(crate) fn decide_by_size(papers: &mut [PaperGroup], base: Option<&String>) -> Vec<String> {
+    let open = papers
+        .iter_mut()
+        .filter(|one| base.is_none() && one.treatment.is_none());
+    if let Some(largest) = open.min_by_key(|one| Reverse(one.candidates)) {
+        largest.treatment = Some(Treatment::Base);
+    }
+    let Some(base) = papers
+        .iter()
+        .find(|one| one.treatment == Some(Treatment::Base))
+        .cloned()
+    else {
+        return Vec::new();
+    };
+    for one in papers
+        .iter_mut()
+        .filter(|one| one.candidates.min(base.candidates) >= CANDIDATES_MIN)
+    {
+        one.treatment.get_or_insert(Treatment::Equate);
+    }
+    vec![base.paper]
+}

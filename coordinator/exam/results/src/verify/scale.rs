@@ -1,0 +1,106 @@
+//! Checks that a revised result has the scale that the board's earlier results fixed.
+
+use std::collections::BTreeMap;
+
+use exams::Stage;
+
+use super::{
+    edition::Edition,
+    report::{FaultKind, Report},
+    sheets::by_number,
+};
+use crate::{
+    Error, Table, fixing,
+    publication::{Manifest, Publication},
+};
+
+/// Computes the fixed scale again, from the carried inputs and the sheets as they were then.
+pub(super) fn check(report: &mut Report, own: &Publication, editions: &[Edition<'_>]) -> Result<(), Error> {
+    let Publication { manifest, inputs, .. } = own;
+    let (carried, anew_after) = (&inputs.decisions.fixed_by, inputs.normalised_anew_after());
+    let results = fixing::open(carried, &inputs.keys)
+        .map_err(|why| Error(format!("the result that fixed the scale: {why}")))?;
+    let mut derived = None;
+    for (files, result) in carried.iter().zip(&results) {
+        let number = result.manifest.heading.number;
+        if !fixing::is_in_chain(files, &result.manifest, manifest) {
+            report.fault(FaultKind::UnlistedChange, format!("the scale comes from a publication {number} that is no earlier final or revised result of this exam"));
+        }
+        let mut lines = BTreeMap::new();
+        for text in editions
+            .iter()
+            .take(result.manifest.editions.len())
+            .filter_map(|one| one.sheets)
+        {
+            lines.extend(by_number(text)?);
+        }
+        derived = Some(fixing::derive(
+            derived,
+            result,
+            &Table::from_lines(lines.into_values())?,
+            &inputs.keys,
+        )?);
+    }
+    let is_revised =
+        manifest.format >= 3 && manifest.heading.stage == Stage::Correction && inputs.has_several_papers();
+    if derived.as_ref() != inputs.fixed_scale() {
+        report.fault(
+            FaultKind::WrongResult,
+            "the fixed scale does not follow from the result that fixed it".into(),
+        );
+    } else if let Some(fixed) = derived {
+        report.checked.push(format!(
+            "the scale of the normalisation is the one that publication {} fixed",
+            fixed.publication
+        ));
+    } else if anew_after >= manifest.heading.number.max(1) || (is_revised && anew_after == 0) {
+        report.fault(
+            FaultKind::UnlistedChange,
+            "the papers are normalised anew, and no listed rule orders that".into(),
+        );
+    }
+    Ok(())
+}
+
+/// A board must neither drop what an earlier publication had fixed, nor go back to a format that cannot say so.
+pub(super) fn check_previous(report: &mut Report, own: &Publication, previous: &Publication) {
+    let (now, then, heading) = (
+        &own.inputs.decisions,
+        &previous.inputs.decisions,
+        &previous.manifest.heading,
+    );
+    let fixed_by = own.inputs.fixed_scale().map(|one| one.publication);
+    let due = previous
+        .inputs
+        .fixed_scale()
+        .map(|one| one.publication)
+        .or(heading.stage.is_final().then_some(heading.number));
+    let keeps_scale = match due
+        .filter(|number| *number > own.inputs.normalised_anew_after() && own.inputs.has_several_papers())
+    {
+        None => true,
+        // In an older format any later revised result may have taken its place.
+        Some(number) if !is_normalised_in_format_3(previous) => {
+            own.manifest.format < 3 || fixed_by >= Some(number)
+        }
+        Some(number) => fixed_by == Some(number) && now.fixed_by.starts_with(&then.fixed_by),
+    };
+    let keeps_method = !previous.inputs.has_several_papers() || now.normalisation == then.normalisation;
+    if heading.number < own.manifest.heading.number && !(keeps_scale && keeps_method) {
+        let text = format!(
+            "the normalisation of publication {} was changed or left out, and that is not listed",
+            heading.number
+        );
+        report.fault(FaultKind::UnlistedChange, text);
+    }
+}
+
+fn is_normalised_in_format_3(
+    Publication {
+        manifest: Manifest { format, .. },
+        inputs,
+        ..
+    }: &Publication,
+) -> bool {
+    *format >= 3 && inputs.has_several_papers()
+}

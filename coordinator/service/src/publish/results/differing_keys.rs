@@ -1,0 +1,85 @@
+//! Finds a question that two papers of a closed exam have with different keys. One of the two shifts is then marked wrongly. Blocks.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use papers::answer_key::{ItemStatus, words};
+use protocol::{ids::ItemNo, paper::Paper};
+use results::{Inputs, PaperGroup};
+
+use crate::{
+    Service, ServiceError, lookup,
+    prepare::papers::{fingerprints, publish, repeats},
+};
+
+/// Each such question by its name in the rules, such as `2v1:7`, with a sentence. It is compared with the first paper that has it.
+pub(super) fn find(
+    service: &Service,
+    inputs: &Inputs,
+    groups: &[PaperGroup],
+) -> Result<BTreeMap<String, String>, ServiceError> {
+    let (mut first, mut pairs) = (HashMap::new(), BTreeSet::new());
+    for (group, one) in groups.iter().enumerate().filter(|_| groups.len() > 1) {
+        for (index, own) in repeats::questions(service, lookup::paper_ref(&one.paper)?)
+            .iter()
+            .enumerate()
+        {
+            let earlier = own
+                .iter()
+                .map(|print| *first.entry(*print).or_insert((group, index)))
+                .min();
+            pairs.extend(
+                earlier
+                    .filter(|(other, _)| *other != group)
+                    .map(|earlier| [earlier, (group, index)]),
+            );
+        }
+    }
+    let mut keys = BTreeMap::new();
+    for group in pairs
+        .iter()
+        .flatten()
+        .map(|(group, _)| *group)
+        .collect::<BTreeSet<_>>()
+    {
+        let paper = publish::opened(service, lookup::paper_ref(&groups[group].paper)?)?;
+        keys.extend(
+            (0..paper.items.len())
+                .filter_map(|index| Some(((group, index), right_answer(&paper, index, inputs)?))),
+        );
+    }
+    let differing = pairs.into_iter().filter_map(|[earlier, later]| {
+        let (one, other) = (keys.get(&earlier)?, keys.get(&later)?);
+        let (its_paper, paper) = (&groups[earlier.0], &groups[later.0]);
+        let text = format!(
+            "question {} of {} has the key {}, but as question {} of {} it has {}",
+            other.item,
+            paper.name(),
+            other.words,
+            one.item,
+            its_paper.name(),
+            one.words
+        );
+        one.fingerprints
+            .iter()
+            .all(|print| !other.fingerprints.contains(print))
+            .then(|| (format!("{}:{}", paper.paper, other.item), text))
+    });
+    Ok(differing.collect())
+}
+
+struct RightAnswer {
+    item: ItemNo,
+    words: String,
+    fingerprints: Vec<u64>,
+}
+
+/// Returns `None` for a cancelled question, because two officers have decided about that.
+fn right_answer(paper: &Paper, index: usize, inputs: &Inputs) -> Option<RightAnswer> {
+    let item = &paper.items[index];
+    let key = inputs.key(&paper.paper.to_string())?.common.items.get(&item.no)?;
+    (key.standing == ItemStatus::Counts).then(|| RightAnswer {
+        item: item.no,
+        words: words(item, key, &paper.languages),
+        fingerprints: fingerprints::of_key(paper, item, key),
+    })
+}

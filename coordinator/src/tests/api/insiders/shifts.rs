@@ -1,0 +1,185 @@
+//! An exam in two shifts: its own venues, one request for both releases, a question in both papers, a resit, and a fixed scale.
+
+use std::sync::Arc;
+
+use protocol::ids::SittingId;
+use serde_json::{Value, json};
+
+use super::{
+    board::{Board, Mode, PAPER, RIGHT, WRONG, refused},
+    clock::SkippingClock,
+};
+use crate::harness::Cluster;
+
+/// The capital has the same key as in [`PAPER`] under another letter. The river has another key under the same letter.
+const EVENING: &str = "key,stem,a,b,c,d\nA,SECRET capital?,Mumbai,Pune,Nagpur,Nashik\n\
+    A,SECRET river?,Krishna,Godavari,Tapi,Bhima\nD,Which fort?,Salher,Torna,Rajgad,Raigad\n";
+const MINUTE: i64 = 60_000;
+
+/// Eight candidates are drawn into a morning in an hour and an evening in three. Returns those of each.
+async fn drawn(clock: Arc<SkippingClock>) -> (Board, [Vec<u32>; 2]) {
+    let board = Board::on(Cluster::start_on(clock, &[], |_| ()).await, Mode::Exam, PAPER).await;
+    board
+        .send("setter", "papers?title=Evening", EVENING)
+        .await
+        .unwrap();
+    board
+        .send(
+            "asha",
+            "venues",
+            "district,venue,hall,seats\nmumbai,Another,Lab,9\nmumbai,Hired,A,2\nmumbai,Hired,B,2\n",
+        )
+        .await
+        .unwrap();
+    board.enrol(&[1, 2, 3, 4, 5, 6, 7, 8], "").await;
+    board.plan("asha", "1v1", "Morning", 60..100).await.unwrap();
+    board.plan("asha", "2v1", "Evening", 180..220).await.unwrap();
+    let draw = json!({ "exams": ["tet"], "seed": 7, "spare_percent": 0, "venues": ["hired"] });
+    assert_eq!(
+        board.post("asha", "allotment", draw).await.unwrap()[0]["seated"],
+        8
+    );
+    let shifts = [1, 2].map(|id| board.read(|state| state.drawn_into(SittingId(id)).iter().collect()));
+    (board, shifts)
+}
+
+async fn agree(board: &Board, what: &str, body: Value) {
+    board
+        .post("asha", &format!("exams/tet/{what}"), body)
+        .await
+        .unwrap();
+    board.approve().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn later_draws_keep_to_the_exams_own_venues() {
+    let (board, _) = drawn(Arc::default()).await;
+    board.enrol(&[9], "").await;
+    for (venues, seated) in [(json!([]), 0), (json!(["all"]), 1)] {
+        let draw = json!({ "exams": ["tet"], "seed": 7, "spare_percent": 0, "venues": venues });
+        assert_eq!(
+            board.post("asha", "allotment", draw).await.unwrap()[0]["seated"],
+            seated
+        );
+    }
+    refused(
+        board
+            .post(
+                "asha",
+                "allotment",
+                json!({ "exams": ["tet"], "seed": 7, "venues": ["Hird"] }),
+            )
+            .await,
+        "Hird",
+    );
+    board.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_shifts_go_from_one_approval_to_a_fixed_scale() {
+    let clock = Arc::<SkippingClock>::default();
+    let (board, [morning, evening]) = drawn(clock.clone()).await;
+    let lead = json!({ "minutes_before": 15 });
+    let warnings = async || {
+        board
+            .post("asha", "exams/tet/releases/preview", lead.clone())
+            .await
+            .unwrap()["warnings"]
+            .to_string()
+    };
+    assert_eq!(warnings().await, "[]", "an early warning would confirm a guess");
+    agree(&board, "releases", lead.clone()).await;
+
+    for (sitting, people) in [(1, &morning), (2, &evening)] {
+        let paper = format!("{sitting}v1").parse().unwrap();
+        assert!(!board.read(|state| state.is_released(paper)));
+        clock.skip(61 * MINUTE);
+        board
+            .cluster
+            .until(|state| state.is_released(paper).then_some(()))
+            .await;
+        for (id, given) in people.iter().zip([RIGHT, WRONG, [1, 1, 4]]) {
+            board.sit(sitting, *id, given).await;
+        }
+        clock.skip(60 * MINUTE);
+        if sitting == 1 {
+            assert!(warnings().await.contains("which others have sat"));
+            previews_resits(&board, morning[3]).await;
+        }
+    }
+    clock.skip(60 * MINUTE);
+    board.close().await;
+    declares(&board, morning[0]).await;
+    board.stop().await;
+}
+
+/// The resit would be during the evening, which has the same seats.
+async fn previews_resits(board: &Board, absentee: u32) {
+    board
+        .send("setter", "papers?title=Resit", &PAPER.replace("SECRET", "Resit"))
+        .await
+        .unwrap();
+    let preview = async |mut body: Value| {
+        (body["paper"], body["reason"]) = ("3v1".into(), "Rain".into());
+        (body["opens"], body["closes"]) = (
+            (Board::now() + 180 * MINUTE).into(),
+            (Board::now() + 220 * MINUTE).into(),
+        );
+        board.post("asha", "sittings/1/resits/preview", body).await
+    };
+    let absent = preview(json!({ "status": "absent" })).await.unwrap();
+    assert_eq!(absent["named"], json!([absentee]));
+    assert!(absent.to_string().contains("others need the seats"), "{absent}");
+    let hall = preview(json!({ "venues": ["Hired"], "hall": "b" }))
+        .await
+        .unwrap();
+    assert_eq!(hall["named"].as_array().unwrap().len(), 2);
+    refused(
+        preview(json!({ "status": "not-qualified" })).await,
+        "when the exam is closed",
+    );
+}
+
+async fn declares(board: &Board, best: u32) {
+    let mut rules =
+        json!({ "pass": "60%", "rounding": "exact", "papers": { "1v1": "equate", "2v1": "equate" } });
+    agree(board, "rules", rules.clone()).await;
+    let stage = json!({ "stage": "final" });
+    refused(
+        board.post("asha", "exams/tet/publications", stage.clone()).await,
+        "question 2 of Evening",
+    );
+    rules["keep_keys"] = json!(["2v1:2"]);
+    agree(board, "rules", rules.clone()).await;
+    agree(board, "publications", stage).await;
+    let signed: Value = serde_json::from_str(&board.audit_set(1).await.files.decisions).unwrap();
+    assert_eq!(
+        signed["normalisation"],
+        json!({ "method": "mean", "by_lot": ["1v1", "2v1"], "placed_by_hand": 0 })
+    );
+    let row = &board.get("asha", "exams/tet/summary").await.unwrap()["sittings"][0];
+    assert_eq!(
+        json!([
+            row["title"],
+            row["allotted"],
+            row["sat"],
+            row["before"]["mean"]["total"],
+            row["before"]["passed"]
+        ]),
+        json!(["Morning", 4, 3, "1.67", 2])
+    );
+
+    let order = json!({ "kind": "disqualify", "candidates": [best], "reason": "Court" });
+    let shown = &board
+        .post("asha", "exams/tet/orders/preview", order.clone())
+        .await
+        .unwrap()["difference"];
+    assert_eq!([&shown["bystanders"], &shown["lost_certificates"]], [0, 1]);
+    agree(board, "orders", order).await;
+    rules["normalise_anew_after"] = 1.into();
+    let anew = board
+        .post("asha", "exams/tet/rules/preview", rules)
+        .await
+        .unwrap();
+    assert!(anew["difference"]["other_marks"].as_u64().unwrap() > 0);
+}

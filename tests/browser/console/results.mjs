@@ -243,12 +243,12 @@ async function theResit(officers, exam) {
   await first.follow("Change the rules", ".note.bad");
   await first.fill({ [`Paper ${paper.id}`]: "equate" });
   await first.press("Show what would change");
-  for (const words of ["is normalised although 3 sat it", "Largest loss", "Fail only by normalisation"]) await first.sees(words, ".result");
+  for (const words of ["is normalised although 3 count on it", "Largest loss", "Fail only by normalisation"]) await first.sees(words, ".result");
   await look(first, exam, "rules-equating");
   // The form has all the other rules, which the final list shows.
   await first.fill({ [`Paper ${paper.id}`]: "as-scored" });
   await first.press("Show what would change");
-  await decide(officers, exam, { words: [`paper ${paper.id} is not normalised`] });
+  await decide(officers, exam, { words: [`${paper.id} (`, "is not normalised"] });
 }
 
 const reckoned = (exam) => reckon(exam.people, exam.rules, exam.orders);

@@ -208,6 +208,9 @@ pub struct ResultDifference {
     /// How many certificates of the latest final or revised result it cancels or suspends, once it is published.
     #[serde(default)]
     pub lost_certificates: u32,
+    /// How many of those certificates stay valid with other marks, and must be printed again.
+    #[serde(default)]
+    pub changed_certificates: u32,
     /// The first 1,000 who have another status, bystanders first: those who no longer qualify, those who now do, and then the rest.
     pub candidates: Vec<StatusChange>,
 }

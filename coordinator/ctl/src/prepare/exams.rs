@@ -180,6 +180,9 @@ async fn allot(mut options: AllotOptions, client: &Client, output: &Output) -> R
     for one in &all {
         warn_of_allotment(one, output);
     }
+    if !options.venue.is_empty() && all.iter().any(|one| !one.unseated.is_empty()) {
+        output.note("the draw kept to the exam centres that you named; name more with --venue");
+    }
     let names = options.names.join(" ");
     if let Some(first) = all.first().filter(|_| options.dry_run) {
         let venues = if options.venue.is_empty() {

@@ -264,26 +264,78 @@ impl Rules {
 }
 
 /// On one line, for the audit log and for the list of changes.
+/// Rules in English, with the titles of the papers' sittings.
+#[derive(Debug)]
+pub struct InWords<'a> {
+    /// The rules to describe.
+    pub rules: &'a Rules,
+    /// A title for each paper that has one.
+    pub titles: &'a BTreeMap<String, String>,
+}
+
 impl fmt::Display for Rules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.pass.zip(self.rounding) {
+        InWords {
+            rules: self,
+            titles: &BTreeMap::new(),
+        }
+        .fmt(f)
+    }
+}
+
+impl InWords<'_> {
+    /// A longer list of papers has no titles, so that it stays readable.
+    const TITLED_MAX: usize = 6;
+
+    fn papers(&self, how: Treatment) -> Option<String> {
+        let mut all: Vec<_> = self
+            .rules
+            .papers
+            .iter()
+            .filter(|(_, own)| **own == how)
+            .map(|(paper, _)| paper)
+            .collect();
+        all.sort_by_key(|paper| paper.len());
+        let named = |paper: &&String| match self.titles.get(*paper).filter(|_| all.len() <= Self::TITLED_MAX)
+        {
+            Some(title) => format!("{paper} ({title})"),
+            None => (*paper).clone(),
+        };
+        let lead = if all.len() == 1 {
+            "paper"
+        } else {
+            "each of the papers"
+        };
+        let names: Vec<_> = all.iter().map(named).collect();
+        (!all.is_empty()).then(|| format!("{lead} {} {}", names.join(", "), how.in_words()))
+    }
+}
+
+impl fmt::Display for InWords<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let rules = self.rules;
+        match rules.pass.zip(rules.rounding) {
             Some((pass, rounding)) => write!(f, "pass {pass}, rounding {rounding}")?,
             None => write!(f, "no pass mark")?,
         }
-        for (place, one) in self.relaxed.iter().enumerate() {
-            write!(f, "; {} for {}", one.pass, self.group(Some(place)))?;
+        for (place, one) in rules.relaxed.iter().enumerate() {
+            write!(f, "; {} for {}", one.pass, rules.group(Some(place)))?;
         }
-        for (place, step) in self.tie_breaks.iter().enumerate() {
+        for (place, step) in rules.tie_breaks.iter().enumerate() {
             let lead = if place == 0 { "; ties by" } else { ", then" };
             write!(f, "{lead} {}", String::from(step.clone()))?;
         }
-        for (paper, how) in &self.papers {
-            write!(f, "; paper {paper} {}", how.in_words())?;
+        for words in [Treatment::Base, Treatment::Equate, Treatment::AsScored]
+            .into_iter()
+            .filter_map(|how| self.papers(how))
+        {
+            write!(f, "; {words}")?;
         }
-        if let Some(number) = self.normalise_anew_after {
+        if let Some(number) = rules.normalise_anew_after {
             write!(f, "; normalised anew after publication {number}")?;
         }
-        self.keep_keys
+        rules
+            .keep_keys
             .iter()
             .try_for_each(|question| write!(f, "; the differing key of question {question} stands"))
     }

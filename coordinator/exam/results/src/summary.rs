@@ -121,7 +121,7 @@ impl Summary {
         let mut warnings = category_warnings(rules, &sizes.collect());
         warnings.extend(other_warnings(table, results, rules));
         let equating = equating::effects(table, results, inputs);
-        warnings.extend(equating.iter().filter_map(|one| one.warning(results)));
+        warnings.extend(equating::warning(&equating, results));
         let awarded = results.rows.iter().filter(|row| row.awarded.is_some());
         Self {
             counts: results.counts(),

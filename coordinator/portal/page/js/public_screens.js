@@ -89,9 +89,9 @@ function summaryOf({ say }, { candidates, counts, districts, qualified_by_award:
 function shiftsOf({ say }, shifts) {
   return folded("shifts", say("public.shifts"), h("p", { class: "hint" }, say("public.shiftsLead")), shifts.map(({ title, allotted, sat, counted, before, after }) => {
     const row = (/** @type {string} */ label, /** @type {Shift["before"]} */ marks) => marks && h("tr", {}, h("th", { scope: "row" }, label),
-      [marks.mean.total, marks.passed === null ? "–" : `${(100 * marks.passed / counted).toFixed(1)}%`].map((cell) => h("td", {}, h("bdi", {}, cell))));
+      [marks.mean.total, marks.passed === null ? "–" : `${(100 * marks.passed / counted).toFixed(1)}%\n${countOf(marks.passed)} / ${countOf(counted)}`].map((cell) => h("td", {}, h("bdi", {}, cell))));
     return h("div", { class: "posted" }, h("b", {}, h("bdi", {}, title)), h("div", {}, say("public.sat", { sat: countOf(sat), count: countOf(allotted) })),
-      h("table", {}, h("tr", {}, h("td", {}), [say("public.mean"), say("status.qualified")].map((name) => h("th", { scope: "col" }, name))),
+      h("table", { class: "shift" }, h("tr", {}, h("td", {}), [say("public.mean"), say("status.qualified")].map((name) => h("th", { scope: "col" }, name))),
         row(say("public.before"), before), row(say("public.after"), after)));
   }));
 }

@@ -10,7 +10,7 @@ use ops_api::{
     Decided, ShareRow, SharesMade, access::approvals::RejectRequest, close::closings::Confirmation,
 };
 use protocol::{ids::PaperRef, shares};
-use state::{AccessChange, Act, ApprovalRow, Command, Decision, Outcome, Rejection};
+use state::{AccessChange, Act, ApprovalRow, Command, Decision, Outcome, Rejection, shifts::ShiftCommand};
 
 pub(crate) use self::declaration::{Declaration, Declare};
 use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError};
@@ -115,6 +115,11 @@ pub(crate) async fn approve(
     // First, so that a wrong cluster key is known before anybody's approval counts.
     if let Act::Release(paper) | Act::Schedule { paper, .. } = *act {
         key(paper)?;
+    } else if let Act::Subject(state::SubjectCommand::Shifts(ShiftCommand::ScheduleReleases(_, times))) = act
+    {
+        for paper in times.keys() {
+            key(*paper)?;
+        }
     } else if let Act::DealShares { paper, .. } = *act
         && !service.is_dry_run()
     {

@@ -90,7 +90,7 @@ fn times(service: &Service, exam: ExamId, lead: &ReleaseLead) -> Result<Times, S
     let times: Times = each.filter(|(_, at)| now < *at).collect();
     if times.is_empty() {
         return Err(ServiceError::conflict(
-            "no sitting with a sealed paper opens that late; plan the shifts first, or release each paper now",
+            "that time has passed for every sitting with a sealed paper, or there is none; give fewer minutes, or release each paper now",
         ));
     }
     Ok(times)

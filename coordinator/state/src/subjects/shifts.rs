@@ -200,7 +200,7 @@ impl Rules for ShiftCommand {
 #[cfg(test)]
 pub(crate) fn golden() -> crate::tests::Golden {
     use crate::SubjectCommand::Shifts;
-    let (exam, paper) = (ExamId::of("g"), "3v1".parse().unwrap());
+    let (exam, paper) = (ExamId::of("g"), "4v1".parse().unwrap());
     crate::tests::Golden {
         commands: vec![
             (
@@ -209,7 +209,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
                 "level 11|choose exam centres|exam g: all||",
             ),
             (
-                "18 01 fdd3a0a2e1de315a80 01 0301 f0",
+                "18 01 fdd3a0a2e1de315a80 01 0401 f0",
                 Shifts(ShiftCommand::ScheduleReleases(
                     exam,
                     [(paper, Instant(120))].into(),

@@ -100,3 +100,9 @@ pub(crate) fn paper_label(exam: &ExamRow, paper: &str) -> String {
     }
     format!("{name} ({})", protocol::wording::first_few(titles.into_iter(), 3))
 }
+
+pub(crate) fn rules_in_words(exam: &ExamRow, rules: &results::Rules) -> String {
+    let shifts = exam.sittings.iter().rev().filter(|row| row.reserve_of.is_none());
+    let titles = &shifts.map(|row| (row.paper.clone(), row.title.clone())).collect();
+    results::rules::InWords { rules, titles }.to_string()
+}

@@ -19,9 +19,9 @@ pub(super) fn lines(summary: &Summary) -> Vec<String> {
             "allotted",
             "sat",
             "mean",
-            "normalised",
+            "normalised mean",
             "pass rate",
-            "normalised",
+            "normalised rate",
         ];
         lines.push(table(&header, summary.sittings.iter().map(cells)));
     }
@@ -34,6 +34,22 @@ pub(super) fn lines(summary: &Summary) -> Vec<String> {
     );
     if summary.papers.len() > 1 {
         lines.extend(summary.papers.iter().map(|one| paper(summary, one)));
+    }
+    if let Some(one) = summary.papers.iter().find(|one| one.treatment.is_none()) {
+        lines.push(format!(
+            "to decide, write under [papers] in the rules: {} = \"equate\", or \"as-scored\"",
+            one.paper
+        ));
+    }
+    if let Some(question) = summary
+        .differing_keys
+        .keys()
+        .next()
+        .filter(|_| !summary.blockers.is_empty())
+    {
+        lines.push(format!(
+            "to let a differing key stand, write in the rules: keep_keys = [\"{question}\"]"
+        ));
     }
     if summary.equating.len() <= DETAILED_PAPERS_MAX {
         lines.extend(summary.equating.iter().map(|one| effect(summary, one)));

@@ -272,6 +272,11 @@ pub(crate) fn difference(difference: &ResultDifference) -> String {
         ),
     ];
     lines.extend(lost_certificates(difference.lost_certificates.into()));
+    if let count @ 1.. = difference.changed_certificates {
+        lines.push(format!(
+            "certificates that get other marks, and must be printed again: {count}"
+        ));
+    }
     lines.extend(difference.bystanders.map(|count| match count {
         0 => "nobody whom it does not name gets other marks or another status".to_owned(),
         count => format!("WARNING: it changes the marks or the status of {count} whom it does not name"),

@@ -43,7 +43,7 @@ pub struct EquatedMarks {
     pub by: Points,
 }
 
-/// One effect for each paper that is equated.
+/// One effect for each paper that is equated, with `9v1` before `10v1`.
 pub(super) fn effects(table: &Table, results: &Results, inputs: &Inputs) -> Vec<EquatingEffect> {
     let rules = inputs.current_rules();
     let blank = |group: &PaperGroup| {
@@ -82,7 +82,9 @@ pub(super) fn effects(table: &Table, results: &Results, inputs: &Inputs) -> Vec<
             Some(_) | None => {}
         }
     }
-    all.into_values().collect()
+    let mut all: Vec<_> = all.into_values().collect();
+    all.sort_by_key(|one| one.paper.len());
+    all
 }
 
 /// Why each undecided paper is so, and what the rules must say.
@@ -116,17 +118,27 @@ impl EquatingEffect {
             *largest = Some(EquatedMarks { from, to, by });
         }
     }
+}
 
-    /// Warns if the rules force equating on groups that are too small for it, and that changes anybody's marks.
-    pub(super) fn warning(&self, results: &Results) -> Option<String> {
-        let name = results.papers.iter().find(|one| one.paper == self.paper)?.name();
-        let own = results.totals.get(&self.paper)?.candidates();
-        let base: u64 = results.scale.values().map(Totals::candidates).sum();
-        let EquatedMarks { from, to, .. } = self
+/// Warns if the rules force equating on groups that are too small for it. It names the paper on which marks change most.
+pub(super) fn warning(effects: &[EquatingEffect], results: &Results) -> Option<String> {
+    let scale: u64 = results.scale.values().map(Totals::candidates).sum();
+    let small = effects.iter().filter_map(|one| {
+        let own = results.totals.get(&one.paper)?.candidates();
+        let largest = one
             .largest_gain
             .into_iter()
-            .chain(self.largest_loss)
+            .chain(one.largest_loss)
             .max_by_key(|one| one.by)?;
-        (own.min(base) < CANDIDATES_MIN.into()).then(|| format!("{name} is normalised although {own} sat it and {base} make the scale, where each needs {CANDIDATES_MIN}: chance decides the marks, and turns {from} into {to}; the rules can leave its marks as they are"))
-    }
+        (own.min(scale) < CANDIDATES_MIN.into()).then_some((&one.paper, own, largest))
+    });
+    let (paper, own, EquatedMarks { from, to, .. }) = small.clone().max_by_key(|(.., largest)| largest.by)?;
+    let name = results.papers.iter().find(|one| one.paper == *paper)?.name();
+    let others = match small.count() {
+        1 => String::new(),
+        count => format!(". In all, {count} papers have too few"),
+    };
+    Some(format!(
+        "{name} is normalised although {own} count on it and {scale} make the scale, where each needs {CANDIDATES_MIN}: chance decides the marks, and turns {from} into {to}; the rules can leave its marks as they are{others}"
+    ))
 }

@@ -26,7 +26,7 @@ fn edition_names(number: u32) -> [String; 2] {
 fn the_golden_publications_stand() {
     assert_golden_stands(1, 3, [5, 2, 0, 1, 1, 1, 1, 0, 0]);
     assert_golden_stands(2, 4, [6, 2, 0, 0, 0, 1, 1, 0, 1]);
-    assert_golden_stands(3, 3, [5, 1, 0, 1, 1, 1, 2, 0, 0]);
+    assert_golden_stands(3, 3, [4, 2, 0, 1, 1, 1, 2, 0, 0]);
 }
 
 fn assert_golden_stands(format: u16, editions: u32, expected: [u32; 9]) {

@@ -365,7 +365,7 @@ fn equating_small_groups_is_warned_of_and_names_who_crosses_the_pass_mark() {
     };
     let numbers = |all: &[protocol::ids::CandidateId]| all.iter().map(|id| id.0).collect::<Vec<_>>();
     let equated = under("2v1 = \"equate\"");
-    assert_says(&equated.warnings, "7 sat it and 12 make the scale");
+    assert_says(&equated.warnings, "7 count on it and 12 make the scale");
     assert_says(&equated.warnings, "turns 95 of 150 into 0.3571 of 150");
     let effect = &equated.equating[0];
     assert_eq!(

@@ -140,6 +140,7 @@ fn after_the_final_result_a_resit_moves_only_its_own_and_a_key_only_its_paper() 
         let again =
             [(1, 70), (2, 90), (3, 110)].map(|(number, right)| (number, attempt(4, &"1".repeat(right))));
         one.resit(&plain_key("4v1", 150), &[1, 2, 3], again.into());
+        one.editions[1].1.iter_mut().for_each(Sheet::fix_places);
         one.normalise_all();
     });
     assert!(moved(&first, &second).iter().map(|one| one.0).eq(1..=3));

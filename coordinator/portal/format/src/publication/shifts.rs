@@ -1,6 +1,6 @@
 //! Which rows of the result by sitting anybody may see.
 
-use results::summary::SittingResult;
+use results::{Points, summary::SittingResult};
 
 /// The mean and the pass rate of fewer people say too much about each of them.
 const GROUP_MIN: u32 = 30;
@@ -20,19 +20,35 @@ pub(super) fn for_the_public(mut rows: Vec<SittingResult>) -> Vec<SittingResult>
         is_shown
     });
     rows.sort_by_key(|one| one.sitting);
-    for marks in rows
-        .iter_mut()
-        .flat_map(|one| [&mut one.before, &mut one.after])
-        .flatten()
-    {
-        marks.at_least.clear();
+    for one in &mut rows {
+        for marks in [&mut one.before, &mut one.after].into_iter().flatten() {
+            marks.at_least.clear();
+            marks.mean.total = blurred(marks.mean.total, one.counted);
+        }
     }
     rows
+}
+
+/// Two exact means, before and after somebody is withheld, would give that person's marks. So a smaller group's mean has fewer places.
+fn blurred(mean: Points, counted: u32) -> Points {
+    let step = Points::ONE.0
+        / match counted {
+            0..1_000 => 1,
+            1_000..10_000 => 10,
+            _ => 100,
+        };
+    Points((mean.0 + step / 2).div_euclid(step) * step)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_smaller_groups_mean_has_fewer_places() {
+        let shown = [33, 1_000, 10_000].map(|counted| blurred("9.45".parse().unwrap(), counted).to_string());
+        assert_eq!(shown, ["9", "9.5", "9.45"]);
+    }
 
     #[test]
     fn no_small_group_is_shown_or_follows_from_the_others() {

@@ -240,7 +240,9 @@ async fn warn_of_first_attempts(
     let count = blocking::run(move || {
         let orders = crate::publish::results::adjustments_of(&service, exam)?;
         let counts = |state: &State, id| {
-            orders.annulment(original.id, id).is_none()
+            // Until the closing, an attempt may still be on its way.
+            (!state.is_closed(original.id) || state.has_begun(original.id, id))
+                && orders.annulment(original.id, id).is_none()
                 && state
                     .place_in(&original, id)
                     .is_some_and(|place| !state.terms(&original, place.venue()).is_cancelled())

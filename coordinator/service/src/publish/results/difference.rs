@@ -8,7 +8,7 @@ use ops_api::{
 };
 use papers::plural;
 use protocol::ids::CandidateId;
-use results::{Decisions, Entry, Row, Status};
+use results::{Decisions, Entry, OutOf, Row, Status};
 
 use super::{sheets::Sheets, stored, view::View};
 use crate::{Service, ServiceError};
@@ -45,10 +45,14 @@ pub(super) fn between(
             .table
             .place_of(entry.candidate)
             .map(|place| &before.results.rows[place]);
-        let (from, marks_before) = (old.map(|old| old.status), old.and_then(Row::marks));
-        found.other_marks += u32::from(marks_before != new.marks());
+        let (from, [marks_before, marks_after]) = (old.map(|old| old.status), comparable_marks(old, new));
+        let has_other_marks = marks_before != marks_after;
+        found.other_marks += u32::from(has_other_marks);
+        found.changed_certificates += u32::from(
+            has_other_marks && new.status == Status::Qualified && certified.contains(&entry.candidate),
+        );
         let is_bystander = !meant.is_empty() && !meant.contains(&entry.candidate);
-        bystanders += u32::from(is_bystander && (from, marks_before) != (Some(new.status), new.marks()));
+        bystanders += u32::from(is_bystander && (has_other_marks || from != Some(new.status)));
         if from == Some(new.status) {
             continue;
         }
@@ -67,13 +71,23 @@ pub(super) fn between(
                 to: new.status,
                 is_bystander,
                 marks_before,
-                marks_after: new.marks(),
+                marks_after,
             });
         }
     }
     found.candidates = named.into_iter().flatten().take(CHANGES_NAMED_MAX).collect();
     found.bystanders = (!meant.is_empty()).then_some(bystanders);
     Ok(found)
+}
+
+/// The disqualified have no normalised marks, so their raw marks are compared. A mix of both would read as a gain or a loss.
+fn comparable_marks(old: Option<&Row>, new: &Row) -> [Option<OutOf>; 2] {
+    let both = [old, Some(new)];
+    let rows = || both.iter().flatten();
+    if rows().any(|row| row.status == Status::Disqualified) && rows().any(|row| row.equated.is_some()) {
+        return both.map(|row| Some(row?.score.as_ref()?.marks));
+    }
+    both.map(|row| row?.marks())
 }
 
 /// Those who have another sheet, or whom a new order or a new cancellation covers.

@@ -89,9 +89,29 @@ fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
 /// Compares the results under both rules, once the exam is closed. Blocks.
 pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<RulesPreview, ServiceError> {
     check_anew(service, exam, &rules)?;
+    let mut titles = std::collections::BTreeMap::new();
+    service.centre.read(|state| {
+        for one in state.sittings().filter(|one| {
+            one.exam() == Some(exam)
+                && state
+                    .original_of(one.id)
+                    .is_ok_and(|original| original.id == one.id)
+        }) {
+            titles
+                .entry(one.paper.to_string())
+                .or_insert_with(|| one.title.clone());
+        }
+    });
+    let in_words = |rules: &Rules| {
+        results::rules::InWords {
+            rules,
+            titles: &titles,
+        }
+        .to_string()
+    };
     let mut preview = RulesPreview {
-        before: present(service, exam)?.to_string(),
-        after: rules.to_string(),
+        before: in_words(&present(service, exam)?),
+        after: in_words(&rules),
         is_closed: service.centre.read(|state| state.sheets_root(exam).is_some()),
         ..RulesPreview::default()
     };

@@ -32,7 +32,7 @@ pub(crate) fn analysis(
         .map_err(ServiceError::fault)
 }
 
-/// Whose marks and status this key would change, by the sitting that counts for them. Through equating it reaches other papers too. Blocks.
+/// Whose normalised marks and status this key would change, by the sitting that counts for them. Through equating it reaches other papers too. Blocks.
 pub(crate) fn key_effects(
     service: &Service,
     exam: ExamId,
@@ -50,7 +50,14 @@ pub(crate) fn key_effects(
         let Some((from, to)) = old.score.as_ref().zip(new.score.as_ref()) else {
             continue;
         };
-        let (effect, from, to) = (effects.entry(to.sitting).or_default(), from.marks, to.marks);
+        let effect = effects.entry(to.sitting).or_default();
+        let raw = new.equated.map(|_| {
+            format!(
+                "normalised; on the paper itself, {} becomes {}",
+                from.marks, to.marks
+            )
+        });
+        let (from, to) = (old.equated.unwrap_or(from.marks), new.equated.unwrap_or(to.marks));
         *match to.total.cmp(&from.total) {
             Ordering::Greater => &mut effect.gain,
             Ordering::Less => &mut effect.lose,
@@ -70,7 +77,11 @@ pub(crate) fn key_effects(
                 name: sheets.names[place].name.to_string(),
                 from: Some(from.total.to_string()),
                 to: to.total.to_string(),
-                why: max.into_iter().chain(status).collect::<Vec<_>>().join("; "),
+                why: [max, status, raw]
+                    .into_iter()
+                    .flatten()
+                    .collect::<Vec<_>>()
+                    .join("; "),
             });
         }
     }

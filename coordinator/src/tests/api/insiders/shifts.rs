@@ -23,14 +23,10 @@ async fn drawn(clock: Arc<SkippingClock>) -> (Board, [Vec<u32>; 2]) {
         .send("setter", "papers?title=Evening", EVENING)
         .await
         .unwrap();
-    board
-        .send(
-            "asha",
-            "venues",
-            "district,venue,hall,seats\nmumbai,Another,Lab,9\nmumbai,Hired,A,2\nmumbai,Hired,B,2\n",
-        )
-        .await
-        .unwrap();
+    let halls = ["A", "B"].map(|name| json!({ "name": name, "seats": 2, "accessible": false }));
+    let venues = ["Another", "Hired"]
+        .map(|name| json!({ "district": 1, "name": name, "address": "", "halls": halls }));
+    board.post("asha", "venues", json!(venues)).await.unwrap();
     board.enrol(&[1, 2, 3, 4, 5, 6, 7, 8], "").await;
     board.plan("asha", "1v1", "Morning", 60..100).await.unwrap();
     board.plan("asha", "2v1", "Evening", 180..220).await.unwrap();
@@ -169,12 +165,25 @@ async fn declares(board: &Board, best: u32) {
         json!(["Morning", 4, 3, "1.67", 2])
     );
 
+    // Only the weakest gains marks by this key, and draws level with the second, who therefore loses.
+    let key = board
+        .send("asha", "papers/1v1/key/preview", "item,bonus\n2,yes\n3,yes\n")
+        .await
+        .unwrap();
+    let [effect] = key["sittings"].as_array().unwrap().as_slice() else {
+        panic!("{key}")
+    };
+    assert_eq!(["gain", "lose", "same"].map(|name| &effect[name]), [1, 1, 1]);
+
     let order = json!({ "kind": "disqualify", "candidates": [best], "reason": "Court" });
     let shown = &board
         .post("asha", "exams/tet/orders/preview", order.clone())
         .await
         .unwrap()["difference"];
-    assert_eq!([&shown["bystanders"], &shown["lost_certificates"]], [0, 1]);
+    assert_eq!(
+        ["bystanders", "other_marks", "lost_certificates"].map(|name| &shown[name]),
+        [0, 0, 1]
+    );
     agree(board, "orders", order).await;
     rules["normalise_anew_after"] = 1.into();
     let anew = board

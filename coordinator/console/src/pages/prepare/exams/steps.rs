@@ -68,7 +68,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         requests: cx.call_if_allowed(ListRequests {}).await.unwrap_or_default(),
         has_districts: !cx.call(ListDistricts {}).await?.is_empty(),
         has_venues: !cx.call(ListVenues {}).await?.is_empty(),
-        rules: rules.last().map(|row| row.rules.to_string()),
+        rules: rules.last().map(|row| super::rules_in_words(exam, &row.rules)),
         progress: None,
         address_notes: crate::pages::prepare::address_notes::html(&cx, Some(&exam.name)).await?,
         questions: detail.unmatched.iter().map(Question::of).collect(),

@@ -43,7 +43,7 @@ struct RulesForm<'a> {
     fixed_by: Option<u32>,
     /// The new normalisation that the rules have ordered already.
     anew_after: Option<u32>,
-    /// The number of the newest publication.
+    /// The number of the latest final or revised result.
     latest: u32,
     /// Each question whose keys differ, with its sentence and whether the rules let it stand.
     differing_keys: Vec<(String, String, bool)>,
@@ -170,6 +170,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let latest = published
         .iter()
         .flatten()
+        .filter(|row| row.stage.is_final())
         .map(|row| row.number)
         .max()
         .unwrap_or_default();

@@ -78,7 +78,8 @@ impl World {
 
     pub(super) async fn give_other_paper(&mut self, district: District) -> Option<()> {
         let sitting = self.model.running()?.id;
-        let late = json!({ "change": { "kind": "start-late", "seconds": 60 }, "districts": [district.name()], "reason": "A leak" });
+        let seconds = 60 * self.model.keys.len();
+        let late = json!({ "change": { "kind": "start-late", "seconds": seconds }, "districts": [district.name()], "reason": "A leak" });
         self.agree(&format!("sittings/{sitting}/changes"), late).await?;
         let change = json!({ "kind": "paper", "paper": self.new_paper().await });
         let body = json!({ "change": change, "districts": [district.name()], "reason": "A leak" });

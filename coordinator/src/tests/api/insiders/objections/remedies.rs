@@ -36,7 +36,7 @@ impl Board {
             .await
             .unwrap();
         let mut all: Vec<String> = serde_json::from_value(preview["summary"]["warnings"].clone()).unwrap();
-        all.retain(|one| one.contains("objections"));
+        all.retain(|one| one.contains("objection"));
         all
     }
 }

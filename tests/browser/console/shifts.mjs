@@ -32,7 +32,7 @@ export async function theShifts([first, second]) {
 
   await first.follow("Draw seats");
   await first.press("Use only some exam centres");
-  await first.fill({ "This exam's own": "Hired College" });
+  await first.fill({ "This exam.s own": "Hired College" });
   await first.press("Show the draw");
   await first.follow(/Draw.* 6 seats/u);
 

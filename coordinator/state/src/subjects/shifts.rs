@@ -1,5 +1,8 @@
 //! What an exam in many shifts needs: its own venues, one approval for all releases, and a record of who got their shift by lot.
 
+#[cfg(test)]
+mod golden;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use numbered::numbered;
@@ -12,6 +15,8 @@ use protocol::{
 use roaring::RoaringBitmap;
 use serde::{Deserialize, Serialize};
 
+#[cfg(test)]
+pub(crate) use self::golden::{golden, prepare_golden};
 use crate::{
     model::{
         act::Act,
@@ -195,44 +200,4 @@ impl Rules for ShiftCommand {
         };
         times.keys().map(of_paper).collect()
     }
-}
-
-#[cfg(test)]
-pub(crate) fn golden() -> crate::tests::Golden {
-    use crate::SubjectCommand::Shifts;
-    let (exam, paper) = (ExamId::of("g"), "4v1".parse().unwrap());
-    crate::tests::Golden {
-        commands: vec![
-            (
-                "18 00 fdd3a0a2e1de315a80 00",
-                Shifts(ShiftCommand::SetVenues(exam, BTreeSet::new())),
-                "level 11|choose exam centres|exam g: all||",
-            ),
-            (
-                "18 01 fdd3a0a2e1de315a80 01 0401 f0",
-                Shifts(ShiftCommand::ScheduleReleases(
-                    exam,
-                    [(paper, Instant(120))].into(),
-                )),
-                "level 11|schedule releases|the times of release in exam g||asked by  Asha|release at  1970-01-01 05:30:00 IST",
-            ),
-        ],
-        rows: &[
-            "b527bb492e108bf5e9, 01 02",
-            "b6 00000001 00000000, 01 12 3a300000 01000000 00000000 10000000 4d00",
-            "b7805a31dee1a2a0d3, 01 00",
-        ],
-    }
-}
-
-/// Writes the rows that commands of the subject `exam` write.
-#[cfg(test)]
-pub(crate) fn prepare_golden(state: &mut State) {
-    let changes = &mut Changes::default();
-    state.begin_recording_lots(ExamId::of("e"), Instant(1), changes);
-    state
-        .subjects
-        .shifts
-        .drawn
-        .put(changes, (SittingId(1), Offset(0)), [77].into());
 }

@@ -6,6 +6,7 @@ use clap::{ArgGroup, Subcommand};
 
 use crate::{
     close::closings::ClosingCommand,
+    prepare::release::OfficerToken,
     publish::{publications::PublicationCommand, results::ExamResultCommand},
     times,
 };
@@ -68,7 +69,7 @@ pub(crate) enum ExamCommand {
         among: Among,
     },
     /// Schedules the release of every shift's paper, each before its own sitting; it takes two officers
-    Schedule(super::releases::ScheduleOptions),
+    Schedule(ScheduleOptions),
     /// Writes one of an exam's lists
     Export(ExportOptions),
     #[command(flatten)]
@@ -145,7 +146,21 @@ pub(crate) struct Among {
     pub(super) venue: Option<String>,
 }
 
-pub(super) fn minutes(text: &str) -> Result<u16, String> {
+#[derive(Debug, clap::Args)]
+pub(crate) struct ScheduleOptions {
+    /// Its name, as `exam list` shows it
+    pub(super) name: String,
+    /// How long before its first sitting each paper is released, such as 15m
+    #[arg(long, value_name = "DURATION", value_parser = minutes)]
+    pub(super) before: u16,
+    /// Only show when each paper would be released
+    #[arg(long)]
+    pub(super) dry_run: bool,
+    #[command(flatten)]
+    pub(super) officer: OfficerToken,
+}
+
+fn minutes(text: &str) -> Result<u16, String> {
     let seconds = times::seconds(text)?;
     let minutes = u16::try_from(seconds / 60)
         .ok()

@@ -4,28 +4,15 @@ use ops_api::prepare::shifts::{
     PlannedRelease, PreviewReleases, ReleaseLead, ReleasesPreview, ScheduleReleases,
 };
 
+use super::arguments::ScheduleOptions;
 use crate::{
     access::approver::{Approved, Approver},
     client::Client,
     failure::Failure,
     output::{Output, printable, table},
-    prepare::release::{OfficerToken, summary},
+    prepare::release::summary,
     times,
 };
-
-#[derive(Debug, clap::Args)]
-pub(crate) struct ScheduleOptions {
-    /// Its name, as `exam list` shows it
-    name: String,
-    /// How long before its first sitting each paper is released, such as 15m
-    #[arg(long, value_name = "DURATION", value_parser = super::arguments::minutes)]
-    before: u16,
-    /// Only show when each paper would be released
-    #[arg(long)]
-    dry_run: bool,
-    #[command(flatten)]
-    officer: OfficerToken,
-}
 
 pub(super) async fn run(options: ScheduleOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     let (exam, body) = (

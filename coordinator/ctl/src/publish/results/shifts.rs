@@ -4,11 +4,11 @@ use ops_api::publish::results::{EquatedMarks, EquatingEffect, PaperGroup, Sittin
 use protocol::{ids::CandidateId, wording::first_few};
 use results::rules::Treatment;
 
-use super::view::SHOWN_MAX;
 use crate::output::{printable, table};
 
 /// With more normalised papers, the table says enough, and `--json` has the rest.
 const DETAILED_PAPERS_MAX: usize = 6;
+const NUMBERS_MAX: usize = 50;
 
 pub(super) fn lines(summary: &Summary) -> Vec<String> {
     let mut lines = Vec::new();
@@ -95,7 +95,7 @@ fn effect(summary: &Summary, effect: &EquatingEffect) -> String {
         0 => "nobody".to_owned(),
         count => format!(
             "{count} ({})",
-            first_few(all.iter().map(ToString::to_string), SHOWN_MAX)
+            first_few(all.iter().map(ToString::to_string), NUMBERS_MAX)
         ),
     };
     format!(

@@ -15,7 +15,7 @@ use crate::{
 };
 
 /// Changed statuses that a person is shown; `--json` has more.
-pub(super) const SHOWN_MAX: usize = 50;
+const SHOWN_MAX: usize = 50;
 
 /// Of a question or an answer in a table's cell.
 const CELL_CHARS_MAX: usize = 40;

@@ -89,7 +89,7 @@ fn present(service: &Service, exam: ExamId) -> Result<Rules, ServiceError> {
 /// Compares the results under both rules, once the exam is closed. Blocks.
 pub(crate) fn preview(service: &Service, exam: ExamId, rules: Rules) -> Result<RulesPreview, ServiceError> {
     check_anew(service, exam, &rules)?;
-    let mut titles = std::collections::BTreeMap::new();
+    let mut titles = BTreeMap::new();
     service.centre.read(|state| {
         for one in state.sittings().filter(|one| {
             one.exam() == Some(exam)

@@ -27,7 +27,7 @@ use crate::{
     naming::Named,
     pages::{
         exam_day::sitting_summary::{self, Gate},
-        prepare::sittings::{releases::LEAD_MINUTES, shifts},
+        prepare::paper_planning::{LEAD_MINUTES, unused},
     },
     prelude::*,
 };
@@ -228,7 +228,7 @@ impl Steps<'_> {
     }
 
     fn unused_papers(&self) -> usize {
-        shifts::unused(&self.papers, &self.all_sittings).count()
+        unused(&self.papers, &self.all_sittings).count()
     }
 
     /// Whether the stage that ends with this step is finished. Until the last sitting is over, any preparation may be needed again.

@@ -3,12 +3,12 @@
 use ops_api::prepare::shifts::{PreviewReleases, ReleaseLead, ScheduleReleases};
 
 use crate::{
-    pages::{access::approval_steps, prepare::exams},
+    pages::{
+        access::approval_steps,
+        prepare::{exams, paper_planning::LEAD_MINUTES},
+    },
     prelude::*,
 };
-
-/// How long before its shift the form proposes to release each paper.
-pub(crate) const LEAD_MINUTES: u16 = 30;
 
 #[derive(Template)]
 #[template(path = "prepare/sittings/releases.html")]

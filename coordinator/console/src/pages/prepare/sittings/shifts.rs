@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use ops_api::{
-    CreateSitting, PaperRow, PlanWarning, SittingRow,
+    CreateSitting, PaperRow, PlanWarning,
     prepare::{
         exams::ExamRow,
         papers::ListPapers,
@@ -15,7 +15,11 @@ use ops_api::{
 use protocol::wording::first_few;
 
 use super::plan::{Doubts, duration_ms, in_exams_words};
-use crate::{format::parse_time, pages::prepare::exams, prelude::*};
+use crate::{
+    format::parse_time,
+    pages::prepare::{exams, paper_planning::unused},
+    prelude::*,
+};
 
 const ROWS_MAX: usize = 100;
 const DAY_MS: i64 = 24 * 3_600_000;
@@ -33,16 +37,6 @@ struct Row {
     paper: String,
     opens: i64,
     closes: i64,
-}
-
-/// The papers that no sitting has.
-pub(crate) fn unused<'a>(
-    papers: &'a [PaperRow],
-    sittings: &[SittingRow],
-) -> impl Iterator<Item = &'a PaperRow> {
-    papers
-        .iter()
-        .filter(|one| !one.withdrawn && !sittings.iter().any(|row| row.paper == one.paper))
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {

@@ -1,0 +1,16 @@
+//! What an exam's page and the forms for its shifts must agree on.
+
+use ops_api::{PaperRow, SittingRow};
+
+/// How long before its shift the form proposes to release each paper.
+pub(crate) const LEAD_MINUTES: u16 = 30;
+
+/// The papers that no sitting has.
+pub(crate) fn unused<'a>(
+    papers: &'a [PaperRow],
+    sittings: &[SittingRow],
+) -> impl Iterator<Item = &'a PaperRow> {
+    papers
+        .iter()
+        .filter(|one| !one.withdrawn && !sittings.iter().any(|row| row.paper == one.paper))
+}

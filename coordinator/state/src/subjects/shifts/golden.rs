@@ -1,0 +1,41 @@
+//! The golden commands and rows of this subject.
+
+use super::{BTreeSet, Changes, ExamId, Instant, Offset, ShiftCommand, SittingId, State};
+
+pub(crate) fn golden() -> crate::tests::Golden {
+    use crate::SubjectCommand::Shifts;
+    let (exam, paper) = (ExamId::of("g"), "4v1".parse().unwrap());
+    crate::tests::Golden {
+        commands: vec![
+            (
+                "18 00 fdd3a0a2e1de315a80 00",
+                Shifts(ShiftCommand::SetVenues(exam, BTreeSet::new())),
+                "level 11|choose exam centres|exam g: all||",
+            ),
+            (
+                "18 01 fdd3a0a2e1de315a80 01 0401 f0",
+                Shifts(ShiftCommand::ScheduleReleases(
+                    exam,
+                    [(paper, Instant(120))].into(),
+                )),
+                "level 11|schedule releases|the times of release in exam g||asked by  Asha|release at  1970-01-01 05:30:00 IST",
+            ),
+        ],
+        rows: &[
+            "b527bb492e108bf5e9, 01 02",
+            "b6 00000001 00000000, 01 12 3a300000 01000000 00000000 10000000 4d00",
+            "b7805a31dee1a2a0d3, 01 00",
+        ],
+    }
+}
+
+/// Writes the rows that commands of the subject `exam` write.
+pub(crate) fn prepare_golden(state: &mut State) {
+    let changes = &mut Changes::default();
+    state.begin_recording_lots(ExamId::of("e"), Instant(1), changes);
+    state
+        .subjects
+        .shifts
+        .drawn
+        .put(changes, (SittingId(1), Offset(0)), [77].into());
+}

@@ -62,7 +62,7 @@ export class Desk {
     }
     const side = (element) => element.compareDocumentPosition(document.activeElement);
     for (let presses = 0, position; (position = await control.evaluate(side)) !== 0; presses += 1) {
-      assert.ok(presses < 400, `Tab does not reach ${control}`);
+      assert.ok(presses < 1000, `Tab does not reach ${control}`);
       await this.page.keyboard.press(position & 4 ? "Shift+Tab" : "Tab");
     }
     return control;

@@ -19,7 +19,7 @@ const ALLOWED = [
   [/one-pc|slips| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
   [/portal\/(invite|remove)| \/time$/u, "officer engineer"],
   [/ \/portal$/u, "viewer officer engineer auditor"],
-  [/schedule$/u, "officer"],
+  [/(schedule|shifts|releases)$/u, "officer"],
   [/^Post .*objections.*questions/u, "content officer"],
   [/^Get .*objections.*results/u, "officer auditor"],
   [/^Get .*(objections|waiting)/u, "content officer auditor"],

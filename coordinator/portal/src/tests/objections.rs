@@ -236,7 +236,7 @@ fn evidence_reaches_the_centre_encrypted_and_goes_when_no_objection_names_it() {
 fn somebody_with_a_new_code_can_remove_no_evidence() {
     let mut portal = Running::provisional();
     let own: MyObjection = object(&portal, ASHA, "1/3", &json!({"evidence": file(b"%PDF-1")})).json();
-    portal.centre.codes.insert(ASHA, "ABCD-EFGH-JKLM-NPQR".into());
+    portal.centre.codes.insert(ASHA, "ABCDEFGHJKMNPQRS".into());
     portal.send_small_files();
     withdraw(&portal, "1/3").assert(204);
     assert_eq!(

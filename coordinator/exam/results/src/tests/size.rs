@@ -33,6 +33,7 @@ fn the_states_results_are_timed() {
     let timed = |what: &str, exam: &Exam| {
         let began = Instant::now();
         let results = compute(&table, &exam.inputs).unwrap();
+        println!("results {what}: {:.2?}", began.elapsed());
         let summary = Summary::new(&table, &results, &exam.inputs, &BTreeMap::new());
         println!("results and summary {what}: {:.2?}", began.elapsed());
         (results.counts().get(&Status::Cancelled).copied(), summary.awarded)

@@ -18,7 +18,7 @@ pub(crate) fn golden() -> crate::tests::Golden {
                     exam,
                     [(paper, Instant(120))].into(),
                 )),
-                "level 11|schedule releases|the times of release in exam g||asked by  Asha|release at  1970-01-01 05:30:00 IST",
+                "level 11|schedule releases|the times of release in exam g||paper 4v1: release at  1970-01-01 05:30:00 IST|asked by  Asha",
             ),
         ],
         rows: &[

@@ -98,7 +98,7 @@ pub(crate) fn paper_label(exam: &ExamRow, paper: &str) -> String {
     if titles.is_empty() {
         return name.into();
     }
-    format!("{name} ({})", protocol::wording::first_few(titles.into_iter(), 3))
+    format!("{name} ({})", protocol::wording::first_few(titles, 3))
 }
 
 pub(crate) fn rules_in_words(exam: &ExamRow, rules: &results::Rules) -> String {

@@ -63,7 +63,7 @@ impl Exam {
         let mut fixed = None;
         for result in fixing::open(&carried, &next.inputs.keys).unwrap() {
             let then = with(self.clone(), |one| {
-                one.editions.truncate(result.manifest.editions.len())
+                one.editions.truncate(result.manifest.editions.len());
             });
             fixed = Some(fixing::derive(fixed, &result, &then.table(), &next.inputs.keys).unwrap());
         }
@@ -110,7 +110,7 @@ fn removing_two_of_2001_barely_moves_anybody_and_after_the_final_result_nobody()
             one.order(
                 Hold::Disqualify,
                 &[first_shift[place].1, first_shift[place + 1].1],
-            )
+            );
         };
         let largest = |exam: &Exam| {
             let all = moved(exam, &with(exam.clone(), remove)).into_iter();
@@ -122,7 +122,7 @@ fn removing_two_of_2001_barely_moves_anybody_and_after_the_final_result_nobody()
         let (by_mean, by_size) = (
             largest(&exam),
             largest(&with(exam.clone(), |one| {
-                one.inputs.decisions.normalisation = None
+                one.inputs.decisions.normalisation = None;
             })),
         );
         println!(

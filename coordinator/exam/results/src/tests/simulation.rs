@@ -64,7 +64,7 @@ fn the_mean_of_forty_papers_decides_better_than_the_largest() {
             one.rules[0]
                 .rules
                 .papers
-                .extend(base.map(|paper| (format!("{paper}v1"), crate::rules::Treatment::Base)))
+                .extend(base.map(|paper| (format!("{paper}v1"), crate::rules::Treatment::Base)));
         });
         let results = crate::compute(&table, &inputs).unwrap();
         assert_eq!(results.scale.len(), if base.is_some() { 1 } else { 40 });

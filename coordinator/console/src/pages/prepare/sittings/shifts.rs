@@ -112,7 +112,7 @@ pub(crate) async fn plan(cx: Context) -> PageResult {
     if !titles_by_warning.is_empty() && !cx.form.has("confirmed") {
         let warnings = titles_by_warning
             .into_iter()
-            .map(|(text, titles)| in_row(&first_few(titles.into_iter(), 3), text))
+            .map(|(text, titles)| in_row(&first_few(titles, 3), text))
             .collect();
         return Reply::fragment(&Doubts { warnings });
     }

@@ -52,7 +52,7 @@ fn a_new_normalisation_needs_a_rule_and_is_listed() {
     assert_fault(&next.publish(), &next.kept(), UnlistedChange, "normalised anew");
 
     let older_format = with(next.clone(), |one| {
-        (one.format, one.inputs.decisions.normalisation) = (2, None)
+        (one.format, one.inputs.decisions.normalisation) = (2, None);
     });
     assert_fault(
         &older_format.publish(),
@@ -63,7 +63,7 @@ fn a_new_normalisation_needs_a_rule_and_is_listed() {
 
     next.rules(
         &with(next.inputs.current_rules(), |one| {
-            one.normalise_anew_after = Some(1)
+            one.normalise_anew_after = Some(1);
         })
         .to_toml(),
     );

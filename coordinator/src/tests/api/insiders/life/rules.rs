@@ -162,7 +162,7 @@ impl World {
             self.breach(
                 Breach::BystanderMoved,
                 format!("{} had {before}, and has {now}", leaf.candidate),
-            )
+            );
         })
     }
 

@@ -1,7 +1,7 @@
 //! Shifts of known difficulty, so that each decision can be compared with a fair one.
 //!
 //! Abilities are normal, and answers follow the Rasch model. Each candidate has one random draw for each question. Their fair total is
-//! what the same draws bring on a paper of the mean difficulty, so only the method, and not their luck, makes a decision wrong.
+//! what the same draws bring on a paper of the mean difficulty. That removes most of their luck, but no method can be right for everybody.
 
 use exams::sheet::Sheet;
 use protocol::hash::Hash;

@@ -8,7 +8,7 @@ use rustix::process::Signal;
 use tests::{
     binary::workspace,
     cluster::{Cluster, until},
-    crowd::{RETRY_LIMIT, patient_http},
+    crowd::patient_http,
     oracle,
 };
 
@@ -85,11 +85,7 @@ async fn an_address_that_comes_back_has_its_certificates_and_its_locks() -> Resu
     ensure!(before.matches("BEGIN CERTIFICATE").count() == 6, "{before}");
     let class = Class::prepare(&pc, browser.clone()).await?;
     for number in [1, 2] {
-        class
-            .sign_in(FIRST, number)
-            .await?
-            .start_with_retry(class.sitting, RETRY_LIMIT)
-            .await?;
+        class.begin(FIRST, number).await?;
     }
     has_in_file(&pc, "network.toml", "sitting").await?;
 

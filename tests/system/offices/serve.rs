@@ -115,6 +115,23 @@ impl Class {
         Ok(client)
     }
 
+    /// Signs in, and begins once the node has the paper and its key. They can arrive after the candidates.
+    pub(super) async fn begin(&self, address: &str, number: u32) -> Result<Client> {
+        let mut client = self.sign_in(address, number).await?;
+        until("the sitting can be started", async || {
+            let lobby: Value = client.call(reqwest::Method::GET, "sittings", None).await?;
+            let own = &lobby["sittings"][0];
+            ensure!(
+                own["released"] == true && own["sealed"].is_object() && own["state"] != "waiting",
+                "{lobby}"
+            );
+            Ok(())
+        })
+        .await?;
+        client.start_with_retry(self.sitting, RETRY_LIMIT).await?;
+        Ok(client)
+    }
+
     /// The answer to the first question whose answer was not confirmed.
     fn next_answer(&self, client: &Client, seq: u32) -> [Given; 1] {
         let item = ItemNo(client.memory.acknowledged.len() as u16 + 1);
@@ -131,12 +148,7 @@ impl Class {
 
     /// Everybody answers as fast as they can, and the power fails after a quarter of the answers.
     async fn sit_until_the_power_fails(&self, pc: &mut Machine, address: &str) -> Result<Vec<Client>> {
-        let mut clients = try_join_all((1..=CANDIDATES).map(async |number| {
-            let mut client = self.sign_in(address, number).await?;
-            client.start_with_retry(self.sitting, RETRY_LIMIT).await?;
-            anyhow::Ok(client)
-        }))
-        .await?;
+        let mut clients = try_join_all((1..=CANDIDATES).map(|number| self.begin(address, number))).await?;
         let (count, mut confirmed) = watch::channel(0);
         let answering = join_all(clients.iter_mut().map(async |client| {
             for seq in 1..QUESTIONS as u32 {

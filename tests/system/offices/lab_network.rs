@@ -129,8 +129,10 @@ async fn serve_tells_the_truth_about_its_address_and_restarts_what_hangs() -> Re
         return Ok(());
     };
     let mut pc = lab.machine("pc").await?;
+    // The kernel reports a lost carrier up to a second late.
     pc.sh("mount -t sysfs sysfs /sys; ip link add name br-5e1f up type bridge; ip link add name unplugged up master br-5e1f type veth
-           ip address add 172.18.0.1/16 dev br-5e1f")
+           ip address add 172.18.0.1/16 dev br-5e1f
+           for try in $(seq 600); do grep -q down /sys/class/net/br-5e1f/operstate && break; sleep 0.1; done")
         .await?;
     pc.launch(&format!("serve --data {}", pc.data.display())).await?;
     printed(&pc, "This PC is in no network").await?;

@@ -201,7 +201,7 @@ pub struct ObjectionRow {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReplacedCode {
-    /// Who made it, as the audit log names them.
+    /// The account that made the access code, such as `officer asha`.
     pub by: String,
     /// When it was made.
     pub at: i64,

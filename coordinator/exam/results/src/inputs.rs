@@ -66,7 +66,7 @@ pub struct Decisions {
     /// Those who may have sat at one of these sites, and have no attempt in that sitting.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub not_received: BTreeSet<CandidateId>,
-    /// Those who have an attempt that counts, and may have given later answers at one of these sites: in that attempt, or in a resit.
+    /// The candidates who have a counting attempt, but whose last answers or resit may still be at a site in `undelivered`.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub incomplete: BTreeSet<CandidateId>,
     /// The method of an exam with several papers. This and the next two are only in format 3.

@@ -14,7 +14,7 @@ use crate::{
     rules::Treatment,
 };
 
-/// Those who sat one paper.
+/// The size of the group that is ranked on one paper, and whether its marks are normalised.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PaperGroup {
     /// Such as `1v1`.

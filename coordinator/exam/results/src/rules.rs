@@ -63,7 +63,7 @@ pub struct Rules {
     /// Lower pass marks. Somebody whom several name gets the lowest.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub relaxed: Vec<Relaxed>,
-    /// By a paper's version, such as `2v1`. Needed only to name a base, or for a paper that is not regular.
+    /// How each paper counts, keyed by its name, such as `2v1`. A large shift that was drawn by lot needs no entry.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub papers: BTreeMap<String, Treatment>,
 }

@@ -20,6 +20,7 @@ mod look_again;
 pub mod metrics;
 mod other_nodes;
 pub mod page;
+mod portal;
 pub mod problem;
 pub mod route;
 mod routes;
@@ -81,6 +82,10 @@ pub struct Settings {
     pub token_hours: u32,
     /// A font file (TTF or WOFF2) for devices that cannot show Devanagari; none is served where it is not there.
     pub devanagari_font: PathBuf,
+    /// A portal on this machine, to which `/marks/` is forwarded. The pages then speak of slips. `pariksha serve` sets it.
+    pub portal_address: Option<SocketAddr>,
+    /// The name at the top of the exam page, if that is not to be Pariksha's. `pariksha serve` sets it.
+    pub institution: String,
     /// How many requests of each kind.
     pub rates: limiter::Settings,
 }
@@ -108,7 +113,16 @@ impl Default for Settings {
             } else {
                 DEBIANS_FONT
             }),
+            portal_address: None,
+            institution: String::new(),
             rates: limiter::Settings::default(),
         }
+    }
+}
+
+impl Settings {
+    /// What replaces a board's words on the pages, as JSON, if this node serves a class.
+    fn class_words(&self) -> Option<&'static str> {
+        self.portal_address.map(|_| ::page::CLASS_WORDS)
     }
 }

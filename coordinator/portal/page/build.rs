@@ -34,6 +34,8 @@ const MOCK_PLAN: Plan = Plan {
 
 /// The path from this folder to the exam page.
 const EXAM_PAGE: &str = "../../../node/web/";
+/// What replaces a board's words on one PC.
+const CLASS_WORDS: &str = "class_words.json";
 /// The exam page's styles that the portal builds on.
 const STYLES: [&str; 3] = ["css/1_base.css", "css/2_exam.css", "css/6_direction.css"];
 
@@ -41,7 +43,7 @@ fn main() -> Result<(), Failed> {
     for own in ["js", "css", "locales", "mock", "index.html", "busy.html"] {
         println!("cargo::rerun-if-changed={own}");
     }
-    for borrowed in ["js", "css", "locales"] {
+    for borrowed in ["js", "css", "locales", CLASS_WORDS] {
         println!("cargo::rerun-if-changed={EXAM_PAGE}{borrowed}");
     }
     let root = PathBuf::from(env::var("CARGO_MANIFEST_DIR")?);
@@ -68,6 +70,8 @@ fn main() -> Result<(), Failed> {
         files.insert(name.to_owned(), document.replace("{{version}}", &version));
     }
     files.insert("busy.html".to_owned(), busy);
+    let class = for_a_class(&files["index.html"], &exam_page)?;
+    files.insert("class.html".to_owned(), class);
     let constants = format!(
         "/// The folder of all files but the documents. It changes whenever one of them does.\n\
          pub const VERSION: &str = {version:?};\n\
@@ -152,4 +156,14 @@ fn policy(busy: &str) -> Result<String, Failed> {
         "default-src 'none'; script-src 'self'; style-src 'self' 'sha256-{style}'; connect-src 'self'; \
          img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
     ))
+}
+
+/// The index with a class's words. Its addresses are relative, because a node serves it below a prefix.
+fn for_a_class(index: &str, exam_page: &Path) -> Result<String, Failed> {
+    let words = fs::read_to_string(exam_page.join(CLASS_WORDS))?;
+    let words = words.replace('&', "&amp;").replace('\'', "&#39;");
+    Ok(index
+        .replace("=\"/", "=\"./")
+        .replace("Candidates' portal", "Marks")
+        .replacen("<html", &format!("<html data-class-words='{words}'"), 1))
 }

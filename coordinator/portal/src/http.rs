@@ -109,11 +109,11 @@ impl PublicSite {
 impl Site for PublicSite {
     async fn respond(&self, request: Request<Incoming>, peer: Peer) -> Reply {
         let (began_us, (head, body)) = (self.portal.clock.monotonic_us(), request.into_parts());
-        let (route, mut body) = (
-            Route::parse(&head.method, head.uri.path()),
-            RequestBody::new(body),
-        );
-        let name = route.name();
+        let route = match self.files.forwarded_path(&head) {
+            Some(path) => Route::parse_forwarded(&head.method, path),
+            None => Route::parse(&head.method, head.uri.path()),
+        };
+        let (name, mut body) = (route.name(), RequestBody::new(body));
         let mut reply = self.dispatch(route, &head, &mut body, peer).await;
         let headers = reply.headers_mut();
         // What may be kept says so itself.

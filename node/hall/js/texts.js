@@ -5,6 +5,12 @@ export const LANGUAGES = { en: "English", hi: "हिन्दी", mr: "मर�
 /** @type {Record<string, Record<string, string>>} */
 const texts = Object.fromEntries(await Promise.all(Object.keys(LANGUAGES).map(async (code) => [code, await (await fetch(`/hall/files/${code}.json`)).json()])));
 const root = document.documentElement;
+// On one PC the document brings a class's words, which node/web/js/words.js describes.
+for (const [code, words] of root.dataset.classWords ? Object.entries(texts) : []) {
+  const { phrases, texts: whole } = JSON.parse(root.dataset.classWords ?? "")[code];
+  const pattern = new RegExp(Object.keys(phrases).join("|"), "gu");
+  for (const key in words) words[key] = whole[key] ?? words[key].replace(pattern, (found) => phrases[found]);
+}
 root.lang = [localStorage.getItem("hall-language"), ...navigator.languages].map((code) => code?.slice(0, 2)).find((code) => code && code in texts) ?? "en";
 
 /** @param {string} code */

@@ -1,6 +1,6 @@
-//! What the exams of this district have against a restart of this node, or against a drill.
+//! What the exams of this district have against a restart of this node, a drill, or showing marks.
 
-use protocol::{ids::AttemptKey, time::Instant};
+use protocol::{ids::AttemptKey, sitting::Sitting, time::Instant};
 use upkeep::RestartBlocker;
 
 use crate::{
@@ -13,32 +13,47 @@ const NAMED_MAX: usize = 3;
 
 /// Who sits at the other node counts too: this one holds their copies. A drill is no exam.
 pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> Vec<RestartBlocker> {
-    let begun = table.select(|state| !state.key.sitting.is_drill() && state.merged.submission().is_none());
-    let sits = begun
-        .into_iter()
-        .any(|key| table.completion(key, now) == Completion::Open);
-    let planned = catalogue.sittings.values().filter(|sitting| {
-        !sitting.id.is_drill()
-            && !catalogue.lapsed.contains(&catalogue.original_of(sitting.id))
-            && catalogue.stopped(sitting).is_none()
-            && catalogue.is_selected(sitting.id)
-    });
-    let mut found: Vec<RestartBlocker> = planned
+    let mut found: Vec<RestartBlocker> = planned(catalogue)
         .filter_map(|sitting| {
-            let key = |candidate| AttemptKey {
-                sitting: sitting.id,
-                candidate,
-            };
-            let may_begin = || {
-                eligibility::candidates_of(catalogue, table, sitting).any(|one| !table.has_begun(key(one)))
-            };
-            RestartBlocker::of_sitting(sitting, now, may_begin)
+            RestartBlocker::of_sitting(sitting, now, || may_begin(catalogue, table, sitting))
         })
         .collect();
     found.sort_by_key(|one| !matches!(one, RestartBlocker::Near(_)));
     found.truncate(NAMED_MAX);
-    sits.then_some(RestartBlocker::Sitting)
+    does_anybody_sit(table, now)
+        .then_some(RestartBlocker::Sitting)
         .into_iter()
         .chain(found)
         .collect()
+}
+
+/// Whether somebody sits an exam at this site, or could begin one now.
+pub fn is_sitting_running(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> bool {
+    does_anybody_sit(table, now)
+        || planned(catalogue)
+            .any(|one| (one.opens..one.closes).contains(&now) && may_begin(catalogue, table, one))
+}
+
+fn does_anybody_sit(table: &AttemptTable, now: Instant) -> bool {
+    let begun = table.select(|state| !state.key.sitting.is_drill() && state.merged.submission().is_none());
+    begun
+        .into_iter()
+        .any(|key| table.completion(key, now) == Completion::Open)
+}
+
+fn planned(catalogue: &Catalogue) -> impl Iterator<Item = &Sitting> {
+    catalogue.sittings.values().filter(|sitting| {
+        !sitting.id.is_drill()
+            && !catalogue.lapsed.contains(&catalogue.original_of(sitting.id))
+            && catalogue.stopped(sitting).is_none()
+            && catalogue.is_selected(sitting.id)
+    })
+}
+
+fn may_begin(catalogue: &Catalogue, table: &AttemptTable, sitting: &Sitting) -> bool {
+    let key = |candidate| AttemptKey {
+        sitting: sitting.id,
+        candidate,
+    };
+    eligibility::candidates_of(catalogue, table, sitting).any(|one| !table.has_begun(key(one)))
 }

@@ -56,7 +56,7 @@ impl Page {
             source.replace("%VERSION%", &version)
         });
         Self {
-            shells: Shells::of(&version),
+            shells: Shells::of(&version, settings),
             worker: worker.into(),
             font: Font::read(&settings.devanagari_font),
             version,

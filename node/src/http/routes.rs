@@ -31,6 +31,7 @@ use super::{
     metrics::{self, SAVE_ROUTE},
     other_nodes,
     page::{self, Page},
+    portal,
     problem::Problem,
 };
 
@@ -152,6 +153,7 @@ fn table(mut backend: Backend) -> Router {
         .method_not_allowed_fallback(async || Problem::method_not_allowed())
         .nest("/api", Router::new().fallback(async || Problem::not_found()))
         .merge(hall.unwrap_or_default())
+        .merge(portal::router(&backend).unwrap_or_default())
         .fallback(page::serve.layer(Extension(files)))
         .layer(from_fn(metrics::note_route))
         .with_state(backend)

@@ -8,6 +8,9 @@ import { unreachable } from "./district/problems.js";
 /** @type {Record<string, string>} */
 export const NAMES = { en: "English", hi: "हिन्दी", mr: "मराठी", ur: "اردو" };
 
+/** On one PC the document brings class_words.json, and otherwise this is undefined. */
+export const CLASS_WORDS = globalThis.document?.documentElement?.dataset?.classWords;
+
 /** @type {Map<string, Say>} */
 const loaded = new Map();
 
@@ -22,9 +25,19 @@ export async function speakerOf(language) {
   // What was damaged on the way is kept there, and asked for at an address that no cache has seen.
   const words = (await wordsAt(href)) ?? (await wordsAt(`${href}?${Date.now()}`));
   if (!words) throw unreachable();
-  const say = speaker(words);
+  const say = speaker(CLASS_WORDS ? reworded(words, JSON.parse(CLASS_WORDS)[language]) : words);
   loaded.set(language, say);
   return say;
+}
+
+/**
+ * Replaces some texts as a whole, and phrases in all the others. Where several phrases begin at one place, the first counts.
+ * @param {Record<string, string>} words
+ * @param {Record<"phrases" | "texts", Record<string, string>>} own
+ */
+export function reworded(words, { phrases, texts }) {
+  const pattern = new RegExp(Object.keys(phrases).join("|"), "gu");
+  return Object.fromEntries(Object.entries(words).map(([name, text]) => [name, texts[name] ?? text.replace(pattern, (found) => phrases[found])]));
 }
 
 /** @param {string} url */

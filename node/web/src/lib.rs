@@ -26,6 +26,9 @@ pub const FIRST: &str = "js/first.js";
 /// The oldest browsers that are good for an exam, as people read them.
 pub const BROWSERS: &str = include_str!("../browsers.txt").trim_ascii_end();
 
+/// What replaces a board's words on one PC, as JSON. `js/words.js` describes it.
+pub const CLASS_WORDS: &str = include_str!("../class_words.json");
+
 /// The name of the file that holds all styles.
 pub const STYLE: &str = "app.css";
 

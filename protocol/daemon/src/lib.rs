@@ -18,6 +18,7 @@ pub mod blocking;
 pub mod clock;
 pub mod drain;
 pub mod generated_docs;
+pub mod local_portal;
 pub mod local_user;
 pub mod machine;
 pub mod metrics;

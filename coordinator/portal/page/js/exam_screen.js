@@ -1,10 +1,11 @@
 // A candidate's exams, and one of them: the provisional key or the result, the objections, the proof file.
 import { h } from "../../../../node/web/js/dom.js";
 import { languageName } from "../../../../node/web/js/question/languages.js";
+import { CLASS_WORDS } from "../../../../node/web/js/words.js";
 import { news } from "./notices.js";
 import { RESULT, absenceOf, canObject, closingOf, objectionTo, roundNews } from "./objecting.js";
 import { ordersOf } from "./orders.js";
-import { back, badge, download, facts, folded, link, numbersOf, outcome, quoted, stageLine, way } from "./pieces.js";
+import { back, badge, download, facts, folded, link, numbersOf, outOf, outcome, quoted, stageLine, way } from "./pieces.js";
 import { TONES, resultOf, withoutMarks } from "./result.js";
 
 /**
@@ -22,6 +23,7 @@ export async function showExams(view) {
   if (exams.length === 1) return showExam(view, exams[0].exam);
   const line = (/** @type {MyExam} */ { exam, title, publication, result, hold }) => way("exam", ["exam", exam], title, [
     say(`stage.${publication.stage}`), " ",
+    CLASS_WORDS && result?.marks && [outOf(result.marks.counted), " "],
     hold && badge(TONES[hold.status], say(`status.${hold.status}`)),
     result?.publication.number === publication.number && badge(TONES[result.status], say(`status.${result.status}`)),
   ]);

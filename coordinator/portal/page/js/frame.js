@@ -1,6 +1,6 @@
 // What stands around every screen: the board's name, the language, signing out, the ways to the public pages, and the board's contact.
 import { button, byId, h, setText } from "../../../../node/web/js/dom.js";
-import { NAMES } from "../../../../node/web/js/words.js";
+import { CLASS_WORDS, NAMES } from "../../../../node/web/js/words.js";
 import { contact, privacy } from "./contact.js";
 import { link, way } from "./pieces.js";
 
@@ -26,7 +26,10 @@ export function drawFrame(view) {
     h("div", { class: "tools" },
       h("select", { id: "language", "aria-label": say("language"), change }, options), visit.who && button("sign-out", say("signOut"), signOut)),
   ));
-  byId("foot").replaceChildren(way("check", ["check"], say("check.title"), say("check.for")), way("public", ["public"], say("public.title")));
+  // The next student must not find this one signed in.
+  const toTest = h("a", { class: "way", href: "/", click: () => visit.signOut() }, h("span", {}, h("b", {}, say("home.toTest"))));
+  if (CLASS_WORDS) byId("foot").replaceChildren(toTest);
+  else byId("foot").replaceChildren(way("check", ["check"], say("check.title"), say("check.for")), way("public", ["public"], say("public.title")));
   byId("foot").append(privacy(view), contact(view));
   visit.withBoard((board) => {
     if (board.name) setText(name, board.name);

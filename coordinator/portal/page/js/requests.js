@@ -1,6 +1,7 @@
 // Requests to the portal. It does the work that is asked for and waits out a crowd; every other refusal is thrown. Each request of the
 // API may be sent twice.
 import { wait } from "../../../../node/web/js/waiting.js";
+import { CLASS_WORDS } from "../../../../node/web/js/words.js";
 import { stampFor } from "./stamp.js";
 
 /**
@@ -58,7 +59,7 @@ export async function request(path, { method = "GET", body, bytes, who, isFile }
   const subject = headers.Authorization ?? text ?? path;
   for (let tries = 1; ; tries += 1) {
     if (stamped.subject === subject) headers["Pariksha-Stamp"] = stamped.stamp;
-    const response = await send(`/api/v1/${path}`, { method, headers, body: bytes ?? text }, signal);
+    const response = await send(`${CLASS_WORDS ? "." : ""}/api/v1/${path}`, { method, headers, body: bytes ?? text }, signal);
     if (response.ok) return read(response, isFile || method === "DELETE");
     const refusal = await refusalOf(response);
     if (refusal.error !== "work" && refusal.error !== "busy") throw new Refused(refusal.error);
@@ -112,6 +113,7 @@ async function read(response, isBlob) {
 async function refusalOf(response) {
   const told = await response.json().catch(() => null);
   if (told?.error === "work" || REFUSALS.includes(told?.error)) return told;
+  if (response.status === 423) return { error: "test-runs" };
   if (response.status === 413) return { error: "too-large" };
   if (!BUSY_STATUSES.includes(response.status)) return { error: "storage" };
   return { error: "busy", retry_after_seconds: Number(response.headers.get("Retry-After")) || BUSY_SECONDS };

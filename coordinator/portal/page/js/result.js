@@ -1,5 +1,6 @@
 // A candidate's declared result: its status in plain words, what to do about it, and the marks.
 import { h } from "../../../../node/web/js/dom.js";
+import { CLASS_WORDS } from "../../../../node/web/js/words.js";
 import { changesOf, isForTheWorse } from "./changes.js";
 import { contact } from "./contact.js";
 import { countOf, percentileOf } from "./format.js";
@@ -34,7 +35,7 @@ export function resultOf(view, exam, result) {
     stageLine(view, publication),
     marks ? outcome(TONES[status], h("h2", {}, say(`your.${status}`)), totalOf(view, marks)) : withoutMarks(view, exam, result),
     marks && result.is_incomplete && h("p", { class: "notice" }, say("result.incomplete")),
-    isInterim && marks && h("p", { class: "notice" }, say(status === "qualified" ? "result.interimQualified" : "result.interim")),
+    isInterim && !CLASS_WORDS && marks && h("p", { class: "notice" }, say(status === "qualified" ? "result.interimQualified" : "result.interim")),
     result.needs_reprint && h("p", { class: "notice" }, say("result.reprint")),
     certificate === "stands" && link("certificate", ["certificate", exam.exam], say("result.certificate"), { class: "button main" }),
     certificate && certificate !== "stands" && h("p", { class: "error" }, say(`yourCertificate.${certificate}`)),

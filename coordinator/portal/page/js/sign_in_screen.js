@@ -1,7 +1,7 @@
 // Signing in with the number and the access code of the admit card. It stands in the place of any screen that needs it.
 import { button, byId, h } from "../../../../node/web/js/dom.js";
 import { codeProblem, plainCode, plainNumber } from "../../../../node/web/js/lobby/sign_in_screen.js";
-import { NAMES } from "../../../../node/web/js/words.js";
+import { CLASS_WORDS, NAMES } from "../../../../node/web/js/words.js";
 import { contact } from "./contact.js";
 import { news } from "./notices.js";
 import { complaint, folded, guarded } from "./pieces.js";
@@ -50,7 +50,7 @@ export function showSignIn(view, notice) {
       h("label", {}, say("accessCode"), secret, h("span", { class: "hint", id: "code-hint" }, say("accessCodeHint"))),
       element, h("button", { class: "main", type: "submit" }, say("signIn"))),
     help,
-    h("a", { class: "way", href: `/mock#${view.language}`, "data-do": "mock" },
+    !CLASS_WORDS && h("a", { class: "way", href: `/mock#${view.language}`, "data-do": "mock" },
       h("span", {}, h("b", {}, say("home.mock")), h("span", { class: "hint" }, say("home.mockHint")))),
     folded("lost", say("home.lost"), h("p", {}, say("home.lostAdvice")), contact(view), h("p", {}, say("home.secret"))),
     news(view),

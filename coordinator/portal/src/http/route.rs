@@ -83,6 +83,14 @@ impl Route {
         }
     }
 
+    /// Like [`Self::parse`] for a request that a node has forwarded, which never reaches the centre's routes.
+    pub(super) fn parse_forwarded(method: &Method, path: &str) -> Self {
+        match Self::parse(method, path) {
+            Self::Centre(_) | Self::Health => Self::Api(None),
+            route @ (Self::Page | Self::Api(_)) => route,
+        }
+    }
+
     /// Its label in the metrics.
     pub(super) fn name(&self) -> &'static str {
         match self {

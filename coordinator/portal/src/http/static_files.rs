@@ -2,6 +2,7 @@
 
 use std::{collections::HashMap, sync::LazyLock};
 
+use daemon::local_portal;
 use hyper::{
     Method, StatusCode,
     header::{self, HeaderMap, HeaderName, HeaderValue},
@@ -16,6 +17,8 @@ use crate::certificate_files::host_of;
 const INDEX: &str = "index.html";
 const BUSY: &str = "busy.html";
 const MOCK: &str = "mock.html";
+/// The index with a class's words, and with addresses below [`local_portal::PREFIX`].
+const CLASS: &str = "class.html";
 const FOR_EVER: &str = "public, max-age=31536000, immutable";
 
 static BY_NAME: LazyLock<HashMap<&str, &File>> =
@@ -25,6 +28,7 @@ pub(super) struct StaticFiles {
     /// Weak, because the codings share it.
     index_tag: HeaderValue,
     document_headers: HeaderMap,
+    is_behind_node: bool,
 }
 
 impl StaticFiles {
@@ -51,15 +55,28 @@ impl StaticFiles {
                 .try_into()
                 .expect("a header takes hexadecimal digits"),
             document_headers: headers.collect(),
+            is_behind_node: local_portal::is_url(url),
         }
+    }
+
+    /// The path without its prefix, if the node of `pariksha serve` has forwarded this request.
+    pub(super) fn forwarded_path<'a>(&self, head: &'a Parts) -> Option<&'a str> {
+        local_portal::below_prefix(head.uri.path()).filter(|_| self.is_behind_node)
     }
 
     /// `None` if there is no such file, or the method is not one for reading.
     pub(super) fn respond(&self, head: &Parts) -> Option<Reply> {
         let is_read = head.method == Method::GET || head.method == Method::HEAD;
-        let path = head.uri.path().strip_prefix('/').filter(|_| is_read)?;
+        let forwarded = self.forwarded_path(head);
+        let path = forwarded
+            .unwrap_or(head.uri.path())
+            .strip_prefix('/')
+            .filter(|_| is_read)?;
+        if forwarded == Some("/") {
+            return Some(self.document(CLASS, &head.headers));
+        }
         // People type this address from their admit card.
-        if path.trim_end_matches('/').eq_ignore_ascii_case("mock") {
+        if forwarded.is_none() && path.trim_end_matches('/').eq_ignore_ascii_case("mock") {
             return Some(reply::with(
                 self.document(MOCK, &head.headers),
                 header::CACHE_CONTROL,
@@ -68,7 +85,7 @@ impl StaticFiles {
         }
         if !path.is_empty() {
             let name = path.strip_prefix(VERSION)?.strip_prefix('/');
-            let file = BY_NAME.get(name.filter(|name| ![INDEX, BUSY, MOCK].contains(name))?)?;
+            let file = BY_NAME.get(name.filter(|name| ![INDEX, BUSY, MOCK, CLASS].contains(name))?)?;
             return Some(reply::with(
                 encoded(file, &head.headers),
                 header::CACHE_CONTROL,

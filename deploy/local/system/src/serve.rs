@@ -1,8 +1,8 @@
-//! `pariksha serve`: a real installation on one PC. It runs the ordinary coordinator and node as children on this PC's address, and
+//! `pariksha serve`: a real installation on one PC. It runs the ordinary coordinator, node and portal as children on this PC's address, and
 //! does for them what an engineer would do by hand. It serves nothing itself, and holds no exam data.
 //!
-//! `folder` has the data directory, `network` the ports, and `address_watch` follows this PC's address. `children` keeps the two
-//! programs running, `enrolment` registers the node, and `greeting` prints where to go.
+//! `folder` has the data directory, `network` the ports, and `address_watch` follows this PC's address. `children` keeps the three
+//! programs running, `enrolment` registers the node, `portal` invites the portal, and `greeting` prints where to go.
 //! `package` does the same through the Debian package's service.
 
 mod address_choice;
@@ -16,6 +16,7 @@ mod interfaces;
 mod network;
 mod options;
 mod package;
+mod portal;
 mod watchdog;
 
 use std::{convert::Infallible, net::IpAddr, path::Path, time::Duration};
@@ -84,6 +85,11 @@ async fn announce(folder: &Folder) -> Result<Infallible> {
     loop {
         let greeted = async {
             let former = enrolment::enrol(folder).await?;
+            if let Err(error) = portal::set_up(folder).await {
+                say(format_args!(
+                    "WARNING: candidates cannot be shown their marks: {error:#}. The next start tries again."
+                ));
+            }
             greeting::text(
                 folder,
                 former.as_deref(),

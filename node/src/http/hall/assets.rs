@@ -25,13 +25,19 @@ const FILES: &[(&str, &str)] = files! {
 };
 
 pub(super) async fn document(State(backend): State<Backend>) -> impl IntoResponse {
+    let mut html = include_str!("../../../hall/index.html").to_owned();
+    if let Some(json) = backend.settings().class_words() {
+        let Ok(escaped) = askama::filters::escape(json, askama::filters::Html);
+        html = html.replacen("<html", &format!("<html data-class-words=\"{escaped}\""), 1);
+    }
+
     (
         [(
             header::CONTENT_SECURITY_POLICY,
             page::policy(&backend.feed().catalogue()),
         )],
         [(header::CACHE_CONTROL, "no-cache")],
-        Html(include_str!("../../../hall/index.html")),
+        Html(html),
     )
 }
 

@@ -12,7 +12,7 @@ use flate2::{Compression, write::GzEncoder};
 use protocol::{hash::Hash, language::is_right_to_left};
 use serde::Deserialize;
 
-use super::{ASK_AGAIN, Content, is_unchanged, not_modified, tag_of};
+use super::{ASK_AGAIN, Content, Settings, is_unchanged, not_modified, tag_of};
 
 /// A language of the page in which a browser that asks for none, or for others, is answered.
 const FIRST: &str = "en";
@@ -30,6 +30,8 @@ struct Document<'a> {
     /// This language first. A browser that is too old cannot change the language, and those of schools ask for English.
     all_words: Vec<&'a (&'static str, ShellTexts)>,
     browsers: &'a str,
+    institution: &'a str,
+    class_words: Option<&'a str>,
 }
 
 /// A file that a browser loads with the document, and what it must be: it runs nothing that was damaged on the way. Then
@@ -65,7 +67,7 @@ pub(super) struct Shells(Vec<Shell>);
 
 impl Shells {
     /// For the files of this version.
-    pub(super) fn of(version: &str) -> Self {
+    pub(super) fn of(version: &str, settings: &Settings) -> Self {
         let style = linked(page::STYLE);
         let start = linked(page::START);
         let languages: Vec<_> = page::LANGUAGES.iter().copied().filter_map(with_words).collect();
@@ -82,6 +84,8 @@ impl Shells {
                 words,
                 all_words,
                 browsers: page::BROWSERS,
+                institution: &settings.institution,
+                class_words: settings.class_words(),
             };
             let html = document
                 .render()

@@ -4,6 +4,7 @@ import { saveAs } from "../device/save_as.js";
 import { isInSeb } from "../device/seb.js";
 import { button, h, setText, show } from "../dom.js";
 import { TIME_ZONE } from "../india.js";
+import { CLASS_WORDS } from "../words.js";
 import { fileOffer } from "./file_offer.js";
 
 /** An answer that takes as long is worth a word. */
@@ -55,7 +56,8 @@ function showReceived(room) {
   const late = h("p", { class: "sum", role: "status" });
   const uncounted = h("p", { class: "notice", role: "status", hidden: true });
   const file = fileOffer(say, attempt);
-  const quit = button("quit-seb", say("quitSeb"), () => room.quit().catch(room.fault));
+  const leave = () => room.quit().catch(room.fault);
+  const quit = isInSeb() ? button("quit-seb", say("quitSeb"), leave) : button("leave", say("signOut"), leave);
   // A locked computer does not print, and the candidate cannot take a file from the exam stick.
   const isOnStick = navigator.userAgent.includes("ParikshaStick/");
   const isLocked = isOnStick || isInSeb();
@@ -81,7 +83,7 @@ function showReceived(room) {
     setText(uncounted, places && say("notCounted", { places }));
     uncounted.hidden = places === "";
     file.hidden = places === "";
-    quit.hidden = !isInSeb() || attempt.hasUnsent || places !== "";
+    quit.hidden = attempt.hasUnsent || places !== "";
   };
   changed();
   return { changed };
@@ -114,7 +116,7 @@ function reachedView(say) {
   setText(district, `✓ ${say("atDistrict")}`);
   const words = h("p", { class: "safety", role: "status" });
   return {
-    element: h("div", { class: "reached" }, h("p", { "aria-hidden": "true" }, district, centre), words),
+    element: h("div", { class: "reached" }, !CLASS_WORDS && h("p", { "aria-hidden": "true" }, district, centre), words),
     /** @param {boolean} isDelivered */
     update(isDelivered) {
       setText(centre, `${isDelivered ? "✓" : "…"} ${say("atCentre")}`);

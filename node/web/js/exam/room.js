@@ -2,7 +2,7 @@
 // writing or sending. The exam's screens are given it (player.js); the candidate's visit (lobby/visit.js)
 // opens one and leaves it.
 import { lastResort } from "../device/page_files.js";
-import { quitSeb } from "../device/seb.js";
+import { isInSeb, quitSeb } from "../device/seb.js";
 import { Problem } from "../district/problems.js";
 import { announce, h } from "../dom.js";
 import { showPhoto } from "../lobby/photo.js";
@@ -152,11 +152,11 @@ export class Room {
     this.visit.openSittings();
   }
 
-  /** Safe Exam Browser keeps its profile, so the candidate signs out first. If something is unsent, they stay in the lobby. */
+  /** Signs out, and ends Safe Exam Browser, which keeps its profile. If something is unsent, they stay in the lobby. */
   async quit() {
     const { visit } = this;
     visit.openSittings();
-    if (await visit.signOut()) quitSeb();
+    if ((await visit.signOut()) && isInSeb()) quitSeb();
   }
 
   /** Offers every answer of the attempt as an encrypted file, for an invigilator to take to the node. */

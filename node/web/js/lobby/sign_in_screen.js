@@ -3,6 +3,7 @@ import { Problem, backOff } from "../district/problems.js";
 import { button, h, setText, show } from "../dom.js";
 import { plainDigits } from "../question/response.js";
 import { wait } from "../waiting.js";
+import { CLASS_WORDS } from "../words.js";
 
 /** Where a hall signs in at once, nodes that have too much to do are asked so often before the candidate is told. */
 const TRIES = 5;
@@ -144,6 +145,7 @@ export function showSignIn(app, notice = "") {
       h("label", {}, say("candidateNumber"), candidate),
       h("label", {}, say("accessCode"), code, h("span", { class: "hint", id: "code-hint" }, say("accessCodeHint"))),
       error, send),
+    CLASS_WORDS && h("p", { class: "aside" }, button("marks", say("seeMarks"), () => location.assign("/marks/"))),
     h("p", { class: "aside" }, button("check", say("checkTitle"), () => app.openCheck())),
     left,
   );

@@ -4,6 +4,7 @@ import { missingCount } from "../device/page_files.js";
 import { button, focusHeading, h, refill, setText, show } from "../dom.js";
 import { fileOffer } from "../exam/file_offer.js";
 import { withBidiMarks } from "../question/bidi.js";
+import { CLASS_WORDS } from "../words.js";
 import { showChoices } from "./choices_note.js";
 import { showNeeds } from "./needs_note.js";
 import { needsPaper, titleOf } from "./rules.js";
@@ -75,6 +76,7 @@ class SittingsScreen {
       h("div", { class: "row" },
         button("check", say("checkTitle"), () => visit.openCheck()),
         button("practice", say("practiceTitle"), () => visit.openPractice()),
+        CLASS_WORDS && button("marks", say("seeMarks"), () => this.signOut(() => location.assign("/marks/"))),
         button("sign-out", say("signOut"), () => this.signOut())),
     );
     this.draw();
@@ -120,11 +122,12 @@ class SittingsScreen {
     this.notice.hidden = text === "";
   }
 
-  async signOut() {
+  /** @param {() => void} [afterwards] */
+  async signOut(afterwards) {
     const { visit } = this;
     const attempts = await unreportedAttempts(visit);
     if (attempts.length > 0) return this.askToReport(attempts);
-    return (await visit.signOut()) ? undefined : this.tell(visit.say("waitToLeave"));
+    return (await visit.signOut()) ? afterwards?.() : this.tell(visit.say("waitToLeave"));
   }
 
   /**

@@ -20,16 +20,29 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     if portals.is_empty() {
         return Vec::new();
     }
-    let troubled = portals.into_iter().filter_map(|portal| {
-        let problems: Vec<_> = problems(service, &portal.url)
-            .into_iter()
-            .take(PROBLEMS_NAMED_MAX)
-            .collect();
-        (!problems.is_empty()).then_some(AlarmKind::PortalTrouble {
-            url: portal.url,
-            problems,
-        })
-    });
+    // Only its own machine reaches the portal of one PC, and nobody misses that portal until it has something to show.
+    let is_used = || {
+        service.centre.is_leader()
+            && service.centre.read(|state| {
+                state
+                    .exams()
+                    .iter()
+                    .any(|exam| state.schedule_revision(exam.id()).is_some())
+            })
+    };
+    let troubled = portals
+        .into_iter()
+        .filter(|one| !daemon::local_portal::is_url(&one.url) || is_used())
+        .filter_map(|portal| {
+            let problems: Vec<_> = problems(service, &portal.url)
+                .into_iter()
+                .take(PROBLEMS_NAMED_MAX)
+                .collect();
+            (!problems.is_empty()).then_some(AlarmKind::PortalTrouble {
+                url: portal.url,
+                problems,
+            })
+        });
     let now = service.now();
     let kinds = troubled.chain(service.centre.read(|state| unscheduled_corrections(state, now)));
     kinds.map(|kind| Alarm::new(kind, AlarmPlace::CENTRE)).collect()

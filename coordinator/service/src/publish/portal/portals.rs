@@ -1,5 +1,6 @@
 //! Inviting, listing and removing portals.
 
+use daemon::local_portal;
 use ops_api::{
     access::accounts::Secret,
     publish::portal::{InvitePortal, ListPortals, PortalInvitation, PortalRow, RemovePortal},
@@ -34,7 +35,12 @@ impl Handler for InvitePortal {
             normal_url(&self.body.url)?,
             service.centre.read(State::portal_board).portals,
         );
-        let as_it_is = || held.is_empty() || held.iter().any(|one| one.url == url && one.takes_objections);
+        // Nobody outside the lab reaches the portal of one PC, so the first other portal takes the objections from it.
+        let as_it_is = || {
+            held.iter()
+                .all(|one| one.url != url && local_portal::is_url(&one.url))
+                || held.iter().any(|one| one.url == url && one.takes_objections)
+        };
         let held_ca = held.iter().find(|one| one.url == url);
         let ca_certificate = match self.body.ca_certificate.trim() {
             "" => held_ca.map_or("", |one| &one.ca_certificate),

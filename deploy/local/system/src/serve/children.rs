@@ -1,4 +1,4 @@
-//! Keeps the coordinator and the node running. Either is started again when it ends or hangs, and the other goes on meanwhile.
+//! Keeps the coordinator, the node and the portal running. Each is started again when it ends or hangs, and the others go on meanwhile.
 
 use std::{collections::BTreeMap, convert::Infallible, fs, io, path::Path, time::Duration};
 
@@ -8,6 +8,7 @@ use tokio::time::{Instant, sleep};
 
 use super::{
     folder::Folder,
+    portal,
     watchdog::{SILENCE_MAX, Watchdog},
 };
 use crate::{
@@ -28,16 +29,23 @@ pub(super) struct Children {
 }
 
 impl Children {
-    /// Starts the coordinator, and the node once it has joined. Fails only if one cannot be started for the first time.
+    /// Starts the coordinator, and the others once they are set up. Fails only if one cannot be started for the first time.
     pub(super) async fn supervise(&mut self, folder: &Folder) -> Result<Infallible> {
         folder.configure_coordinator()?;
         self.start(job(folder, "coordinator", Role::Coordinator))?;
         loop {
             if self.processes.life("node") == ProcessState::Stopped && folder.has_node() {
                 folder.configure_node()?;
-                self.start(job(folder, "node", Role::Node))?;
+                self.start(node_job(folder))?;
             }
-            for (name, title) in [("node", "exam server"), ("coordinator", "main server")] {
+            if self.processes.life("portal") == ProcessState::Stopped && portal::is_set_up(folder) {
+                self.start(job(folder, "portal", Role::Portal))?;
+            }
+            for (name, title) in [
+                ("node", "exam server"),
+                ("coordinator", "main server"),
+                ("portal", "page of marks"),
+            ] {
                 let log = folder.path.join(name).with_extension("log");
                 if let Err(error) = self.keep_running(name, title, &log).await {
                     say(format_args!("{error:#}"));
@@ -89,7 +97,7 @@ impl Children {
 
     /// Stops the node first, so that it can still deliver.
     pub(super) async fn stop(&mut self) {
-        for name in ["node", "coordinator"] {
+        for name in ["node", "coordinator", "portal"] {
             if let Err(error) = self.processes.stop(name).await {
                 say(format_args!("{error:#}"));
             }
@@ -104,8 +112,23 @@ fn job(folder: &Folder, name: &str, role: Role) -> Job {
         role,
         log: data.with_extension("log"),
         arguments: vec!["run".into(), "--data".into(), data.into()],
-        // No relay stands between, so the node also dials coordinators that join later.
-        settings: vec![("PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY", "true".to_owned())],
+        settings: Vec::new(),
+    }
+}
+
+/// These settings stay out of `node.toml`, because an older program would refuse that file after a rollback.
+fn node_job(folder: &Folder) -> Job {
+    Job {
+        settings: vec![
+            // No relay stands between, so the node also dials coordinators that join later.
+            ("PARIKSHA_NODE_LINK__FOLLOW_DIRECTORY", "true".to_owned()),
+            (
+                "PARIKSHA_NODE_HTTP__PORTAL_ADDRESS",
+                portal::address(folder).to_string(),
+            ),
+            ("PARIKSHA_NODE_HTTP__INSTITUTION", folder.name()),
+        ],
+        ..job(folder, "node", Role::Node)
     }
 }
 

@@ -36,6 +36,7 @@ pub(super) async fn enrol(folder: &Folder) -> Result<Option<String>> {
         .await
         .context("the main server has not started; see coordinator.log")?;
     folder.copy_context()?;
+    folder.save_name(text(&client.get("installation").await?, "name")?)?;
     if !folder.has_node() {
         join(folder, &client).await?;
     }

@@ -1,4 +1,4 @@
-//! The data directory of `serve`. `coordinator/` and `node/` in it are those programs' ordinary directories.
+//! The data directory of `serve`. `coordinator/`, `node/` and `portal/` in it are those programs' ordinary directories.
 
 use std::{
     ffi::OsString,
@@ -22,6 +22,7 @@ use crate::{
 
 /// Marks the directory as one of `serve`. It is written before any data.
 const PLACE_FILE: &str = "serve.toml";
+const NAME_FILE: &str = "name";
 const KEY_FILE: &str = "cluster.key";
 const COORDINATOR_SETTINGS: &str = "coordinator/coordinator.toml";
 const NODE_SETTINGS: &str = "node/node.toml";
@@ -157,6 +158,15 @@ impl Folder {
 
     fn save(&self) -> Result<()> {
         write_if_changed(&self.path.join(PLACE_FILE), &toml::to_string(&self.place)?)
+    }
+
+    /// The installation's name as the coordinator last gave it. The node starts without waiting for the coordinator.
+    pub(super) fn name(&self) -> String {
+        fs::read_to_string(self.path.join(NAME_FILE)).unwrap_or_default()
+    }
+
+    pub(super) fn save_name(&self, name: &str) -> Result<()> {
+        write_if_changed(&self.path.join(NAME_FILE), name)
     }
 
     pub(super) fn has_node(&self) -> bool {

@@ -1,0 +1,163 @@
+//! Forwards one path prefix to the portal on this machine, so that a class sees its marks at the exam page's address and under its
+//! certificate. Nothing is forwarded while a sitting runs, because earlier papers and their keys would help with it.
+
+use std::{net::SocketAddr, sync::Arc, time::Duration};
+
+use axum::{
+    Router,
+    body::{Body, to_bytes},
+    extract::{Request, State},
+    http::{HeaderMap, StatusCode, Uri, header},
+    response::{Html, IntoResponse, Redirect, Response},
+    routing::{any, get},
+};
+use daemon::local_portal::{PREFIX, below_prefix};
+use reqwest::{Client, Url, redirect::Policy};
+use tokio::{sync::Semaphore, time::timeout};
+
+use super::{backend::Backend, extract::PeerAddress};
+use crate::attempts::restart_blockers;
+
+/// Further requests are told to try again. They take none of the places of the exam's requests.
+const REQUESTS_MAX: usize = 256;
+const SILENCE_MAX: Duration = Duration::from_secs(30);
+/// The only headers that the portal gets from a visitor.
+const HEADERS: [&str; 6] = [
+    "accept",
+    "accept-encoding",
+    "authorization",
+    "content-type",
+    "if-none-match",
+    "pariksha-stamp",
+];
+
+struct Proxy {
+    client: Client,
+    address: SocketAddr,
+    places: Arc<Semaphore>,
+}
+
+/// The routes below the prefix, if the settings name a portal.
+pub(super) fn router(backend: &Backend) -> Option<Router<Backend>> {
+    let address = backend.settings().portal_address?;
+    let client = Client::builder()
+        .no_proxy()
+        .tls_certs_only([])
+        .redirect(Policy::none())
+        .pool_max_idle_per_host(0)
+        .read_timeout(SILENCE_MAX)
+        .build();
+    let client = client
+        .inspect_err(|error| tracing::error!(%error, "the portal is not served"))
+        .ok()?;
+    let proxy = Arc::new(Proxy {
+        client,
+        address,
+        places: Arc::new(Semaphore::new(REQUESTS_MAX)),
+    });
+    let handler = any(
+        move |State(backend): State<Backend>, request: Request| async move {
+            proxy.answer(&backend, request).await
+        },
+    );
+    Some(
+        Router::new()
+            .route(PREFIX, get(async || Redirect::to(&format!("{PREFIX}/"))))
+            .route(&format!("{PREFIX}/"), handler.clone())
+            .route(&format!("{PREFIX}/{{*rest}}"), handler),
+    )
+}
+
+impl Proxy {
+    async fn answer(&self, backend: &Backend, request: Request) -> Response {
+        let is_document = below_prefix(request.uri().path()) == Some("/");
+        let (catalogue, table) = (backend.feed().catalogue(), backend.attempts().table());
+        let forwarded = if restart_blockers::is_sitting_running(&catalogue, table, backend.when().at) {
+            Err(StatusCode::LOCKED)
+        } else {
+            self.forward(backend, request).await
+        };
+        let uncached = [(header::CACHE_CONTROL, "no-store")];
+        match forwarded {
+            Ok(response) => response,
+            Err(status) if is_document => (
+                status,
+                uncached,
+                Html(include_str!("../../templates/no_marks.html")),
+            )
+                .into_response(),
+            Err(status) => (status, uncached).into_response(),
+        }
+    }
+
+    async fn forward(&self, backend: &Backend, request: Request) -> Result<Response, StatusCode> {
+        let place = self
+            .places
+            .clone()
+            .try_acquire_owned()
+            .or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
+        let ((head, body), settings) = (request.into_parts(), backend.settings());
+        let url = target(self.address, &head.uri).ok_or(StatusCode::NOT_FOUND)?;
+        let peer = head
+            .extensions
+            .get::<PeerAddress>()
+            .ok_or(StatusCode::BAD_REQUEST)?;
+        let body = timeout(
+            Duration::from_secs(settings.body_seconds),
+            to_bytes(body, settings.body_bytes_max),
+        );
+        let body = body
+            .await
+            .or(Err(StatusCode::REQUEST_TIMEOUT))?
+            .or(Err(StatusCode::PAYLOAD_TOO_LARGE))?;
+        let passed = head
+            .headers
+            .iter()
+            .filter(|(name, _)| HEADERS.contains(&name.as_str()));
+        let passed: HeaderMap = passed
+            .map(|(name, value)| (name.clone(), value.clone()))
+            .collect();
+        let sent = self
+            .client
+            .request(head.method, url)
+            .headers(passed)
+            .header("x-forwarded-for", peer.0.to_string())
+            .body(body)
+            .send();
+        let reply = sent.await.or(Err(StatusCode::BAD_GATEWAY))?;
+        let (status, mut headers) = (reply.status(), reply.headers().clone());
+        headers.remove(header::CONNECTION);
+        let chunks = futures::stream::try_unfold((reply, place), |(mut reply, place)| async move {
+            Ok::<_, reqwest::Error>(reply.chunk().await?.map(|chunk| (chunk, (reply, place))))
+        });
+        Ok((status, headers, Body::from_stream(chunks)).into_response())
+    }
+}
+
+/// Parsing a URL resolves `..`, so the prefix is checked afterwards.
+fn target(address: SocketAddr, uri: &Uri) -> Option<Url> {
+    let url = Url::parse(&format!("http://{address}{}", uri.path_and_query()?)).ok()?;
+    below_prefix(url.path()).is_some().then_some(url)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_path_leaves_the_prefix() {
+        let target = |path: &str| target(([127, 0, 0, 2], 9).into(), &path.parse().unwrap());
+        assert_eq!(
+            target("/marks/api/v1/me?x=1").unwrap().as_str(),
+            "http://127.0.0.2:9/marks/api/v1/me?x=1"
+        );
+        for path in [
+            "/marks/../healthz",
+            "/marks/%2e%2E/healthz",
+            "/marks/..\\healthz",
+            "/marksman",
+        ] {
+            assert_eq!(target(path), None, "{path}");
+        }
+    }
+}

@@ -2,6 +2,7 @@
 //! response and no rule of scoring; those are the centre's alone.
 
 mod content;
+mod instructions;
 mod kind;
 mod section_names;
 
@@ -38,7 +39,7 @@ pub struct Paper {
     #[serde(default, skip_serializing_if = "is_default")]
     pub order: PaperOrder,
     /// Texts and pictures that several items are about; [`Item::stimulus`] names them by their place here, from 0. After
-    /// them stand the headings that [`Paper::section_names`] reads.
+    /// them stand the headings that [`Paper::section_names`] reads, and the [`Paper::instructions`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stimuli: Vec<Flow>,
     /// Pictures by the names that [`Image::name`] has.

@@ -28,6 +28,8 @@ operations! {
         language: Option<String>,
         /// What keeps the file's order: `sections`, `questions` or `all`.
         keep_order: Option<String>,
+        /// The marks that a wrong answer costs where the file names none, such as `0.25`.
+        penalty: Option<String>,
         /// What a table's columns are: a line `HEADER=NAME` or `HEADER=skip` for each. `#3` means the third column.
         /// `*=skip` skips all unknown columns, and `#sheet=section` makes each sheet a section.
         columns: Option<String>,
@@ -53,6 +55,8 @@ operations! {
         format: Option<String>,
         language: Option<String>,
         keep_order: Option<String>,
+        /// The marks that a wrong answer costs where the file names none, such as `0.25`.
+        penalty: Option<String>,
         columns: Option<String>,
         key_from_emphasis: Option<bool>,
     } with Upload => PaperCompared;

@@ -58,6 +58,15 @@ pub fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) -> Stri
          <body><h1>{title}</h1><p>{}</p>",
         escaped(&summary(paper))
     );
+    for (language, text) in paper.instructions() {
+        page.extend([
+            "<p dir=\"auto\" lang=\"",
+            &escaped(&language),
+            "\">",
+            &escaped(&text).replace('\n', "<br>"),
+            "</p>",
+        ]);
+    }
     let mut section = "";
     for item in &paper.items {
         if item.section != section {

@@ -144,10 +144,12 @@ pub struct DistrictReport {
 
 impl ItemReport {
     /// Whether weak candidates did better on it than strong ones, as they do when its key is wrong.
+    ///
+    /// By chance alone, a correlation among n candidates has the variance 1 ÷ (n − 1). This is a one-sided test at 5 %.
     pub fn is_doubtful(&self) -> bool {
-        self.item_rest
-            .as_ref()
-            .is_some_and(|correlation| correlation.starts_with('-'))
+        const CRITICAL_Z: f64 = -1.645;
+        let correlation = self.item_rest.as_ref().and_then(|text| text.parse::<f64>().ok());
+        correlation.is_some_and(|own| own * f64::from(self.candidates.saturating_sub(1)).sqrt() < CRITICAL_Z)
     }
 }
 

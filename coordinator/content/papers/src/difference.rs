@@ -15,6 +15,10 @@ pub fn differences(one: (&Paper, &AnswerKey), other: (&Paper, &AnswerKey)) -> Ve
     if one_key.electives != other_key.electives {
         found.push("the electives".to_owned());
     }
+    // A paper that was sealed before 0.7.0 has none, whatever its file says.
+    if !one.instructions().is_empty() && one.instructions() != other.instructions() {
+        found.push("the instructions".to_owned());
+    }
     if one.order != other.order {
         found.push("the order of the questions for candidates".to_owned());
     }

@@ -39,6 +39,7 @@ pub(crate) fn run_offline(command: &PaperCommand, output: &Output) -> Option<Res
             format,
             flags,
             keep_order,
+            penalty,
             dry_run: true,
             ..
         } => {
@@ -47,6 +48,7 @@ pub(crate) fn run_offline(command: &PaperCommand, output: &Output) -> Option<Res
                 title,
                 partial: *partial,
                 keep_order: *keep_order,
+                penalty: *penalty,
             };
             Some(input::read_all(files, *format).and_then(|input| dry_run::run(&input, &options, output)))
         }
@@ -94,7 +96,17 @@ pub(crate) async fn run(command: PaperCommand, client: &Client, output: &Output)
             format,
             flags,
             keep_order,
-        } => sealed::compare(&paper, &files, (format, flags, keep_order), client, output).await,
+            penalty,
+        } => {
+            sealed::compare(
+                &paper,
+                &files,
+                (format, flags, keep_order, penalty),
+                client,
+                output,
+            )
+            .await
+        }
         PaperCommand::Export {
             paper,
             out,
@@ -141,6 +153,7 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
         format,
         flags,
         keep_order,
+        penalty,
         dry_run: _,
     } = command
     else {
@@ -164,6 +177,7 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
         key_from_emphasis: flags.key_from_emphasis(),
         language: Some(language),
         keep_order: keep_order.map(|order| order.name().to_owned()),
+        penalty: penalty.map(|marks| marks.to_string()),
         body,
     });
     let imported: PaperImported = output.spin("importing and sealing the paper", work).await?;

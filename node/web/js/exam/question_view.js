@@ -1,6 +1,7 @@
 // One question as it is shown: heading, marks, the language it is read in, and its field.
 import { button, h } from "../dom.js";
 import { firstField, paperText } from "../question/fields.js";
+import { paperInstructions } from "../question/instructions.js";
 import { languageName } from "../question/languages.js";
 import { mixedVoice, pageLanguage } from "../question/voice.js";
 import { itemLanguage, mediumOf, openingLanguage } from "./medium.js";
@@ -116,7 +117,7 @@ export class QuestionView {
     };
     const { field, element } = fieldFor(player, { item, place, language, give });
     this.field = field;
-    this.box.replaceChildren(element);
+    this.box.replaceChildren(shown.position === 0 ? paperInstructions(player.paper, language) : "", element);
   }
 
   /**

@@ -1,6 +1,7 @@
 // What can be read during the exam: the question paper on one page, and the instructions. The time runs on, and no answer changes here.
 import { button, h, show } from "../dom.js";
 import { howItWorks } from "../lobby/how_it_works.js";
+import { paperInstructions } from "../question/instructions.js";
 import { bottomBar } from "./edges.js";
 import { itemLanguage } from "./medium.js";
 import { sectionName } from "./palette_view.js";
@@ -59,6 +60,7 @@ export function showReading(player) {
   // The way back comes first, so that Tab need not pass a hundred questions.
   show(
     h("h1", {}, say(isPaper ? "wholePaper" : "instructions")), trouble, bottomBar(h("div", { class: "controls" }, back)),
+    paperInstructions(player.paper, itemLanguage(player, player.places[0].item)),
     watermarked(h("div", { class: reading, "data-reading": reading }, isPaper ? wholePaper(player, go) : howItWorks(player)), player),
   );
   const changed = () => player.showTrouble(trouble);

@@ -224,6 +224,7 @@ impl Upload {
             format,
             language: Some(self.language),
             keep_order: form.get("order")?,
+            penalty: form.get("penalty")?,
             columns: Some(self.options.columns.to_string()),
             key_from_emphasis: Some(self.options.key_from_emphasis),
             body,
@@ -279,10 +280,13 @@ fn check(
     options: &Options,
     decisions: &Decisions,
 ) -> Result<Findings, ServiceError> {
-    let (imported, mut errors) = match read_with_decisions(source, &|_| None, options, decisions) {
+    let (mut imported, mut errors) = match read_with_decisions(source, &|_| None, options, decisions) {
         Ok(read) => (Some(read.imported), read.errors),
         Err(errors) => (None, errors),
     };
+    if let Some(imported) = imported.as_mut().filter(|_| form.has("penalty")) {
+        imported.set_penalty(form.text("penalty").parse().map_err(unreadable)?);
+    }
     let paper = imported.as_ref().map(|imported| &imported.paper);
     let name = form.files().first().map_or("", |(name, _)| name);
     let mut settle =

@@ -1,6 +1,6 @@
 // Shows all questions of a paper below each other, with the modules that show them in the exam. Under each stands what
 // would be saved. Nothing that is given here leaves the page.
-import { NAMES, directionOf, h, languageName, paperText, question, sectionTitle, setText, speakerOf } from "./js/question/preview.js";
+import { NAMES, directionOf, h, languageName, paperInstructions, paperText, question, sectionTitle, setText, speakerOf } from "./js/question/preview.js";
 
 const paper = await (await fetch(location.hash.startsWith("#blob:") ? location.hash.slice(1) : "./paper.json")).json();
 const given = new Map();
@@ -17,7 +17,11 @@ function unshuffled(item) {
 function shown(item, index, language, say) {
   const hasPenalty = Number(item.penalty) > 0;
   const saved = h("pre", { "data-saved": item.no });
-  const tell = () => setText(saved, JSON.stringify(given.get(item.no) ?? null));
+  const ifAnswered = h("div", {}, h("p", { class: "hint" }, "What would be saved"), saved);
+  const tell = () => {
+    setText(saved, JSON.stringify(given.get(item.no) ?? null));
+    ifAnswered.hidden = !given.get(item.no);
+  };
   const give = (response) => {
     given.set(item.no, response);
     tell();
@@ -41,7 +45,7 @@ function shown(item, index, language, say) {
     h("p", { class: "hint" }, say(hasPenalty ? "marks" : "marksOnly", { marks: item.marks, penalty: item.penalty })),
     h("fieldset", { "data-item": item.no, "data-kind": field.kind, "aria-labelledby": labelledBy }, field.elements),
     h("div", { class: "row" }, h("button", { type: "button", "data-do": "clear", click: clear }, say("clear"))),
-    h("p", { class: "hint" }, "What would be saved"), saved);
+    ifAnswered);
 }
 
 async function show(language) {
@@ -51,7 +55,8 @@ async function show(language) {
   for (const field of fields.splice(0)) field.flush?.();
   Object.assign(document.documentElement, { lang, dir: directionOf(lang) });
   const title = paperText(paper, paper.title, language);
-  main.replaceChildren(h("h1", { lang: title.lang }, title.text), ...paper.items.map((item, index) => shown(item, index, language, say)));
+  main.replaceChildren(h("h1", { lang: title.lang }, title.text), paperInstructions(paper, language),
+    ...paper.items.map((item, index) => shown(item, index, language, say)));
 }
 
 const option = (each) => h("option", { value: each, lang: each }, languageName(each));

@@ -181,7 +181,9 @@ impl<'a> DocumentSet<'a> {
                 .map(|note| self.error(note))
                 .collect();
         }
-        questions.into_paper(title, joined.languages, &BTreeMap::new())
+        let mut read = questions.into_paper(title, joined.languages, &BTreeMap::new())?;
+        read.imported.paper.add_instructions(joined.instructions);
+        Ok(read)
     }
 }
 

@@ -39,6 +39,19 @@ pub struct Imported {
 }
 
 impl Imported {
+    /// Takes so many marks for a wrong answer to each question that has no penalty of its own. It leaves out the questions that a person
+    /// or their own program marks.
+    pub fn set_penalty(&mut self, penalty: papers::Marks) {
+        for item in &mut self.paper.items {
+            if let Some(own) = self.key.items.get_mut(&item.no)
+                && own.penalty.decimal().is_zero()
+                && !matches!(own.key, papers::Key::ByHand | papers::Key::Program(_))
+            {
+                (own.penalty, item.penalty) = (penalty, penalty.to_string());
+            }
+        }
+    }
+
     /// The same paper and key under the number that the centre gave.
     #[must_use]
     pub fn numbered(mut self, paper: PaperRef) -> Self {

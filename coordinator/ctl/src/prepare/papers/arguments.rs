@@ -38,6 +38,9 @@ pub(crate) enum PaperCommand {
         /// What keeps the file's order for everybody: sections, questions or all; else candidates get orders of their own
         #[arg(long, value_name = "WHAT")]
         keep_order: Option<KeepOrder>,
+        /// The marks that a wrong answer costs where the file names none, such as 0.25.
+        #[arg(long, value_name = "MARKS")]
+        penalty: Option<papers::Marks>,
         /// Only say what would be imported; works offline
         #[arg(long)]
         dry_run: bool,
@@ -125,6 +128,9 @@ pub(crate) enum PaperCommand {
         /// What keeps the file's order, as it was said at the import
         #[arg(long, value_name = "WHAT")]
         keep_order: Option<KeepOrder>,
+        /// The marks that a wrong answer costs where the file names none, such as 0.25.
+        #[arg(long, value_name = "MARKS")]
+        penalty: Option<papers::Marks>,
     },
     /// Writes a proof to print: each question in all its languages, and the key apart
     ///

@@ -26,6 +26,7 @@ pub(super) struct ImportOptions<'a> {
     pub(super) partial: bool,
     /// What keeps the file's order.
     pub(super) keep_order: Option<KeepOrder>,
+    pub(super) penalty: Option<papers::Marks>,
 }
 
 /// Reads and shows; with `partial` what would be left out is listed, without it that is a failure.
@@ -38,6 +39,9 @@ pub(super) fn run(input: &Input, options: &ImportOptions<'_>, output: &Output) -
         return Err(refused(partly.errors));
     }
     let mut imported = partly.imported;
+    if let Some(penalty) = options.penalty {
+        imported.set_penalty(penalty);
+    }
     if let Some(keep_order) = options.keep_order {
         keep_order.keep(&mut imported);
     }

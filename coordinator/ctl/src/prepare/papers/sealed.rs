@@ -48,7 +48,12 @@ struct Written {
 pub(super) async fn compare(
     paper: &str,
     files: &[PathBuf],
-    (format, flags, keep_order): (Option<Format>, PaperFlags, Option<KeepOrder>),
+    (format, flags, keep_order, penalty): (
+        Option<Format>,
+        PaperFlags,
+        Option<KeepOrder>,
+        Option<papers::Marks>,
+    ),
     client: &Client,
     output: &Output,
 ) -> Result<(), Failure> {
@@ -63,6 +68,7 @@ pub(super) async fn compare(
         key_from_emphasis: flags.key_from_emphasis(),
         language: Some(language),
         keep_order: keep_order.map(|order| order.name().to_owned()),
+        penalty: penalty.map(|marks| marks.to_string()),
         body,
     });
     let compared: PaperCompared = output.spin("comparing", work).await?;

@@ -137,6 +137,12 @@ pub(super) fn read_file(request: &ImportPaper) -> Result<(Imported, Vec<InputErr
     if let Some(kept) = kept {
         kept.keep(&mut imported);
     }
+    if let Some(text) = request.penalty.as_deref().filter(|text| !text.is_empty()) {
+        imported.set_penalty(
+            text.parse()
+                .map_err(|error| ServiceError::bad_request(format!("penalty: {error}")))?,
+        );
+    }
     Ok((imported, skipped))
 }
 

@@ -83,6 +83,7 @@ impl Handler for ComparePaper {
             format: self.format,
             language: self.language,
             keep_order: self.keep_order,
+            penalty: self.penalty,
             columns: self.columns,
             key_from_emphasis: self.key_from_emphasis,
             body: self.body,

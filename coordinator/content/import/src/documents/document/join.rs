@@ -30,6 +30,7 @@ pub(crate) struct Joined {
     pub(crate) drafts: Vec<Draft>,
     pub(crate) origins: Vec<Origin>,
     pub(crate) languages: Vec<String>,
+    pub(crate) instructions: Text,
     pub(crate) errors: Vec<Note>,
     pub(crate) warnings: Vec<Note>,
 }
@@ -95,6 +96,12 @@ pub(super) fn join(
         }
     }
     joined.languages = versions.iter().map(|version| version.language.clone()).collect();
+    let instructed = versions
+        .iter()
+        .filter(|one| !one.document.instructions.is_empty());
+    joined.instructions = instructed
+        .map(|one| (one.language.clone(), one.document.instructions.clone()))
+        .collect();
     let mut bytes = 0;
     for (index, row) in rows.iter_mut().enumerate() {
         row.members.iter_mut().for_each(|member| member.index = index);

@@ -1,6 +1,7 @@
 //! The sections and questions of one document. Whatever stands between questions becomes a heading, a passage or a remark, or is reported.
 
 mod headings;
+mod instructions;
 mod passages;
 mod questions;
 
@@ -41,6 +42,8 @@ pub(super) struct Document {
     pub(super) errors: Vec<Note>,
     pub(super) warnings: Vec<Note>,
     pub(super) is_numbered: bool,
+    /// What candidates read above the first question.
+    pub(super) instructions: String,
 }
 
 pub(super) struct Section {
@@ -264,6 +267,10 @@ impl Reader<'_> {
                 self.pending.push(block.clone());
             }
         }
+        let is_prose = self.state == State::Remark || self.state == State::Passage && self.pending.len() > 1;
+        if !is_prose && kind != Kind::Key {
+            self.check_for_choice(own);
+        }
     }
 
     /// Gives the last question its key or marks.
@@ -313,6 +320,9 @@ impl Reader<'_> {
 
     /// Ends text that is not shown. What stands right below a question is kept for [`strays`], which needs the whole document.
     fn flush(&mut self) {
+        if self.state != State::Remark && self.last().is_none() {
+            self.take_instructions();
+        }
         let (skipped, state) = (std::mem::take(&mut self.pending), self.state);
         let place = match (state, self.last()) {
             _ if skipped.is_empty() => return,

@@ -1,0 +1,70 @@
+//! The instructions above the first question, which candidates read, and promises in them that Pariksha does not keep.
+
+use super::Reader;
+use crate::{
+    documents::{
+        blocks::{Block, OBJECT, lines, quoted, text_of},
+        decisions::Role,
+        document::{
+            note::Note,
+            words::{self, after_word},
+        },
+    },
+    draft::PASSAGE_CHARS_MAX,
+};
+
+/// How instructions begin when they have no caption of [`words::INSTRUCTIONS`].
+const OPENINGS: &str = "n.b|nb|attempt|answer all|answer any|all questions|all the questions|each question|read the following instructions|सर्व प्रश्न|सभी प्रश्न";
+const ANY: &str = "attempt any|answer any|solve any|write any|do any|any one of|any two|any three|any four|any five|कोणतेही|कोणतीही|कोणत्याही|किन्हीं|कोई दो|कोई तीन";
+
+impl Reader<'_> {
+    /// Moves the instructions out of the pending text. The title above them stays there.
+    pub(super) fn take_instructions(&mut self) {
+        let opens = |block: &Block| {
+            let text = text_of(std::slice::from_ref(block));
+            let text = text.trim_start_matches(|one: char| !words::is_letter(one));
+            [words::INSTRUCTIONS, OPENINGS]
+                .iter()
+                .any(|list| after_word(text, list).is_some())
+        };
+        let Some(first) = self.pending.iter().position(opens) else {
+            return;
+        };
+        let own = lines(&self.pending[first..]);
+        let earlier = self.document.instructions.lines();
+        let text = earlier
+            .chain(own.iter().map(|line| line.text.as_str()))
+            .collect::<Vec<_>>()
+            .join("\n");
+        // They are plain text, and a formula must not vanish from them unnoticed.
+        if text.contains(OBJECT)
+            || own.iter().any(|line| line.loss.is_some())
+            || text.chars().count() > PASSAGE_CHARS_MAX
+        {
+            return;
+        }
+        let blocks = self.pending.split_off(first);
+        self.source.set(&blocks, Role::Passage);
+        if words::mentions_marks(&text) {
+            self.warn(
+                &blocks,
+                "is shown as the paper's instructions. What it says of marks is not applied",
+            );
+        }
+        self.document.instructions = text;
+    }
+
+    /// Warns of a line such as `Attempt any two`.
+    pub(super) fn check_for_choice(&mut self, blocks: &[Block]) {
+        if words::mentions(&text_of(blocks), ANY) {
+            self.warn(blocks, "seems to offer a choice, but Pariksha counts every question; delete those words, or the questions that are too many");
+        }
+    }
+
+    fn warn(&mut self, blocks: &[Block], what: &str) {
+        let places = lines(blocks).iter().map(|line| line.at).collect();
+        self.document
+            .warnings
+            .push(Note::of_lines(places, format!("{} {what}", quoted(blocks))));
+    }
+}

@@ -8,7 +8,7 @@ use crate::{
     BadRequest, CreateSitting, ScheduleRequest,
     exam_day::amendments::{Change, ChangeRequest, ResitRequest},
     machines::one_pc::NewTime,
-    prepare::sittings::Replan,
+    prepare::{class_tests::NewMakeUp, sittings::Replan},
     publish::portal::NewTiming,
 };
 
@@ -40,6 +40,12 @@ impl ResitRequest {
     pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
         check("opens", self.opens)?;
         check("closes", self.closes)
+    }
+}
+
+impl NewMakeUp {
+    pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
+        check("opens", self.opens)
     }
 }
 

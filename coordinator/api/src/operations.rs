@@ -12,10 +12,10 @@ use crate::{
     machines::{districts, lan, logs, members, one_pc},
     mark::{marks, stored_scores},
     prepare::{
-        board, candidate_data, candidates, cards, debarments, exams, papers, registrations, shares, shifts,
-        sittings, slips, venues,
+        board, candidate_data, candidates, cards, class_tests, debarments, exams, papers, registrations,
+        shares, shifts, sittings, slips, venues,
     },
-    publish::{objections, portal, publications, results},
+    publish::{class_marks, objections, portal, publications, results},
 };
 
 /// Calls [`Visit::visit`] for each operation.
@@ -28,7 +28,7 @@ where
     V: board::Visitor + roster::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
-    V: debarments::Visitor + shifts::Visitor,
+    V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
     V: readiness::Visitor + screening::Visitor + deliveries::Visitor + candidate_data::Visitor,
 {
     monitoring::Visitor::visit_all(visitor);
@@ -47,6 +47,8 @@ where
     board::Visitor::visit_all(visitor);
     cards::Visitor::visit_all(visitor);
     slips::Visitor::visit_all(visitor);
+    class_tests::Visitor::visit_all(visitor);
+    class_marks::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
     shifts::Visitor::visit_all(visitor);

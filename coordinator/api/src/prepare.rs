@@ -4,6 +4,7 @@ pub mod board;
 pub mod candidate_data;
 pub mod candidates;
 pub mod cards;
+pub mod class_tests;
 pub(crate) mod concerned;
 pub mod debarments;
 pub(crate) mod electives;

@@ -1,5 +1,6 @@
 //! An exam's result with its rules and orders, its publications, the portals, and candidates' objections.
 
+pub mod class_marks;
 pub mod objections;
 pub mod portal;
 pub mod publications;

@@ -40,3 +40,19 @@ pub(crate) fn unknown_sitting(sitting: SittingId) -> ServiceError {
 pub(crate) fn unknown_paper(paper: PaperRef) -> ServiceError {
     ServiceError::not_found(format!("there is no paper {paper}")).remedy(Remedy::ListPapers)
 }
+
+/// The exam of this name, which must have slips.
+pub(crate) fn class_test(service: &Service, name: &str) -> Result<state::exam::Exam, ServiceError> {
+    let found = exam(service, name)?;
+    if service
+        .centre
+        .read(|state| state.slips_since(found.id()))
+        .is_none()
+    {
+        return Err(ServiceError::conflict(format!(
+            "exam {} has no slips, and this is only for an exam that was made from a class list",
+            found.name
+        )));
+    }
+    Ok(found)
+}

@@ -5,6 +5,7 @@
 pub(crate) mod board;
 pub(crate) mod candidates;
 pub(crate) mod cards;
+pub(crate) mod class_tests;
 pub(crate) mod debarments;
 pub(crate) mod exams;
 pub(crate) mod namesakes;

@@ -165,6 +165,9 @@ pub struct ExamRow {
     /// When it was made from a list of names. Absent for an exam with applicants, seats and admit cards.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slips_since: Option<i64>,
+    /// Whether the console's lists leave it out.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_hidden: bool,
     /// Its sittings, reserves and resits.
     pub sittings: Vec<SittingRow>,
     /// The electives that the papers of those sittings offer.
@@ -183,6 +186,12 @@ pub struct ExamRow {
 }
 
 impl ExamRow {
+    /// Its sittings and resits, each [joined with its reserves](SittingRow::with_reserves).
+    pub fn joined_sittings(&self) -> Vec<SittingRow> {
+        let originals = self.sittings.iter().filter(|row| row.reserve_of.is_none());
+        originals.map(|row| row.with_reserves(&self.sittings)).collect()
+    }
+
     /// Whether its candidates get slips, and need neither seats nor admit cards.
     pub fn has_slips(&self) -> bool {
         self.slips_since.is_some()
@@ -217,6 +226,12 @@ pub enum ExamAction {
     Close,
     /// Mark, correct the key, give orders, admit exceptions and publish.
     Results,
+    /// End a test with slips without waiting for its absentees.
+    EndEarly,
+    /// Give another paper to the sittings with slips that nobody has begun.
+    ReplacePaper,
+    /// Plan a make-up in an exam with slips.
+    MakeUp,
     /// An action of a newer version.
     #[serde(other)]
     Unknown,

@@ -130,6 +130,12 @@ pub struct SittingRow {
     /// Whether its paper was withdrawn, so that nobody can begin it.
     #[serde(default)]
     pub withdrawn: bool,
+    /// When it was ended early by that withdrawal, in an exam with slips. It has then taken place.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ended_at: Option<i64>,
+    /// Whether its paper is sat nowhere, and has no answers: it is a spare reserve, or a reserve has replaced it everywhere.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_unused: bool,
     /// Whether it is cancelled in all its districts.
     #[serde(default)]
     pub cancelled: bool,
@@ -187,6 +193,28 @@ impl SittingRow {
             .filter(|terms| terms.cancelled.is_none())
             .map(|terms| terms.closes + i64::from(terms.more_time_ms))
             .fold(self.closes, i64::max)
+    }
+
+    /// This original as people think of it. It has its reserves' candidates too, and the paper of the reserve that has replaced it everywhere.
+    #[must_use]
+    pub fn with_reserves(&self, all: &[Self]) -> Self {
+        let mut whole = self.clone();
+        for reserve in all
+            .iter()
+            .filter(|one| one.reserve_of == Some(SittingId(self.id)) && !one.is_unused)
+        {
+            whole.candidates += reserve.candidates;
+            if self.candidates == 0 {
+                whole.paper.clone_from(&reserve.paper);
+                (whole.withdrawn, whole.ended_at) = (reserve.withdrawn, reserve.ended_at);
+            }
+        }
+        whole
+    }
+
+    /// Whether somebody can begin it now or later.
+    pub fn admits_after(&self, now: i64) -> bool {
+        now < self.closes && !(self.withdrawn || self.cancelled || self.is_closed)
     }
 
     /// How long an attempt lasts, with the extra time that all districts were given.

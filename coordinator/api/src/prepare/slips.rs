@@ -1,7 +1,7 @@
 //! A small exam's list of names, and the slips with which its candidates sign in. Unlike other access codes, these can be shown again.
 
 use exams::Patch;
-use protocol::ids::CandidateId;
+use protocol::ids::{CandidateId, SittingId};
 use serde::{Deserialize, Serialize};
 
 use crate::{access::accounts::Secret, operation::operations};
@@ -18,10 +18,19 @@ operations! {
     /// Gives the slips of those who were registered by name, with their access codes. Changes nothing.
     Get "/api/v1/exams/{exam}/slips", Manage [Shows("slips with access codes")],
     ListSlips { exam: String } => Vec<Slip>;
+
+    /// Registers people of an earlier exam with slips. They keep their number, their access code and their extra time.
+    Post "/api/v1/exams/{exam}/people", Manage [Quotes],
+    RegisterAgain { exam: String } with EarlierPeople => ();
+
+    /// Gives somebody with a slip a new access code, which their slips show from then on. For anybody else, and until an upgrade from
+    /// 0.6.0 is finished, it changes nothing and gives null.
+    Post "/api/v1/candidates/{candidate}/slip", Manage,
+    RenewSlip { candidate: CandidateId } => Option<Secret>;
 }
 
 /// What one candidate needs to sign in.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Slip {
     /// The candidate number.
@@ -34,4 +43,27 @@ pub struct Slip {
     pub access_code: Option<Secret>,
     /// What the candidate types into the browser now. Empty while no node serves them.
     pub address: String,
+    /// Their own sitting, which is never a resit.
+    #[serde(default)]
+    pub sitting: Option<SittingId>,
+    /// The newest resit that names them.
+    #[serde(default)]
+    pub resit: Option<SittingId>,
+    /// The exam centre and the hall of their seat. Both are empty unless seats were drawn.
+    #[serde(default)]
+    pub hall: [String; 2],
+    /// Their extra time in thousandths of the duration.
+    #[serde(default)]
+    pub extra_permille: u16,
+}
+
+/// Whom a new exam takes over from an earlier one.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct EarlierPeople {
+    /// The earlier exam's name.
+    pub from: String,
+    /// Each candidate number, with the sitting that they get. Null stands for the exam's only sitting.
+    pub people: Vec<(CandidateId, Option<SittingId>)>,
 }

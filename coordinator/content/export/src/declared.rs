@@ -11,5 +11,5 @@ mod workbook;
 pub use self::{
     overview::Heading,
     page::{BEGINNING, PageOptions, page},
-    workbook::workbook,
+    workbook::{workbook, workbook_with_questions},
 };

@@ -4,6 +4,7 @@
 pub mod access_codes;
 pub mod analysis;
 pub mod cards;
+pub mod class_marks;
 mod csv_stream;
 pub mod declared;
 mod error;

@@ -26,6 +26,10 @@ const GROUPS: [&str; 7] = ["boys", "girls", "मुले", "मुलगे", "
 pub struct NamesFile {
     /// In the order of the list.
     pub people: Vec<Patch>,
+    /// Each person's batch or division as the list was read, or an empty text.
+    pub batches: Vec<String>,
+    /// The columns that gave those. They are among the skipped ones, because only a new exam uses them.
+    pub batch_columns: Vec<String>,
     /// Names that several people have, with no roll number to tell them apart.
     pub namesakes: Vec<String>,
     /// The columns and sheets that are not read.
@@ -117,6 +121,7 @@ impl NamesFile {
     ) -> Vec<InputError> {
         list.skipped.retain(|header| !self.skipped.contains(header));
         self.skipped.extend(list.skipped);
+        self.batch_columns.extend(list.batch_columns);
         self.doubted.extend(doubted(&list.rows));
         let sheet = list
             .sheet
@@ -141,6 +146,7 @@ impl NamesFile {
                     self.namesakes.push(name);
                 }
                 self.people.push(patch);
+                self.batches.push(list.batches.remove(&line).unwrap_or_default());
                 Ok(())
             });
             errors.extend(taken.err().into_iter().flatten().map(|error| InputError {
@@ -321,9 +327,7 @@ mod tests {
         let slip = Slip {
             number: protocol::ids::CandidateId(1),
             name: "Asha".into(),
-            roll: String::new(),
-            access_code: None,
-            address: String::new(),
+            ..Slip::default()
         };
         let mut file = read("ASHA\nAsha\n7 Asha").unwrap();
         assert_eq!((file.remove_registered(&[slip]).len(), file.people.len()), (1, 2));

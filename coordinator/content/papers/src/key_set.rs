@@ -65,6 +65,15 @@ pub fn medium_names(codes: impl IntoIterator<Item = impl AsRef<str>>) -> String 
 }
 
 impl KeySet {
+    /// The same keys for another paper with the same questions.
+    #[must_use]
+    pub fn numbered(mut self, paper: protocol::ids::PaperRef) -> Self {
+        for key in self.mediums.values_mut().chain([&mut self.common]) {
+            key.paper = paper;
+        }
+        self
+    }
+
     /// The key that scores a sheet of this medium.
     pub fn of_medium(&self, medium: &str) -> &AnswerKey {
         self.mediums.get(medium).unwrap_or(&self.common)

@@ -48,6 +48,8 @@ pub struct Normalisation {
 pub enum Method {
     /// A total is worth the mean, over the regular papers, of the totals at its percentile.
     Mean,
+    /// The same, but a paper that the rules do not name counts as scored. A class is too small for anything else.
+    AsScored,
 }
 
 /// What earlier final or revised results have fixed. [`crate::fixing::derive`] computes it from their inputs.

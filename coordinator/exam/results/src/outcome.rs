@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     Entry, Error, Inputs, OutOf, Points, Rules, Score, Scorer, Table,
     equating::{Conversion, Scale, Totals},
-    normalisation::{PaperGroup, decide_by_size},
+    normalisation::{Method, PaperGroup, decide_by_size},
     parallel::map_chunks,
     rules::{TieBreak, Treatment},
 };
@@ -268,6 +268,20 @@ impl Results {
             };
             self.scale = self.totals.clone();
             self.scale.retain(|paper, _| names.contains(paper));
+        }
+        if inputs
+            .decisions
+            .normalisation
+            .as_ref()
+            .is_some_and(|one| one.method == Method::AsScored)
+        {
+            for one in self
+                .papers
+                .iter_mut()
+                .filter(|one| !rules.papers.contains_key(&one.paper))
+            {
+                one.treatment.get_or_insert(Treatment::AsScored);
+            }
         }
         for one in self.papers.iter_mut().filter(|_| self.scale.is_empty()) {
             one.treatment.take_if(|how| *how == Treatment::Equate);

@@ -3,6 +3,7 @@
 //! the file names, and whose marks that changes; of the rest of the key nothing leaves.
 
 mod effect;
+mod shared;
 
 use cluster::keys::cluster_key::Secret;
 use import::{

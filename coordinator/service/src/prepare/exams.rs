@@ -181,31 +181,33 @@ fn counts(state: &State, exam: &Exam, now: Instant) -> ExamRow {
         seated: state.seated_count(exam.id()),
         cards: exam.cards.into(),
         slips_since: state.slips_since(exam.id()).map(|since| since.0),
+        is_hidden: state.is_hidden(exam.id()),
         electives: offered.flat_map(|offered| offered.0.keys().cloned()).collect(),
         ..ExamRow::default()
     };
     let all = state
         .sittings_of(exam)
         .flat_map(|sitting| state.all_terms(sitting));
-    let held: Vec<_> = all.filter(state::Terms::takes_place).collect();
+    // A class's closed test says nothing about its make-up.
+    let held: Vec<_> = all
+        .filter(|terms| terms.takes_place() && !(row.has_slips() && state.is_closed(terms.planned.id)))
+        .collect();
     let is_sealed = |paper| !state.is_released(paper) && state.schedule(paper).is_none();
     // A sitting that has opened on a sealed paper has not really begun.
     let has_begun = held
         .iter()
         .any(|terms| terms.opens() <= now && !is_sealed(terms.planned.paper));
-    // A class test is ended early by withdrawing its paper.
-    let was_stopped = |one: &Sitting| {
-        state
-            .withdrawal(one.paper)
-            .is_some_and(|row| state.all_terms(one).any(|terms| terms.opens() < row.at))
-    };
-    let has_ended_early = row.has_slips() && held.is_empty() && state.sittings_of(exam).any(was_stopped);
+    let mut unclosed = state
+        .unclosed_sittings(exam.id())
+        .flat_map(|one| state.all_terms(one));
+    let has_ended_early = held.iter().all(|terms| terms.ends() <= now)
+        && unclosed.any(|terms| state.ended_early(&terms).is_some());
     let last = state.editions(exam.id()).next_back();
     row.step = match () {
         () if last.is_some_and(|row| row.signature().is_none()) => ExamStep::Closing,
         () if last.is_some() && state.unclosed_sittings(exam.id()).next().is_none() => ExamStep::Closed,
         () if has_begun && held.iter().all(|terms| terms.ends() <= now) => ExamStep::Over,
-        () if has_ended_early => ExamStep::Over,
+        () if has_ended_early || (last.is_some() && row.has_slips() && held.is_empty()) => ExamStep::Over,
         () if row.registered == 0 => ExamStep::Import,
         () if has_begun => ExamStep::Running,
         () if held.iter().all(|terms| terms.ends() <= now) => ExamStep::Plan,

@@ -10,3 +10,4 @@ pub(crate) mod repeats;
 mod shares;
 pub(crate) mod unsealed;
 pub(crate) mod verdicts;
+pub(crate) mod versions;

@@ -3,6 +3,7 @@
 //! No result is stored. Each request computes one from the parsed sheets, which stay in memory while officers work with them.
 
 mod adjustments;
+mod class_marks;
 mod difference;
 mod differing_keys;
 mod explain;

@@ -152,6 +152,11 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingR
         },
         candidates,
         withdrawn: state.withdrawal(sitting.paper).is_some(),
+        ended_at: terms
+            .iter()
+            .find_map(|terms| state.ended_early(terms))
+            .map(|at| at.0),
+        is_unused: !terms.iter().any(Terms::is_selected) && !state.has_answers(sitting.id),
         cancelled: terms.iter().all(Terms::is_cancelled),
         is_closed: state.is_closed(sitting.id),
         reserve_of: replacement.and_then(Replacement::reserve_of),

@@ -83,15 +83,19 @@ impl State {
         sittings.filter(|id| self.are_answers_sealed(*id)).collect()
     }
 
+    /// Whether any answer of this sitting has arrived.
+    pub fn has_answers(&self, sitting: SittingId) -> bool {
+        self.ledger.folded.values().any(|log| log.answers_of(sitting) > 0)
+    }
+
     /// Whether a paper has left the centre and had its sitting. Until then, no sitting that is past opens its key: one officer can plan that.
     pub fn was_sat(&self, paper: PaperRef, now: Instant) -> bool {
-        let has_answers = |one: &Sitting| self.ledger.folded.values().any(|log| log.answers_of(one.id) > 0);
         let took_place = |one: &Sitting| {
             self.all_terms(one)
                 .any(|terms| terms.is_selected() && !terms.is_cancelled() && terms.opens() <= now)
         };
         let mut sittings = self.sittings().filter(|one| one.paper == paper);
-        sittings.any(|one| has_answers(one) || (self.is_released(paper) && took_place(one)))
+        sittings.any(|one| self.has_answers(one.id) || (self.is_released(paper) && took_place(one)))
     }
 
     /// Whether somebody was taken out of a sitting, and has not handed its paper in anywhere. One officer could put them back.

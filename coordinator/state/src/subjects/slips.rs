@@ -2,32 +2,45 @@
 //! access codes on those slips from the cluster key.
 
 use numbered::numbered;
-use protocol::{exam::ExamId, time::Instant};
+use protocol::{exam::ExamId, ids::CandidateId, time::Instant};
 use serde::{Deserialize, Serialize};
 
 use crate::{
     model::{
-        command::{Audit::Audited, CommandSpec, Retry::Idempotent},
+        command::{
+            Audit::Audited,
+            CommandSpec,
+            Retry::{AtMostOnce, Idempotent},
+        },
         effects::{Changes, Outcome},
         rejection::Rejection,
     },
     rules::Rules,
     state::State,
     storage::{any_table::tables, table::Table},
+    tables::registry::Terms,
 };
 
 tables! {
     pub(crate) struct Slips {
         since: Table<ExamId, Instant> = Table::new(240_u8),
+        /// When each person's slip last got a new access code. That code depends on this time.
+        renewed: Table<CandidateId, Instant> = Table::new(241_u8),
+        /// When each exam was hidden from the console's lists.
+        hidden: Table<ExamId, Instant> = Table::new(242_u8),
     }
 }
 
-/// What gives an exam slips.
+/// What only an exam with slips needs.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SlipCommand {
     /// Lets an exam use slips. Nothing undoes it.
     Use(ExamId) = 0,
+    /// Chooses the next derived access code of a person. A change of their registration then makes it count.
+    Renew(CandidateId) = 1,
+    /// Hides an exam from the console's lists, or shows it again.
+    Hide(ExamId, bool) = 2,
 }
 
 impl State {
@@ -35,11 +48,44 @@ impl State {
     pub fn slips_since(&self, exam: ExamId) -> Option<Instant> {
         self.subjects.slips.since.get(&exam).copied()
     }
+
+    /// The exam in which a person's access code began, if that has slips. The code stays the same in their later exams.
+    pub fn first_slip(&self, id: CandidateId) -> Option<ExamId> {
+        self.exams_of(id)
+            .first()
+            .copied()
+            .filter(|exam| self.slips_since(*exam).is_some())
+    }
+
+    /// When a person's slip last got a new access code.
+    pub fn slip_renewed(&self, id: CandidateId) -> Option<Instant> {
+        self.subjects.slips.renewed.get(&id).copied()
+    }
+
+    /// Whether the console's lists leave this exam out.
+    pub fn is_hidden(&self, exam: ExamId) -> bool {
+        self.subjects.slips.hidden.contains(&exam)
+    }
+
+    /// When a sitting with slips was ended early, by withdrawing its paper after the opening. Such a sitting has taken place, although
+    /// [`Terms::takes_place`] is false from then on.
+    pub fn ended_early(&self, terms: &Terms<'_>) -> Option<Instant> {
+        let at = self
+            .slips_since(terms.exam?)
+            .and(self.withdrawal(terms.planned.paper))?
+            .at;
+        (terms.is_selected() && !terms.is_cancelled() && terms.opens() <= at).then_some(at)
+    }
 }
 
 impl Rules for SlipCommand {
     fn spec(&self) -> CommandSpec {
-        CommandSpec::new("use slips", 10, Idempotent, Audited)
+        match self {
+            Self::Use(_) => CommandSpec::new("use slips", 10, Idempotent, Audited),
+            Self::Renew(_) => CommandSpec::new("renew slip", 11, AtMostOnce, Audited),
+            Self::Hide(_, true) => CommandSpec::new("hide exam", 11, Idempotent, Audited),
+            Self::Hide(_, false) => CommandSpec::new("list exam again", 11, Idempotent, Audited),
+        }
     }
 
     fn needs_two_officers(&self, _: &State) -> bool {
@@ -47,8 +93,10 @@ impl Rules for SlipCommand {
     }
 
     fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
-        let Self::Use(exam) = *self;
-        state.known_exam(exam).map(drop)
+        match *self {
+            Self::Use(exam) | Self::Hide(exam, _) => state.known_exam(exam).map(drop),
+            Self::Renew(_) => Ok(()),
+        }
     }
 
     fn apply(
@@ -58,27 +106,53 @@ impl Rules for SlipCommand {
         at: Instant,
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
-        let Self::Use(exam) = *self;
-        if state.slips_since(exam).is_none() {
-            state.subjects.slips.since.put(changes, exam, at);
+        let tables = &mut state.subjects.slips;
+        match *self {
+            Self::Use(exam) if tables.since.contains(&exam) => {}
+            Self::Use(exam) => tables.since.put(changes, exam, at),
+            Self::Renew(id) => {
+                // A clock that went back must not bring an old code back.
+                let later = tables.renewed.get(&id).map_or(at, |last| at.max(last.plus_ms(1)));
+                tables.renewed.put(changes, id, later);
+            }
+            Self::Hide(exam, true) => tables.hidden.put(changes, exam, at),
+            Self::Hide(exam, false) => tables.hidden.remove(changes, &exam),
         }
         Ok(Outcome::Done)
     }
 
     fn describe(&self, state: &State) -> String {
-        let Self::Use(exam) = *self;
-        format!("exam {}", state.exam_name(exam))
+        match *self {
+            Self::Use(exam) | Self::Hide(exam, _) => format!("exam {}", state.exam_name(exam)),
+            Self::Renew(id) => format!("candidate {id}"),
+        }
     }
 }
 
 #[cfg(test)]
 pub(crate) fn golden() -> crate::tests::Golden {
     crate::tests::Golden {
-        commands: vec![(
-            "14 00 fdd3a0a2e1de315a80",
-            crate::SubjectCommand::Slips(SlipCommand::Use(ExamId::of("g"))),
-            "level 10|use slips|exam g||",
-        )],
-        rows: &["f0805a31dee1a2a0d3, 01 c8"],
+        commands: vec![
+            (
+                "14 00 fdd3a0a2e1de315a80",
+                crate::SubjectCommand::Slips(SlipCommand::Use(ExamId::of("g"))),
+                "level 10|use slips|exam g||",
+            ),
+            (
+                "14 01 07",
+                crate::SubjectCommand::Slips(SlipCommand::Renew(CandidateId(7))),
+                "level 11|renew slip|candidate 7||",
+            ),
+            (
+                "14 02 fdd3a0a2e1de315a80 01",
+                crate::SubjectCommand::Slips(SlipCommand::Hide(ExamId::of("g"), true)),
+                "level 11|hide exam|exam g||",
+            ),
+        ],
+        rows: &[
+            "f0805a31dee1a2a0d3, 01 c8",
+            "f1 00000007, 01 c8",
+            "f2805a31dee1a2a0d3, 01 c8",
+        ],
     }
 }

@@ -1,6 +1,6 @@
 //! The list for Excel. Its first sheet is a plain table, so that part of it can come back as the file of an order.
 
-use ops_api::publish::results::Summary;
+use ops_api::publish::results::{Explanation, Summary};
 use rust_xlsxwriter::{Format, Worksheet, XlsxError};
 
 use super::{
@@ -11,6 +11,16 @@ use crate::{Error, sheet::Sheet};
 
 /// The sheets `Results` and `Summary`. `csv` is the whole reply of `ExportExamResults`. Finished rows wait on the disk.
 pub fn workbook(heading: &Heading, summary: &Summary, csv: &[u8]) -> Result<Vec<u8>, Error> {
+    workbook_with_questions(heading, summary, csv, &[])
+}
+
+/// The same, followed by the marks by question of these candidates.
+pub fn workbook_with_questions(
+    heading: &Heading,
+    summary: &Summary,
+    csv: &[u8],
+    marked: &[Explanation],
+) -> Result<Vec<u8>, Error> {
     let (columns, rows) = list::read(csv)?;
     let mut sheet = Sheet::new(columns.all())?;
     for row in rows {
@@ -37,6 +47,7 @@ pub fn workbook(heading: &Heading, summary: &Summary, csv: &[u8]) -> Result<Vec<
         results.set_column_width(column, name.chars().count().clamp(least, 32) as f64 + 2.0)?;
     }
     write_summary(workbook.add_worksheet(), heading, summary)?;
+    crate::class_marks::add_questions(workbook, marked)?;
     sheet.finish()
 }
 

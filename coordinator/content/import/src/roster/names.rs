@@ -1,6 +1,8 @@
 //! A class list: a table with a column of names, or just one name on each line. Unlike a list of applicants, it identifies nobody, so
 //! unknown columns are skipped and any number in it is only a roll number.
 
+use std::collections::BTreeMap;
+
 use super::applications::KIND;
 use crate::{
     digits::digit,
@@ -36,6 +38,8 @@ const ROLLS: [&str; 3] = ["roll", "application", "number"];
 const CLASS_HEADERS: &str =
     "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\nprn=application\nid=number";
 
+/// Words in the headers of columns that divide a class.
+const BATCH_WORDS: [&str; 8] = ["batch", "division", "div", "section", "तुकडी", "बॅच", "बैच", "गट"];
 /// A roll number and a name in three parts. A wider table needs a header.
 const BARE_CELLS_MAX: usize = 4;
 
@@ -55,6 +59,10 @@ pub struct Names {
     pub rows: Vec<(u64, Cells)>,
     /// The headers of the columns that are not read.
     pub skipped: Vec<String>,
+    /// The skipped columns that name a batch or a division.
+    pub batch_columns: Vec<String>,
+    /// What those columns say, by the line.
+    pub batches: BTreeMap<u64, String>,
 }
 
 /// Reads a text, or every sheet of a workbook that has a column of names. Also gives the names of the other sheets that have rows.
@@ -79,9 +87,18 @@ fn read_sheet(mut table: Table, mapping: &ColumnMapping) -> Result<Names, Import
         .filter(|place| name_at(*place).is_some_and(is_name))
         .collect();
     table.check_fonts(&of_names);
+    let mut of_batches = Vec::new();
     for (place, header) in first.cells.iter().enumerate() {
         if name_at(place).is_none() && !header.is_empty() {
             names.skipped.push(header.clone());
+            if header
+                .to_lowercase()
+                .split([' ', '.', '/', '_'])
+                .any(|word| BATCH_WORDS.contains(&word))
+            {
+                names.batch_columns.push(header.clone());
+                of_batches.push(place);
+            }
         }
     }
     let mut errors = table.errors.clone();
@@ -89,6 +106,7 @@ fn read_sheet(mut table: Table, mapping: &ColumnMapping) -> Result<Names, Import
         if !row.check(&mut errors, name_at) || row.is_total() {
             continue;
         }
+        names.batches.insert(row.line, batch(row, &of_batches));
         let cells = match &read {
             Some(_) if first.cells.len() == 1 => bare(row),
             Some(layout) => match layout.overflow(row) {
@@ -110,6 +128,18 @@ fn read_sheet(mut table: Table, mapping: &ColumnMapping) -> Result<Names, Import
     table.place(&mut errors, |_| None);
     names.sheet = table.sheet;
     errors.or(names)
+}
+
+/// Division `A` with batch `1` is `A 1`, but with batch `A1` it is just that.
+fn batch(row: &Row, places: &[usize]) -> String {
+    let mut cells: Vec<&str> = places.iter().map(|place| row.cell(*place).trim()).collect();
+    cells.dedup();
+    let own = cells.iter().filter(|cell| {
+        !cells
+            .iter()
+            .any(|other| other.len() > cell.len() && other.starts_with(**cell))
+    });
+    own.copied().collect::<Vec<_>>().join(" ")
 }
 
 /// The columns that are read, if this row is a header with a column of names.

@@ -6,7 +6,7 @@ use exams::edition::Manifest;
 use protocol::wording::first_few;
 
 use super::day;
-use crate::{Inputs, Rules};
+use crate::{Inputs, Rules, normalisation::Method};
 
 pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]) -> Vec<String> {
     let (mut lines, none) = (Vec::new(), Rules::default());
@@ -16,10 +16,15 @@ pub(super) fn changes(inputs: &Inputs, previous: &Inputs, editions: &[&Manifest]
         } else {
             first_few(&method.by_lot, usize::MAX)
         };
-        lines.push(format!(
-            "papers whose shifts were drawn by lot: {by_lot}; candidates whose sitting was not drawn: {}",
-            method.placed_by_hand
-        ));
+        lines.push(match method.method {
+            Method::AsScored => {
+                "the marks on each paper count as they are, unless the rules say otherwise".into()
+            }
+            Method::Mean => format!(
+                "papers whose shifts were drawn by lot: {by_lot}; candidates whose sitting was not drawn: {}",
+                method.placed_by_hand
+            ),
+        });
     }
     let closing_with = |paper: &String| {
         editions

@@ -436,7 +436,8 @@ def choose_scale(
     large = {paper for paper in sizes if sizes[paper] >= LEAST_TO_EQUATE}
     if "normalisation" not in decisions:
         return named or sorted(free, key=lambda paper: -sizes[paper])[:1], large
-    require_known("method", decisions["normalisation"]["method"], "mean")
+    if decisions["normalisation"]["method"] != "as-scored":
+        require_known("method", decisions["normalisation"]["method"], "mean")
     shifts = sizes.keys() & {
         each["paper"]
         for each in decisions["sittings"].values()
@@ -470,7 +471,7 @@ def fixed_normalisation(publication: Publication, ranked: list[Score]) -> Normal
     found = Normalisation(declared.scale, {}, distributions(ranked))
     for result in reversed(publication.fixed_by):
         totals = distributions(score_ranked(with_keys(result, publication.keys)))
-        said = declared.treatments if result is first else result.rules["papers"]
+        said = declared.treatments if result is first else result.rules.get("papers", {})
         found.percentiles |= totals
         found.treatments |= {paper: said[paper] for paper in totals if paper in said}
     found.treatments |= publication.rules.get("papers", {})
@@ -489,8 +490,10 @@ def equate(publication: Publication, ranked: list[Score]) -> None:
     choose = fixed_normalisation if publication.fixed_by else fresh_normalisation
     normalisation = choose(publication, ranked)
     worth = cache(normalisation.worth)
+    method = publication.decisions.get("normalisation", {}).get("method")
+    default = method if method == "as-scored" else None
     for score in ranked:
-        treatment = normalisation.treatments.get(score.paper)
+        treatment = normalisation.treatments.get(score.paper, default)
         if treatment == "equate" and normalisation.scale:
             score.equated = worth(score.paper, score.marks)
         elif treatment not in ("base", "as-scored"):

@@ -8,7 +8,7 @@ use protocol::{
     ids::{AttemptKey, SittingId},
     sitting::Sitting,
 };
-use state::{State, Terms, time_in_india};
+use state::{State, time_in_india};
 
 use crate::{
     Service, ServiceError, blocking, machines::heartbeats, prepare::papers::verdicts,
@@ -75,7 +75,9 @@ pub(crate) async fn running_sitting(
 fn why_running(service: &Service, sitting: &Sitting) -> String {
     let now = service.now();
     let (candidates, closes) = service.centre.read(|state| {
-        let held = state.all_terms(sitting).filter(Terms::takes_place);
+        let held = state
+            .all_terms(sitting)
+            .filter(|terms| !terms.is_cancelled() && !terms.is_withdrawn);
         let closes = held.map(|terms| terms.closes()).fold(now, Ord::max);
         (state.candidates_of([sitting.id]), closes)
     });

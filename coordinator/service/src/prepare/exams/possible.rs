@@ -7,7 +7,7 @@ use ops_api::prepare::exams::{ExamAction, ExamDetail, ExamProblemKind, ExamRow, 
 use protocol::{exam::ExamId, time::Instant};
 use state::{State, Terms};
 
-use crate::{Service, close::closings::conditions};
+use crate::{Service, close::closings::conditions, prepare::class_tests};
 
 /// Fills in what the row's counts and step allow. `held` are the terms of the exam's sittings wherever they take place.
 pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: Instant) {
@@ -30,6 +30,18 @@ pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: In
         (ExamAction::Lock, row.step < ExamStep::Over),
         (ExamAction::Close, row.step == ExamStep::Over),
         (ExamAction::Results, has_sheets),
+        (
+            ExamAction::EndEarly,
+            row.has_slips() && row.step == ExamStep::Running && !has_unopened,
+        ),
+        (
+            ExamAction::ReplacePaper,
+            row.has_slips()
+                && held
+                    .iter()
+                    .any(|terms| class_tests::is_untouched(state, terms, now)),
+        ),
+        (ExamAction::MakeUp, row.has_slips() && has_sheets),
     ];
     row.possible = conditions
         .into_iter()

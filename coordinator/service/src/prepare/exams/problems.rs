@@ -137,6 +137,7 @@ impl Inspector {
         let (timetable, key) = (&self.timetable, (self.exam, id));
         let shift = match timetable.slot(self.exam, one) {
             Slot::In(shift) => shift,
+            Slot::Stopped(sitting) if was_held(state, sitting, one) => return Vec::new(),
             // The exam's next step says so.
             Slot::Unplanned if timetable.span(self.exam).is_none() => return Vec::new(),
             slot => return vec![(Kind::NoSitting, without_sitting(state, slot, one))],
@@ -401,6 +402,12 @@ fn draws(state: &State, exam: ExamId) -> Vec<DrawRow> {
             together_with: state.drawn_with(exam, number),
         })
         .collect()
+}
+
+/// Whether a sitting that admits nobody any more has taken place for this candidate.
+fn was_held(state: &State, sitting: SittingId, one: &Registration) -> bool {
+    let both = state.sitting(sitting).zip(one.district);
+    both.is_some_and(|(sitting, district)| state.ended_early(&state.selected(sitting, district)).is_some())
 }
 
 #[cfg(test)]

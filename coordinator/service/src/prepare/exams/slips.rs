@@ -5,8 +5,11 @@ use exams::{Patch, Registration};
 use ops_api::{
     access::accounts::Secret,
     prepare::{
-        registrations::{ImportRegistrations, RegistrationChunk, RegistrationEntry, ReserveNumbers},
-        slips::{ListSlips, RegisterNames, SLIPS_MAX, Slip},
+        registrations::{
+            CorrectRegistration, Correction, ImportRegistrations, RegistrationChunk, RegistrationEntry,
+            ReserveNumbers,
+        },
+        slips::{ListSlips, RegisterAgain, RegisterNames, RenewSlip, SLIPS_MAX, Slip},
     },
 };
 use protocol::{
@@ -22,13 +25,13 @@ use crate::{Caller, Handler, Service, ServiceError, blocking, lookup};
 impl Handler for RegisterNames {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
-        service.centre.read(|state| check(state, &exam, &self.body))?;
-        let since = |state: &State| state.slips_since(exam.id());
-        if service.centre.read(since).is_none() {
-            let command = SubjectCommand::Slips(SlipCommand::Use(exam.id()));
-            service.propose(&caller, Command::Subject(command)).await?;
+        let is_complete = |one: &Patch| one.name.is_some() && one.application.is_none();
+        if self.body.is_empty() || !self.body.iter().all(is_complete) {
+            return Err(ServiceError::bad_request(
+                "give at least one person, each with a name and without an application number",
+            ));
         }
-        let since = service.wait_until_applied(since).await?;
+        let since = use_slips(&service, &caller, &exam, self.body.len()).await?;
         let count = self.body.len() as u32;
         let first = ReserveNumbers { count }
             .run(service.clone(), caller.clone())
@@ -56,17 +59,126 @@ impl Handler for RegisterNames {
     }
 }
 
-fn check(state: &State, exam: &Exam, people: &[Patch]) -> Result<(), ServiceError> {
-    let (name, registered) = (&exam.name, state.registration_count(exam.id()));
-    let is_complete = |one: &Patch| one.name.is_some() && one.application.is_none();
-    if people.is_empty() || !people.iter().all(is_complete) {
-        return Err(ServiceError::bad_request(
-            "give at least one person, each with a name and without an application number",
-        ));
+impl Handler for RegisterAgain {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (exam, from) = (
+            lookup::exam(&service, &self.exam)?,
+            lookup::class_test(&service, &self.body.from)?,
+        );
+        let entries = service.centre.read(|state| {
+            let offered = super::counts(state, &exam, service.now()).electives;
+            let new = self
+                .body
+                .people
+                .iter()
+                .filter(|(id, _)| state.registered(exam.id(), *id).is_none());
+            new.map(|&(id, sitting)| {
+                let held = state
+                    .registered(from.id(), id)
+                    .filter(|row| row.removed.is_none());
+                let held = held.ok_or_else(|| {
+                    ServiceError::not_found(format!("exam {} has no candidate {id}", from.name))
+                })?;
+                let electives = Some(&held.registration.choices.electives & &offered);
+                Ok(RegistrationEntry {
+                    number: Some(id),
+                    access_code: None,
+                    patch: Patch {
+                        sitting,
+                        electives,
+                        ..person(held.registration.clone())
+                    },
+                })
+            })
+            .collect::<Result<Vec<_>, ServiceError>>()
+        })?;
+        if entries.is_empty() {
+            return Ok(());
+        }
+        use_slips(&service, &caller, &exam, entries.len()).await?;
+        let body = RegistrationChunk { entries };
+        ImportRegistrations {
+            exam: self.exam,
+            body,
+        }
+        .run(service, caller)
+        .await
+        .map(drop)
     }
+}
+
+impl Handler for RenewSlip {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let candidate = self.candidate;
+        if service
+            .centre
+            .read(|state| state.level() < 11 || state.first_slip(candidate).is_none())
+        {
+            return Ok(None);
+        }
+        let before = service
+            .centre
+            .read(|state| present_code(&service, state, candidate));
+        service
+            .propose(
+                &caller,
+                Command::Subject(SubjectCommand::Slips(SlipCommand::Renew(candidate))),
+            )
+            .await?;
+        let code = service
+            .wait_until_applied(|state| {
+                present_code(&service, state, candidate).filter(|code| Some(code) != before.as_ref())
+            })
+            .await?;
+        let body = Correction {
+            access_code: Some(code.clone()),
+            ..Correction::default()
+        };
+        CorrectRegistration { candidate, body }
+            .run(service, caller)
+            .await?;
+        Ok(Some(Secret(code)))
+    }
+}
+
+/// What a person takes along into their next exam.
+fn person(one: Registration) -> Patch {
+    Patch {
+        name: Some(one.name),
+        roll: Some(one.roll),
+        preferences: Some(one.district.into_iter().collect()),
+        medium: Some(one.choices.medium),
+        extra_permille: Some(one.extra_permille),
+        needs: Some(one.needs),
+        category: Some(one.details.category),
+        disability: Some(one.details.disability),
+        gender: Some(one.details.gender),
+        date_of_birth: Some(one.details.date_of_birth),
+        ..Patch::default()
+    }
+}
+
+/// Checks that the exam takes so many more people with slips, and returns since when it has slips.
+async fn use_slips(
+    service: &Service,
+    caller: &Caller,
+    exam: &Exam,
+    count: usize,
+) -> Result<Instant, ServiceError> {
+    service.centre.read(|state| check(state, exam, count))?;
+    let since = |state: &State| state.slips_since(exam.id());
+    if service.centre.read(since).is_none() {
+        let command = SubjectCommand::Slips(SlipCommand::Use(exam.id()));
+        service.propose(caller, Command::Subject(command)).await?;
+    }
+    service.wait_until_applied(since).await
+}
+
+fn check(state: &State, exam: &Exam, count: usize) -> Result<(), ServiceError> {
+    let (name, registered) = (&exam.name, state.registration_count(exam.id()));
     let why = if registered > 0 && state.slips_since(exam.id()).is_none() {
         format!("exam {name} has a list of applicants")
-    } else if registered + people.len() as u64 > SLIPS_MAX as u64 {
+    } else if registered + count as u64 > SLIPS_MAX as u64 {
         format!("exam {name} would have more than {SLIPS_MAX} candidates")
     } else {
         return Ok(());
@@ -79,18 +191,28 @@ fn check(state: &State, exam: &Exam, people: &[Patch]) -> Result<(), ServiceErro
 impl Handler for ListSlips {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let exam = lookup::exam(&service, &self.exam)?;
-        let Some(since) = service.centre.read(|state| state.slips_since(exam.id())) else {
+        if service
+            .centre
+            .read(|state| state.slips_since(exam.id()))
+            .is_none()
+        {
             return Ok(Vec::new());
-        };
+        }
         blocking::run(move || {
             let ids = service.centre.read(|state| state.candidates_in(exam.id(), None));
-            let mut slips = Vec::new();
+            let (mut slips, timetable) = (Vec::new(), service.centre.read(State::timetable));
             walk(&service, exam.id(), &ids, |state, id, one| {
-                let code =
-                    Some(derived_code(&service, &exam, since, id)).filter(|code| works(state, id, code));
+                let code = present_code(&service, state, id).filter(|code| works(state, id, code));
                 // Applicants who were imported later have their codes in a codes file.
                 if code.is_some() || (one.application.is_empty() && ids.len() <= SLIPS_MAX) {
+                    let sitting = state.sitting_of(exam.id(), one);
                     slips.push(Slip {
+                        sitting,
+                        resit: state
+                            .seated_for(&timetable, (exam.id(), id), one)
+                            .filter(|last| Some(*last) != sitting),
+                        hall: [one.seat.hall.centre.clone(), one.seat.hall.name.clone()],
+                        extra_permille: one.extra_permille,
                         number: id,
                         name: one.name.clone(),
                         roll: one.roll.clone(),
@@ -105,11 +227,22 @@ impl Handler for ListSlips {
     }
 }
 
-fn derived_code(service: &Service, exam: &Exam, since: Instant, id: CandidateId) -> String {
+/// `since` is when the person's first exam got slips, or else when their slip was last renewed.
+fn derived_code(service: &Service, first: &Exam, since: Instant, id: CandidateId) -> String {
     let secret = service
         .cluster_key
-        .slip_secret(&format!("{} {} {id}", exam.name, since.0));
+        .slip_secret(&format!("{} {} {id}", first.name, since.0));
     access_code(std::array::from_fn(|place| secret.0[place]))
+}
+
+fn present_code(service: &Service, state: &State, id: CandidateId) -> Option<String> {
+    let first = state.first_slip(id)?;
+    Some(derived_code(
+        service,
+        state.exam(first)?,
+        state.slip_renewed(id).or(state.slips_since(first))?,
+        id,
+    ))
 }
 
 fn works(state: &State, id: CandidateId, code: &str) -> bool {

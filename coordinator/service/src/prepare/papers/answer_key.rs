@@ -29,6 +29,16 @@ pub(crate) fn set_of_version(
     open(&service.cluster_key, paper, &wrapped)
 }
 
+/// The version that counts now.
+pub(crate) fn newest(service: &Service, paper: PaperRef) -> Result<KeySet, ServiceError> {
+    let version = service.centre.read(|state| Some(state.paper(paper)?.key_version));
+    set_of_version(
+        service,
+        paper,
+        version.ok_or_else(|| crate::lookup::unknown_paper(paper))?,
+    )
+}
+
 /// The keys that were wrapped.
 pub(crate) fn open(
     cluster_key: &ClusterKey,

@@ -25,7 +25,7 @@ use ops_api::{
         papers::{ImportPaper, ListPapers},
     },
 };
-use papers::seal;
+use papers::{KeySet, seal};
 use protocol::{
     hash::Hash,
     ids::{PaperId, PaperRef},
@@ -82,7 +82,14 @@ impl Handler for ImportPaper {
         );
         let (imported, skipped) = blocking::run(move || read_file(&self)).await??;
         let warnings = imported.warnings.iter().cloned().map(InputError::from).collect();
-        let paper = publish(&service, &caller, imported, &title, version_of).await?;
+        let paper = publish(
+            &service,
+            &caller,
+            (imported.paper, imported.key.into()),
+            &title,
+            version_of,
+        )
+        .await?;
         let row = service
             .wait_until_applied(|state| {
                 query::papers(state)
@@ -146,23 +153,33 @@ pub(super) fn read_file(request: &ImportPaper) -> Result<(Imported, Vec<InputErr
     Ok((imported, skipped))
 }
 
-async fn publish(
+/// Seals a paper under the next number, or as the next version `of` an earlier one.
+pub(crate) async fn publish(
     service: &Service,
     caller: &Caller,
-    imported: Imported,
+    (texts, keys): (Paper, KeySet),
     title: &str,
     of: Option<PaperId>,
 ) -> Result<PaperRef, ServiceError> {
-    let electives = &imported.key.electives;
-    if service.centre.read(|state| {
-        imported.paper.items.len() > state.items_max() || !(electives.is_empty() || state.keeps_seats())
-    }) {
+    let electives = &keys.common.electives;
+    if service
+        .centre
+        .read(|state| texts.items.len() > state.items_max() || !(electives.is_empty() || state.keeps_seats()))
+    {
         let why = "electives, and more than 500 questions, are possible once the upgrade of the main server is finished";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
     }
     let mut number = service.centre.read(|state| state.next_paper(of))?;
     for _ in 0..NUMBER_TRIES_MAX {
-        let sealed = seal(service, imported.clone().numbered(number)).await?;
+        let sealed = seal(
+            service,
+            Paper {
+                paper: number,
+                ..texts.clone()
+            },
+            keys.clone().numbered(number),
+        )
+        .await?;
         let blob = put_blob(service, caller, &sealed.bytes).await?;
         if !electives.is_empty() {
             service
@@ -170,7 +187,7 @@ async fn publish(
                 .await?;
         }
         if service.centre.read(State::level) >= 10 {
-            let note = LanguageCommand::Note(blob, imported.paper.languages.clone());
+            let note = LanguageCommand::Note(blob, texts.languages.clone());
             service
                 .propose(caller, Command::Subject(SubjectCommand::Languages(note)))
                 .await?;
@@ -200,22 +217,20 @@ async fn publish(
     ))
 }
 
-async fn seal(service: &Service, imported: Imported) -> Result<Sealed, ServiceError> {
+async fn seal(service: &Service, texts: Paper, keys: KeySet) -> Result<Sealed, ServiceError> {
     let cluster_key = service.cluster_key.clone();
-    blocking::run(move || seal_and_wrap(&cluster_key, &imported)).await?
+    blocking::run(move || seal_and_wrap(&cluster_key, &texts, &keys)).await?
 }
 
-fn seal_and_wrap(cluster_key: &ClusterKey, imported: &Imported) -> Result<Sealed, ServiceError> {
-    let outline = imported.paper.outline();
+fn seal_and_wrap(cluster_key: &ClusterKey, texts: &Paper, keys: &KeySet) -> Result<Sealed, ServiceError> {
+    let outline = texts.outline();
     let paper = outline.paper;
-    imported
-        .key
+    keys.common
         .check(&outline)
         .map_err(|error| ServiceError::conflict(error.to_string()))?;
     let key: [u8; 32] = rand::random();
-    let bytes =
-        seal::seal(&imported.paper, &key).map_err(|error| ServiceError::conflict(error.to_string()))?;
-    let answer_key = imported.key.to_bytes().map_err(ServiceError::fault)?;
+    let bytes = seal::seal(texts, &key).map_err(|error| ServiceError::conflict(error.to_string()))?;
+    let answer_key = keys.to_bytes().map_err(ServiceError::fault)?;
     Ok(Sealed {
         bytes: bytes.into(),
         outline,

@@ -1,6 +1,11 @@
 //! How one result came about, in the words of the candidate's own paper.
 
-use ops_api::publish::results::{ExplainResult, ExplainedQuestion, Explanation};
+use std::collections::BTreeMap;
+
+use ops_api::publish::{
+    class_marks::{ListMarkedSheets, MARKED_SHEETS_MAX, roll_order},
+    results::{ExplainResult, ExplainedQuestion, Explanation},
+};
 use papers::{
     answer_key::{question_words, response_words},
     plural,
@@ -11,43 +16,77 @@ use results::{Attempt, Entry, Points, Row, Ruling, ScoredItem, Scorer, Status, k
 use super::{handler::on_exam, view::View};
 use crate::{Caller, Handler, Service, ServiceError, lookup, prepare::papers::publish};
 
+/// The papers that one request has opened, by their names.
+type Papers = BTreeMap<String, Paper>;
+
 impl Handler for ExplainResult {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         on_exam(&service, &self.exam, move |service, exam| {
             let view = View::of(service, exam, self.publication)?;
             let place = view.sheets.place_of(self.candidate)?;
-            let (entry, row) = (&view.sheets.table.entries()[place], &view.results.rows[place]);
-            let attempt = view.inputs.decisions.counting(entry);
-            let questions = attempt.map(|attempt| questions(service, &view, entry, attempt));
-            Ok(Explanation {
-                result: view.line(place),
-                sitting: attempt.map(|one| one.sitting),
-                seat: view.sheets.sheet(service, self.candidate)?.seat,
-                steps: [
-                    sheet_steps(service, &view, entry),
-                    attempt
-                        .map(|attempt| spread_steps(&view, entry, attempt))
-                        .transpose()?
-                        .unwrap_or_default(),
-                    mark_steps(&view, entry, row),
-                    status_steps(&view, entry, row),
-                ]
-                .concat(),
-                questions: questions.transpose()?.unwrap_or_default(),
-            })
+            explain(service, &view, place, &mut Papers::new())
         })
         .await
     }
 }
 
+impl Handler for ListMarkedSheets {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        lookup::class_test(&service, &self.exam)?;
+        on_exam(&service, &self.exam, move |service, exam| {
+            let (view, mut papers) = (View::of(service, exam, self.publication)?, Papers::new());
+            if view.results.rows.len() > MARKED_SHEETS_MAX {
+                return Err(ServiceError::conflict(format!(
+                    "the exam has more than {MARKED_SHEETS_MAX} candidates; take its list of results instead"
+                )));
+            }
+            let all = (0..view.results.rows.len()).map(|place| explain(service, &view, place, &mut papers));
+            let mut all = all.collect::<Result<Vec<_>, _>>()?;
+            all.sort_by_cached_key(|one| roll_order(&one.result.roll));
+            Ok(all)
+        })
+        .await
+    }
+}
+
+fn explain(
+    service: &Service,
+    view: &View,
+    place: usize,
+    papers: &mut Papers,
+) -> Result<Explanation, ServiceError> {
+    let (entry, row) = (&view.sheets.table.entries()[place], &view.results.rows[place]);
+    let attempt = view.inputs.decisions.counting(entry);
+    let questions = attempt.map(|attempt| questions(service, view, (entry, attempt), papers));
+    Ok(Explanation {
+        result: view.line(place),
+        sitting: attempt.map(|one| one.sitting),
+        seat: view.sheets.sheet(service, entry.candidate)?.seat,
+        steps: [
+            sheet_steps(service, view, entry),
+            attempt
+                .map(|attempt| spread_steps(view, entry, attempt))
+                .transpose()?
+                .unwrap_or_default(),
+            mark_steps(view, entry, row),
+            status_steps(view, entry, row),
+        ]
+        .concat(),
+        questions: questions.transpose()?.unwrap_or_default(),
+    })
+}
+
 fn questions(
     service: &Service,
     view: &View,
-    entry: &Entry,
-    attempt: &Attempt,
+    (entry, attempt): (&Entry, &Attempt),
+    papers: &mut Papers,
 ) -> Result<Vec<ExplainedQuestion>, ServiceError> {
     let name = &view.inputs.decisions.sittings[&attempt.sitting].paper;
-    let paper: Paper = publish::opened(service, lookup::paper_ref(name)?)?;
+    if !papers.contains_key(name) {
+        papers.insert(name.clone(), publish::opened(service, lookup::paper_ref(name)?)?);
+    }
+    let paper = &papers[name];
     let languages = [&[entry.medium.to_string()], paper.languages.as_slice()].concat();
     let versions: Vec<_> = view.inputs.keys.iter().filter(|one| one.paper == *name).collect();
     let scored = Scorer::new(&view.inputs)

@@ -105,8 +105,9 @@ fn lots(service: &Service, sheets: &Sheets, inputs: &Inputs) -> Option<Normalisa
     let by_lot = counts
         .iter()
         .filter(|(paper, [all, by_hand])| by_hand * ONE_BY_HAND_IN <= *all && is_everywhere(paper));
+    let slips = service.centre.read(|state| state.slips_since(sheets.exam));
     Some(Normalisation {
-        method: Method::Mean,
+        method: slips.map_or(Method::Mean, |_| Method::AsScored),
         by_lot: by_lot.map(|(paper, _)| (*paper).clone()).collect(),
         placed_by_hand: counts.values().map(|[_, by_hand]| by_hand).sum(),
     })

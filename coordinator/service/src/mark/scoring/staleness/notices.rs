@@ -151,7 +151,12 @@ pub(crate) fn of_board(state: &State, id: SittingId) -> Vec<ScoreWarning> {
 }
 
 fn withdrawal(state: &State, sitting: SittingId) -> Option<ScoreWarning> {
-    let paper = state.sitting(sitting)?.paper;
+    let planned = state.sitting(sitting).filter(|one| {
+        state
+            .all_terms(one)
+            .all(|terms| state.ended_early(&terms).is_none())
+    });
+    let paper = planned?.paper;
     let text = format!(
         "its paper {paper} was withdrawn: {}",
         state.withdrawal(paper)?.reason

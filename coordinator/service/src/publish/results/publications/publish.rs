@@ -255,7 +255,7 @@ fn preview(
     })
 }
 
-fn blockers(
+pub(in crate::publish::results) fn blockers(
     service: &Service,
     view: &View,
     (stage, note): (Stage, &str),
@@ -269,25 +269,10 @@ fn blockers(
         found.push("a revised result needs a note that tells the public why".into());
     }
     if let Some(last) = stored::last(service, exam)? {
-        let (heading, mut as_continued) = (&last.manifest.heading, Publication::clone(&last));
-        as_continued.inputs.marks.retain_mut(|one| {
-            one.was = None;
-            one.ruling != results::Ruling::default()
-        });
-        // Carrying the scale that the last result has fixed is no change.
-        as_continued
-            .inputs
-            .decisions
-            .fixed
-            .clone_from(&view.inputs.decisions.fixed);
-        as_continued
-            .inputs
-            .decisions
-            .fixed_by
-            .clone_from(&view.inputs.decisions.fixed_by);
+        let heading = &last.manifest.heading;
         let is_same_stage =
             heading.stage == stage || (heading.stage, stage) == (Stage::Final, Stage::Correction);
-        if is_same_stage && has(&as_continued, &view.sheets, &view.inputs) {
+        if is_same_stage && is_unchanged(&last, view) {
             found.push(format!(
                 "nothing has changed since publication {}",
                 heading.number
@@ -295,6 +280,27 @@ fn blockers(
         }
     }
     Ok(found)
+}
+
+/// Whether the newest publication has the sheets and inputs of this result.
+pub(in crate::publish::results) fn is_unchanged(last: &Publication, view: &View) -> bool {
+    let mut as_continued = last.clone();
+    as_continued.inputs.marks.retain_mut(|one| {
+        one.was = None;
+        one.ruling != results::Ruling::default()
+    });
+    // Carrying the scale that the last result has fixed is no change.
+    as_continued
+        .inputs
+        .decisions
+        .fixed
+        .clone_from(&view.inputs.decisions.fixed);
+    as_continued
+        .inputs
+        .decisions
+        .fixed_by
+        .clone_from(&view.inputs.decisions.fixed_by);
+    has(&as_continued, &view.sheets, &view.inputs)
 }
 
 /// What must be done in the exam before this stage.

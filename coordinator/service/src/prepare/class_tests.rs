@@ -1,0 +1,159 @@
+//! Starting, mending, ending and hiding a test with slips. These only choose ordinary acts, so the state has no rules of its own for them.
+
+mod make_up;
+
+use std::collections::BTreeSet;
+
+use ops_api::prepare::class_tests::{EndEarly, HideExam, ReplacePaper, StartNow};
+use protocol::{sitting::Sitting, time::Instant};
+use state::{Act, Change, Command, SittingChange, State, SubjectCommand, Terms, slips::SlipCommand};
+
+use crate::{Caller, Handler, Service, ServiceError, access::approvals, lookup};
+
+/// A sitting can only be moved to a time that is still ahead when the last approval is applied.
+const LEAD_MS: i64 = 3_000;
+const LEAD_FOR_TWO_OFFICERS_MS: i64 = 5 * 60_000;
+
+impl Handler for StartNow {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let sitting = service
+            .centre
+            .read(|state| state.original_of(self.sitting).cloned())?;
+        let exam = sitting.exam_name().ok_or_else(|| {
+            ServiceError::conflict("this sitting is in no exam with slips; move it instead")
+        })?;
+        lookup::class_test(&service, exam)?;
+        let lead_ms = if service.centre.read(State::has_officers) {
+            LEAD_FOR_TWO_OFFICERS_MS
+        } else {
+            LEAD_MS
+        };
+        let opens = service.now().plus_ms(lead_ms);
+        if service
+            .centre
+            .read(|state| state.all_terms(&sitting).any(|terms| terms.opens() <= opens))
+        {
+            return Err(ServiceError::conflict(format!(
+                "{} has started, or is about to",
+                sitting.title
+            )));
+        }
+        approvals::decide(&service, &caller, change(&sitting, Change::Move(opens))).await
+    }
+}
+
+impl Handler for ReplacePaper {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (exam, paper, now) = (
+            lookup::class_test(&service, &self.exam)?.id(),
+            lookup::paper_ref(&self.body.paper)?,
+            service.now(),
+        );
+        let mut acts = Vec::new();
+        service.centre.read(|state| {
+            state.paper(paper).ok_or_else(|| lookup::unknown_paper(paper))?;
+            for sitting in state.unclosed_sittings(exam) {
+                let Some(terms) = state.all_terms(sitting).next() else {
+                    continue;
+                };
+                if state
+                    .all_terms(sitting)
+                    .all(|terms| is_untouched(state, &terms, now))
+                {
+                    if terms.opens() <= now && terms.amendment.time.late_ms == 0 {
+                        acts.push(change(
+                            sitting,
+                            Change::StartLate((now.since_ms(terms.opens()) / 1000 + 1) as u32),
+                        ));
+                    }
+                    acts.push(change(sitting, Change::Paper(paper)));
+                }
+            }
+            Ok::<_, ServiceError>(())
+        })?;
+        if acts.is_empty() {
+            return Err(ServiceError::conflict(
+                "somebody has begun, so the paper stays; send a notice from the sitting's page, or correct the key after closing",
+            ));
+        }
+        let mut all = Vec::new();
+        for act in acts {
+            let is_late_start =
+                matches!(&act, Act::ChangeSitting(one) if matches!(one.change, Change::StartLate(_)));
+            let decided = approvals::decide(&service, &caller, act).await?;
+            if is_late_start && !decided.done {
+                return Err(ServiceError::conflict(
+                    "the sitting has opened, so a second officer must approve its late start first; then replace the paper again",
+                ));
+            }
+            all.push(decided);
+        }
+        Ok(all)
+    }
+}
+
+impl Handler for EndEarly {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (exam, now) = (lookup::class_test(&service, &self.exam)?, service.now());
+        let papers = service.centre.read(|state| {
+            let all = || state.sittings_of(&exam).flat_map(|one| state.all_terms(one));
+            if let Some(later) = all().find(|terms| terms.takes_place() && now < terms.opens()) {
+                return Err(ServiceError::conflict(format!(
+                    "{} has not started; wait for it, or cancel it",
+                    later.planned.title
+                )));
+            }
+            // A replaced paper is withdrawn too, because a node that has not heard of the change would still hand it out.
+            let current =
+                all().filter(|terms| !terms.is_withdrawn && !terms.is_cancelled() && terms.is_near(0, now));
+            Ok(current.map(|terms| terms.planned.paper).collect::<BTreeSet<_>>())
+        })?;
+        let mut all = Vec::new();
+        for paper in papers {
+            let act = Act::Withdraw {
+                paper,
+                reason: "The test is over.".into(),
+            };
+            all.push(approvals::decide(&service, &caller, act).await?);
+        }
+        Ok(all)
+    }
+}
+
+impl Handler for HideExam {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        service.require_level(11, "hiding an exam")?;
+        let (exam, is_hidden) = (
+            lookup::class_test(&service, &self.exam)?.id(),
+            self.body.is_hidden,
+        );
+        service
+            .propose(
+                &caller,
+                Command::Subject(SubjectCommand::Slips(SlipCommand::Hide(exam, is_hidden))),
+            )
+            .await?;
+        service
+            .wait_until_applied(|state| (state.is_hidden(exam) == is_hidden).then_some(()))
+            .await
+    }
+}
+
+/// Whether a sitting can still be begun, and nobody's start has arrived.
+pub(crate) fn is_untouched(state: &State, terms: &Terms<'_>, now: Instant) -> bool {
+    terms.takes_place()
+        && now < terms.closes()
+        && !state
+            .touched_by_plan(terms.original)
+            .into_iter()
+            .any(|id| state.has_begun(terms.original, id))
+}
+
+fn change(sitting: &Sitting, change: Change) -> Act {
+    Act::ChangeSitting(SittingChange {
+        sitting: sitting.id,
+        districts: sitting.districts.iter().copied().collect(),
+        change,
+        reason: String::new(),
+    })
+}

@@ -1,0 +1,152 @@
+//! A make-up is a resit together with its paper's release. A paper whose key is open cannot be sat again, so the same questions are
+//! sealed as a new version.
+
+use std::collections::BTreeSet;
+
+use ops_api::prepare::class_tests::PlanMakeUp;
+use protocol::{
+    ids::{CandidateId, PaperRef},
+    sitting::Sitting,
+    time::Instant,
+};
+use state::{Act, NewResit, State, exam::Exam};
+
+use crate::{
+    Caller, Handler, Service, ServiceError,
+    access::approvals,
+    blocking, lookup,
+    prepare::papers::{answer_key, publish},
+};
+
+/// A release cannot be scheduled for a time that may pass while the command is under way.
+const SCHEDULE_AHEAD_MS_MIN: i64 = 5_000;
+
+impl Handler for PlanMakeUp {
+    async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
+        let (exam, new, now) = (
+            lookup::class_test(&service, &self.exam)?,
+            self.body,
+            service.now(),
+        );
+        // Sealing needs no approval, so whoever cannot ask for the resit is refused before it.
+        if caller.officer().is_none() && service.centre.read(State::has_officers) {
+            return Err(state::Rejection::OfficerNeeded.into());
+        }
+        let (sat, title) = service.centre.read(|state| {
+            check_candidates(state, &exam, &new.candidates, now)?;
+            Ok::<_, ServiceError>((last_sat(state, &exam)?.clone(), next_title(state, &exam)))
+        })?;
+        let paper = match &new.paper {
+            Some(name) => lookup::paper_ref(name)?,
+            None => seal_again(&service, &caller, sat.paper, &exam.settings.title).await?,
+        };
+        let opens = Instant(new.opens).max(service.now());
+        let resit = NewResit {
+            original: service
+                .centre
+                .read(|state| state.original_of(sat.id).map(|one| one.id))?,
+            title,
+            paper,
+            opens,
+            closes: opens.plus_ms(sat.closes.since_ms(sat.opens)),
+            candidates: new.candidates,
+            reason: "Make-up".into(),
+        };
+        let mut all = vec![approvals::decide(&service, &caller, Act::Resit(resit)).await?];
+        if service.centre.read(|state| {
+            !state.is_released(paper) && state.schedule(paper).is_none_or(|held| opens < held.at)
+        }) {
+            let is_now = opens < service.now().plus_ms(SCHEDULE_AHEAD_MS_MIN);
+            let release = if is_now {
+                Act::Release(paper)
+            } else {
+                Act::Schedule { paper, at: opens }
+            };
+            all.push(approvals::decide(&service, &caller, release).await?);
+        }
+        Ok(all)
+    }
+}
+
+fn check_candidates(
+    state: &State,
+    exam: &Exam,
+    candidates: &BTreeSet<CandidateId>,
+    now: Instant,
+) -> Result<(), ServiceError> {
+    if candidates.is_empty() {
+        return Err(ServiceError::bad_request(
+            "choose at least one candidate for the make-up",
+        ));
+    }
+    for &id in candidates {
+        let one = state.entrant(Some(exam.id()), id).filter(|one| !one.is_removed);
+        let one =
+            one.ok_or_else(|| ServiceError::not_found(format!("exam {} has no candidate {id}", exam.name)))?;
+        let mut open = state
+            .unclosed_sittings(exam.id())
+            .flat_map(|sitting| state.all_terms(sitting));
+        if let Some(other) =
+            open.find(|terms| terms.takes_place() && now < terms.closes() && terms.includes(id, one.group))
+        {
+            return Err(ServiceError::conflict(format!(
+                "{} can still sit “{}”; close or cancel that first",
+                one.name, other.planned.title
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// The last closed sitting that is no resit and whose key is open. If a paper was replaced between batches, this has the mended one.
+fn last_sat<'a>(state: &'a State, exam: &'a Exam) -> Result<&'a Sitting, ServiceError> {
+    let sat = state.sittings_of(exam).filter(|one| {
+        state.is_closed(one.id)
+            && state.sealed_by_exam(one.paper).is_none()
+            && state
+                .all_terms(one)
+                .any(|terms| terms.is_selected() && terms.named.is_none())
+    });
+    sat.last().ok_or_else(|| {
+        ServiceError::conflict(
+            "a make-up follows a test that was sat and closed; close it first, or make a new exam",
+        )
+    })
+}
+
+fn next_title(state: &State, exam: &Exam) -> String {
+    let resits = state
+        .sittings_of(exam)
+        .filter_map(|one| state.replacement(one.id)?.candidates());
+    match resits.count() {
+        0 => "Make-up".into(),
+        earlier => format!("Make-up {}", earlier + 1),
+    }
+}
+
+async fn seal_again(
+    service: &Service,
+    caller: &Caller,
+    source: PaperRef,
+    title: &str,
+) -> Result<PaperRef, ServiceError> {
+    service.has_room()?;
+    let worker = service.clone();
+    let read = move || {
+        Ok::<_, ServiceError>((
+            publish::opened(&worker, source)?,
+            answer_key::newest(&worker, source)?,
+        ))
+    };
+    let paper = publish::publish(
+        service,
+        caller,
+        blocking::run(read).await??,
+        title,
+        Some(source.paper),
+    )
+    .await?;
+    service
+        .wait_until_applied(|state| state.paper(paper).map(|_| paper))
+        .await
+}

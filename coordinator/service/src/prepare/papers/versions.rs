@@ -1,0 +1,52 @@
+//! Versions of a paper that have the same questions, as a test and its make-up do. Each has a key of its own, so a correction of one
+//! must be offered for the others.
+
+use std::collections::BTreeMap;
+
+use papers::KeySet;
+use protocol::{
+    exam::ExamId,
+    ids::{KeyVersion, PaperRef},
+    paper::Paper,
+};
+
+use super::{answer_key, publish};
+use crate::{Service, ServiceError};
+
+/// Each of the exam's open keys that differs from that of the version which was corrected last, with what it would become. Blocks.
+pub(crate) fn older_keys(
+    service: &Service,
+    exam: ExamId,
+) -> Result<BTreeMap<PaperRef, KeySet>, ServiceError> {
+    let corrected_at: BTreeMap<PaperRef, _> = service.centre.read(|state| {
+        let open = state
+            .sittings()
+            .filter(|one| one.exam() == Some(exam) && state.sealed_by_exam(one.paper).is_none());
+        let last_correction = |paper| {
+            let version =
+                Some(state.paper(paper)?.key_version).filter(|version| *version != KeyVersion(1))?;
+            Some(state.answer_key(paper, version)?.since)
+        };
+        open.map(|one| (one.paper, last_correction(one.paper))).collect()
+    });
+    let mut found = BTreeMap::new();
+    for (&paper, own) in &corrected_at {
+        let later = corrected_at
+            .iter()
+            .filter(|(other, at)| other.paper == paper.paper && *at > own);
+        let Some((&source, _)) = later.max_by_key(|(_, at)| **at) else {
+            continue;
+        };
+        let keys = answer_key::newest(service, source)?.numbered(paper);
+        if keys != answer_key::newest(service, paper)?
+            && publish::opened(service, paper)?
+                == (Paper {
+                    paper,
+                    ..publish::opened(service, source)?
+                })
+        {
+            found.insert(paper, keys);
+        }
+    }
+    Ok(found)
+}

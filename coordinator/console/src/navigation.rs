@@ -109,7 +109,7 @@ fn section_of(parts: &[&str]) -> String {
     match parts {
         ["sittings"] => TODAY.into(),
         [
-            "new-exam" | "board" | "applications" | "venues" | "sittings" | "cases",
+            "new-exam" | "term" | "board" | "applications" | "venues" | "sittings" | "cases",
             ..,
         ] => EXAMS.into(),
         ["candidates", "roster" | "cards", ..] => BATCHES.into(),

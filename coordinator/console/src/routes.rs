@@ -14,10 +14,10 @@ use crate::{
         machines::{invitations, members, one_pc},
         mark::{exam_marking, marks, stored_scores},
         prepare::{
-            applications, board, candidates, cards, debarments, exam_work, exams, new_exam, papers, sittings,
-            slips, venues,
+            applications, board, candidates, cards, class_tests, debarments, exam_work, exams, new_exam,
+            papers, sittings, slips, venues,
         },
-        publish::{objections, portal, publications, results},
+        publish::{class_marks, objections, portal, publications, results},
     },
 };
 
@@ -39,6 +39,7 @@ pub(crate) fn all(site: &Site) -> Vec<Route> {
     let mut all = [
         people_and_machines(),
         on_one_pc(),
+        for_a_class(),
         before_the_day(),
         the_day_and_after(),
         the_halls(),
@@ -104,6 +105,25 @@ fn on_one_pc() -> Vec<Route> {
         Get "/one-pc/backup", machines::one_pc::DownloadBackup => one_pc::backup;
         Get "/time", machines::one_pc::ConfirmTime => one_pc::time;
         Post "/time", machines::one_pc::ConfirmTime => one_pc::confirm_time;
+    }
+}
+
+fn for_a_class() -> Vec<Route> {
+    routes! {
+        Get "/exams/{exam}/slips/timetable", prepare::slips::ListSlips => slips::timetable;
+        Post "/exams/{exam}/slips/batch", prepare::registrations::CorrectRegistration => slips::change_batch;
+        Post "/exams/{exam}/start", prepare::class_tests::StartNow => class_tests::start_now;
+        Post "/exams/{exam}/listing", prepare::class_tests::HideExam => class_tests::hide;
+        Get "/exams/{exam}/new-paper", prepare::class_tests::ReplacePaper => class_tests::paper_form;
+        Upload "/exams/{exam}/new-paper", prepare::class_tests::ReplacePaper => class_tests::replace_paper;
+        Get "/exams/{exam}/make-up", prepare::class_tests::PlanMakeUp => class_tests::make_up_form;
+        Upload "/exams/{exam}/make-up", prepare::class_tests::PlanMakeUp => class_tests::plan_make_up;
+        Post "/exams/{exam}/show", publish::class_marks::ShowMarks => class_marks::show;
+        Post "/exams/{exam}/shared-key", publish::class_marks::ShareKey => class_marks::share_key;
+        Get "/exams/{exam}/marked-sheets", publish::class_marks::ListMarkedSheets => class_marks::sheets;
+        Get "/papers/{paper}/proof", prepare::papers::ExportPaper => class_marks::paper_with_key;
+        Get "/term", publish::results::ListExamResults => class_marks::term;
+        Get "/term/file", publish::results::ListExamResults => class_marks::term_file;
     }
 }
 

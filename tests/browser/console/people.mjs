@@ -16,7 +16,7 @@ const WATCHERS = "viewer district officer engineer auditor";
 const ALLOWED = [
   [/ \/(live|me|me\/shares.*|sign-in.*|sign-out|activate|first|machines\/certificate|\{\*unknown\})?$/u, ALL],
   [/^Get \/(batches|exams|exams\/\{exam\}(\/marking)?)$/u, `${WATCHERS} content marker`],
-  [/one-pc|slips| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
+  [/one-pc|slips|make-up| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
   [/portal\/(invite|remove)| \/time$/u, "officer engineer"],
   [/ \/portal$/u, "viewer officer engineer auditor"],
   [/(schedule|shifts|releases)$/u, "officer"],
@@ -35,7 +35,7 @@ const ALLOWED = [
   [/^Post|^Upload|^Roster/u, "officer"],
   [/candidates.*export$|debarred/u, "officer auditor"],
   [/candidates|trouble/u, "district officer auditor"],
-  [/requests|people|results|exams\//u, "officer auditor"],
+  [/requests|people|results|term|exams\//u, "officer auditor"],
   [/today|readiness|exams|venues|sittings|machines/u, WATCHERS],
 ];
 const ROUTES = [...readFileSync("../../../coordinator/console/src/routes.rs", "utf8").matchAll(/(Get|Post|Upload|Roster) "(.+)", (?:\w+::)+(\w+)/gu)];

@@ -101,6 +101,10 @@ pub struct Replan {
 /// One paper, offered to some districts within a window of time.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "these are independent fields of a released JSON object"
+)]
 pub struct SittingRow {
     /// Given by the centre, from 1.
     pub id: u32,
@@ -136,6 +140,9 @@ pub struct SittingRow {
     /// Whether its paper is sat nowhere, and has no answers: it is a spare reserve, or a reserve has replaced it everywhere.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unused: bool,
+    /// Whether its exam is hidden from the console's lists.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_hidden: bool,
     /// Whether it is cancelled in all its districts.
     #[serde(default)]
     pub cancelled: bool,

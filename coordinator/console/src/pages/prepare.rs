@@ -5,6 +5,7 @@ pub(crate) mod applications;
 pub(crate) mod board;
 pub(crate) mod candidates;
 pub(crate) mod cards;
+pub(crate) mod class_tests;
 pub(crate) mod columns;
 pub(crate) mod debarments;
 pub(crate) mod exam_work;

@@ -1,5 +1,6 @@
 //! The pages for an exam's result: its rules and orders, publications, the portals, and objections.
 
+pub(crate) mod class_marks;
 pub(crate) mod objections;
 pub(crate) mod portal;
 pub(crate) mod publications;

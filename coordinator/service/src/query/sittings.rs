@@ -156,6 +156,7 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingR
             .iter()
             .find_map(|terms| state.ended_early(terms))
             .map(|at| at.0),
+        is_hidden: sitting.exam().is_some_and(|exam| state.is_hidden(exam)),
         is_unused: !terms.iter().any(Terms::is_selected) && !state.has_answers(sitting.id),
         cancelled: terms.iter().all(Terms::is_cancelled),
         is_closed: state.is_closed(sitting.id),

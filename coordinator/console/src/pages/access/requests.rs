@@ -112,7 +112,9 @@ pub(crate) async fn approve(cx: Context) -> PageResult {
             .map_or("/today".into(), |exam| format!("/exams/{exam}{part}"))
     };
     let to = match asked.kind {
-        ActKind::KeyCorrection => return Ok(stored_scores::key_is_corrected(asked.exam, "/batches")),
+        ActKind::KeyCorrection => {
+            return Ok(stored_scores::key_is_corrected(&cx, asked.exam, "/batches").await);
+        }
         // That page says by itself how far the closing is.
         ActKind::Closing => return Ok(Reply::done(in_exam("/closing"), "")),
         ActKind::Exception => in_exam("/exceptions"),

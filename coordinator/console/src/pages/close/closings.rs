@@ -106,8 +106,7 @@ pub(crate) async fn preview(cx: Context) -> PageResult {
         })
         .await?;
     let differences = found.differences.count.to_string();
-    let absentees =
-        class_test::finished_paper(&exam, &found).map(|_| found.registered.saturating_sub(found.attempts));
+    let absentees = class_test::has_finished(&exam, &found).then(|| class_test::absentees(&exam, &found));
     if exam.has_slips() {
         class_test::omit_healthy_nodes(&mut found);
     }

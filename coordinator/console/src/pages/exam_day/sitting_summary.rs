@@ -35,16 +35,13 @@ impl<'a> Summary<'a> {
                 counts.add(overview, row, &district.name, part.counts);
             }
         }
-        let is_off = row.cancelled
-            || (row.withdrawn
-                && row
-                    .changed
-                    .iter()
-                    .chain(&row.changed_venues)
-                    .all(|terms| terms.reserve.is_none()));
+        let whole = row.with_reserves(&overview.sittings);
+        let is_sat = |terms: &ops_api::prepare::sittings::DistrictTerms| terms.paper != whole.paper;
+        let is_off =
+            row.cancelled || (whole.withdrawn && !row.changed.iter().chain(&row.changed_venues).any(is_sat));
         let (phase, is_now) = match () {
             () if row.cancelled => (t("common.cancelled"), false),
-            () if is_off && row.is_closed => (t("summary.over"), false),
+            () if is_off && (row.is_closed || whole.ended_at.is_some()) => (t("summary.over"), false),
             () if is_off => (t("common.paper_withdrawn"), false),
             () if now < row.opens => (
                 t("summary.starts_in_length").with("length", (row.opens - now).length()),

@@ -90,6 +90,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
                 && (now < row.ends() + i64::from(row.duration_ms) || row.ends().day() == today)
         })
         .collect();
+    rows.retain(|row| !row.is_hidden || row.admits_after(now));
     rows.sort_by_key(|row| row.opens);
     rows.truncate(
         rows.iter()

@@ -15,7 +15,7 @@ struct ExamMarking<'a> {
     cx: &'a Context,
     exam: &'a ExamRow,
     sittings: &'a [SittingRow],
-    offers_workbook: bool,
+    offers_marks: bool,
 }
 
 #[derive(Template)]
@@ -60,15 +60,15 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let (cx, exam) = (&cx, &exams::named(&cx).await?);
     let sittings = &counted(exam, cx.now());
     let title = format!("{}: {}", t("common.marking"), exam.title);
-    // A class test ends with its workbook. A board's exam has more steps, and its result takes too long to compute for this page.
-    let offers_workbook = exam.has_slips() && !sittings.is_empty() && is_marked(cx, exam).await;
+    // A class test ends with its marks. A board's exam has more steps, and its result takes too long to compute for this page.
+    let offers_marks = exam.has_slips() && !sittings.is_empty() && is_marked(cx, exam).await;
     Reply::page(
         title,
         &ExamMarking {
             cx,
             exam,
             sittings,
-            offers_workbook,
+            offers_marks,
         },
     )
 }

@@ -12,6 +12,7 @@ use ops_api::{
         ScoreSitting,
     },
     prepare::{
+        exams::ListExams,
         papers::{CorrectKey, PreviewKey},
         sittings::ListSittings,
     },
@@ -104,15 +105,10 @@ pub(crate) fn hundredths(value: &str) -> i32 {
     (value.parse::<f64>().unwrap_or_default() * 100.0).round() as i32
 }
 
-/// The sittings among `all` that have opened, without reserves that nobody sat.
+/// The sittings among `all` that have opened, without the papers that nobody sat.
 pub(crate) fn opened(all: &[SittingRow], now: i64) -> Vec<SittingRow> {
-    let is_used = |id| {
-        all.iter()
-            .flat_map(|row| row.changed.iter().chain(&row.changed_venues))
-            .any(|terms| terms.reserve.is_some_and(|reserve| reserve.0 == id))
-    };
     all.iter()
-        .filter(|row| row.opens <= now && (row.reserve_of.is_none() || is_used(row.id)))
+        .filter(|row| row.opens <= now && !row.is_unused)
         .cloned()
         .collect()
 }
@@ -360,8 +356,12 @@ pub(crate) async fn decide(cx: Context) -> PageResult {
 }
 
 /// An exam's result follows a corrected key by itself. A sitting outside any exam is scored again at `to`.
-pub(crate) fn key_is_corrected(exam: Option<String>, to: &str) -> Reply {
+pub(crate) async fn key_is_corrected(cx: &Context, exam: Option<String>, to: &str) -> Reply {
+    let all = cx.call_if_allowed(ListExams {}).await.unwrap_or_default();
     match exam {
+        Some(exam) if all.iter().any(|one| one.name == exam && one.has_slips()) => {
+            Reply::done(format!("/exams/{exam}/ranking"), t("class.key_is_corrected"))
+        }
         Some(exam) => Reply::done(format!("/exams/{exam}/result"), t("results.key_is_corrected")),
         None => Reply::done(to, t("common.key_is_corrected_score")),
     }
@@ -424,7 +424,7 @@ pub(crate) async fn correct_key(cx: Context) -> PageResult {
             .waits
         {
             Some(waits) => Reply::decided(exam.map_or(to, |exam| format!("/exams/{exam}/result")), &waits),
-            None => key_is_corrected(exam, &to),
+            None => key_is_corrected(&cx, exam, &to).await,
         },
     )
 }

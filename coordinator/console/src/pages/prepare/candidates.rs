@@ -19,6 +19,7 @@ use ops_api::{
         exams::{ExamAction, ExamRow, ExamStep, ListExams},
         registrations::{CorrectRegistration, Correction},
         sittings::ReopenAttempt,
+        slips::RenewSlip,
     },
 };
 use protocol::{
@@ -68,6 +69,20 @@ struct NewCode {
 impl Candidate<'_> {
     fn is_frozen(&self, exam: &str) -> bool {
         self.exams.iter().any(|row| row.name == exam && has_closing(row))
+    }
+
+    fn has_slips(&self, exam: &str) -> bool {
+        self.exams.iter().any(|row| row.name == exam && row.has_slips())
+    }
+
+    /// Whether they have had nothing but class tests.
+    fn is_student(&self) -> bool {
+        !self.record.in_roster
+            && self
+                .record
+                .registrations
+                .iter()
+                .all(|row| self.has_slips(&row.exam))
     }
 
     fn has_begun(&self, exam: &str) -> bool {
@@ -264,6 +279,22 @@ async fn new_code(cx: &Context, candidate: CandidateId) -> PageResult {
             sitting: None,
         })
         .await?;
+    if let Some(newest) = record
+        .registrations
+        .iter()
+        .rfind(|row| row.removed.is_none() && row.application.is_empty() && row.card_is_right.is_none())
+        && cx
+            .call(ListExams {})
+            .await?
+            .iter()
+            .any(|one| one.name == newest.exam && one.has_slips())
+        && cx.call(RenewSlip { candidate }).await?.is_some()
+    {
+        return Ok(Reply::done(
+            format!("/exams/{}/slips?only={candidate}", newest.exam),
+            t("slips.is_renewed"),
+        ));
+    }
     let outdates_card = if record.registrations.is_empty() {
         let candidates = vec![RosterEntry {
             number: candidate.0,

@@ -18,6 +18,17 @@ use crate::prelude::*;
 struct List<'a> {
     cx: &'a Context,
     exams: Vec<(Next, ExamRow)>,
+    hidden: Vec<ExamRow>,
+    /// Whether the installation has had nothing but class tests.
+    is_class: bool,
+}
+
+impl List<'_> {
+    fn has_class_marks(&self) -> bool {
+        self.exams
+            .iter()
+            .any(|(_, row)| row.has_slips() && has_closing(row))
+    }
 }
 
 /// Whether its registrations are frozen. They stay so while a resit is open.
@@ -50,9 +61,22 @@ pub(crate) async fn asked(cx: &Context) -> Result<Option<ExamRow>, ServiceError>
 }
 
 pub(crate) async fn list(cx: Context) -> PageResult {
-    let rows = cx.call(ListExams {}).await?.into_iter();
-    let exams = rows.map(|row| (Next::of(&row, cx.now()), row)).collect();
-    Reply::page(t("common.exams"), &List { cx: &cx, exams })
+    let all = cx.call(ListExams {}).await?;
+    let is_class = cx.installation().one_pc && all.iter().all(ExamRow::has_slips);
+    let (hidden, rows): (_, Vec<_>) = all.into_iter().partition(|row| row.is_hidden);
+    let exams = rows
+        .into_iter()
+        .map(|row| (Next::of(&row, cx.now()), row))
+        .collect();
+    Reply::page(
+        t("common.exams"),
+        &List {
+            cx: &cx,
+            exams,
+            hidden,
+            is_class,
+        },
+    )
 }
 
 pub(crate) async fn update(cx: Context) -> PageResult {
@@ -105,4 +129,28 @@ pub(crate) fn rules_in_words(exam: &ExamRow, rules: &results::Rules) -> String {
     let shifts = exam.sittings.iter().rev().filter(|row| row.reserve_of.is_none());
     let titles = &shifts.map(|row| (row.paper.clone(), row.title.clone())).collect();
     results::rules::InWords { rules, titles }.to_string()
+}
+
+/// The pages of the work after an exam's closing. A class has its own few, and all others only while it is on one of those.
+pub(crate) fn tabs(exam: &ExamRow, open: &str) -> Vec<(&'static str, Text)> {
+    let mut few = vec![
+        ("ranking", t("common.marks")),
+        ("marking", t("common.marking")),
+        ("analysis", t("marking.analysis")),
+    ];
+    few.extend(exam.published.map(|_| ("objections", t("objections.objections"))));
+    if exam.has_slips() && few.iter().any(|(part, _)| *part == open) {
+        return few;
+    }
+    vec![
+        ("screening", t("screening.screening")),
+        ("marking", t("common.marking")),
+        ("analysis", t("marking.analysis")),
+        ("rules", t("results.rules")),
+        ("orders", t("results.orders")),
+        ("result", t("results.result")),
+        ("ranking", t("results.ranking")),
+        ("publications", t("publications.publications")),
+        ("objections", t("objections.objections")),
+    ]
 }

@@ -1,6 +1,8 @@
 //! The one page on which an exam begins. A class test brings its names, paper and time along, and ends with slips. A board gives only a
 //! title, and goes on at the exam's page.
 
+mod batches;
+mod class_list;
 mod class_test;
 
 use ops_api::{
@@ -21,6 +23,7 @@ const QUARTER_HOUR_MS: i64 = 15 * 60_000;
 
 /// A short name that is made from a title has at most this length before its counter.
 const STEM_BYTES_MAX: usize = 32;
+const EARLIER_MAX: usize = 200;
 
 #[derive(Template)]
 #[template(path = "prepare/new_exam/page.html")]
@@ -28,6 +31,10 @@ struct Blank {
     /// The districts that have a node.
     districts: Vec<DistrictRow>,
     proposes_test: bool,
+    /// The exams whose people can be taken again, the newest first.
+    earlier: Vec<ExamRow>,
+    /// The name of the one that the address proposes.
+    people: String,
     board: String,
     opens: i64,
 }
@@ -39,6 +46,13 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let blank = Blank {
         proposes_test: exams.first().map_or(districts.len() == 1, ExamRow::has_slips),
         districts,
+        earlier: exams
+            .iter()
+            .filter(|one| one.has_slips() && !one.is_hidden)
+            .take(EARLIER_MAX)
+            .cloned()
+            .collect(),
+        people: cx.form.text("people"),
         board: entered
             .or_else(|| Some(exams.first()?.board.clone()))
             .unwrap_or_default(),

@@ -1,5 +1,8 @@
 //! The slips of an exam that was made from a list of names, with the invigilator's own, and adding a latecomer.
 
+use std::collections::BTreeSet;
+
+use exams::Patch;
 use lists::names_file::NamesFile;
 use ops_api::{
     SittingRow,
@@ -7,10 +10,12 @@ use ops_api::{
     machines::districts::ListDistricts,
     prepare::{
         exams::{ExamAction, ExamRow},
+        registrations::{CorrectRegistration, Correction},
         slips::{ListSlips, RegisterNames, Slip},
     },
+    publish::class_marks::roll_order,
 };
-use protocol::ids::DistrictId;
+use protocol::ids::{DistrictId, SittingId};
 
 use super::exams::named;
 use crate::prelude::*;
@@ -19,28 +24,37 @@ use crate::prelude::*;
 #[template(path = "prepare/slips/page.html")]
 struct Slips<'a> {
     exam: &'a ExamRow,
-    sitting: Option<&'a SittingRow>,
+    sittings: Vec<SittingRow>,
+    now: i64,
     all: Vec<Slip>,
     /// The candidate numbers whose slips are shown; empty for all.
     only: Vec<String>,
     halls: Vec<HallSheet>,
 }
 
+#[derive(Template)]
+#[template(path = "prepare/slips/timetable.html")]
+struct Timetable<'a> {
+    exam: &'a ExamRow,
+    batches: Vec<(Vec<&'a Slip>, SittingRow)>,
+}
+
 impl Slips<'_> {
+    fn sitting_of(&self, slip: &Slip) -> Option<&SittingRow> {
+        self.sittings.iter().find(|row| is_for(slip, row))
+    }
+
+    /// The batches that can still take somebody. There are none if the class sits together.
+    fn open_batches(&self) -> Vec<&SittingRow> {
+        let batches = self.sittings.iter().filter(|row| row.resit_of.is_none());
+        batches
+            .filter(|row| self.sittings.len() > 1 && row.admits_after(self.now))
+            .collect()
+    }
+
     fn shows(&self, slip: &Slip) -> bool {
         self.only.is_empty() || self.only.contains(&slip.number.to_string())
     }
-}
-
-/// The exam's next sitting, or else its last.
-fn sitting(exam: &ExamRow, now: i64) -> Option<&SittingRow> {
-    let held = || {
-        exam.sittings
-            .iter()
-            .filter(|row| row.reserve_of.is_none() && !row.cancelled)
-    };
-    let coming = held().filter(|row| now < row.closes && !row.withdrawn);
-    coming.min_by_key(|row| row.opens).or_else(|| held().next_back())
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
@@ -50,7 +64,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     }
     let mut slips = Slips {
         exam,
-        sitting: sitting(exam, cx.now()),
+        sittings: exam.joined_sittings(),
         all: cx
             .call(ListSlips {
                 exam: exam.name.clone(),
@@ -63,21 +77,91 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             .map(str::to_owned)
             .collect(),
         halls: Vec::new(),
+        now: cx.now(),
     };
-    if let Some(row) = slips
-        .sitting
-        .filter(|row| slips.only.is_empty() && !row.is_closed)
-    {
-        let request = MakeHallSheets {
-            district: row.districts.first().cloned(),
-            day: Some(row.opens.max(cx.now()).formatted("%Y-%m-%d")),
-        };
-        slips.halls = cx.call(request).await?.sheets;
-        slips
-            .halls
-            .retain(|sheet| sheet.centre.is_empty() && sheet.hall.is_empty());
+    if slips.only.is_empty() {
+        slips.halls = invigilators(&cx, &slips).await?;
     }
     Reply::page(t("slips.slips_of").with("title", &exam.title), &slips)
+}
+
+/// One slip for each day that has an unclosed sitting, and each hall in which somebody sits.
+async fn invigilators(cx: &Context, slips: &Slips<'_>) -> Result<Vec<HallSheet>, ServiceError> {
+    let mut days = BTreeSet::new();
+    for row in slips
+        .sittings
+        .iter()
+        .filter(|row| !row.is_closed && !row.cancelled)
+    {
+        let day = row.opens.max(cx.now()).formatted("%Y-%m-%d");
+        days.extend(
+            row.districts
+                .iter()
+                .map(|district| (day.clone(), district.clone())),
+        );
+    }
+    let mut sheets = Vec::new();
+    for (day, district) in days {
+        sheets.extend(
+            cx.call(MakeHallSheets {
+                district: Some(district),
+                day: Some(day),
+            })
+            .await?
+            .sheets,
+        );
+    }
+    sheets.retain(|sheet| {
+        slips
+            .all
+            .iter()
+            .any(|slip| slip.hall.each_ref() == [&sheet.centre, &sheet.hall])
+    });
+    Ok(sheets)
+}
+
+/// The list for the notice board. It has no access codes.
+pub(crate) async fn timetable(cx: Context) -> PageResult {
+    let exam = &named(&cx).await?;
+    let mut all = cx
+        .call(ListSlips {
+            exam: exam.name.clone(),
+        })
+        .await?;
+    all.sort_by_cached_key(|slip| roll_order(&slip.roll));
+    let mut sittings = exam.joined_sittings();
+    sittings.retain(|row| row.admits_after(cx.now()));
+    sittings.sort_by_key(|row| row.opens);
+    let with_people = |row: SittingRow| (all.iter().filter(|slip| is_for(slip, &row)).collect(), row);
+    Reply::page(
+        t("slips.who_comes_when"),
+        &Timetable {
+            exam,
+            batches: sittings.into_iter().map(with_people).collect(),
+        },
+    )
+}
+
+pub(crate) async fn change_batch(cx: Context) -> PageResult {
+    let patch = Patch {
+        sitting: Some(cx.form.get("sitting")?),
+        ..Patch::default()
+    };
+    let body = Correction {
+        exam: Some(cx.form.text("exam")),
+        patch,
+        ..Correction::default()
+    };
+    cx.call(CorrectRegistration {
+        candidate: cx.form.get("candidate")?,
+        body,
+    })
+    .await?;
+    Ok(Reply::done("", t("slips.is_moved")))
+}
+
+fn is_for(slip: &Slip, row: &SittingRow) -> bool {
+    slip.resit.or(slip.sitting) == Some(SittingId(row.id))
 }
 
 pub(crate) async fn add(cx: Context) -> PageResult {
@@ -86,12 +170,17 @@ pub(crate) async fn add(cx: Context) -> PageResult {
     if exam.registered != cx.form.get::<u64>("registered")? {
         return Err(ServiceError::bad_request(t("slips.list_has_changed")));
     }
-    let district = sitting(&exam, cx.now())
+    let sitting: Option<SittingId> = cx.form.get("sitting")?;
+    let district = exam
+        .sittings
+        .iter()
+        .find(|row| sitting.is_none_or(|id| id.0 == row.id))
         .and_then(|row| districts.iter().find(|one| row.districts.contains(&one.name)))
         .ok_or_else(|| ServiceError::bad_request(t("exams.it_has_no_sitting")))?;
     let (names, district) = (cx.form.text("names"), DistrictId(district.id));
     let list = blocking::run(move || NamesFile::read(names.as_bytes(), district, &exam.electives)).await?;
-    let body = list.map_err(ServiceError::input)?.people;
+    let people = list.map_err(ServiceError::input)?.people.into_iter();
+    let body = people.map(|one| Patch { sitting, ..one }).collect();
     let numbers = cx
         .call(RegisterNames {
             exam: exam.name.clone(),

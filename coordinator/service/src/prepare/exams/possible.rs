@@ -32,7 +32,7 @@ pub(super) fn fill(row: &mut ExamRow, state: &State, held: &[Terms<'_>], now: In
         (ExamAction::Results, has_sheets),
         (
             ExamAction::EndEarly,
-            row.has_slips() && row.step == ExamStep::Running && !has_unopened,
+            row.has_slips() && !has_unopened && held.iter().any(|terms| terms.is_near(0, now)),
         ),
         (
             ExamAction::ReplacePaper,

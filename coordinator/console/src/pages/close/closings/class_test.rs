@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use ops_api::{
-    OutstandingNode, WithdrawRequest,
+    OutstandingNode,
     close::closings::{CloseExam, ClosingPreview, Confirmation, PreviewClosing},
     prepare::{
-        exams::{ExamRow, ExamStep},
-        papers::WithdrawPaper,
+        class_tests::EndEarly,
+        exams::{ExamAction, ExamRow, ExamStep},
     },
     publish::results::GetResultProgress,
 };
@@ -18,15 +18,27 @@ use crate::{pages::prepare::exams, prelude::*, texts::is_alone};
 const LOOKS_MAX: usize = 200;
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// The paper of a test that cannot be closed yet although everybody who began has handed in.
-pub(super) fn finished_paper<'a>(exam: &'a ExamRow, found: &ClosingPreview) -> Option<&'a str> {
-    let [sitting] = exam.sittings.as_slice() else {
-        return None;
-    };
+/// Whether only its absentees keep a test from being closed.
+pub(super) fn has_finished(exam: &ExamRow, found: &ClosingPreview) -> bool {
     let is_known = awaited(found).all(|node| node.is_heard || node.is_removed);
-    let may_be_sat = found.attempts > 0 || lacks_old_disk(found);
-    let has_finished = is_known && found.refusal.is_some() && may_be_sat && found.open.count == 0;
-    (exam.has_slips() && has_finished && !sitting.withdrawn && !sitting.is_closed).then_some(&sitting.paper)
+    // A make-up may end although nobody came.
+    let may_be_sat = found.attempts > 0 || lacks_old_disk(found) || exam.can(ExamAction::Results);
+    exam.can(ExamAction::EndEarly)
+        && is_known
+        && found.refusal.is_some()
+        && may_be_sat
+        && found.open.count == 0
+}
+
+/// How many of those whom the unclosed sittings are for have not begun.
+pub(super) fn absentees(exam: &ExamRow, found: &ClosingPreview) -> u64 {
+    let open = exam
+        .sittings
+        .iter()
+        .filter(|row| !row.is_closed && !row.cancelled);
+    open.map(|row| row.candidates as u64)
+        .sum::<u64>()
+        .saturating_sub(found.attempts)
 }
 
 fn awaited(found: &ClosingPreview) -> impl Iterator<Item = &OutstandingNode> {
@@ -67,15 +79,11 @@ pub(crate) async fn end_early(cx: Context) -> PageResult {
         })
     };
     let (before, seen) = (preview().await?, cx.form.get::<u64>("differences")?);
-    let Some(paper) = finished_paper(&exam, &before).filter(|_| before.differences.count == seen) else {
+    if !has_finished(&exam, &before) || before.differences.count != seen {
         return Ok(Reply::done("", t("slips.look_again")));
-    };
-    let body = WithdrawRequest {
-        reason: t("slips.test_is_over").into(),
-    };
-    cx.call(WithdrawPaper {
-        paper: paper.into(),
-        body,
+    }
+    cx.call(EndEarly {
+        exam: exam.name.clone(),
     })
     .await?;
     if !is_alone() {
@@ -99,6 +107,13 @@ pub(super) async fn to_results(cx: &Context) -> PageResult {
     for _ in 0..LOOKS_MAX {
         let exam = exams::named(cx).await?;
         if exam.step == ExamStep::Closed {
+            // Otherwise the rest of its window would keep the same people from their next test.
+            if is_alone() {
+                cx.call(EndEarly {
+                    exam: exam.name.clone(),
+                })
+                .await?;
+            }
             let progress = cx
                 .call_if_allowed(GetResultProgress {
                     exam: exam.name.clone(),

@@ -3,7 +3,10 @@
 use ops_api::{
     SittingRow,
     prepare::exams::{ExamRow, ExamStep},
-    publish::results::{ResultProgress, ResultStep},
+    publish::{
+        class_marks::ShownMarks,
+        results::{ResultProgress, ResultStep},
+    },
 };
 
 use crate::{naming::Named, prelude::*};
@@ -91,6 +94,11 @@ impl Next {
             ExamStep::Closing => Step::Closing
                 .says(t("closings.sheets_are_being_written"))
                 .link(at("/closing"), t("exams.watch_it")),
+            ExamStep::Closed if exam.has_slips() => exam
+                .published
+                .map_or(Step::Result, |_| Step::End)
+                .says(t("closings.exam_is_closed"))
+                .link(at("/ranking"), t("slips.see_results")),
             ExamStep::Closed => match exam.published {
                 None => Step::Result.says(t("closings.exam_is_closed")),
                 Some(stage) if stage.is_final() => Step::End.says(t("steps.result_is_published")),
@@ -117,9 +125,6 @@ impl Next {
             (ResultStep::Mark, _) => Step::Marking
                 .says(t("steps.count_wait_for_marks").count(progress.unmarked.grouped()))
                 .link(at("marking"), t("steps.go_to_marking")),
-            (ResultStep::Rules | ResultStep::Publish, None) if exam.has_slips() => Step::Result
-                .says(t("closings.exam_is_closed"))
-                .link(at("ranking"), t("slips.see_results")),
             (ResultStep::Rules, _) => Step::Rules
                 .says(t("steps.no_rule_says"))
                 .link(at("rules"), t("steps.set_rules")),
@@ -153,21 +158,40 @@ impl Next {
         }
     }
 
+    /// A class needs neither rules nor a final result. Once nothing waits for a marker or an answer, it only has its marks to show.
+    pub(super) fn unless_shown(self, exam: &ExamRow, shown: Option<&ShownMarks>) -> Self {
+        let next =
+            match shown.filter(|_| !matches!(self.step, Step::Closing | Step::Marking | Step::Objections)) {
+                None => return self,
+                Some(one) if one.is_current => Step::End.says(t("class.marks_are_shown")),
+                Some(one) if one.shown_at.is_some() => Step::Result.says(t("class.marks_are_older")),
+                Some(_) => Step::Result.says(t("closings.exam_is_closed")),
+            };
+        next.link(format!("/exams/{}/ranking", exam.name), t("slips.see_results"))
+    }
+
     /// The marks and names of the main steps, for the list of exams.
     pub(super) fn track(&self, exam: &ExamRow) -> impl Iterator<Item = (&'static str, Text)> {
-        let steps = [
-            (Step::Applicants, t("steps.applicants")),
-            (Step::Paper, t("common.paper")),
-            (Step::Seats, t("exams.seats")),
-            (Step::Cards, t("steps.cards")),
-            (Step::Release, t("steps.release")),
-            (Step::Day, t("steps.exam_day")),
-            (Step::Closing, t("steps.closing")),
-            (Step::Result, t("results.result")),
-        ];
-        let is_needed = |step| !exam.has_slips() || !matches!(step, Step::Seats | Step::Cards);
-        let steps = steps.into_iter().filter(move |(step, _)| is_needed(*step));
-        steps.map(|(step, name)| match step.cmp(&self.step) {
+        let steps = if exam.has_slips() {
+            vec![
+                (Step::Applicants, t("slips.slips")),
+                (Step::Day, t("class.test")),
+                (Step::Closing, t("steps.closing")),
+                (Step::Result, t("common.marks")),
+            ]
+        } else {
+            vec![
+                (Step::Applicants, t("steps.applicants")),
+                (Step::Paper, t("common.paper")),
+                (Step::Seats, t("exams.seats")),
+                (Step::Cards, t("steps.cards")),
+                (Step::Release, t("steps.release")),
+                (Step::Day, t("steps.exam_day")),
+                (Step::Closing, t("steps.closing")),
+                (Step::Result, t("results.result")),
+            ]
+        };
+        steps.into_iter().map(|(step, name)| match step.cmp(&self.step) {
             std::cmp::Ordering::Less => ("ok", name),
             std::cmp::Ordering::Equal => ("open", name),
             std::cmp::Ordering::Greater => ("later", name),

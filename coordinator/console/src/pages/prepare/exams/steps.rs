@@ -13,6 +13,7 @@ use ops_api::{
         venues::ListVenues,
     },
     publish::{
+        class_marks::{GetShownMarks, ShownMarks},
         portal::ScheduledPublication,
         results::{GetResultProgress, ListRules, ResultProgress},
     },
@@ -49,6 +50,8 @@ struct Steps<'a> {
     rules: Option<String>,
     /// `None` until the exam is closed, and while its result cannot be computed.
     progress: Option<ResultProgress>,
+    /// `None` unless the exam has slips and is closed.
+    shown: Option<ShownMarks>,
     questions: Vec<Question>,
     /// HTML that offers new slips after a change of address.
     address_notes: String,
@@ -70,11 +73,15 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         has_venues: !cx.call(ListVenues {}).await?.is_empty(),
         rules: rules.last().map(|row| super::rules_in_words(exam, &row.rules)),
         progress: None,
+        shown: None,
         address_notes: crate::pages::prepare::address_notes::html(&cx, Some(&exam.name)).await?,
         questions: detail.unmatched.iter().map(Question::of).collect(),
     };
     if exam.can(ExamAction::Results) {
         steps.progress = cx.call_if_allowed(GetResultProgress { exam: name() }).await;
+    }
+    if exam.has_slips() && exam.can(ExamAction::Results) {
+        steps.shown = cx.call_if_allowed(GetShownMarks { exam: name() }).await;
     }
     if let Some(next) = steps.closer_look() {
         steps.next = next;
@@ -117,7 +124,9 @@ impl Steps<'_> {
                     .says(t("exams.paper_is_not_approved"))
                     .link(address, label)
             }
-            ExamStep::Closed => Next::after_closing(exam, self.progress.as_ref()?),
+            ExamStep::Closed => {
+                Next::after_closing(exam, self.progress.as_ref()?).unless_shown(exam, self.shown.as_ref())
+            }
             _ => return None,
         })
     }
@@ -173,10 +182,13 @@ impl Steps<'_> {
         self.cx.may(Permission::Manage) && self.exam.can(action)
     }
 
-    /// The exam's sittings without their reserves.
-    fn sittings(&self) -> Vec<&SittingRow> {
-        let all = self.exam.sittings.iter();
-        all.filter(|row| row.reserve_of.is_none()).collect()
+    fn sittings(&self) -> Vec<SittingRow> {
+        self.exam.joined_sittings()
+    }
+
+    /// Whether the page has only a class's four steps.
+    fn is_short(&self) -> bool {
+        self.exam.has_slips() && !self.cx.form.has("all")
     }
 
     fn opened(&self) -> Vec<&SittingRow> {

@@ -1,23 +1,26 @@
 //! Checks the names, the paper and the time of a new exam together, and then makes it by the operations that a board calls one by one.
 
-use bytes::Bytes;
-use lists::names_file::NamesFile;
 use ops_api::{
-    CreateSitting, DistrictRow, InputError, ScheduleRequest, SittingRow,
+    CreateSitting, InputError, ScheduleRequest, SittingRow,
     access::approvals::ListRequests,
-    machines::districts::ListDistricts,
     prepare::{
         exams::{CreateExam, ListExams, NewExam},
         papers::{ListPapers, ReleasePaper, ScheduleRelease},
         sittings::PlanSitting,
-        slips::RegisterNames,
     },
 };
-use protocol::ids::DistrictId;
+use protocol::ids::SittingId;
 use tokio::sync::Mutex;
 
+use super::{
+    batches::{self, Batch},
+    class_list::{Class, Source},
+};
 use crate::{
-    pages::prepare::papers::{Findings, Upload},
+    pages::prepare::{
+        class_tests::start_time,
+        papers::{Findings, Upload},
+    },
     prelude::*,
 };
 
@@ -25,9 +28,6 @@ const MINUTE_MS: i64 = 60_000;
 
 /// The longest attempt that the centre plans.
 const MINUTES_MAX: u16 = 24 * 60;
-
-/// A start that has passed by no more than this means "now".
-const JUST_PASSED_MS: i64 = 5 * MINUTE_MS;
 
 /// A release cannot be scheduled for a time that may pass while the command is under way.
 const SCHEDULE_AHEAD_MS_MIN: i64 = 5_000;
@@ -39,76 +39,65 @@ static MAKING: Mutex<()> = Mutex::const_new(());
 #[template(path = "prepare/new_exam/checked.html")]
 struct Checked {
     name: String,
-    list: Result<NamesFile, Vec<InputError>>,
+    list: Result<Class, Vec<InputError>>,
     paper: Findings,
-    /// It lacks its paper and its exam.
+    /// The sitting that the whole class would have together.
     sitting: CreateSitting,
+    batches: Vec<Batch>,
 }
 
 /// Shows what the form would make, or makes it once that is confirmed and nothing is wrong.
 pub(super) async fn answer(mut cx: Context, name: String) -> PageResult {
-    let (names, district) = (names(&mut cx.form)?, district(&cx).await?);
-    let (sitting, upload) = (sitting(&cx, &district)?, Upload::read(&cx.form).await?);
+    let source = Source::take(&mut cx).await?;
+    let (sitting, upload) = (sitting(&cx, source.districts())?, Upload::read(&cx.form).await?);
     let paper = upload.check(&cx.form).await?;
-    let offered = paper.electives.clone();
-    let list = blocking::run(move || NamesFile::read(&names, DistrictId(district.id), &offered)).await?;
+    let (list, mut batches) = (source.read(&cx, paper.electives.clone()).await?, Vec::new());
+    if let Ok(class) = &list {
+        batches = batches::divide(&cx, &class.list, &sitting)?;
+        if let Some((_, slips)) = &class.earlier {
+            batches::check_free(&cx, &name, slips, &batches).await?;
+        }
+    }
     match list {
-        Ok(list) if paper.is_whole && cx.form.has("confirmed") => {
-            make(&cx, &name, list, upload, sitting).await?;
-            let done = t("new_exam.title_is_created").with("title", cx.form.text("title"));
-            Ok(Reply::done(format!("/exams/{name}/slips"), done))
+        Ok(class) if paper.is_whole && cx.form.has("confirmed") => {
+            let done = if class.earlier.is_some() {
+                t("new_exam.slips_stay")
+            } else {
+                t("new_exam.title_is_created")
+            };
+            make(&cx, &name, class, upload, batches).await?;
+            Ok(Reply::done(
+                format!("/exams/{name}/slips"),
+                done.with("title", cx.form.text("title")),
+            ))
         }
         list => Reply::fragment(&Checked {
             name,
             list,
             paper,
             sitting,
+            batches,
         }),
     }
 }
 
-/// Takes the list out of the form, so that the remaining files are the paper's.
-fn names(form: &mut Form) -> Result<Bytes, ServiceError> {
-    match (form.take_file("list"), form.has("names")) {
-        (Some(file), false) => Ok(file),
-        (None, true) => Ok(form.all("names").concat().into()),
-        (Some(_), true) => Err(ServiceError::bad_request(t("new_exam.file_or_typed"))),
-        (None, false) => Err(ServiceError::bad_request(t("new_exam.give_names"))),
-    }
-}
-
-async fn district(cx: &Context) -> Result<DistrictRow, ServiceError> {
-    let mut all = cx.call(ListDistricts {}).await?.into_iter();
-    all.find(|one| one.nodes > 0 && one.name == cx.form.text("district"))
-        .ok_or_else(|| ServiceError::bad_request(t("new_exam.no_server")))
-}
-
-fn sitting(cx: &Context, district: &DistrictRow) -> Result<CreateSitting, ServiceError> {
-    let (form, now) = (&cx.form, cx.now());
-    let (start, minutes, late) = (
-        form.time("opens")?,
-        form.get::<u16>("minutes")?,
-        form.get::<u16>("late")?,
+fn sitting(cx: &Context, districts: Vec<String>) -> Result<CreateSitting, ServiceError> {
+    let (opens, minutes, late) = (
+        start_time(cx, "opens")?,
+        cx.form.get::<u16>("minutes")?,
+        cx.form.get::<u16>("late")?,
     );
-    if start < now - JUST_PASSED_MS {
-        return Err(ServiceError::bad_request(
-            t("new_exam.start_has_passed").with("time", now.moment()),
-        ));
-    }
-    if start > now + 366 * i64::from(MINUTES_MAX) * MINUTE_MS {
-        return Err(ServiceError::bad_request(t("new_exam.start_is_far")));
-    }
     if !(1..=MINUTES_MAX).contains(&minutes) {
         return Err(ServiceError::bad_request(t("new_exam.minutes_within")));
     }
-    let opens = start.max(now);
+
     Ok(CreateSitting {
         paper: String::new(),
         title: t("new_exam.sitting_title").into(),
         opens,
         closes: opens + (i64::from(minutes) + i64::from(late)) * MINUTE_MS,
         duration_ms: u32::from(minutes) * 60_000,
-        districts: vec![district.name.clone()],
+        districts,
         batch: String::new(),
         node_min: String::new(),
         node_max: String::new(),
@@ -121,14 +110,16 @@ fn sitting(cx: &Context, district: &DistrictRow) -> Result<CreateSitting, Servic
 async fn make(
     cx: &Context,
     name: &str,
-    list: NamesFile,
+    class: Class,
     upload: Upload,
-    mut plan: CreateSitting,
+    batches: Vec<Batch>,
 ) -> Result<(), ServiceError> {
     let (title, import) = (cx.form.text("title"), upload.request(&cx.form)?);
     let _turn = MAKING.lock().await;
     let mut all = cx.call(ListExams {}).await?.into_iter();
-    let exam = if let Some(begun) = all.find(|one| one.name == name && one.title == title) {
+    let exam = if let Some(begun) =
+        all.find(|one| one.name == name && one.title == title && (one.has_slips() || one.registered == 0))
+    {
         begun
     } else {
         let body = NewExam {
@@ -139,19 +130,32 @@ async fn make(
         };
         cx.call(CreateExam { body }).await?
     };
-    // The names come before the sitting, so that a test which starts at once does not list them as changes during the exam.
-    if exam.registered == 0 || !exam.has_slips() {
-        cx.call(RegisterNames {
-            exam: name.into(),
-            body: list.people,
-        })
-        .await?;
+    let (mut planned, mut own) = (exam.sittings, vec![None; class.list.people.len()]);
+    let paper = match planned.first() {
+        Some(first) => first.paper.clone(),
+        None => cx.call(import).await?.row.paper,
+    };
+    for (place, batch) in batches.iter().enumerate() {
+        if place == planned.len() {
+            let body = CreateSitting {
+                paper: paper.clone(),
+                exam: Some(name.into()),
+                ..batch.plan.clone()
+            };
+            planned.push(cx.call(PlanSitting { body }).await?.sitting);
+        }
+        for person in batch.people.iter().filter(|_| batches.len() > 1) {
+            own[*person] = Some(SittingId(planned[place].id));
+        }
     }
-    if let Some(planned) = exam.sittings.first() {
-        return release(cx, planned).await;
+    // The names come before the release, so that a test which starts at once does not list them as changes during the exam.
+    if exam.registered == 0 {
+        class.register(cx, exam.name, own).await?;
     }
-    (plan.paper, plan.exam) = (cx.call(import).await?.row.paper, Some(exam.name));
-    release(cx, &cx.call(PlanSitting { body: plan }).await?.sitting).await
+    match planned.iter().min_by_key(|row| row.opens) {
+        Some(first) => release(cx, first).await,
+        None => Ok(()),
+    }
 }
 
 /// Where two officers decide, this is the first approval.

@@ -356,7 +356,7 @@ pub(crate) async fn correct(cx: Context) -> PageResult {
             .waits
         {
             Some(waits) => Reply::decided("", &waits),
-            None => stored_scores::key_is_corrected(Some(form.text("exam")), ""),
+            None => stored_scores::key_is_corrected(&cx, Some(form.text("exam")), "").await,
         },
     )
 }

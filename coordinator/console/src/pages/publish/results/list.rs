@@ -3,6 +3,7 @@
 use export::declared::{self, Heading, PageOptions, by_venue};
 use ops_api::{
     Download,
+    publish::class_marks::ListMarkedSheets,
     publish::results::{
         ExamResult, ExplainResult, Explanation, ExportExamResults, ListExamResults, RESULTS_PAGE, Status,
     },
@@ -11,7 +12,10 @@ use ops_api::{
 use super::Chosen;
 use crate::{
     naming::Named,
-    pages::prepare::exams::{has_closing, medium},
+    pages::{
+        prepare::exams::{has_closing, medium},
+        publish::class_marks,
+    },
     prelude::*,
 };
 
@@ -35,6 +39,9 @@ struct Explained<'a> {
 
 pub(crate) async fn ranking(cx: Context) -> PageResult {
     let chosen = &Chosen::read(&cx).await?;
+    if class_marks::covers(&chosen.exam) && chosen.publication.is_none() && !cx.form.has("status") {
+        return class_marks::page(&cx, &chosen.exam).await;
+    }
     let (skip, step) = (
         cx.form.get::<Option<u32>>("skip")?.unwrap_or_default(),
         RESULTS_PAGE as u32,
@@ -99,6 +106,15 @@ pub(crate) async fn file(cx: Context) -> PageResult {
         cx.form.get::<Option<String>>("district")?,
     );
     let without_names = cx.form.get("without_names")?;
+    let mut marked = Vec::new();
+    if class_marks::covers(&chosen.exam) {
+        marked = cx
+            .call(ListMarkedSheets {
+                exam: chosen.exam.name.clone(),
+                publication,
+            })
+            .await?;
+    }
     let heading = heading(chosen);
     blocking::run(move || {
         let csv = list
@@ -107,7 +123,10 @@ pub(crate) async fn file(cx: Context) -> PageResult {
             .map_err(ServiceError::fault)?
             .concat();
         if format != "page" {
-            return Reply::workbook(&name, declared::workbook(&heading, &summary, &csv));
+            return Reply::workbook(
+                &name,
+                declared::workbook_with_questions(&heading, &summary, &csv, &marked),
+            );
         }
         let options = PageOptions {
             district: district.as_deref(),

@@ -1,0 +1,224 @@
+//! The marks of exams with slips: the list, showing them to the class, what is printed, and the term's workbook.
+
+use import::exported_paper::ExportedPaper;
+use ops_api::{
+    Download, SittingRow,
+    machines::lan::GetLan,
+    prepare::{
+        exams::{ExamAction, ExamRow, ListExams},
+        papers::ExportPaper,
+    },
+    publish::{
+        class_marks::{
+            GetShownMarks, ListMarkedSheets, PreviewSharedKey, ShareKey, ShowMarks, Showing, ShownMarks,
+            roll_order,
+        },
+        results::{ExamResult, Explanation, ListExamResults, RESULTS_PAGE, Status},
+    },
+};
+
+use crate::{
+    naming::Named,
+    pages::{access::approval_steps, prepare::exams},
+    prelude::*,
+};
+
+/// The most exams that the form offers, and so the most columns of a term's workbook.
+const TERM_EXAMS_MAX: usize = 200;
+
+#[derive(Template)]
+#[template(path = "publish/class_marks/page.html")]
+struct Marks<'a> {
+    cx: &'a Context,
+    exam: &'a ExamRow,
+    rows: Vec<ExamResult>,
+    shown: ShownMarks,
+    /// What candidates type, on one PC.
+    address: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "publish/class_marks/sheets.html")]
+struct MarkedSheets<'a> {
+    exam: &'a ExamRow,
+    sheets: Vec<Explanation>,
+}
+
+#[derive(Template)]
+#[template(path = "publish/class_marks/term.html")]
+struct Term {
+    exams: Vec<ExamRow>,
+}
+
+impl Marks<'_> {
+    /// The papers on which somebody has marks.
+    fn papers(&self) -> std::collections::BTreeSet<&str> {
+        self.rows.iter().filter_map(|row| row.paper.as_deref()).collect()
+    }
+
+    fn sittings_with(&self, paper: &str) -> String {
+        let own = self
+            .exam
+            .sittings
+            .iter()
+            .filter(|row| row.paper == paper && !row.is_unused);
+        own.map(|row: &SittingRow| row.title.as_str())
+            .collect::<Vec<_>>()
+            .join(", ")
+    }
+}
+
+/// All results of an exam with slips, by roll number.
+pub(crate) async fn results_of(cx: &Context, exam: &str) -> Result<Vec<ExamResult>, ServiceError> {
+    let mut all = Vec::new();
+    loop {
+        let page = cx
+            .call(ListExamResults {
+                exam: exam.into(),
+                publication: None,
+                status: None,
+                skip: Some(all.len() as u32),
+            })
+            .await?;
+        let is_last = page.len() < RESULTS_PAGE;
+        all.extend(page);
+        if is_last {
+            all.sort_by_cached_key(|one| (roll_order(&one.roll), one.candidate));
+            return Ok(all);
+        }
+    }
+}
+
+/// Whether an exam's marks are shown by this module. Imported applicants can make one too large for that.
+pub(crate) fn covers(exam: &ExamRow) -> bool {
+    exam.has_slips()
+        && exam.can(ExamAction::Results)
+        && exam.registered <= ops_api::publish::class_marks::MARKED_SHEETS_MAX as u64
+}
+
+pub(crate) async fn page(cx: &Context, exam: &ExamRow) -> PageResult {
+    let marks = Marks {
+        cx,
+        exam,
+        rows: results_of(cx, &exam.name).await?,
+        shown: cx
+            .call(GetShownMarks {
+                exam: exam.name.clone(),
+            })
+            .await?,
+        address: cx.call_if_allowed(GetLan {}).await.and_then(|lan| lan.address),
+    };
+    Reply::page(format!("{}: {}", t("common.marks"), exam.title), &marks)
+}
+
+pub(crate) async fn show(cx: Context) -> PageResult {
+    let body = Showing {
+        objection_days: cx.form.get::<Option<u16>>("days")?.unwrap_or_default(),
+        code: approval_steps::confirmation(&cx.form).code,
+    };
+    Ok(
+        match cx
+            .call(ShowMarks {
+                exam: cx.form.text("exam"),
+                body,
+            })
+            .await?
+        {
+            Some(_) => Reply::done("", t("class.press_again")),
+            None => Reply::done("", ""),
+        },
+    )
+}
+
+pub(crate) async fn share_key(cx: Context) -> PageResult {
+    let paper = || cx.form.text("paper");
+    approval_steps::ask(
+        &cx,
+        PreviewSharedKey { paper: paper() },
+        ShareKey { paper: paper() },
+        "",
+    )
+    .await
+}
+
+pub(crate) async fn sheets(cx: Context) -> PageResult {
+    let exam = &exams::named(&cx).await?;
+    let mut sheets = cx
+        .call(ListMarkedSheets {
+            exam: exam.name.clone(),
+            publication: None,
+        })
+        .await?;
+    sheets.retain(|one| one.result.marks.is_some());
+    Reply::page(
+        format!("{}: {}", t("class.marked_sheets"), exam.title),
+        &MarkedSheets { exam, sheets },
+    )
+}
+
+/// A sign and a word, so that a page in black and white tells right from wrong.
+fn verdict(word: &str) -> String {
+    let sign = match word {
+        "right" | "bonus" => '✓',
+        "wrong" => '✗',
+        "partial" => '◐',
+        _ => '–',
+    };
+    format!("{sign} {}", word.capitalised())
+}
+
+/// The page has styles of its own, which the console's policy forbids. So it is a download.
+pub(crate) async fn paper_with_key(cx: Context) -> PageResult {
+    let name = cx.form.text("paper");
+    let document = cx.call(ExportPaper { paper: name.clone() }).await?;
+    blocking::run(move || {
+        let ExportedPaper { paper, key, .. } =
+            serde_json::from_slice(&document.bytes).map_err(ServiceError::fault)?;
+        let page = export::proof::page(&paper, key.as_ref(), true).into_bytes();
+        Ok(Reply::File(
+            format!("paper-{name}.html"),
+            Download::new("text/html; charset=utf-8", std::iter::once(Ok(page))),
+        ))
+    })
+    .await?
+}
+
+async fn with_marks(cx: &Context) -> Result<Vec<ExamRow>, ServiceError> {
+    let all = cx.call(ListExams {}).await?.into_iter();
+    Ok(all
+        .filter(|exam| covers(exam) && !exam.is_hidden)
+        .take(TERM_EXAMS_MAX)
+        .collect())
+}
+
+pub(crate) async fn term(cx: Context) -> PageResult {
+    Reply::page(
+        t("class.term"),
+        &Term {
+            exams: with_marks(&cx).await?,
+        },
+    )
+}
+
+pub(crate) async fn term_file(cx: Context) -> PageResult {
+    let (ticked, mut exams, mut columns) = (cx.form.all("test"), with_marks(&cx).await?, Vec::new());
+    exams.retain(|exam| ticked.contains(&exam.name));
+    exams.sort_by_key(|exam| exam.sittings.iter().map(|row| row.opens).min());
+    for exam in exams {
+        let progress = cx
+            .call(ops_api::publish::results::GetResultProgress {
+                exam: exam.name.clone(),
+            })
+            .await?;
+        let title = if progress.unmarked > 0 {
+            t("class.not_fully_marked").with("title", exam.title).into()
+        } else {
+            exam.title
+        };
+        columns.push((title, results_of(&cx, &exam.name).await?));
+    }
+    if columns.is_empty() {
+        return Err(ServiceError::bad_request(t("class.tick_a_test")));
+    }
+    blocking::run(move || Reply::workbook("marks", export::class_marks::term(&columns))).await?
+}

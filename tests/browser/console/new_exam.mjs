@@ -58,7 +58,7 @@ async function threeRequestsMakeOneExam(officer) {
   return slips;
 }
 
-/** Another officer, at another browser, gets the same slip. A replaced code is not printed again. */
+/** Another officer, at another browser, gets the same slip. A replaced code is printed too. */
 async function aSlipIsLost(officer, slips) {
   await officer.go("Exams", TITLE);
   assert.doesNotMatch(await officer.page.locator("#page").innerText(), /seat|exam centre|admit card/iu);
@@ -66,13 +66,12 @@ async function aSlipIsLost(officer, slips) {
   await officer.fill({ "Whose slip": String(slips[2].candidate) });
   await officer.follow("Show");
   assert.deepEqual(await slipsOf(officer), [slips[2]]);
-  const page = officer.page.url();
   await officer.follow("Give this candidate a new access code");
   await officer.press("Give a new code…");
-  await officer.press("Make a new code");
-  await officer.sees("The new code is shown only now");
-  await officer.page.goto(page);
-  await officer.sees("Use the new code");
+  await officer.follow("Make a new code");
+  await officer.page.reload();
+  const [renewed] = await slipsOf(officer);
+  await eventually(() => holderOf(renewed).signIn());
   await eventually(() => assert.rejects(holderOf(slips[2]).signIn()));
 }
 

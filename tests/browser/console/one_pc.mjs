@@ -1,54 +1,22 @@
 // One person holds a test on a PC that runs `pariksha serve`, from the first account to the results' workbook. The script gives no command.
 // It counts that person's actions as cycle.mjs does, and checks the words of each page. Its argument is `first`, `renumbered` for the
-// start after the PC has got another address, or `restored` for a new PC that has its backup.
+// start after the PC has got another address, `restored` for a new PC that has its backup, or `term` for term.mjs.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { Tablet } from "../invigilator/tablet.mjs";
 import { go, isAtDistrict, question, telling, withDevices } from "../drivers/page.mjs";
-import { Person } from "../drivers/person.mjs";
 import { CREATE, PAPER, checkAndSettle, resultsOf, slipsOf } from "./class.mjs";
-import { Desk, findings } from "./desk.mjs";
-import { PASSWORD } from "./people.mjs";
+import { findings } from "./desk.mjs";
 import { eventually, file, inIndia, path } from "./system.mjs";
-import { retiredOn } from "./words.mjs";
+import { ADDRESS, TEACHER, actions, makesAccount, retired, signsIn, sitsDown } from "./teacher.mjs";
+import { wholeTerm } from "./term.mjs";
 
 /** An action is an address that is opened, a press, or a field that is filled in. Raise this only for a good reason. */
 const ACTIONS_MAX = 21;
-const TEACHER = "Sunita Rao";
 const FIRST_NAMES = ["Asha", "Ravi", "Sana", "Vijay", "Meera", "Anil", "Kavita", "Imran", "Lata", "Joseph"];
 const SURNAMES = ["Patil", "Kale", "Shaikh", "Jadhav", "Joshi", "Gaikwad"];
 const NAMES = Array.from({ length: 60 }, (_, n) => `${FIRST_NAMES[n % 10]} ${SURNAMES[(n + Math.floor(n / 30)) % 6]}`).with(3, "विजय जाधव");
-const PRINTED = readFileSync(path("printed.txt"), "utf8");
-const [, ADDRESS] = /Candidates type: +(\S+)/u.exec(PRINTED);
-
-const [actions, retired] = [[], new Set()];
-
-class Teacher extends Desk {
-  static async open(device, address) {
-    actions.push("the printed link");
-    return Object.assign(new Teacher(), await Desk.open(device, address));
-  }
-
-  async press(name, within) {
-    await this.page.locator("[data-load]").waitFor({ state: "detached" });
-    for (const found of await retiredOn(this.page)) retired.add(found);
-    actions.push(name);
-    await super.press(name, within);
-  }
-
-  fill(values) {
-    actions.push(...Object.keys(values));
-    return super.fill(values);
-  }
-}
-
-/** A browser tries plain HTTP for an address without a scheme. That page goes on by itself if the certificate is accepted. */
-async function sitsDown(device, slip) {
-  const person = await Person.on(await (await device()).newPage(), { ...slip, url: `http://${slip.address}` });
-  await person.page.waitForURL(/^https:/u);
-  return person;
-}
 
 /** Two of the three answers are right, in whichever order the questions come. */
 const answers = (person) => telling(person.page, async () => {
@@ -99,11 +67,7 @@ async function suggestsAnotherComputer({ page }, state) {
 }
 
 async function firstStart(device) {
-  const teacher = await Teacher.open(device, /https:\S+first\?code=\S+/u.exec(PRINTED)[0]);
-  await teacher.fill({ Name: TEACHER, "New password": PASSWORD, "The same again": PASSWORD });
-  await teacher.follow("Make the account");
-  await teacher.download("Download the key");
-  await teacher.follow("It is on a USB drive");
+  const teacher = await makesAccount(device);
   await suggestsAnotherComputer(teacher, "attached");
   await teacher.follow("New exam…");
   const list = file("class.csv", ["Roll No,Name of the Student", ...NAMES.map((name, n) => `${n + 1},${name}`)]);
@@ -141,13 +105,6 @@ async function preparesAnother(teacher) {
   await teacher.press("Check names and paper");
   await teacher.follow(CREATE);
   writeFileSync(path("slips.json"), JSON.stringify(await slipsOf(teacher)));
-}
-
-async function signsIn(device) {
-  const teacher = await Teacher.open(device);
-  await teacher.fill({ Name: TEACHER, Password: PASSWORD });
-  await teacher.follow("Sign in");
-  return teacher;
 }
 
 async function afterRenumbering(device) {
@@ -205,6 +162,6 @@ async function afterRestoring(device) {
 test(`one person holds a test from one PC: ${process.argv[2]}`, () => withDevices(async ({ device }) => {
   // As if the lab's computers had installed the certificate, which offices/serve.rs checks.
   const pastWarning = (options) => device({ ...options, ignoreHTTPSErrors: true });
-  await { first: firstStart, renumbered: afterRenumbering, restored: afterRestoring }[process.argv[2]](pastWarning);
+  await { first: firstStart, renumbered: afterRenumbering, restored: afterRestoring, term: wholeTerm }[process.argv[2]](pastWarning);
   assert.deepEqual([[...retired], [...findings].filter(([, found]) => found.length > 0)], [[], []]);
 }));

@@ -22,13 +22,14 @@ export const retiredIn = (text) => RETIRED.flatMap(([pattern, better]) => [...te
   return `"${word}" in "${around}": write ${better}`;
 }));
 
-/** The same for all that a page can show or read out, folded parts included. Commands and file names in `<code>` keep their words. */
+/** The same for all that a page can show or read out, folded parts included. Commands and file names in `<code>` keep their words,
+ * and so does the part of the new exam's form that is for a class. */
 export async function retiredOn(page) {
   return retiredIn(await page.evaluate(() => {
     const attributes = ["aria-label", "alt", "title", "placeholder", "label", "data-hint"];
     const read = (node) => {
       if (node instanceof Text) return node.data.replaceAll(/\s+/gu, " ");
-      if (!(node instanceof Element) || node.matches("script, style, code")) return "";
+      if (!(node instanceof Element) || node.matches("script, style, code, [data-when='contents now']")) return "";
       const text = [...attributes.map((name) => node.getAttribute(name)?.concat(" | ")), ...Array.from(node.childNodes, read)].join("");
       return node.matches("b, i, em, strong, bdi") ? text : ` | ${text} | `;
     };

@@ -75,3 +75,17 @@ async fn browser_holds_a_test_from_one_pc() -> Result<()> {
     ensure!(said.contains("I have an invitation"), "{said}");
     Ok(())
 }
+
+#[tokio::test]
+async fn browser_holds_a_term_from_one_pc() -> Result<()> {
+    if !browser::is_ready() {
+        return Ok(());
+    }
+    let Some(lab) = Lab::around("offices::class_test::browser_holds_a_term_from_one_pc").await? else {
+        return Ok(());
+    };
+    let mut pc = lab.in_office("pc", "lab", "192.168.1.20/24").await?;
+    lab.sh("ip link set lab address 02:00:00:00:00:01; ip address add 192.168.1.1/24 dev lab")
+        .await?;
+    in_browser(&lab, &serve(&mut pc, "--name Modern").await?, "term").await
+}

@@ -7,6 +7,7 @@
 //! `PARIKSHA_LIFE_SEEDS=100..200` chooses the sequences.
 
 mod board_acts;
+mod class_acts;
 mod examples;
 mod hall_acts;
 mod model;
@@ -69,7 +70,7 @@ async fn shrunk_story(mut steps: Vec<Step>, breach: Breach, mut details: String)
 
 fn seeds() -> Range<u64> {
     let Ok(text) = std::env::var("PARIKSHA_LIFE_SEEDS") else {
-        return 0..if fixtures::is_full() { 2_000 } else { 36 };
+        return 0..if fixtures::is_full() { 2_000 } else { 45 };
     };
     let (from, to) = text
         .split_once("..")
@@ -103,7 +104,7 @@ async fn every_rule_holds_through_generated_lives() {
         .map(|(breach, (steps, details))| shrunk_story(steps, breach, details));
     let stories = futures::future::join_all(stories).await;
     assert!(stories.is_empty(), "\n{}", stories.join("\n"));
-    if seeds().count() >= 36 {
+    if seeds().count() >= 45 {
         let untested = seeds()
             .flat_map(steps::generate)
             .find(|step| !counts.contains_key(&step.kind()));

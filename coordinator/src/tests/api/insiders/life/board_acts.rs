@@ -248,9 +248,16 @@ impl World {
         Some(())
     }
 
-    async fn new_paper(&mut self) -> String {
+    pub(super) async fn new_paper(&mut self) -> String {
         self.model.keys.push(RIGHT);
-        let number = self.model.keys.len();
+        let number = self
+            .model
+            .papers
+            .iter()
+            .filter(|name| name.ends_with("v1"))
+            .count()
+            + 1;
+        self.model.papers.push(format!("{number}v1"));
         if number > 1 {
             let paper = PAPER.replace("SECRET", &format!("Set {number}"));
             self.board
@@ -271,7 +278,7 @@ impl World {
         )
     }
 
-    fn newest_sitting(&self) -> (u32, usize) {
+    pub(super) fn newest_sitting(&self) -> (u32, usize) {
         (
             self.board.read(|state| state.sittings().last().unwrap().id.0),
             self.model.keys.len() - 1,
@@ -279,8 +286,13 @@ impl World {
     }
 
     async fn release_for(&mut self, people: BTreeSet<u32>) -> Option<()> {
-        let served @ (id, paper) = self.newest_sitting();
-        self.board.release(&format!("{}v1", paper + 1)).await;
+        self.board.release(self.model.papers.last()?).await;
+        self.note_sitting(people);
+        Some(())
+    }
+
+    pub(super) fn note_sitting(&mut self, people: BTreeSet<u32>) {
+        let served @ (id, _) = self.newest_sitting();
         self.model.sittings.push(Sitting {
             id,
             people,
@@ -289,7 +301,6 @@ impl World {
             is_running: true,
             is_closed: false,
         });
-        Some(())
     }
 
     async fn except(&self, admit: Value) -> Option<Value> {

@@ -8,6 +8,7 @@ use exams::{
 use super::{
     live,
     steps::{
+        ClassAct,
         District::{Mumbai, Pune},
         Papers,
         Step::{self, *},
@@ -93,6 +94,25 @@ async fn an_order_and_a_resit_after_the_final_result_move_no_bystander() {
         &[Resit(2, 3), HandIn(2, 3), HandIn(3, 0), Wait, Close],
         &[SetRules(Papers::ToTheMean), Publish(Correction)],
         &[Annul(2), CorrectKey(0), Publish(Correction)],
+    ])
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_make_up_follows_each_key_correction_and_counts_as_scored() {
+    let [slips, start, end, make_up, share, show] = [
+        ClassAct::UseSlips,
+        ClassAct::StartNow,
+        ClassAct::EndEarly,
+        ClassAct::MakeUp(2, 101),
+        ClassAct::ShareKey,
+        ClassAct::ShowMarks,
+    ]
+    .map(Class);
+    assert_holds(&[
+        &[slips, start, HandIn(1, 3), end, Close, CorrectKey(2)],
+        &[make_up, HandIn(2, 1), CorrectKey(1), show],
+        &[end, Close, share, show, Publish(Final), Award(2), show],
     ])
     .await;
 }

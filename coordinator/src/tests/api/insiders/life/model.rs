@@ -9,7 +9,9 @@ pub(super) struct Model {
     pub(super) names: BTreeMap<u32, String>,
     /// The original sittings and the resits, the oldest first.
     pub(super) sittings: Vec<Sitting>,
-    /// The right options of each paper that was imported, from `1v1` on.
+    /// The name of each paper that was sealed, from `1v1` on.
+    pub(super) papers: Vec<String>,
+    /// The right options of each of those papers.
     pub(super) keys: Vec<[u8; 3]>,
     /// For each number that an order names, the name that the first officer saw.
     pub(super) ordered: BTreeMap<u32, String>,
@@ -61,6 +63,10 @@ pub(super) fn answers_with(right: usize) -> [u8; 3] {
 }
 
 impl Model {
+    pub(super) fn index_of(&self, paper: &str) -> usize {
+        self.papers.iter().position(|own| own == paper).unwrap()
+    }
+
     pub(super) fn running(&mut self) -> Option<&mut Sitting> {
         self.sittings.last_mut().filter(|one| one.is_running)
     }

@@ -6,6 +6,7 @@
 //! 4. The second officer sees what one account changed after the opening, or of somebody whom an order names, and who did it.
 //! 5. `verify` accepts each publication, and what the exam's page calls ready is accepted.
 //! 6. From the final result on, marks on a paper keep their worth until that paper's key changes. So no act moves a bystander.
+//! 7. A class is never stopped by a board's question or a false alarm, and a slip prints the code that works. `class_acts` checks that.
 
 use cluster::keys::cluster_key::ClusterKey;
 use portal::api::{CertificateQuery, CertificateStatus};
@@ -36,6 +37,8 @@ pub(super) enum Breach {
     VerifyRefuses,
     ReadyButRefused,
     BystanderMoved,
+    ClassIsStuck,
+    SlipIsWrong,
 }
 
 impl World {
@@ -152,7 +155,7 @@ impl World {
 
     fn check_worth(&mut self, leaf: &Leaf) -> Option<()> {
         let result = leaf.result.as_ref()?;
-        let paper = result.paper.trim_end_matches("v1").parse::<usize>().unwrap() - 1;
+        let paper = self.model.index_of(&result.paper);
         let (marks, now) = (result.marks.total.to_string().parse().unwrap(), result.equated?);
         let before = self
             .model

@@ -48,6 +48,22 @@ pub(super) enum Step {
     Publish(Stage),
     Show(u32),
     ShowLater,
+    Class(ClassAct),
+}
+
+/// What only an exam with slips has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum ClassAct {
+    UseSlips,
+    StartNow,
+    ReplacePaper,
+    EndEarly,
+    MakeUp(u32, u32),
+    ShareKey,
+    ShowMarks,
+    Hide,
+    RenewSlip(u32),
+    NextTest,
 }
 
 /// What the rules say of the papers.
@@ -76,6 +92,9 @@ impl District {
 /// A step may be out of place where it stands. The centre then refuses it, or the halls skip it.
 pub(super) fn generate(seed: u64) -> Vec<Step> {
     let mut dice = Dice(StdRng::seed_from_u64(seed));
+    if seed % 5 == 4 {
+        return dice.class_test();
+    }
     let mut steps = dice.several(0..4, Dice::at_desk);
     for district in dice.pick::<&[_]>(&[&[None], &District::BOTH.map(Some)]) {
         let own = PEOPLE
@@ -188,6 +207,36 @@ impl Dice {
         steps
     }
 
+    fn class_test(&mut self) -> Vec<Step> {
+        use ClassAct::{
+            EndEarly, Hide, MakeUp, NextTest, RenewSlip, ReplacePaper, ShareKey, ShowMarks, StartNow,
+            UseSlips,
+        };
+        let mut steps = vec![Step::Class(UseSlips), Step::Class(RenewSlip(self.person()))];
+        let (one, other) = (self.person(), self.person());
+        for (opening, people) in [(StartNow, &PEOPLE[..]), (MakeUp(one, other), &[one, other])] {
+            let mut sitting = self.sitting(Step::Class(opening), people);
+            let last = sitting.len() - 1;
+            sitting.insert(
+                last,
+                Step::Class(self.pick(&[EndEarly, EndEarly, Hide, ShowMarks])),
+            );
+            if self.0.random_bool(0.3) {
+                sitting.insert(1, Step::Class(ReplacePaper));
+            }
+            steps.extend(sitting);
+            steps.extend([
+                Step::Close,
+                Step::CorrectKey(self.0.random_range(0..3)),
+                Step::Class(ShareKey),
+            ]);
+            steps.extend(self.several(0..3, Self::after_closing));
+            steps.push(Step::Class(ShowMarks));
+        }
+        steps.extend([Hide, RenewSlip(one), NextTest].map(Step::Class));
+        steps
+    }
+
     fn after_closing(&mut self) -> Step {
         let id = self.person();
         let district = District::of(id);
@@ -214,6 +263,7 @@ impl Step {
     /// The variant's name.
     pub(super) fn kind(self) -> String {
         format!("{self:?}")
+            .trim_start_matches("Class(")
             .chars()
             .take_while(char::is_ascii_alphabetic)
             .collect()
@@ -238,6 +288,7 @@ impl fmt::Display for Step {
             Self::ReplacePhoto(id) => write!(f, "The hall replaces the photo of {id}"),
             Self::Cut(district) => write!(f, "The line to {district:?} is cut"),
             Self::Heal(district) => write!(f, "The line to {district:?} is back"),
+            Self::Class(act) => write!(f, "The officers take a class's short cut: {act:?}"),
             Self::Wait => write!(f, "Half an hour passes"),
             Self::Close => write!(f, "The officers close the exam"),
             Self::AdmitLogs(district) => write!(f, "{district:?} delivers, and its logs are admitted"),

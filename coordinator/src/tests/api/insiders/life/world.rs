@@ -30,7 +30,7 @@ pub(super) struct World {
     pub(super) breaches: Vec<(Breach, String)>,
     /// The newest publication, as an auditor has kept it.
     pub(super) previous: Option<SignedFiles>,
-    clock: Arc<SkippingClock>,
+    pub(super) clock: Arc<SkippingClock>,
     /// The revision of each file that the portal has.
     carried: BTreeMap<String, Value>,
 }
@@ -98,6 +98,7 @@ impl World {
                 self.confirm_deliveries().await;
                 Some(())
             }
+            Step::Class(act) => Box::pin(self.apply_to_class(act)).await,
             Step::Close => self.close().await,
             Step::AdmitLogs(district) => self.admit(district, json!({ "logs": district.name() })).await,
             Step::AdmitAttempts(id) => self.admit(District::of(id), json!({ "attempts": [id] })).await,
@@ -140,11 +141,16 @@ impl World {
         Some(self.approve(&asked).await.expect("a new request can be read"))
     }
 
-    /// Schedules a publication, and gives the portal the files that it lacks.
     async fn show(&mut self, back: u32, timing: Value) -> Option<()> {
         let number = self.model.publications.checked_sub(back)?;
         self.ask(&format!("exams/tet/publications/{number}/schedule"), timing)
             .await?;
+        self.carry_files().await;
+        Some(())
+    }
+
+    /// Gives the portal the files that it lacks.
+    pub(super) async fn carry_files(&mut self) {
         for file in self
             .board
             .get("asha", "portal-files")
@@ -165,6 +171,5 @@ impl World {
             }
         }
         self.clock.skip(1000);
-        Some(())
     }
 }

@@ -1,4 +1,4 @@
-// docs/operating/one-pc.md: the package pariksha on a fresh system, a reboot in mid-exam, a second PC, a second officer, and a new PC.
+// docs/operating/one-pc.md and beyond-one-pc.md: the package pariksha on a fresh system, a reboot in mid-exam, a second PC, a second officer, and a new PC.
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { mkdtempSync, writeFileSync } from "node:fs";

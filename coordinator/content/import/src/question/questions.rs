@@ -41,7 +41,7 @@ pub struct Imported {
 impl Imported {
     /// Takes so many marks for a wrong answer to each question that has no penalty of its own. It leaves out the questions that a person
     /// or their own program marks.
-    pub fn set_penalty(&mut self, penalty: papers::Marks) {
+    pub fn set_penalty(&mut self, penalty: Marks) {
         for item in &mut self.paper.items {
             if let Some(own) = self.key.items.get_mut(&item.no)
                 && own.penalty.decimal().is_zero()

@@ -42,7 +42,7 @@ pub(crate) fn unknown_paper(paper: PaperRef) -> ServiceError {
 }
 
 /// The exam of this name, which must have slips.
-pub(crate) fn class_test(service: &Service, name: &str) -> Result<state::exam::Exam, ServiceError> {
+pub(crate) fn class_test(service: &Service, name: &str) -> Result<Exam, ServiceError> {
     let found = exam(service, name)?;
     if service
         .centre

@@ -99,7 +99,7 @@ pub(crate) async fn paper_form(cx: Context) -> PageResult {
 pub(crate) async fn replace_paper(cx: Context) -> PageResult {
     let (exam, upload) = (named(&cx).await?, Upload::read(&cx.form).await?);
     if !exam.can(ExamAction::ReplacePaper) {
-        return Err(ServiceError::conflict(t("class.paper_stays")));
+        return Err(ServiceError::bad_request(t("class.paper_stays")));
     }
     if !cx.form.has("confirmed") {
         return Reply::fragment(&Checked {

@@ -78,10 +78,9 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         }
         if matches!(golden.commands[0].1, SubjectCommand::Slips(_)) {
             state = with_an_exam();
-            must_apply(&mut state, Command::FinishUpgrade { level: 10 });
+            must_apply(&mut state, Command::FinishUpgrade { level: 11 });
         }
         if matches!(golden.commands[0].1, SubjectCommand::Shifts(_)) {
-            must_apply(&mut state, Command::FinishUpgrade { level: 11 });
             crate::shifts::prepare_golden(&mut state);
         }
         let mut founding = matches!(golden.commands[0].1, SubjectCommand::OnePc(_)).then(being_founded);

@@ -140,7 +140,7 @@ pub(super) async fn check_free(
                 busy.contains(&slip.number) && [slip.sitting, slip.resit].contains(&Some(SittingId(row.id)))
             }) {
                 let text = t("new_exam.is_busy");
-                return Err(ServiceError::conflict(
+                return Err(ServiceError::bad_request(
                     text.with("name", &slip.name)
                         .with("sitting", &row.label)
                         .with("time", row.ends().moment()),

@@ -1,5 +1,6 @@
 //! Files as offices save them (`clerk-files`), each through the product's own import.
 
+mod banks;
 mod doubts;
 mod keys_and_marks;
 mod questions;

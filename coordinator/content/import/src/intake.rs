@@ -1,6 +1,7 @@
 //! A file of any format: which format it is, the paper that it makes, and what a person is told of it. The importers are chosen here, and
 //! none of them calls back.
 
+pub mod bank;
 mod document_set;
 pub mod format;
 pub mod paper;

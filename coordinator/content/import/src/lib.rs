@@ -9,6 +9,7 @@
 //! | questions as QTI 2 and 3 | [`package`], with the crate `qti` |
 //! | a paper typed in Word or as plain text | the private modules `word` and `document` |
 //! | any of these, told by itself | [`paper`]; [`report`] only says what it is worth |
+//! | the same with tags, and longer than a paper | [`bank`] |
 //! | a roster | [`roster`] |
 //! | an exam's list of applicants; venues and their halls | [`roster::applications`], [`roster::venues`] |
 //! | corrections of an answer key | [`key_correction`] |
@@ -36,7 +37,7 @@ pub use documents::{decisions, template};
 pub use exchange::{aiken, exported_paper, gift, moodle, package, qti12};
 pub use fault::{ERRORS_MAX, ImportErrors, RowError, condensed, lines_in_words};
 pub use files::{beside, folder, text_file::TEXT_BYTES_MAX};
-pub use intake::{format, paper, report, review, summary, survey, tagged};
+pub use intake::{bank, format, paper, report, review, summary, survey, tagged};
 pub use markup::{formula, sanitise};
 pub use options::Options;
 pub use question::{

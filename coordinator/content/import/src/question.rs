@@ -6,3 +6,4 @@ pub mod drafts;
 pub(crate) mod keep_order;
 pub(crate) mod limits;
 pub(crate) mod questions;
+pub(crate) mod tags;

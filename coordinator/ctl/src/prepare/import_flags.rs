@@ -98,7 +98,7 @@ mod tests {
     fn every_offline_command_takes_several_files_and_what_their_columns_are() {
         let folder = tempfile::tempdir().unwrap();
         let path = |name: &str| folder.path().join(name).display().to_string();
-        std::fs::write(path("bank.csv"), "Prashna,a,b,key,Level\nWhich?,x,y,A,1\n").unwrap();
+        std::fs::write(path("bank.csv"), "Prashna,a,b,key,Shelf\nWhich?,x,y,A,1\n").unwrap();
         std::fs::write(path("notes.md"), "Nothing").unwrap();
         for command in [
             &["check"][..],
@@ -112,7 +112,7 @@ mod tests {
             };
             assert_eq!(code(&["--column", "Prashna"]), 2);
             assert_eq!(code(&["--column", "Prashna=stem"]), 5);
-            assert_eq!(code(&["--column", "Prashna=stem", "--column", "Level=skip"]), 0);
+            assert_eq!(code(&["--column", "Prashna=stem", "--column", "Shelf=skip"]), 0);
         }
     }
 }

@@ -23,9 +23,9 @@ const PAPERS: [(&str, &str); 51] = [
     ),
     (
         "both-1-and-2.csv",
-        "Which rivers flow through Pune? [Mula / Mutha / Tapi / Both 1 and 2] in this order = Both 1 and 2\n\
+        "Which rivers flow through Pune? [(1) Mula / (2) Mutha / (3) Tapi / (4) Both 1 and 2] in this order = (4) Both 1 and 2\n\
          Which rivers flow through Pune? [Mula / Mutha / Tapi / 1 & 2] in this order = 1 & 2\n\
-         Which rivers flow through Nashik? [Godavari / Darna / Tapi / Option 1 and 2] in this order = Option 1 and 2\n\
+         Which rivers flow through Nashik? [(1) Godavari / (2) Darna / (3) Tapi / (4) Option 1 and 2] in this order = (4) Option 1 and 2\n\
          Which of these is right? [Mula / Mutha / Tapi / Only 3] in this order = Only 3\n\
          line 3: the same text stands in line 2 with other answers; check that both are meant\n",
     ),
@@ -64,9 +64,8 @@ const PAPERS: [(&str, &str); 51] = [
     ),
     (
         "both-a-and-b.csv",
-        "Which of these are rivers? [Tapi / Mula / Both A and B / None of these] in this order = Both A and B\n\
-         Which of these are towns? [Satara / Latur / Jalna / All of the above] in this order = All of the above\n\
-         line 2: option C says `Both A and B`, but candidates see no letters; write what the options say, e.g. `Both the first and the second`\n",
+        "Which of these are rivers? [(A) Tapi / (B) Mula / (C) Both A and B / (D) None of these] in this order = (C) Both A and B\n\
+         Which of these are towns? [Satara / Latur / Jalna / All of the above] in this order = All of the above\n",
     ),
     ("category-of-a-course.gift", SECTIONS),
     ("category-of-a-course.xml", SECTIONS),

@@ -17,6 +17,8 @@ mod note;
 mod options;
 mod outline;
 mod question;
+mod repeats;
+mod respell;
 mod sections;
 mod shape;
 mod source;
@@ -145,7 +147,11 @@ impl File<'_> {
         })?;
         let loss = lines.iter().find_map(|line| line.loss.clone());
         let is_key = KeyList::is_file(&blocks);
-        let blocks = if is_key { blocks } else { tables::flatten(blocks) };
+        let blocks = if is_key {
+            blocks
+        } else {
+            respell::all(tables::flatten(blocks))
+        };
         let (mut source, blocks) = Source::new(blocks, budget.decisions, &mut budget.met);
         if is_key {
             source.set(&blocks, Role::KeyList);

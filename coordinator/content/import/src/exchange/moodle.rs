@@ -6,6 +6,8 @@ mod answers;
 mod texts;
 mod unread;
 
+use std::collections::BTreeMap;
+
 use qti::{
     marks::Marks,
     xml::{self, Element},
@@ -53,10 +55,36 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
         });
         drafts.add(draft.map_err(|reason| refused_question(u64::from(element.line), &name, &reason)));
     }
+    keep_first_versions(&mut drafts.drafts);
     if category.is_some() {
         return Ok(drafts);
     }
     drafts.not_empty()
+}
+
+/// The exercise in a name such as `R2 Q1 : speed`, by which R/exams calls its second version.
+fn exercise(draft: &Draft) -> Option<(Option<String>, String)> {
+    let (version, name) = draft.title.as_deref()?.strip_prefix('R')?.split_once(" Q")?;
+    let is_version = version.parse::<u16>().is_ok() && name.split_once(" : ")?.0.parse::<u16>().is_ok();
+    is_version.then(|| (draft.category.clone(), name.to_owned()))
+}
+
+/// In Moodle a student gets one version of an exercise, so a paper must not have them all.
+fn keep_first_versions(drafts: &mut Vec<Draft>) {
+    const ADVICE: &str = "and the others are left out; rename them to ask them all";
+    let mut counts = BTreeMap::new();
+    for name in drafts.iter().filter_map(exercise) {
+        *counts.entry(name).or_insert(0_usize) += 1;
+    }
+    drafts.retain_mut(|draft| {
+        let count = exercise(draft).map_or(Some(1), |name| counts.remove(&name));
+        if let Some(count @ 2..) = count {
+            draft.remarks.push(format!(
+                "is the first of {count} versions of one exercise, {ADVICE}"
+            ));
+        }
+        count.is_some()
+    });
 }
 
 /// The trimmed text of an element inside, cut where no name is longer.

@@ -20,7 +20,9 @@ use crate::{
 };
 
 /// Elements beside the items that change nothing of what a question shows or brings.
-const IGNORED: [&str; 8] = [
+const IGNORED: [&str; 10] = [
+    "assessmentmetadata",
+    "sectionmetadata",
     "qtimetadata",
     "qticomment",
     "duration",
@@ -30,6 +32,9 @@ const IGNORED: [&str; 8] = [
     "sectionfeedback",
     "selection_ordering",
 ];
+
+const BLACKBOARD: &str =
+    ". Of a Blackboard pool only plain choices are read; for the rest, export it as a QTI 2.1 package";
 
 /// What a question group says of its items: the points that replace their own, or why they are refused.
 type Group = Result<Option<qti::marks::Marks>, Fault>;
@@ -46,6 +51,15 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     }
     let mut drafts = Drafts::default();
     collect(&root, &Ok(None), language, &mut drafts)?;
+    if root
+        .first("assessment")
+        .and_then(|pool| pool.first("assessmentmetadata")?.first("bbmd_assessmenttype"))
+        .is_some()
+    {
+        for refusal in &mut drafts.refused {
+            refusal.why.push_str(BLACKBOARD);
+        }
+    }
     drafts.not_empty()
 }
 
@@ -76,6 +90,9 @@ fn collect(parent: &Element, group: &Group, language: &str, drafts: &mut Drafts)
                     Err(fault) if members(element) == 0 => drafts.add(Err(refused(fault))),
                     inner => collect(element, &inner, language, drafts)?,
                 }
+            }
+            "rubric" | "presentation_material"
+                if material::written(&material::contents(element)).is_ok_and(|(_, text)| text.is_empty()) => {
             }
             "itemref" | "sectionref" | "bankentry_item" => drafts.add(Err(refused(Fault::Bank))),
             _ => drafts.add(Err(refused(Fault::element(element)))),

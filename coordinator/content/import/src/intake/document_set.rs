@@ -1,20 +1,21 @@
 //! The documents that make one paper, and that paper. `paper` and `report` both come here, so that a check joins and compares
 //! exactly as an import does.
 
-use std::collections::BTreeMap;
-
 use protocol::{ids::ItemNo, limits::ITEMS_MAX};
 use qti::archive::{Archive, ArchiveLimits};
 
 use crate::{
-    ImportErrors, Options, RowError,
+    Drafts, ImportErrors, Options, RowError,
     check::{self, Finding, Severity},
     decisions::Decisions,
     documents::document::{
         self, Container, FILES_MAX, File, Joined, Note, Origin, Reading, SourceLocation, language_of,
     },
     format::{Format, Recognised, recognise},
-    question::questions::{PartlyImported, Questions},
+    question::{
+        questions::{Collected, Questions},
+        tags,
+    },
 };
 
 /// Why decisions are refused with a file of another format.
@@ -158,13 +159,37 @@ impl<'a> DocumentSet<'a> {
         }
     }
 
-    pub(crate) fn paper(
+    /// The questions with their headings as tags; `None` if the documents are no paper.
+    pub(crate) fn tagged_drafts(&self, language: &str, options: &Options) -> Option<Drafts> {
+        let mut joined = self.read(language, options, &Decisions::default()).ok()?;
+        let mut drafts = std::mem::take(&mut joined.drafts);
+        for draft in &mut drafts {
+            let origin = joined.origin(draft.line)?;
+            draft.tags.clone_from(&origin.headings);
+            let own = joined
+                .warnings
+                .iter()
+                .filter(|note| note.place.question == origin.place.question);
+            draft.remarks.extend(own.map(|note| note.text.clone()));
+        }
+        let refused = joined
+            .errors
+            .into_iter()
+            .map(|note| self.error(note).into())
+            .collect();
+        Some(Drafts {
+            drafts,
+            refused,
+            more_refused: 0,
+        })
+    }
+
+    pub(crate) fn collect(
         &self,
-        title: &str,
         language: &str,
         options: &Options,
         decisions: &Decisions,
-    ) -> Result<PartlyImported, ImportErrors> {
+    ) -> Result<Collected, ImportErrors> {
         let joined = self
             .read(language, options, decisions)
             .map_err(|note| ImportErrors {
@@ -181,9 +206,12 @@ impl<'a> DocumentSet<'a> {
                 .map(|note| self.error(note))
                 .collect();
         }
-        let mut read = questions.into_paper(title, joined.languages, &BTreeMap::new())?;
-        read.imported.paper.add_instructions(joined.instructions);
-        Ok(read)
+        Ok(Collected {
+            questions,
+            languages: joined.languages,
+            instructions: joined.instructions,
+            ..Collected::default()
+        })
     }
 }
 
@@ -221,6 +249,9 @@ pub(crate) fn questions(joined: &Joined) -> Questions {
             continue;
         };
         let no = item_no(origin, draft.line, keeps_numbers);
+        questions
+            .tags
+            .insert(no, tags::of_kind("section", &origin.headings));
         let Some(section) = questions.take(draft, no).map(|item| item.section.clone()) else {
             continue;
         };

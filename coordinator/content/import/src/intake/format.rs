@@ -17,6 +17,8 @@ use qti::xml::{qti_name, root_name};
 /// How many bytes from a file's beginning are looked at.
 pub const HEAD_BYTES: usize = 64 * 1024;
 
+const MOODLE_BACKUP: &str = "this is a Moodle backup, which is not read; in Moodle, open the question bank, choose Export, and save it as Moodle XML";
+
 /// A format of questions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -176,6 +178,9 @@ pub fn recognise(name: &str, head: &[u8]) -> Recognised {
             "a program keeps this file beside an open or copied one; give the document itself".to_owned(),
         );
     }
+    if let Some(advice) = export_advice(&ending) {
+        return Recognised::Other(advice.to_owned());
+    }
     if head.starts_with(b"%PDF-") {
         return Recognised::Other(
             "this is a PDF, which is not read; import the Word document (.docx) that it was made from"
@@ -212,12 +217,25 @@ pub fn recognise(name: &str, head: &[u8]) -> Recognised {
         "gift" => Recognised::Questions(Format::Gift),
         "aiken" => Recognised::Questions(Format::Aiken),
         "xml" | "qti" => xml(head),
+        // Blackboard gives its pools this ending.
+        "dat" if root_name(head).is_some_and(|root| root == "questestinterop") => xml(head),
         "txt" | "" => by_content(head, &ending),
         "zip" | "xlsx" => Recognised::Unknown(format!(
             "the name ends in .{ending} but the file is none; it was cut off or renamed"
         )),
         other => Recognised::Other(format!("files whose names end in .{other} hold no questions")),
     }
+}
+
+/// How to get the questions out of a file that may well have some, but is not read.
+fn export_advice(ending: &str) -> Option<&'static str> {
+    Some(match ending {
+        "mbz" => MOODLE_BACKUP,
+        "rar" | "7z" | "gz" | "tgz" | "tar" => "only zip archives are opened; unpack it, and give its folder",
+        "ppt" | "pptx" | "odp" => "slides are not read; copy their questions into a Word document (.docx)",
+        "bnk" | "tst" => "ExamView's own files are not read; export the questions, and save them as .docx",
+        _ => return None,
+    })
 }
 
 fn xml(head: &[u8]) -> Recognised {
@@ -232,6 +250,9 @@ fn xml(head: &[u8]) -> Recognised {
         }
         "quiz" => Format::MoodleXml,
         "questestinterop" => Format::Qti12,
+        _ if root == "moodle_backup" || root == "question_categories" => {
+            return Recognised::Other(MOODLE_BACKUP.to_owned());
+        }
         "assessmentitem" => Format::QtiItem,
         "assessmenttest" => Format::QtiTest,
         "manifest" => Format::QtiManifest,

@@ -1,9 +1,7 @@
 //! A paper from a file of any format: the one entry for whoever publishes, previews or tries out. What cannot be delivered
 //! as the file means it is an error; with a part of the errors, the rest is a paper all the same, if the caller wants it.
 
-use std::collections::BTreeMap;
-
-use protocol::ids::ItemNo;
+use protocol::{ids::ItemNo, limits::ITEMS_MAX};
 use qti::{
     Package, Refusals,
     archive::{Archive, ArchiveLimits},
@@ -24,7 +22,10 @@ use crate::{
     fault::{ImportErrors, Problem, RowError},
     options::Options,
     package::paper_partly,
-    question::questions::Questions,
+    question::{
+        questions::{Collected, Questions},
+        tags,
+    },
 };
 
 /// A file of questions.
@@ -40,6 +41,25 @@ pub struct Source<'a> {
     pub language: &'a str,
     /// The paper's title.
     pub title: &'a str,
+}
+
+/// What was read of a file.
+pub(super) enum Content {
+    Questions(Box<Collected>),
+    /// The format describes a whole paper.
+    Paper(Box<PartlyImported>),
+}
+
+impl From<Collected> for Content {
+    fn from(questions: Collected) -> Self {
+        Self::Questions(Box::new(questions))
+    }
+}
+
+impl From<PartlyImported> for Content {
+    fn from(paper: PartlyImported) -> Self {
+        Self::Paper(Box::new(paper))
+    }
 }
 
 /// Imports a paper whole, or not at all.
@@ -73,6 +93,20 @@ pub fn read_with_decisions(
     options: &Options,
     decisions: &Decisions,
 ) -> Result<PartlyImported, ImportErrors> {
+    match content(source, beside, options, decisions, ITEMS_MAX)? {
+        Content::Questions(all) => all.into_paper(source.title),
+        Content::Paper(read) => Ok(*read),
+    }
+}
+
+/// Reads a file of any format. A table may have `rows_max` questions.
+pub(super) fn content(
+    source: Source<'_>,
+    beside: Beside<'_>,
+    options: &Options,
+    decisions: &Decisions,
+    rows_max: usize,
+) -> Result<Content, ImportErrors> {
     let format = format_of(&source)?;
     if source.bytes.len() > format.bytes_max() {
         return Err(whole(&format!(
@@ -85,33 +119,29 @@ pub fn read_with_decisions(
     check_language(source.language)?;
     let format = format.refined(source.bytes);
     match format {
-        Format::Docx | Format::Text | Format::Doc | Format::Odt => DocumentSet::single(
-            source.name,
-            source.bytes,
-            format,
-        )
-        .paper(source.title, source.language, options, decisions),
-        Format::Package => of_package(&source, options, decisions),
+        Format::Docx | Format::Text | Format::Doc | Format::Odt => {
+            DocumentSet::single(source.name, source.bytes, format)
+                .collect(source.language, options, decisions)
+                .map(Content::from)
+        }
+        Format::Package => of_package(&source, options, decisions, rows_max),
         _ if !decisions.is_empty() => Err(whole(NO_DOCUMENT)),
-        Format::Csv | Format::Xlsx => csv::paper_beside(
-            source.bytes,
-            source.title,
-            source.language,
-            beside,
-            &options.columns,
-        ),
+        Format::Csv | Format::Xlsx => {
+            csv::collect(source.bytes, source.language, beside, &options.columns, rows_max).map(Content::from)
+        }
         Format::Gift | Format::Aiken | Format::MoodleXml | Format::Qti12 => {
             let mut read = drafts_of(format, source.bytes, source.language, options);
             if let Ok(drafts) = &mut read {
                 format.attach(&mut drafts.drafts, beside);
             }
-            of_drafts(read, &source)
+            of_drafts(read, &source).map(Content::from)
         }
-        Format::QtiItem => of_qti(&Package::single(source.name, source.bytes), &source),
+        Format::QtiItem => of_qti(&Package::single(source.name, source.bytes), &source).map(Content::from),
         Format::Exported => Ok(PartlyImported {
             imported: exported_paper::paper(source.bytes, source.title)?,
             errors: ImportErrors::default(),
-        }),
+        }
+        .into()),
         Format::QtiTest | Format::QtiManifest | Format::QtiPart => Err(whole(
             "this file only names others; give the folder or the zip archive that they stand in",
         )),
@@ -147,7 +177,7 @@ fn whole(why: &str) -> ImportErrors {
     ImportErrors::only(0, &Problem::Message(why.to_owned()))
 }
 
-fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<PartlyImported, ImportErrors> {
+fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Collected, ImportErrors> {
     let drafts = read.map_err(|refusal| ImportErrors::from(Refusals::from(refusal)))?;
     let mut questions = Questions::default();
     for finding in check::findings(&drafts.drafts) {
@@ -164,12 +194,18 @@ fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Partl
         .filter(|pair| pair[0].line == pair[1].line);
     questions.shared_lines = neighbours.map(|pair| pair[0].line).collect();
     for (no, draft) in (1..=u16::MAX).map(ItemNo).zip(&drafts.drafts) {
+        let levels = tags::levels(draft.category.as_deref().unwrap_or_default());
+        questions.tags.insert(no, tags::of_kind("section", levels));
         questions.take(draft, no);
     }
     let refused = drafts.refused.into_iter().map(RowError::from);
     questions.errors.errors.extend(refused);
     questions.errors.more += drafts.more_refused;
-    questions.into_paper(source.title, vec![source.language.to_owned()], &BTreeMap::new())
+    Ok(Collected {
+        questions,
+        languages: vec![source.language.to_owned()],
+        ..Collected::default()
+    })
 }
 
 /// A QTI package; or one file of another format with the pictures that it shows.
@@ -177,11 +213,14 @@ fn of_package(
     source: &Source<'_>,
     options: &Options,
     decisions: &Decisions,
-) -> Result<PartlyImported, ImportErrors> {
+    rows_max: usize,
+) -> Result<Content, ImportErrors> {
     let archive = Archive::open(source.bytes, ArchiveLimits::default())
         .map_err(|error| ImportErrors::only(0, &Problem::Archive(error)))?;
     if let Some(set) = DocumentSet::of_archive(&archive) {
-        return set.paper(source.title, source.language, options, decisions);
+        return set
+            .collect(source.language, options, decisions)
+            .map(Content::from);
     }
     if !decisions.is_empty() {
         return Err(whole(NO_DOCUMENT));
@@ -216,7 +255,7 @@ fn of_package(
             let problem = format!("the paper is made of the archive's QTI items, and the questions in `{path}` are not in it; import that file by itself");
             RowError::whole(0, problem)
         }));
-        return Ok(read);
+        return Ok(read.into());
     }
     let [(path, format)] = found.as_slice() else {
         let names: Vec<&str> = found.iter().take(3).map(|(path, _)| *path).collect();
@@ -240,7 +279,7 @@ fn of_package(
         .map(|(folder, _)| format!("{folder}/"))
         .unwrap_or_default();
     let beside = |name: &str| held_beside(&archive, &folder, name).map(<[u8]>::to_vec);
-    read_with_options(inner, &beside, options)
+    content(inner, &beside, options, decisions, rows_max)
 }
 
 fn of_qti(package: &Package, source: &Source<'_>) -> Result<PartlyImported, ImportErrors> {

@@ -7,7 +7,7 @@ use crate::{
     csv,
     fault::excerpt,
     mapping::{ColumnMapping, SKIP},
-    question_table::columns::Columns,
+    question_table::columns::{Columns, classifier::Classifier},
     roster,
     tables::{
         header::{self, Header},
@@ -52,12 +52,12 @@ fn paper_table(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<
     if !matches!(format, Format::Csv | Format::Xlsx) {
         return None;
     }
-    let (tables, _) = csv::tables_of(bytes, mapping).ok()?;
+    let (tables, _) = csv::tables_of(bytes, mapping, crate::drafts::DRAFTS_MAX).ok()?;
     let all = tables.iter().filter_map(|table| {
         let (first, rows) = table.first().ok()?;
         let is_header = Columns::are_meant_by(first, mapping)
             || (header::may_be_one(first) && !Columns::are_six_in(first));
-        is_header.then(|| columns(&Columns::header(first, mapping), rows))
+        is_header.then(|| paper_columns(&Columns::header(first, mapping), rows))
     });
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
 }
@@ -91,6 +91,17 @@ fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &Kind) -> Option<Vec<C
         is_header.then(|| columns_with(&header, rows, kind.repeatable))
     });
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
+}
+
+/// Columns that classify questions are all shown as tags.
+fn paper_columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
+    let mut all = columns(header, rows);
+    for column in &mut all {
+        if Classifier::of(header.given(column.position - 1).unwrap_or(&column.header)).is_some() {
+            column.name = Some("tags".to_owned());
+        }
+    }
+    all
 }
 
 fn columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {

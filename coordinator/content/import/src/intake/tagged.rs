@@ -14,6 +14,7 @@ use qti::{
 };
 
 use super::{
+    document_set::DocumentSet,
     format::{Format, Recognised, recognise},
     report::{drafts_of, has_tags},
 };
@@ -70,19 +71,21 @@ pub fn paper_with_options(
             }
             Recognised::Other(_) => continue,
         };
-        let mut read = match drafts_of(format, content, options.language, reading) {
-            Ok(read) => read,
-            Err(refusal) => {
-                // Questions with the tag may stand in it, but not in a file that has none.
-                let severity = if has_tags(format) {
-                    Severity::Blocks
-                } else {
-                    Severity::Warns
-                };
-                selection.report(path, RowError::from(refusal), severity);
-                continue;
-            }
-        };
+        let document = tagged_document(path, content, format.refined(content), options, reading);
+        let mut read =
+            match document.map_or_else(|| drafts_of(format, content, options.language, reading), Ok) {
+                Ok(read) => read,
+                Err(refusal) => {
+                    // Questions with the tag may stand in it, but not in a file that has none.
+                    let severity = if has_tags(format) {
+                        Severity::Blocks
+                    } else {
+                        Severity::Warns
+                    };
+                    selection.report(path, RowError::from(refusal), severity);
+                    continue;
+                }
+            };
         let folder = path
             .rsplit_once('/')
             .map_or(String::new(), |(folder, _)| format!("{folder}/"));
@@ -105,10 +108,35 @@ pub fn paper_with_options(
     selection.into_paper(options)
 }
 
-/// Whether a question has one of these tags.
+/// The questions of a Word or text paper that has one of the tags as a heading.
+fn tagged_document(
+    path: &str,
+    content: &[u8],
+    format: Format,
+    options: &TagOptions<'_>,
+    reading: &Options,
+) -> Option<Drafts> {
+    let set = format
+        .is_document()
+        .then(|| DocumentSet::single(path, content, format))?;
+    set.tagged_drafts(options.language, reading)
+        .filter(|read| read.drafts.iter().any(|draft| has_tag(draft, options.tags)))
+}
+
+/// Whether a question has one of these tags, or stands in a section or category of that name.
 fn has_tag(draft: &Draft, tags: &[String]) -> bool {
     let tags: Vec<String> = tags.iter().map(|tag| alike(tag)).collect();
-    draft.tags.iter().any(|tag| tags.contains(&alike(tag)))
+    let levels = draft
+        .category
+        .as_deref()
+        .map(crate::question::tags::levels)
+        .unwrap_or_default();
+    draft
+        .tags
+        .iter()
+        .chain(&draft.category)
+        .chain(&levels)
+        .any(|tag| tags.contains(&alike(tag)))
 }
 
 /// Words as people tell them apart: without capitals, and however a keyboard made them.

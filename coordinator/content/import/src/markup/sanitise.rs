@@ -109,12 +109,34 @@ fn is_unstyled(html: &str) -> bool {
 /// HTML that says the same without styles, classes and fonts; `None` where it is too deep.
 fn without_styles(html: &str) -> Option<Result<String, Loss>> {
     let mut body = tree::parse(html)?;
+    drop_pandoc_classes(&mut body);
     if let Err(lost) = restyle(&mut body, &Stylesheet::parse(&unseen::css(html))) {
         return Some(Err(lost.loss));
     }
     let mut rewritten = String::new();
     tree::write(&body, &mut rewritten);
     Some(Ok(rewritten))
+}
+
+/// Pandoc marks formulas and code with classes that only colour them, or call a script for TeX. The parser bounds the depth.
+fn drop_pandoc_classes(element: &mut qti::xml::Element) {
+    let is_code = matches!(element.name.as_str(), "pre" | "code");
+    element.attributes.retain(|attribute| {
+        let classes: Vec<&str> = attribute.value.split_whitespace().collect();
+        let is_pandoc = match classes[..] {
+            ["math", "inline" | "display"] | ["sourceCode"] => true,
+            ["sourceCode", ..] | ["python" | "java" | "cpp" | "sql" | "bash"] => {
+                is_code && !classes.contains(&"hidden")
+            }
+            _ => false,
+        };
+        attribute.name != "class" || !is_pandoc
+    });
+    for child in &mut element.children {
+        if let qti::xml::Node::Element(inner) = child {
+            drop_pandoc_classes(inner);
+        }
+    }
 }
 
 /// The same for Moodle's own format, in which the end of a line is shown.

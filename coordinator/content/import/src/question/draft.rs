@@ -6,6 +6,7 @@
 
 mod deliver;
 mod fraction;
+pub(crate) mod lettering;
 mod number_range;
 mod passage;
 

@@ -2,6 +2,7 @@
 //! format, this is the way.
 
 pub(crate) mod electives;
+mod split;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,6 +19,7 @@ use super::{
     check::{rules, sound},
     draft::{Delivered, Draft, Seen, delivered},
     limits::PICTURES_BYTES_MAX,
+    tags::{self, Tags},
 };
 use crate::{
     fault::{ImportErrors, Problem, RowError},
@@ -92,11 +94,33 @@ pub(crate) struct Questions {
     pub(crate) shared_lines: BTreeSet<u64>,
     pub(crate) section_names: SectionNames,
     pub(crate) layout: FileLayout,
+    pub(crate) tags: BTreeMap<ItemNo, Tags>,
+    /// The names of the pictures that each item shows.
+    shown: BTreeMap<ItemNo, Vec<String>>,
     delivered: Vec<Delivered>,
     /// The pictures of all of them, each once.
     pictures: BTreeMap<String, Picture>,
     seen: Seen,
     electives: ElectiveItems,
+}
+
+/// A file's questions with all else that its paper needs. They may be too many for one paper.
+#[derive(Default)]
+pub(crate) struct Collected {
+    pub(crate) questions: Questions,
+    pub(crate) languages: Vec<String>,
+    pub(crate) minimums: BTreeMap<String, Marks>,
+    pub(crate) instructions: Text,
+}
+
+impl Collected {
+    pub(crate) fn into_paper(self, title: &str) -> Result<PartlyImported, ImportErrors> {
+        let mut read = self.questions.into_paper(title, self.languages, &self.minimums)?;
+        if !self.instructions.is_empty() {
+            read.imported.paper.add_instructions(self.instructions);
+        }
+        Ok(read)
+    }
 }
 
 impl Questions {
@@ -135,6 +159,10 @@ impl Questions {
                 if let Some(elective) = elective {
                     self.electives.0.entry(elective).or_default().insert(no);
                 }
+                let own = self.tags.entry(no).or_default();
+                own.extend(tags::of_kind("tag", &draft.tags));
+                own.extend(tags::of_kind("section", [&made.item.section]));
+                self.shown.insert(no, made.pictures.keys().cloned().collect());
                 self.pictures.append(&mut made.pictures);
                 self.delivered.push(made);
                 self.delivered.last().map(|made| &made.item)

@@ -1,5 +1,6 @@
 //! Which column of a paper's file means what: read from the line that names them once, asked for every row.
 
+pub(crate) mod classifier;
 mod name;
 mod words;
 
@@ -8,7 +9,10 @@ use std::collections::BTreeMap;
 use protocol::limits::{LANGUAGES_MAX, OPTIONS_MAX};
 
 pub(crate) use self::name::{DEVANAGARI, KeyStyle, Plain, alphabet, bare_option, language_code};
-use self::name::{Meaning, Name, column_name};
+use self::{
+    classifier::Classifier,
+    name::{Meaning, Name, column_name},
+};
 use crate::{
     digits::digit,
     fault::{ImportErrors, Problem},
@@ -48,6 +52,10 @@ pub(crate) struct Columns {
     pub(crate) letters: Option<&'static str>,
     /// Columns that are passed over, as they are named.
     pub(crate) needless: Vec<String>,
+    /// The columns whose cells become tags, by their places.
+    pub(crate) classifiers: BTreeMap<usize, Classifier>,
+    /// The marks of a row that gives none, where its sheet says them.
+    pub(crate) sheet_marks: Option<qti::marks::Marks>,
     /// The columns that are read, by their names here.
     by_name: BTreeMap<String, usize>,
 }
@@ -137,7 +145,19 @@ impl Columns {
         };
         let header = Self::header(row, mapping);
         let mut errors = header.check(NAMES);
-        columns.needless = header.skipped().cloned().collect();
+        columns.needless = header
+            .skipped()
+            .filter(|cell| Classifier::of(cell).is_none())
+            .cloned()
+            .collect();
+        columns.classifiers = (0..row.cells.len())
+            .filter_map(|place| {
+                Some((
+                    place,
+                    Classifier::of(header.given(place).unwrap_or(row.cell(place)))?,
+                ))
+            })
+            .collect();
         let letters = name::alphabet_of(&row.cells);
         for (index, _) in header.read() {
             let cell = row.cell(index);

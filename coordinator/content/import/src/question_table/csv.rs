@@ -28,6 +28,7 @@
 
 mod minimums;
 mod script;
+mod sheet;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,10 +44,10 @@ pub use crate::question::questions::{Imported, PartlyImported};
 use crate::{
     beside::{self, Beside},
     check,
-    drafts::Drafts,
+    drafts::{DRAFTS_MAX, Drafts},
     fault::{ImportErrors, Problem, RowError, condensed},
     mapping::{ColumnMapping, SHEETS_AS_SECTIONS},
-    question::questions::{Questions, SectionNames},
+    question::questions::{Collected, Questions, SectionNames},
     tables::{
         header,
         table::{self, Row, Table},
@@ -77,7 +78,18 @@ pub(crate) fn paper_beside(
     mapping: &ColumnMapping,
 ) -> Result<PartlyImported, ImportErrors> {
     check_title(title)?;
-    let mut read = read(bytes, language, mapping)?;
+    collect(bytes, language, beside, mapping, ITEMS_MAX)?.into_paper(title)
+}
+
+/// The questions of a table that has at most `rows_max` of them.
+pub(crate) fn collect(
+    bytes: &[u8],
+    language: &str,
+    beside: Beside<'_>,
+    mapping: &ColumnMapping,
+    rows_max: usize,
+) -> Result<Collected, ImportErrors> {
+    let mut read = read(bytes, language, mapping, rows_max)?;
     if read.rows.is_empty() {
         read.errors.errors = condensed(read.errors.errors, 0);
     }
@@ -92,6 +104,7 @@ pub(crate) fn paper_beside(
         .errors
         .extend(found.into_iter().map(RowError::from));
     for (no, row) in read.rows {
+        questions.tags.insert(no, row.tags);
         if let Some(item) = questions.take(&row.draft, no) {
             for (earlier, later) in same_options(item, &read.main) {
                 let problem = Problem::SameOptions(letter(earlier), letter(later));
@@ -100,7 +113,12 @@ pub(crate) fn paper_beside(
         }
     }
     questions.warnings.sort();
-    questions.into_paper(title, read.languages, &read.minimums)
+    Ok(Collected {
+        questions,
+        languages: read.languages,
+        minimums: read.minimums,
+        ..Collected::default()
+    })
 }
 
 /// Reads a file as drafts; rows with faults are refused one by one.
@@ -110,7 +128,7 @@ pub fn drafts(bytes: &[u8]) -> Drafts {
 
 /// The same for a file whose columns that name no language are in this one.
 pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Drafts {
-    let (rows, errors, mut remarks) = match read(bytes, language, mapping) {
+    let (rows, errors, mut remarks) = match read(bytes, language, mapping, DRAFTS_MAX) {
         Ok(read) => (read.rows, read.errors, read.remarks),
         Err(errors) => (BTreeMap::new(), errors, BTreeMap::new()),
     };
@@ -120,6 +138,9 @@ pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -
     };
     for (no, mut row) in rows {
         row.draft.remarks.extend(remarks.remove(&no).unwrap_or_default());
+        row.draft
+            .tags
+            .extend(row.tags.into_iter().map(|(_, value)| value));
         drafts.drafts.push(row.draft);
     }
     for error in errors.errors {
@@ -130,7 +151,7 @@ pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -
 
 /// The translations of a file's section names, which drafts do not carry.
 pub(crate) fn section_names_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> SectionNames {
-    read(bytes, language, mapping)
+    read(bytes, language, mapping, DRAFTS_MAX)
         .map(|read| read.section_names)
         .unwrap_or_default()
 }
@@ -207,9 +228,10 @@ impl Read {
 pub(crate) fn tables_of(
     bytes: &[u8],
     mapping: &ColumnMapping,
+    rows_max: usize,
 ) -> Result<(Vec<Table>, Vec<String>), ImportErrors> {
     // One more for the columns' names.
-    let (rows_max, by_words) = (ITEMS_MAX + 1, mapping.without_positions());
+    let (rows_max, by_words) = (rows_max + 1, mapping.without_positions());
     let are_sections = mapping.has(SHEETS_AS_SECTIONS);
     // A position may name the column that a header lacks, and a section must not be lost because it lacks one.
     let is_header = if are_sections || mapping.last_position() > 0 {
@@ -220,6 +242,7 @@ pub(crate) fn tables_of(
     let (mut tables, others) = table::read_sheets(bytes, rows_max, &|row| is_header(row, &by_words))?;
     if let [first, second, ..] = &tables[..]
         && !are_sections
+        && !sheet::are_parts(&tables)
     {
         let [first, second] = [first, second].map(|table| table.sheet.clone().unwrap_or_default());
         let problem = format!(
@@ -254,8 +277,16 @@ fn below_title(
     Ok(table)
 }
 
-fn read(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Result<Read, ImportErrors> {
-    let (mut tables, others) = tables_of(bytes, mapping)?;
+fn read(
+    bytes: &[u8],
+    language: &str,
+    mapping: &ColumnMapping,
+    rows_max: usize,
+) -> Result<Read, ImportErrors> {
+    let (mut tables, others) = tables_of(bytes, mapping, rows_max)?;
+    let are_all_sections = mapping.has(SHEETS_AS_SECTIONS);
+    let implied = SHEETS_AS_SECTIONS.parse().ok().filter(|_| tables.len() > 1);
+    let mapping: &ColumnMapping = &implied.into_iter().chain([mapping.clone()]).collect();
     let mut all = read_sheet(tables.remove(0), language, mapping)?;
     for table in tables {
         let name = table.sheet.clone().unwrap_or_default();
@@ -268,11 +299,21 @@ fn read(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Result<Read, I
         }
         all.append(next);
     }
-    for name in others.iter().filter(|_| mapping.has(SHEETS_AS_SECTIONS)) {
+    for name in others
+        .iter()
+        .filter(|name| mapping.has(SHEETS_AS_SECTIONS) || sheet::names_part(name))
+    {
         let problem = format!(
             "the sheet `{name}` lacks the columns of questions; name them in its first row, or hide the sheet if it is no section"
         );
-        all.errors.add(0, "", &Problem::Message(problem));
+        if are_all_sections || mapping.has(SHEETS_AS_SECTIONS) && sheet::names_part(name) {
+            all.errors.add(0, "", &Problem::Message(problem));
+        } else {
+            if let Some(first) = all.remarks.values_mut().next() {
+                first.push(problem.clone());
+            }
+            all.warnings.add(0, "", &Problem::Message(problem));
+        }
     }
     Ok(all)
 }
@@ -301,7 +342,8 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
             errors: &mut errors,
             warnings: &mut warnings,
         };
-        if let Some(read) = item::read(row, place, &columns, &keys, diagnostics) {
+        if let Some(mut read) = item::read(row, place, &columns, &keys, diagnostics) {
+            sheet::add_tags(&table, &mut read.tags);
             taken.push(row);
             keep(read, &mut rows, &mut errors);
         }
@@ -314,12 +356,7 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
     let section_names = section_names::of_rows(rows.values(), &columns, &mut diagnostics);
     script::check_english(&rows, &columns, language, &mut warnings);
     script::check_scripts(&taken, &columns, &mut warnings);
-    let in_section = |row: &&ItemRow| row.draft.category.is_some();
-    if rows.values().any(|row| in_section(&row))
-        && let Some(without) = rows.values().find(|row| !in_section(row))
-    {
-        warnings.add(without.draft.line, "section", &Problem::NoSection);
-    }
+    check_sheet(&table, &columns, &rows, &mut warnings);
     if rows.is_empty() && errors.is_empty() {
         errors.add(1, "", &Problem::Empty);
     }
@@ -327,11 +364,8 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
     table.place(&mut warnings, |name| columns.place_of(name));
     Ok(Read {
         languages: columns.languages(),
+        remarks: remarks_by_item(&rows, &columns, &warnings),
         main: columns.main,
-        remarks: rows
-            .iter()
-            .map(|(no, row)| (*no, remarks(&warnings, row.draft.line)))
-            .collect(),
         rows,
         minimums,
         section_names,
@@ -339,6 +373,45 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
         errors,
         warnings,
     })
+}
+
+/// Warns of questions without a section among others, and of marks that only the sheet names.
+fn check_sheet(
+    table: &Table,
+    columns: &Columns,
+    rows: &BTreeMap<ItemNo, ItemRow>,
+    warnings: &mut ImportErrors,
+) {
+    if rows.values().any(|row| row.draft.category.is_some())
+        && let Some(without) = rows.values().find(|row| row.draft.category.is_none())
+    {
+        warnings.add(without.draft.line, "section", &Problem::NoSection);
+    }
+    if columns.place(Plain::Marks).is_none()
+        && let Some((first, why)) = rows.values().next().zip(sheet::marks_warning(table))
+    {
+        warnings.add(first.draft.line, "", &Problem::Message(why));
+    }
+}
+
+/// A check lists only remarks on questions, so the first question also names the columns that were not read.
+fn remarks_by_item(
+    rows: &BTreeMap<ItemNo, ItemRow>,
+    columns: &Columns,
+    warnings: &ImportErrors,
+) -> BTreeMap<ItemNo, Vec<String>> {
+    let mut unread = columns
+        .needless
+        .iter()
+        .map(|name| Problem::Needless(name.clone()).to_string());
+    rows.iter()
+        .map(|(no, row)| {
+            (
+                *no,
+                unread.by_ref().chain(remarks(warnings, row.draft.line)).collect(),
+            )
+        })
+        .collect()
 }
 
 /// Whether a row has only a short label such as `Total marks`, and at most the marks beside it.
@@ -369,7 +442,12 @@ fn prepare(
     let mut repeated: Vec<usize> = repeated.iter().filter_map(|one| columns.place(*one)).collect();
     repeated.extend(columns.texts.values().filter_map(|texts| texts.passage));
     repeated.extend(columns.sections.values());
+    repeated.extend(columns.classifiers.keys());
     table.repeat(&repeated);
+    columns.sheet_marks = sheet::marks(table);
+    for row in &mut table.rows[first..] {
+        item::strip_key_caption(row, columns);
+    }
     columns.are_options_lettered = item::are_options_lettered(&table.rows[first..], columns);
     columns.are_stems_numbered = item::are_stems_numbered(&table.rows[first..], columns);
     if let Some(key) = columns.place(Plain::Key) {

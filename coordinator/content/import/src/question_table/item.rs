@@ -19,7 +19,7 @@ use crate::{
     draft::{AttachedFile, Draft, Interaction, Passages},
     fault::{ImportErrors, Problem, excerpt},
     markup::raw_text::Topic,
-    question::limits::SECTION_CHARS_MAX,
+    question::{limits::SECTION_CHARS_MAX, tags::Tags},
     tables::{names::compared, table::Row},
     text::numbering,
 };
@@ -108,6 +108,8 @@ pub(crate) struct ItemRow {
     pub(crate) draft: Draft,
     /// The translations of its section's name that stand in this row.
     pub(crate) section_names: Text,
+    /// What its sheet and the classifying columns say.
+    pub(crate) tags: Tags,
 }
 
 /// Reads one row; `place` is its place in the file, from 1. `None` when something was wrong, which is then told.
@@ -137,7 +139,7 @@ pub(crate) fn read(
     }
     let no = reading.number(place);
     let kind = reading.kind();
-    let marks = reading.marks("marks", Plain::Marks, Marks::ONE);
+    let marks = reading.marks("marks", Plain::Marks, columns.sheet_marks.unwrap_or(Marks::ONE));
     let penalty = reading.marks("penalty", Plain::Penalty, Marks::ZERO);
     let section = reading.bounded("section", columns.place(Plain::Section), SECTION_CHARS_MAX);
     let section_names = reading.section_names();
@@ -173,6 +175,11 @@ pub(crate) fn read(
         no: no?,
         draft,
         section_names,
+        tags: columns
+            .classifiers
+            .iter()
+            .flat_map(|(place, column)| column.tags(row.cell(*place)))
+            .collect(),
     })
 }
 
@@ -191,6 +198,39 @@ pub(crate) fn are_options_lettered(rows: &[Row], columns: &Columns) -> bool {
         .iter()
         .filter(|row| option::without_letters(row).is_some());
     lettered.count() * 2 > options.len()
+}
+
+/// Takes `Ans:` or a stray colon off a key such as `: c`, unless the cell may be the text of an option.
+pub(crate) fn strip_key_caption(row: &mut Row, columns: &Columns) {
+    let Some(place) = columns.place(Plain::Key) else {
+        return;
+    };
+    let cell = row.cell(place);
+    let is_sign = |sign: char| sign.is_whitespace() || ":;.-–=".contains(sign);
+    let captioned = ["correct answer", "answer", "ans", "उत्तर"]
+        .iter()
+        .find_map(|word| {
+            let (start, rest) = cell.split_at_checked(word.len())?;
+            (start.eq_ignore_ascii_case(word) && !rest.starts_with(char::is_alphabetic)).then_some(rest)
+        });
+    let key = captioned
+        .or_else(|| cell.strip_prefix([':', ';']))
+        .unwrap_or_default()
+        .trim_start_matches(is_sign);
+    let mut options = columns
+        .texts
+        .values()
+        .flat_map(|texts| texts.options.values())
+        .map(|column| row.cell(*column));
+    let bare = super::columns::bare_option(key).trim_start_matches('(');
+    let is_letter = matches!(bare.as_bytes(), [letter] | [letter, b')' | b'.' | b',' | b';', ..] if letter.is_ascii_alphabetic());
+    if is_letter
+        && options.clone().any(|text| !text.is_empty())
+        && !options.any(|text| text.eq_ignore_ascii_case(cell))
+    {
+        let key = key.to_owned();
+        row.cells[place] = key;
+    }
 }
 
 /// Whether every question begins with a number, and the numbers rise: `1. Which river …`, `2. Which town …`.

@@ -183,6 +183,10 @@ pub(crate) struct Table {
     pub(crate) rows: Vec<Row>,
     /// Columns that a person does not see, by their places.
     pub(crate) hidden_columns: Vec<usize>,
+    /// The cells above the columns' names.
+    pub(crate) titles: Vec<String>,
+    /// The line and the places of each cell that is merged over several columns.
+    pub(crate) spans: Vec<(u64, std::ops::Range<usize>)>,
     /// What lies on the sheet without a cell. It counts where questions are read.
     unplaced: Vec<Problem>,
     pub(crate) errors: ImportErrors,
@@ -359,7 +363,11 @@ impl Table {
     /// Leaves out what stands above the columns' names. Whether they were found.
     fn begin_with(&mut self, is_header: IsHeader<'_>) -> bool {
         let found = self.rows.iter().take(TITLE_ROWS_MAX).position(is_header);
-        self.rows.drain(..found.unwrap_or(0));
+        self.titles = self
+            .rows
+            .drain(..found.unwrap_or(0))
+            .flat_map(|row| row.cells)
+            .collect();
         // Long tables have the names of their columns again on each page.
         if let (Some(header), true) = (self.rows.first().map(|row| row.cells.clone()), found.is_some()) {
             let mut place = 0;

@@ -25,7 +25,7 @@ pub(crate) fn may_refer_to_others(option: &str) -> bool {
     POINTING.are_among(&words) || words.windows(2).any(is_singled_out) || words.windows(3).any(are_joined)
 }
 
-/// Whether an option is made of others' letters: `Both A and B`, `(a) & (c) only`. Candidates see no letters.
+/// Whether an option is made of others' letters: `Both A and B`, `(a) & (c) only`.
 pub(crate) fn names_letters(option: &str) -> bool {
     let named = named(option);
     let lower = comparable(option).to_lowercase();
@@ -34,7 +34,7 @@ pub(crate) fn names_letters(option: &str) -> bool {
 }
 
 /// What is left of an option without the words that join others.
-fn named(option: &str) -> Vec<String> {
+pub(crate) fn named(option: &str) -> Vec<String> {
     let text = comparable(option).to_lowercase().replace(',', " ");
     let words = text
         .split_whitespace()

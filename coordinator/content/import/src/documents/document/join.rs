@@ -39,6 +39,8 @@ pub(crate) struct Joined {
 pub(crate) struct Origin {
     pub(crate) place: SourceLocation,
     pub(crate) number: u16,
+    /// The headings above it in the main language, from the outermost.
+    pub(crate) headings: Vec<String>,
     /// The name of its section in the other languages.
     pub(crate) section_names: Text,
     /// In each language its file, and the index of its first line there.
@@ -152,9 +154,11 @@ fn origin(row: &Row<'_>, group: &Group<'_>, options: &Options) -> Origin {
         .split
         .iter()
         .flat_map(|split| &split.options);
+    let heading = row.members[0].heading;
     Origin {
         place: row.members[0].place(),
         number: row.number,
+        headings: heading.above.iter().chain([&heading.name]).cloned().collect(),
         section_names: translated
             .map(|(version, section)| (version.language.clone(), section.heading.name.clone()))
             .collect(),

@@ -1,4 +1,4 @@
-//! What a key means: an option by its label, its text or its emphasis; or, without options, a number, true or false.
+//! What a key means: an option by its label, its text or its emphasis; or, without options, a number, true or false, or what fills a blank.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -33,11 +33,17 @@ const CROSSES: [char; 3] = ['❌', '✗', '✘'];
 const TICK_WORDS: [&str; 3] = ["(correct)", "(Correct)", "(ans)"];
 /// No question has more numbered options, so a greater key is a number.
 const LABEL_MAX: u16 = 6;
+/// Words that fill a blank. A longer key is a model answer.
+const BLANK_WORDS_MAX: usize = 5;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Answer {
     /// By its place, from 0.
     Option(usize),
+    /// Exactly these options must be chosen.
+    Options(Vec<usize>),
+    /// What fills a blank, with `|` between the accepted texts.
+    Text(String),
     Truth(bool),
     Number(Number),
     /// People mark it out of these marks. Only a decision makes an essay.
@@ -48,6 +54,15 @@ impl Answer {
     /// Whether it is a number that might have meant an option.
     pub(super) fn is_small_number(&self) -> bool {
         matches!(self, Self::Number(number) if number.to_string().parse().is_ok_and(|number: u16| (1..=LABEL_MAX).contains(&number)))
+    }
+
+    /// The places of the right options.
+    pub(super) fn places(&self) -> &[usize] {
+        match self {
+            Self::Option(place) => std::slice::from_ref(place),
+            Self::Options(places) => places,
+            Self::Text(_) | Self::Truth(_) | Self::Number(_) | Self::Essay(_) => &[],
+        }
     }
 
     /// The key of a question without options.
@@ -66,6 +81,14 @@ impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Option(place) => f.write_str(&option_name(*place)),
+            Self::Options(places) => f.write_str(
+                &places
+                    .iter()
+                    .map(|place| option_name(*place))
+                    .collect::<Vec<_>>()
+                    .join(", "),
+            ),
+            Self::Text(text) => f.write_str(text),
             Self::Truth(truth) => truth.fmt(f),
             Self::Number(number) => number.fmt(f),
             Self::Essay(marks) => write!(f, "an essay out of {marks}"),
@@ -203,7 +226,13 @@ impl Split {
 
     pub(super) fn answer(&self, key: &str) -> Result<Answer, String> {
         if !self.options.is_empty() {
-            return self.place_of(key).map(Answer::Option);
+            return self
+                .place_of(key)
+                .map(Answer::Option)
+                .or_else(|why| self.places_of(key).map(Answer::Options).ok_or(why));
+        }
+        if self.fills_blank(key) {
+            return Ok(Answer::Text(key.trim_end_matches(['.', '।', '۔']).to_owned()));
         }
         let answer =
             Answer::typed(key).ok_or_else(|| format!("its key is `{}`, but {NO_OPTIONS}", excerpt(key)))?;
@@ -214,6 +243,61 @@ impl Split {
             ));
         }
         Ok(answer)
+    }
+
+    /// The options in `a, b` or `(a) and (c)`, unless an option itself lists such labels. `a or b` is no such list.
+    fn places_of(&self, key: &str) -> Option<Vec<usize>> {
+        let places = |text: &str| -> Vec<Option<usize>> {
+            let names = text
+                .split(|sign| is_blank(sign) || ",;&،".contains(sign))
+                .filter(|word| {
+                    !word.is_empty() && after_word(word, "and|both|only|आणि|व|और|اور") != Some("")
+                });
+            names.map(|name| self.sequence.place(lone_name(name)?)).collect()
+        };
+        let mut named: Vec<usize> = places(key).into_iter().collect::<Option<_>>()?;
+        named.sort_unstable();
+        let is_list = |option: &Choice| {
+            let own = places(&text_of(&option.blocks));
+            !own.is_empty()
+                && own
+                    .iter()
+                    .flatten()
+                    .filter(|place| **place < self.options.len())
+                    .count()
+                    * 2
+                    > own.len()
+        };
+        // Labels that only stand side by side may be the keys of several sets of a paper.
+        let is_joined = !key.contains('\t')
+            && (key.contains([',', ';', '&', '،']) || words::mentions(key, words::AND_OR));
+        let is_clear = is_joined
+            && self.options.len() > 2
+            && named.len() > 1
+            && named.is_sorted_by(|one, next| one < next)
+            && named
+                .iter()
+                .all(|place| *place < self.options.len() && !self.is_mislabelled(*place))
+            && !self.options.iter().any(is_list);
+        is_clear.then_some(named)
+    }
+
+    /// Whether the key is the words for a blank in the question's last line, and names no option that was lost.
+    pub(super) fn fills_blank(&self, key: &str) -> bool {
+        let is_text = |text: &str| {
+            text.contains(char::is_alphabetic) && text.split_whitespace().nth(BLANK_WORDS_MAX).is_none()
+        };
+        let is_label = |word: &str| {
+            word.is_empty() || lone_name(word).is_some() || after_word(word, words::AND_OR) == Some("")
+        };
+        self.stem.last().and_then(Block::as_line).is_some_and(|line| {
+            words::has_blank(&line.text) && labels::within(&line.text).all(|(_, label)| !label.is_first())
+        }) && Answer::typed(key).is_none()
+            && lone_name(key).is_none()
+            && labelled_text(key).is_none()
+            && !key.split([' ', ',', '&', '/']).all(is_label)
+            && !key.contains([OBJECT, '='])
+            && key.split('|').all(is_text)
     }
 
     /// Whether a key of a question without options could mean an option, or a text.

@@ -40,6 +40,8 @@ pub(super) enum Kind {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Heading {
     pub(super) name: String,
+    /// The names of the headings that it stands below.
+    pub(super) above: Vec<String>,
     pub(super) elective: Option<String>,
     pub(super) is_only: bool,
     /// Why its questions are refused.
@@ -180,7 +182,7 @@ pub(super) fn key_in(text: &str) -> Option<&str> {
         .strip_prefix(['(', '['])
         .and_then(|text| text.strip_suffix([')', ']']));
     let rest = after_word(inner.unwrap_or(text), words::ANSWER)?;
-    let key = rest.trim_start_matches(is_separator);
+    let key = rest.trim_start_matches(|sign| is_separator(sign) || sign == ';');
     let between = &rest[..rest.len() - key.len()];
     // In `Ans: -2` the sign belongs to the answer.
     if between.ends_with(" -") || between.ends_with(" .") {

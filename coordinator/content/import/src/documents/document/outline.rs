@@ -87,7 +87,15 @@ impl<'a> Outline<'a> {
             .count();
         let keys = self.kinds.iter().filter(|kind| **kind == Kind::Key).count();
         // Numbered options look like questions, but a question's key does not stand right below its number.
-        let is_real = |piece: &Piece| matches!(piece, Piece::Question(Some(_), range) if range.len() > 1 || self.holds_options[range.start] || self.is_above_typed_key(range.start));
+        let is_real = |piece: &Piece| {
+            let Piece::Question(Some(_), range) = piece else {
+                return false;
+            };
+            range.len() > 1
+                || self.holds_options[range.start]
+                || self.is_above_typed_key(range.start)
+                || words::has_blank(self.text(range.start))
+        };
         if keys > questions * 2 || keys > 0 && !numbered.iter().any(is_real) {
             self.unnumbered()
         } else {

@@ -135,10 +135,14 @@ impl Question {
 
     /// Whether it has options, or a key that needs none.
     pub(super) fn is_complete(&self) -> bool {
-        let is_typed = |key: &Written| key.as_deref().is_ok_and(|key| Answer::typed(key).is_some());
-        self.split
-            .as_ref()
-            .is_some_and(|split| !split.options.is_empty() || self.keys.iter().any(is_typed))
+        self.split.as_ref().is_some_and(|split| {
+            !split.options.is_empty()
+                || self
+                    .keys
+                    .iter()
+                    .flatten()
+                    .any(|key| Answer::typed(key).is_some() || split.fills_blank(key))
+        })
     }
 
     pub(super) fn marks(&self) -> Result<Marks, String> {
@@ -213,7 +217,7 @@ impl Question {
         split.check()?;
         let mut hidden = Style::default();
         for (style, places) in split.marked() {
-            let is_key = matches!(places.as_slice(), [place] if Answer::Option(*place) == *key);
+            let is_key = places == key.places();
             if is_key || is_decided {
                 hidden = hidden.with(style);
                 if !is_decided && !options.key_from_emphasis {

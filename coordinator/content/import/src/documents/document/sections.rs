@@ -17,6 +17,7 @@ use super::{
     options::Split,
     outline::{Outline, Piece},
     question::{FLOATING, Question, Stimulus},
+    repeats,
     source::Source,
     strays,
     words::{self, after_word},
@@ -366,6 +367,9 @@ impl Reader<'_> {
         let mut document = self.document;
         let sections = document.sections.iter_mut();
         let mut questions: Vec<&mut Question> = sections.flat_map(|section| &mut section.questions).collect();
+        document
+            .warnings
+            .extend(repeats::leave_out(&mut questions, self.source));
         document
             .warnings
             .extend(strays::settle(&mut questions, self.source));

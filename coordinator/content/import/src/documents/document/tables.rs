@@ -15,7 +15,7 @@ pub(super) fn flatten(blocks: Vec<Block>) -> Vec<Block> {
     let mut flat = Vec::new();
     for block in blocks {
         match block {
-            Block::Line(line) => flat.extend(split_key(line).into_iter().map(Block::Line)),
+            Block::Line(line) => flat.extend(split_explanation(line).into_iter().map(Block::Line)),
             Block::Table(mut rows) => {
                 if let Some(heading) = key_heading(&rows) {
                     rows.remove(0);
@@ -65,6 +65,31 @@ fn without_sign(line: Line) -> Line {
         None if key_in(rest).is_some() || words::has_caption(rest, words::EXPLANATION) => line.after(start),
         _ => line,
     }
+}
+
+/// As [`split_key`], where an explanation may follow the key on its line.
+fn split_explanation(line: Line) -> Vec<Line> {
+    let begins = |at: &usize| {
+        [words::EXPLANATION, words::SOLUTION].iter().any(|list| {
+            after_word(&line.text[*at..], list).is_some_and(|rest| rest.starts_with(words::is_colon))
+        })
+    };
+    if line.text.contains(words::is_colon)
+        && let Some(at) = line
+            .text
+            .char_indices()
+            .skip(1)
+            .filter(|(at, first)| first.is_uppercase() || line.text[..*at].ends_with(is_blank))
+            .map(|(at, _)| at)
+            .find(begins)
+    {
+        let mut lines = split_key(line.slice(0..at));
+        if lines.last().is_some_and(|last| key_in(&last.text).is_some()) {
+            lines.push(line.after(at));
+            return lines;
+        }
+    }
+    split_key(line)
 }
 
 fn split_key(line: Line) -> Vec<Line> {
@@ -156,7 +181,7 @@ fn captions(header: &[Cell]) -> Option<Vec<String>> {
 fn by_columns(rows: Vec<Row>, captions: &[String]) -> Vec<Block> {
     let mut flat = Vec::new();
     for row in rows.into_iter().skip(1).filter(|row| !is_header(row)) {
-        if row.len() != captions.len() {
+        if row.len() != captions.len() || is_word(&text_of(&row[0].blocks), words::ANSWER) {
             flat.extend(cells_as_lines(row));
             continue;
         }

@@ -171,3 +171,10 @@ pub(super) fn mentions_marks(text: &str) -> bool {
     let text = text.to_lowercase();
     MARKS.split('|').any(|word| text.contains(word))
 }
+
+/// Whether a question has a blank to fill in.
+pub(super) fn has_blank(text: &str) -> bool {
+    ["___", "....", "……", "----"]
+        .iter()
+        .any(|blank| text.contains(blank))
+}

@@ -96,6 +96,12 @@ fn title(item: &Element) -> Option<&str> {
 
 fn kind(item: &Element) -> Result<Kind, Fault> {
     let name = metadata(item, "question_type").or_else(|| metadata(item, "cc_profile"));
+    let of_blackboard = item
+        .first("itemmetadata")
+        .and_then(|all| all.first("bbmd_questiontype"))
+        .map(Element::text);
+    let name = name.or(of_blackboard
+        .filter(|name| !["Multiple Choice", "Multiple Answer", "True/False"].contains(&name.trim())));
     Ok(match name.as_deref().unwrap_or_default() {
         ""
         | "multiple_choice_question"

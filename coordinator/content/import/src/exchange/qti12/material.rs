@@ -31,6 +31,9 @@ pub(super) fn contents(parent: &Element) -> Vec<&Element> {
     for element in parent.elements() {
         match element.name.as_str() {
             "material" | "flow" | "flow_mat" | "flow_label" => found.extend(contents(element)),
+            "mat_extension" if element.first("mat_formattedtext").is_some() => {
+                found.extend(contents(element))
+            }
             "qticomment" => {}
             _ => found.push(element),
         }
@@ -63,16 +66,22 @@ pub(super) fn passage(part: &'static str, elements: &[&Element]) -> Result<Passa
 pub(super) fn written(elements: &[&Element]) -> Result<(Markup, String), Fault> {
     let element = match elements {
         [] => return Ok((Markup::Plain, String::new())),
-        [only] if only.name == "mattext" && only.attribute("uri").is_none() => only,
+        [only]
+            if matches!(only.name.as_str(), "mattext" | "mat_formattedtext")
+                && only.attribute("uri").is_none() =>
+        {
+            only
+        }
         [.., other] => return Err(Fault::element(other)),
     };
     // HTML that is not escaped would lose its tags.
     if let Some(inner) = element.elements().next() {
         return Err(Fault::element(inner));
     }
-    let markup = match element.attribute("texttype") {
-        Some("text/html") => Markup::Html,
-        Some("text/plain") | None => Markup::Plain,
+    let markup = match element.attribute("texttype").or(element.attribute("type")) {
+        Some("text/html" | "HTML") => Markup::Html,
+        Some("text/plain" | "PLAIN_TEXT") | None => Markup::Plain,
+        Some("SMART_TEXT") => Markup::Moodle,
         Some(_) => return Err(Fault::element(element)),
     };
     Ok((

@@ -110,7 +110,11 @@ impl<'a> Rule<'a> {
         };
         let (action, score) = (
             change.attribute("action").unwrap_or("Set"),
-            decimal(&change.text(), change)?,
+            if change.text().trim() == "SCORE.max" {
+                full
+            } else {
+                decimal(&change.text(), change)?
+            },
         );
         let is_plain = is_score(change) && matches!(action, "Set" | "Add") && least <= Some(score);
         let percent = score

@@ -34,10 +34,7 @@ const PAPER: [(&str, &str); 15] = [
     ("also", "Also accepted|Other answers"),
     ("fixed", "Keep order"),
     ("tags", "Keywords"),
-    (
-        "skip",
-        "id|Index|q_id|Subject|difficultyLevel|Explanation (Hindi)|Page No|Set by|काठिण्य पातळी",
-    ),
+    ("skip", "id|Index|q_id|Subject|Explanation (Hindi)|Page No|Set by"),
     (
         "?",
         "Options|option0|option27|correct_index|Incorrect answer|Question image|Type|Skip|Question (Hindi/Urdu)|Reference text",
@@ -120,7 +117,7 @@ fn headers_are_understood_by_their_words_or_not_at_all() {
 
 #[test]
 fn unknown_columns_are_named_and_the_advice_works() {
-    let file = "Unit test\nPrashna;P1;P2;Uttar;Level\nWhich?;x;y;2;easy\n";
+    let file = "Unit test\nPrashna;P1;P2;Uttar;Shelf\nWhich?;x;y;2;easy\n";
     let refused = import(file, "").unwrap_err();
     assert!(
         refused.contains("`Uttar`") && refused.contains("--column \"Prashna=NAME\""),
@@ -130,16 +127,16 @@ fn unknown_columns_are_named_and_the_advice_works() {
     assert!(
         import(file, said)
             .unwrap_err()
-            .contains("--column \"Level=skip\"")
+            .contains("--column \"Shelf=skip\"")
     );
     assert!(
-        import(file, &format!("{said}\nLevel=hue"))
+        import(file, &format!("{said}\nShelf=hue"))
             .unwrap_err()
             .contains("cannot be read as `hue`")
     );
     let plain = import("stem,a,b,key\nWhich?,x,y,B\n", "").unwrap();
     for mapping in [
-        &format!("{said}\nLevel=skip"),
+        &format!("{said}\nShelf=skip"),
         "#1=stem\n#2=a\n#3=b\n#4=key\n#5=skip",
     ] {
         let read = import(file, mapping).unwrap();
@@ -161,7 +158,7 @@ fn a_header_is_no_question_and_a_question_no_header() {
         None
     );
     assert_eq!(
-        import("Name one,w,x,y,z,A\n", "Level=skip")
+        import("Name one,w,x,y,z,A\n", "Shelf=skip")
             .unwrap()
             .paper
             .items

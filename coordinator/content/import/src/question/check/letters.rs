@@ -1,8 +1,8 @@
-//! Options that speak of others by letters, which candidates do not see.
+//! Options that speak of others by letters, where it is not clear what the letters stand for.
 
 use super::Finding;
 use crate::{
-    draft::{Draft, Interaction, Passage, option_name},
+    draft::{Draft, Interaction, lettering, option_name},
     text::order::names_letters,
 };
 
@@ -12,7 +12,12 @@ pub(super) fn letters(draft: &Draft) -> Vec<Finding> {
         return Vec::new();
     };
     let found = options.iter().enumerate().filter_map(|(place, option)| {
-        let text = option.text.values().map(Passage::text).find(|text| names_letters(text))?;
+        let mut texts = option.text.iter().map(|(language, text)| (language, text.text()));
+        let (_, text) = texts.find(|(language, text)| {
+            names_letters(text)
+                && lettering::labels(draft, options, language).is_none()
+                && !lettering::names_statements(draft, language, text)
+        })?;
         let problem = format!(
             "{} says `{text}`, but candidates see no letters; write what the options say, e.g. `Both the first and the second`",
             option_name(place)

@@ -218,14 +218,7 @@ fn check_other_texts(draft: &Draft, topic: Topic) -> Result<(), Undeliverable> {
 
 /// The section's name: of a category's path in Moodle what a person named, as much from its end as fits.
 fn section_of(category: &str) -> String {
-    let path = category.strip_prefix("$course$/").unwrap_or(category);
-    let is_named = |part: &&str| *part != "top" && !part.starts_with("Default for ");
-    let parts: Vec<&str> = if path.len() < category.len() {
-        path.split('/').skip_while(|part| !is_named(part)).collect()
-    } else {
-        vec![path]
-    };
-    let name = parts.join("/");
+    let name = crate::question::tags::named_path(category);
     if name.chars().count() <= SECTION_CHARS_MAX {
         return name;
     }
@@ -241,13 +234,13 @@ fn answered(draft: &Draft, writer: &mut Writer<'_>) -> Result<(ItemKind, Rule), 
     match &draft.interaction {
         Interaction::Choice(options) => {
             let rule = keys::of_choice(options, draft);
-            let texts = options.iter().map(|option| &option.text);
-            Ok((ItemKind::Choice(choices(texts, writer)?), rule?))
+            let texts = super::lettering::option_texts(draft, options);
+            Ok((ItemKind::Choice(choices(texts.iter(), writer)?), rule?))
         }
         Interaction::Choices(options, rule) => {
             let rule = keys::of_choices(options, *rule, draft);
-            let texts = options.iter().map(|option| &option.text);
-            Ok((ItemKind::Choices(choices(texts, writer)?), rule?))
+            let texts = super::lettering::option_texts(draft, options);
+            Ok((ItemKind::Choices(choices(texts.iter(), writer)?), rule?))
         }
         Interaction::TrueFalse { is_true, .. } => {
             let key = Key::Choice(OptionId(if *is_true { 1 } else { 2 }));

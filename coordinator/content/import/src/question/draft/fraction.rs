@@ -8,6 +8,10 @@ use rust_decimal::Decimal;
 
 /// Characters of a fraction as written.
 const CHARS_MAX: usize = 16;
+/// Characters of a binary fraction as programs print it, such as 33.333333333333336.
+const PRINTED_CHARS_MAX: usize = 24;
+/// Decimal places that are kept of such a fraction, as Moodle writes a third.
+const PRINTED_PLACES: u32 = 5;
 
 /// What an answer earns, as a percentage of the question's marks from -100 to 100.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -48,10 +52,22 @@ impl FromStr for Fraction {
         let refused = || NotAFraction(text.chars().take(CHARS_MAX).collect());
         let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
         let is_plain = digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-        if text.len() > CHARS_MAX || !is_plain || digits.is_empty() {
+        // Rounding must not make nothing of a small share.
+        let chars_max = if digits.starts_with('0') {
+            CHARS_MAX
+        } else {
+            PRINTED_CHARS_MAX
+        };
+        if text.len() > chars_max || !is_plain || digits.is_empty() {
             return Err(refused());
         }
-        let value = Decimal::from_str_exact(text).map_err(|_| refused())?.normalize();
+        let value = Decimal::from_str_exact(text).map_err(|_| refused())?;
+        let value = if text.len() >= CHARS_MAX {
+            value.round_dp(PRINTED_PLACES)
+        } else {
+            value
+        }
+        .normalize();
         if value.abs() > Decimal::ONE_HUNDRED {
             return Err(refused());
         }

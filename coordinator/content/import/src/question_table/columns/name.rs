@@ -184,6 +184,9 @@ impl Name {
         if let Some(name) = Self::exact(&lower).filter(|_| !NO_OPTIONS.contains(&lower.as_str())) {
             return Some(name);
         }
+        if super::classifier::Classifier::of(written).is_some() {
+            return Some(Self::new(Meaning::Skipped, SKIP));
+        }
         // A language counts also where it stands in a remark.
         let language = match without_languages(written).1[..] {
             [] => "",

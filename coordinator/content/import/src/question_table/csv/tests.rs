@@ -172,8 +172,8 @@ fn all_faults_of_a_file_are_listed_by_line_and_nothing_is_imported() {
 fn a_header_that_cannot_be_used_is_told_why() {
     for (header, expected) in [
         (
-            "stem,a,b,key,level\nS,1,2,A,3",
-            "`level` is not a column of this file",
+            "stem,a,b,key,shelf\nS,1,2,A,3",
+            "`shelf` is not a column of this file",
         ),
         ("stem,a,b\nS,1,2", "line 1, column key: the column is missing"),
         (

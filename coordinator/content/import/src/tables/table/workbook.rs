@@ -373,6 +373,15 @@ fn text_of(text: &str, style: Option<&Style>) -> Result<Shown, Problem> {
 impl Table {
     /// Gives each row what stands in a cell that is merged over it.
     fn fill(&mut self, merged: &[Dimensions]) -> Result<(), Problem> {
+        let wide = merged.iter().filter(|cell| cell.start.1 < cell.end.1);
+        self.spans = wide
+            .map(|cell| {
+                (
+                    u64::from(cell.start.0) + 1,
+                    cell.start.1 as usize..ROW_CELLS_MAX.min(cell.end.1 as usize + 1),
+                )
+            })
+            .collect();
         let mut steps = 0;
         for cell in merged.iter().filter(|cell| cell.start.0 < cell.end.0) {
             let line = |row: u32| u64::from(row) + 1;

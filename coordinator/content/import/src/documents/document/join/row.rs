@@ -14,7 +14,10 @@ use crate::{
         question::Question,
         sections::{Document, Section},
     },
-    draft::{AcceptedNumber, Draft, DraftOption, Fraction, Interaction, NumberRange, Passage, Passages},
+    draft::{
+        AcceptedNumber, AcceptedText, ChoicesRule, Draft, DraftOption, Fraction, Interaction, NumberRange,
+        Passage, Passages,
+    },
 };
 
 /// The document of one language.
@@ -201,6 +204,18 @@ impl Row<'_> {
         {
             warnings.push(format!("it has no options, so candidates type a number, and {key} is right; check that no options were lost"));
         }
+        if key.places().len() > 1 {
+            warnings.push(format!(
+                "candidates must choose all of {key}; if any one of them is enough, use a spreadsheet"
+            ));
+        }
+        if let Answer::Text(text) = key
+            && (self.members.len() > 1 || text.contains([',', ';', '/', '(']) || text.contains(" or "))
+        {
+            warnings.push(format!(
+                "candidates must type `{text}`; write the sign | between several texts that are accepted"
+            ));
+        }
         let written = |member: &Member<'_>| member.question.key(options).ok().flatten();
         let is_agreed = || {
             self.members
@@ -292,17 +307,33 @@ impl Row<'_> {
 
 fn interaction(key: Answer, choices: Vec<Passages>) -> Interaction {
     match key {
-        Answer::Option(right) => {
+        Answer::Text(texts) => {
+            let accepted = texts.split('|').map(|text| AcceptedText {
+                text: Passage::of_cell(text.trim().to_owned()),
+                fraction: Fraction::ALL,
+                feedback: None,
+            });
+            Interaction::ShortText {
+                accepted: accepted.collect(),
+                is_case_sensitive: false,
+            }
+        }
+        Answer::Option(_) | Answer::Options(_) => {
             let option = |(place, text)| DraftOption {
                 text,
-                fraction: if place == right {
+                fraction: if key.places().contains(&place) {
                     Fraction::ALL
                 } else {
                     Fraction::NONE
                 },
                 feedback: None,
             };
-            Interaction::Choice(choices.into_iter().enumerate().map(option).collect())
+            let options = choices.into_iter().enumerate().map(option).collect();
+            if key.places().len() > 1 {
+                Interaction::Choices(options, ChoicesRule::AllOrNothing)
+            } else {
+                Interaction::Choice(options)
+            }
         }
         Answer::Essay(_) => Interaction::ExtendedText,
         Answer::Truth(is_true) => Interaction::TrueFalse {

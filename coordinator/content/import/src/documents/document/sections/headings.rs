@@ -118,6 +118,12 @@ impl Reader<'_> {
                 .take()
                 .or_else(|| line.said.is_none().then(|| refused(why)));
         }
+        heading.above = self
+            .headings
+            .iter()
+            .chain(&first_line)
+            .map(|(_, above)| above.name.clone())
+            .collect();
         self.headings.push((level, heading));
         self.is_new_section = true;
         // A passage may have a title between its directions and its text.

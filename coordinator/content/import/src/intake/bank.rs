@@ -1,0 +1,81 @@
+//! A file as a bank to draw papers from: its questions with their tags, in as many papers as they need.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::ids::ItemNo;
+
+use super::paper::{self, Content};
+use crate::{
+    ImportErrors, Options, beside,
+    csv::{Imported, PartlyImported},
+    decisions::Decisions,
+    drafts::DRAFTS_MAX,
+    question::tags::{self, Tags},
+};
+
+/// The questions of one file.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Bank {
+    /// At least one part, in the file's order. The first has the file's warnings.
+    pub parts: Vec<Part>,
+    /// Why the other questions were left out; empty for a faultless file.
+    pub errors: ImportErrors,
+}
+
+/// As many of a bank's questions as make a valid paper.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Part {
+    /// The paper and its key. Where a file has several parts, each numbers its items from 1.
+    pub imported: Imported,
+    /// Every item's tags as (kind, value). The kinds are `unit`, `topic`, `difficulty`, `level`, `sheet`, `section` and `tag`.
+    pub tags: BTreeMap<ItemNo, BTreeSet<(String, String)>>,
+}
+
+/// Reads up to [`DRAFTS_MAX`] questions. A file that fits one paper gives the paper and errors of [`paper::read_with_decisions`].
+pub fn read(
+    source: paper::Source<'_>,
+    options: &Options,
+    decisions: &Decisions,
+) -> Result<Bank, ImportErrors> {
+    let mut bank = Bank {
+        parts: Vec::new(),
+        errors: ImportErrors::default(),
+    };
+    match paper::content(source, &beside::nothing, options, decisions, DRAFTS_MAX)? {
+        Content::Paper(read) => bank.add(*read, BTreeMap::new()),
+        Content::Questions(all) => {
+            for mut part in all.split() {
+                let tags = std::mem::take(&mut part.questions.tags);
+                bank.add(part.into_paper(source.title)?, tags);
+            }
+        }
+    }
+    Ok(bank)
+}
+
+impl Bank {
+    fn add(
+        &mut self,
+        PartlyImported { imported, errors }: PartlyImported,
+        mut known: BTreeMap<ItemNo, Tags>,
+    ) {
+        let tags = imported
+            .paper
+            .items
+            .iter()
+            .map(|item| {
+                (
+                    item.no,
+                    known
+                        .remove(&item.no)
+                        .unwrap_or_else(|| tags::of_kind("section", [&item.section])),
+                )
+            })
+            .collect();
+        self.parts.push(Part { imported, tags });
+        self.errors.errors.extend(errors.errors);
+        self.errors.more += errors.more;
+    }
+}

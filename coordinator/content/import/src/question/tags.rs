@@ -1,0 +1,40 @@
+//! What classifies a question in its bank. Tags select questions, and never reach a candidate.
+
+use std::collections::BTreeSet;
+
+/// Each tag's kind and value; [`crate::bank::Part::tags`] lists the kinds.
+pub(crate) type Tags = BTreeSet<(String, String)>;
+
+/// Tags of one kind, without the empty ones.
+pub(crate) fn of_kind(kind: &str, values: impl IntoIterator<Item: AsRef<str>>) -> Tags {
+    let tags = values
+        .into_iter()
+        .map(|value| (kind.to_owned(), value.as_ref().trim().to_owned()));
+    tags.filter(|(_, value)| !value.is_empty()).collect()
+}
+
+/// The part of a Moodle category's path that a person named. Any other name stays whole.
+pub(crate) fn named_path(category: &str) -> String {
+    let is_context = |part: &str| {
+        let name = part.strip_prefix('$').and_then(|rest| rest.strip_suffix('$'));
+        part == "top"
+            || name.is_some_and(|name| {
+                ["course", "module", "system", "cat"].contains(&name.trim_end_matches(char::is_numeric))
+            })
+    };
+    match category.split_once('/') {
+        Some((context, path)) if is_context(context) => {
+            let parts = path
+                .split('/')
+                .skip_while(|part| *part == "top" || part.starts_with("Default for "));
+            parts.collect::<Vec<_>>().join("/")
+        }
+        _ => category.to_owned(),
+    }
+}
+
+/// Each level of a category's path. Moodle doubles a slash within a name.
+pub(crate) fn levels(category: &str) -> Vec<String> {
+    let path = named_path(category).replace("//", "\0");
+    path.split('/').map(|level| level.replace('\0', "/")).collect()
+}

@@ -1,0 +1,81 @@
+//! Columns that classify questions, such as `Unit No.` or `Bloom's level`. Their cells become tags, and a table may have several of a kind.
+
+use crate::{
+    question::tags::{self, Tags},
+    tables::vocabulary::{readings, words},
+};
+
+/// Each kind of tag with the words that name it. The first that fits counts, so `Difficulty level` is a difficulty.
+const KINDS: [(&str, &str); 4] = [
+    ("unit", "unit module chapter lesson घटक प्रकरण धडा अध्याय इकाई"),
+    ("topic", "topic subtopic उपघटक"),
+    ("difficulty", "difficulty complexity काठिण्य कठिनाई"),
+    (
+        "level",
+        "co clo po bl bt btl rbt bloom taxonomy outcome level पातळी स्तर",
+    ),
+];
+/// Other words that such a header may have.
+const FILLERS: &str =
+    "no number name title of the s sub question course learning cognitive mapping mapped क्र क्रमांक";
+
+/// What a column's cells say of their questions.
+#[derive(Debug, Clone)]
+pub(crate) struct Classifier {
+    kind: &'static str,
+    /// The header's own word, which a bare number gets before it.
+    word: String,
+}
+
+fn is_in(list: &str, word: &str) -> bool {
+    list.split(' ')
+        .any(|own| own == word || Some(own) == word.strip_suffix('s'))
+}
+
+fn is_number(text: &str) -> bool {
+    !text.is_empty()
+        && (text.chars().all(|sign| sign.is_numeric() || sign == '.')
+            || text.chars().all(|sign| "IVXivx".contains(sign)))
+}
+
+impl Classifier {
+    pub(crate) fn of(header: &str) -> Option<Self> {
+        let is_known =
+            |word: &String| is_in(FILLERS, word) || KINDS.iter().any(|(_, list)| is_in(list, word));
+        let all = readings(header).map(words).find(|all| all.iter().all(is_known))?;
+        let (kind, word) = KINDS
+            .iter()
+            .find_map(|(kind, list)| Some((*kind, all.iter().find(|word| is_in(list, word))?)))?;
+        let written = header
+            .to_ascii_lowercase()
+            .find(word.as_str())
+            .and_then(|at| header.get(at..at + word.len()));
+        Some(Self {
+            kind,
+            word: written.unwrap_or(word).to_owned(),
+        })
+    }
+
+    pub(crate) fn tags(&self, cell: &str) -> Tags {
+        let value = if is_number(cell) {
+            format!("{} {cell}", self.word)
+        } else {
+            cell.to_owned()
+        };
+        tags::of_kind(self.kind, [value])
+    }
+}
+
+/// The unit that a sheet's name gives, as `Unit 2` of `Unit-2 (1 mark)`.
+pub(crate) fn unit_in(name: &str) -> Option<String> {
+    let all = words(name);
+    let pair = all
+        .windows(2)
+        .find(|pair| is_in(KINDS[0].1, &pair[0]) && is_number(&pair[1]))?;
+    let at = name.to_ascii_lowercase().find(&pair[0])?;
+    Some(format!(
+        "{} {}",
+        name.get(at..at + pair[0].len())?,
+        pair[1].to_uppercase()
+    ))
+}

@@ -1,6 +1,7 @@
 //! Files as offices save them (`clerk-files`), each through the product's own import.
 
 mod banks;
+mod class_lists;
 mod doubts;
 mod keys_and_marks;
 mod questions;

@@ -131,22 +131,26 @@ impl NamesFile {
         for (line, cells) in list.rows {
             let taken = person(&cells).and_then(|patch| {
                 let [name, roll] = [&patch.name, &patch.roll].map(|text| text.clone().unwrap_or_default());
-                let first = *first_lines.entry((fold(&name), fold(&roll))).or_insert(line);
+                // Roll numbers may begin again in each division.
+                let batch = list.batches.remove(&line).unwrap_or_default();
+                let first = *first_lines
+                    .entry((fold(&name), fold(&roll), batch.clone()))
+                    .or_insert(line);
                 if first != line && !roll.is_empty() {
                     return Err(fault(
                         "",
                         format!("line {first} has the same name and roll number; remove one of the two"),
                     ));
                 }
-                let is_in_other_sheet = self
+                let is_in_other_group = self
                     .people
                     .iter()
                     .any(|one| one.name == patch.name && one.roll == patch.roll);
-                if (first != line || is_in_other_sheet) && !self.namesakes.contains(&name) {
+                if (first != line || is_in_other_group) && !self.namesakes.contains(&name) {
                     self.namesakes.push(name);
                 }
                 self.people.push(patch);
-                self.batches.push(list.batches.remove(&line).unwrap_or_default());
+                self.batches.push(batch);
                 Ok(())
             });
             errors.extend(taken.err().into_iter().flatten().map(|error| InputError {

@@ -1,17 +1,19 @@
 //! A class list: a table with a column of names, or just one name on each line. Unlike a list of applicants, it identifies nobody, so
 //! unknown columns are skipped and any number in it is only a roll number.
 
-use std::collections::BTreeMap;
+mod bare;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::applications::KIND;
 use crate::{
-    digits::digit,
-    fault::{ImportErrors, Problem},
+    fault::ImportErrors,
     mapping::ColumnMapping,
     tables::{
         header,
         kind::Layout,
         table::{self, Row, Table},
+        vocabulary::words,
     },
 };
 
@@ -32,7 +34,9 @@ const READ: [&str; 12] = [
 ];
 
 /// The first of these columns that a list has is its roll number.
-const ROLLS: [&str; 3] = ["roll", "application", "number"];
+const ROLLS: [&str; 4] = ["roll", "application", "number", "seat"];
+/// What universities call a student's number.
+const ID_WORDS: [&str; 6] = ["prn", "usn", "urn", "uid", "htno", "gr"];
 
 /// Headers that are too vague for a list of applicants.
 const CLASS_HEADERS: &str =
@@ -40,8 +44,6 @@ const CLASS_HEADERS: &str =
 
 /// Words in the headers of columns that divide a class.
 const BATCH_WORDS: [&str; 8] = ["batch", "division", "div", "section", "तुकडी", "बॅच", "बैच", "गट"];
-/// A roll number and a name in three parts. A wider table needs a header.
-const BARE_CELLS_MAX: usize = 4;
 
 /// Reading stops here. The caller has a lower bound with its own advice.
 const ROWS_MAX: usize = 10_000;
@@ -49,7 +51,7 @@ const ROWS_MAX: usize = 10_000;
 /// One person's cells, each with the name that its column has in a list of applicants.
 pub type Cells = Vec<(&'static str, String)>;
 
-/// One sheet of a class list. Its cells are not checked yet.
+/// One sheet of a class list, or one of the blocks that stand side by side on it. Its cells are not checked yet.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Names {
@@ -71,63 +73,256 @@ pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Result<(Vec<Names>, Vec<St
     let by_words = all.without_positions();
     let (tables, others) = table::read_sheets(bytes, ROWS_MAX, &|row| layout(row, &by_words).is_some())?;
     let sheets = tables.into_iter().map(|table| read_sheet(table, &all));
-    Ok((sheets.collect::<Result<_, _>>()?, others))
+    let sheets: Vec<_> = sheets.collect::<Result<_, _>>()?;
+    Ok((sheets.into_iter().flatten().collect(), others))
 }
 
 fn is_name(column: &str) -> bool {
     column.ends_with("name")
 }
 
-fn read_sheet(mut table: Table, mapping: &ColumnMapping) -> Result<Names, ImportErrors> {
+fn read_sheet(mut table: Table, mapping: &ColumnMapping) -> Result<Vec<Names>, ImportErrors> {
     table.pad_header(mapping.last_position());
-    let (first, mut names) = (table.first()?.0.clone(), Names::default());
-    let read = layout(&first, mapping);
-    let name_at = |place: usize| read.as_ref().map_or(Some("name"), |layout| layout.name_at(place));
-    let of_names: Vec<usize> = (0..first.cells.len())
-        .filter(|place| name_at(*place).is_some_and(is_name))
-        .collect();
-    table.check_fonts(&of_names);
-    let mut of_batches = Vec::new();
-    for (place, header) in first.cells.iter().enumerate() {
-        if name_at(place).is_none() && !header.is_empty() {
-            names.skipped.push(header.clone());
-            if header
-                .to_lowercase()
-                .split([' ', '.', '/', '_'])
-                .any(|word| BATCH_WORDS.contains(&word))
-            {
-                names.batch_columns.push(header.clone());
-                of_batches.push(place);
+    let (first, mut errors) = (table.first()?.0.clone(), table.errors.clone());
+    let mut all = Vec::new();
+    match layout(&first, mapping) {
+        Some(whole) if first.cells.len() > 1 || merged(&table, 0).len() > 1 => {
+            check_widths(&table, &whole, &mut errors);
+            for header in blocks(&first, &whole) {
+                all.extend(read_block(&mut table, &header, mapping, &mut errors));
             }
         }
-    }
-    let mut errors = table.errors.clone();
-    for row in table.rows.iter().skip(usize::from(read.is_some())) {
-        if !row.check(&mut errors, name_at) || row.is_total() {
-            continue;
-        }
-        names.batches.insert(row.line, batch(row, &of_batches));
-        let cells = match &read {
-            Some(_) if first.cells.len() == 1 => bare(row),
-            Some(layout) => match layout.overflow(row) {
-                Some((_, problem)) => Err(problem),
-                None => Ok(layout
-                    .read
-                    .iter()
-                    .map(|(place, name)| (*name, row.cell(*place).to_owned()))
-                    .collect()),
-            },
-            None => bare(row),
-        };
-        match cells {
-            Ok(cells) if cells.iter().all(|(_, cell)| cell.is_empty()) => {}
-            Ok(cells) => names.rows.push((row.line, cells)),
-            Err(problem) => errors.add(row.line, "", &problem),
+        header => {
+            table.check_fonts(&(0..first.cells.len()).collect::<Vec<_>>());
+            all.push(read_bare(
+                &table.rows[usize::from(header.is_some())..],
+                &mut errors,
+            ));
         }
     }
+    errors.sort();
+    errors.errors.dedup();
     table.place(&mut errors, |_| None);
-    names.sheet = table.sheet;
-    errors.or(names)
+    for names in &mut all {
+        names.sheet.clone_from(&table.sheet);
+    }
+    errors.or(all)
+}
+
+fn read_bare(rows: &[Row], errors: &mut ImportErrors) -> Names {
+    let mut names = Names::default();
+    for person in bare::people(rows, errors) {
+        names.rows.push((
+            person.line,
+            vec![
+                ("name", person.name),
+                ("roll", person.numbers.last().cloned().unwrap_or_default()),
+            ],
+        ));
+        names.batches.insert(person.line, person.batch);
+    }
+    names
+}
+
+/// In a text, cells beyond the header may come from a comma within a name. A register has them in most rows, below empty headers.
+fn check_widths(table: &Table, layout: &Layout, errors: &mut ImportErrors) {
+    let wide: Vec<_> = table
+        .rows
+        .iter()
+        .filter(|row| table.sheet.is_none() && !row.is_total())
+        .filter_map(|row| Some((row, layout.overflow(row)?.1)))
+        .collect();
+    let is_register = wide.len() * 2 >= table.rows.len();
+    for (row, problem) in wide {
+        if !is_register || row.cells.len() > table.rows[0].cells.len() {
+            errors.add(row.line, "", &problem);
+        }
+    }
+}
+
+/// The places that a cell of the header covers.
+fn merged(table: &Table, place: usize) -> std::ops::Range<usize> {
+    let span = table
+        .spans
+        .iter()
+        .find(|(line, places)| *line == table.rows[0].line && places.start == place);
+    span.map_or(place..place + 1, |(_, places)| places.clone())
+}
+
+/// A header for each of the blocks that stand side by side, with the other blocks' cells emptied. Blocks repeat the name's header and another.
+fn blocks(header: &Row, layout: &Layout) -> Vec<Row> {
+    let keys: Vec<String> = header.cells.iter().map(|cell| words(cell).concat()).collect();
+    let places_of = |place: usize| -> Vec<usize> {
+        (0..keys.len())
+            .filter(|other| !keys[place].is_empty() && keys[*other] == keys[place])
+            .collect()
+    };
+    let count = layout
+        .read
+        .iter()
+        .find(|(_, name)| is_name(name))
+        .map_or(1, |(place, _)| places_of(*place).len());
+    let repeated: BTreeSet<Vec<usize>> = (0..keys.len())
+        .map(places_of)
+        .filter(|places| places.len() == count)
+        .collect();
+    if count < 2 || repeated.len() < 2 {
+        return vec![header.clone()];
+    }
+    let block = |index: usize| {
+        let mut own = header.clone();
+        for places in &repeated {
+            for place in places.iter().filter(|place| **place != places[index]) {
+                own.cells[*place].clear();
+            }
+        }
+        own
+    };
+    (0..count).map(block).collect()
+}
+
+/// The people below one header; `None` if it has no column of names.
+fn read_block(
+    table: &mut Table,
+    header: &Row,
+    mapping: &ColumnMapping,
+    errors: &mut ImportErrors,
+) -> Option<Names> {
+    let (mut read, mut names) = (layout(header, mapping)?, Names::default());
+    let of_names: Vec<usize> = read
+        .read
+        .iter()
+        .filter(|(_, name)| is_name(name))
+        .flat_map(|(place, _)| merged(table, *place))
+        .collect();
+    table.check_fonts(&of_names);
+    // A merged header may have `Surname` and `First name` below it.
+    let has_second_header = table
+        .rows
+        .get(1)
+        .is_some_and(|row| of_names.len() > 1 && layout(row, &mapping.without_positions()).is_some());
+    let rows: Vec<&Row> = table
+        .rows
+        .iter()
+        .skip(1 + usize::from(has_second_header))
+        .filter(|row| !row.is_total())
+        .collect();
+    let roll = roll_place(&rows, &roll_places(header, mapping), &of_names);
+
+    read.read.extend(roll.map(|place| (place, "roll")));
+    let name_at = |place: usize| {
+        read.name_at(place)
+            .or(of_names.contains(&place).then_some("name"))
+    };
+    let of_batches = names.skip(header, |place| name_at(place).is_none());
+    // It may hold the rest of the name.
+    let beside = of_names.last().map(|place| place + 1).filter(|place| {
+        table.rows[0].cell(*place).is_empty()
+            && name_at(*place).is_none()
+            && rows.iter().any(|row| !row.cell(*place).is_empty())
+    });
+    names
+        .skipped
+        .extend(beside.map(|place| format!("{} (without a header)", table::column_letters(place))));
+    let columns: Vec<_> = read
+        .read
+        .iter()
+        .map(|&(place, name)| {
+            (
+                name,
+                if is_name(name) {
+                    merged(table, place)
+                } else {
+                    place..place + 1
+                },
+            )
+        })
+        .collect();
+    for row in rows.into_iter().filter(|row| row.check(errors, name_at)) {
+        let cells: Cells = columns
+            .iter()
+            .map(|(name, places)| (*name, joined(row, places.clone())))
+            .collect();
+        if cells.iter().any(|(_, cell)| !cell.is_empty()) {
+            names.batches.insert(row.line, batch(row, &of_batches));
+            names.rows.push((row.line, cells));
+        }
+    }
+    Some(names)
+}
+
+impl Names {
+    /// Notes the columns that are not read, and gives the places of those that name a batch.
+    fn skip(&mut self, header: &Row, is_unread: impl Fn(usize) -> bool) -> Vec<usize> {
+        let mut of_batches = Vec::new();
+        for (place, cell) in header.cells.iter().enumerate() {
+            if is_unread(place) && !cell.is_empty() {
+                self.skipped.push(cell.clone());
+                if cell
+                    .to_lowercase()
+                    .split([' ', '.', '/', '_'])
+                    .any(|word| BATCH_WORDS.contains(&word))
+                {
+                    self.batch_columns.push(cell.clone());
+                    of_batches.push(place);
+                }
+            }
+        }
+        of_batches
+    }
+}
+
+fn joined(row: &Row, places: impl Iterator<Item = usize>) -> String {
+    places
+        .map(|place| row.cell(place))
+        .filter(|cell| !cell.is_empty())
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// The columns that may be the roll number, the likeliest first.
+fn roll_places(row: &Row, mapping: &ColumnMapping) -> Vec<usize> {
+    let mut header = KIND.header(row, mapping);
+    for (place, cell) in row.cells.iter().enumerate() {
+        let mut own = words(cell);
+        own.retain(|word| !["no", "number", "student", "university", "exam"].contains(&word.as_str()));
+        let own = own.concat();
+        if header.given(place).is_none() && (own == "seat" || ID_WORDS.contains(&own.as_str())) {
+            header.names[place] = Some(if own == "seat" {
+                own
+            } else {
+                "application".to_owned()
+            });
+        }
+    }
+    ROLLS
+        .iter()
+        .flat_map(|wanted| header.read().filter(move |(_, name)| name == wanted))
+        .map(|(place, _)| place)
+        .collect()
+}
+
+/// The first of these columns that tells namesakes apart and whose values few share, or else the first.
+fn roll_place(rows: &[&Row], places: &[usize], of_names: &[usize]) -> Option<usize> {
+    let tells_apart = |place: &&usize| {
+        let filled = rows.iter().filter(|row| !row.cell(**place).is_empty());
+        let values: Vec<&str> = filled.clone().map(|row| row.cell(**place)).collect();
+        let people: BTreeSet<_> = filled
+            .map(|row| {
+                (
+                    row.cell(**place),
+                    joined(row, of_names.iter().copied()).to_lowercase(),
+                )
+            })
+            .collect();
+        // A damaged column is reported, not passed over.
+        let is_damaged = rows
+            .iter()
+            .flat_map(|row| &row.faults)
+            .any(|(own, _)| own == *place);
+        is_damaged || !values.is_empty() && people.len() == values.len() && !bare::are_shared(&values)
+    };
+    places.iter().find(tells_apart).or(places.first()).copied()
 }
 
 /// Division `A` with batch `1` is `A 1`, but with batch `A1` it is just that.
@@ -142,50 +337,14 @@ fn batch(row: &Row, places: &[usize]) -> String {
     own.copied().collect::<Vec<_>>().join(" ")
 }
 
-/// The columns that are read, if this row is a header with a column of names.
+/// The columns that are read beside the roll number, if this row is a header with a column of names.
 fn layout(row: &Row, mapping: &ColumnMapping) -> Option<Layout> {
     let header = KIND.header(row, mapping);
-    let roll = ROLLS
-        .iter()
-        .find_map(|wanted| header.read().find(|(_, name)| name == wanted));
+
     let known = header
         .read()
         .filter_map(|(place, name)| Some((place, READ.into_iter().find(|own| *own == name)?)));
-    let read: Vec<_> = known.chain(roll.map(|(place, _)| (place, "roll"))).collect();
+    let read: Vec<_> = known.collect();
     let (has_names, width) = (read.iter().any(|(_, name)| is_name(name)), header.named_width());
     (has_names && !header::is_unsplit(row)).then_some(Layout { read, width })
-}
-
-/// Reads a line without a header. Its last word with a digit is the roll number, because a serial number would come first.
-fn bare(row: &Row) -> Result<Cells, Problem> {
-    let cells = row.cells.iter().flat_map(|cell| cell.split(['\t', ';', '|']));
-    let cells: Vec<&str> = cells.filter(|cell| !cell.trim().is_empty()).collect();
-    if cells.len() > BARE_CELLS_MAX || cells.iter().any(|cell| cell.contains('@')) {
-        let advice = "this is more than a name and a roll number; write one person on each line, or name the columns in a first line";
-        return Err(Problem::Message(advice.into()));
-    }
-    let words = cells
-        .iter()
-        .flat_map(|cell| cell.split_whitespace())
-        .flat_map(split_serial);
-    let words = words.filter(|word| !matches!(*word, "" | "-" | "–" | "•"));
-    let (numbers, name): (Vec<&str>, Vec<&str>) =
-        words.partition(|word| word.contains(|letter| digit(letter).is_some()));
-    let roll = numbers
-        .last()
-        .map_or("", |word| word.trim_matches(['.', '(', ')']));
-    Ok(vec![("name", name.join(" ")), ("roll", roll.to_owned())])
-}
-
-/// Splits `1.Asha` after its number.
-fn split_serial(word: &str) -> [&str; 2] {
-    match word.split_once(['.', ')']) {
-        Some((serial, rest))
-            if serial.chars().all(|letter| digit(letter).is_some())
-                && rest.starts_with(char::is_alphabetic) =>
-        {
-            [serial, rest]
-        }
-        Some(_) | None => [word, ""],
-    }
 }

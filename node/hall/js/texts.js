@@ -9,7 +9,7 @@ const root = document.documentElement;
 for (const [code, words] of root.dataset.classWords ? Object.entries(texts) : []) {
   const { phrases, texts: whole } = JSON.parse(root.dataset.classWords ?? "")[code];
   const pattern = new RegExp(Object.keys(phrases).join("|"), "gu");
-  for (const key in words) words[key] = whole[key] ?? words[key].replace(pattern, (found) => phrases[found]);
+  for (const key of Object.keys(words)) words[key] = whole[key] ?? words[key].replace(pattern, (found) => phrases[found]);
 }
 root.lang = [localStorage.getItem("hall-language"), ...navigator.languages].map((code) => code?.slice(0, 2)).find((code) => code && code in texts) ?? "en";
 

@@ -131,6 +131,12 @@ function showProblem(view, error) {
 }
 
 async function start() {
+  // On one PC, the exam page hands its language over.
+  const handed = /^\?lang=(\w+)$/u.exec(location.search)?.[1];
+  if (handed) {
+    keepLanguage(handed);
+    history.replaceState(null, "", location.pathname + location.hash);
+  }
   const wanted = [keptLanguage(), kept("medium"), ...navigator.languages.map((each) => each.slice(0, 2))];
   const language = wanted.find((each) => Object.hasOwn(NAMES, each)) ?? "en";
   // Without its texts the page has nothing to show.

@@ -145,7 +145,7 @@ export function showSignIn(app, notice = "") {
       h("label", {}, say("candidateNumber"), candidate),
       h("label", {}, say("accessCode"), code, h("span", { class: "hint", id: "code-hint" }, say("accessCodeHint"))),
       error, send),
-    CLASS_WORDS && h("p", { class: "aside" }, button("marks", say("seeMarks"), () => location.assign("/marks/"))),
+    CLASS_WORDS ? h("p", { class: "aside" }, button("marks", say("seeMarks"), () => location.assign(`/marks/?lang=${document.documentElement.lang}`))) : "",
     h("p", { class: "aside" }, button("check", say("checkTitle"), () => app.openCheck())),
     left,
   );

@@ -12,8 +12,8 @@ use crate::{
     machines::{districts, lan, logs, members, one_pc},
     mark::{marks, stored_scores},
     prepare::{
-        board, candidate_data, candidates, cards, class_tests, debarments, exams, papers, registrations,
-        shares, shifts, sittings, slips, venues,
+        banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
+        registrations, shares, shifts, sittings, slips, venues,
     },
     publish::{class_marks, objections, portal, publications, results},
 };
@@ -25,7 +25,7 @@ where
     V: sittings::Visitor + stored_scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
-    V: board::Visitor + roster::Visitor,
+    V: board::Visitor + roster::Visitor + banks::Visitor,
     V: exams::Visitor + registrations::Visitor + venues::Visitor + cards::Visitor + closings::Visitor,
     V: results::Visitor + publications::Visitor + portal::Visitor + objections::Visitor,
     V: debarments::Visitor + shifts::Visitor + class_tests::Visitor + class_marks::Visitor,
@@ -51,6 +51,7 @@ where
     class_marks::Visitor::visit_all(visitor);
     papers::Visitor::visit_all(visitor);
     shares::Visitor::visit_all(visitor);
+    banks::Visitor::visit_all(visitor);
     shifts::Visitor::visit_all(visitor);
     approvals::Visitor::visit_all(visitor);
     sittings::Visitor::visit_all(visitor);

@@ -7,6 +7,7 @@
 //   data-file="BASE64"          a link to these bytes, which stay in the browser. With data-gzip they are unpacked first.
 //   data-attachment             a link to a file of the server. It has no `download` attribute, because Chromium cancels such a download
 //                               where somebody has gone past its warning about the certificate, as on one PC.
+//   data-marks="MARKS"          a count of questions with these marks. The form's `.units output` shows the sums.
 //   data-keep                   a secret that is shown only once. Nothing takes it off the page.
 //   data-print                  a button that prints. With "now", the page is printed as soon as the button arrives.
 //   data-load="ADDRESS"         a part of the page that loads later.
@@ -42,6 +43,7 @@ export function enhanceForms() {
     if (!form) return;
     hasTyped ||= form.method === "post";
     showWhatApplies(form);
+    sumUnits(form);
     if (target instanceof Element && target.closest(".result")) return;
     if (!resultOf(form).querySelector("[data-keep]")) resultOf(form).replaceChildren();
     form.toggleAttribute("data-edited", true);
@@ -101,6 +103,7 @@ async function submit(form, button) {
   // The preview is of what the form said a moment ago.
   if (form.hasAttribute("data-edited") && result.querySelector("[name=confirmed], [name=step], [name=decide]")) result.replaceChildren();
   showWhatApplies(form);
+  sumUnits(form);
   if (!form.dispatchEvent(new Event("result", { cancelable: true }))) return false;
   result.tabIndex = -1;
   (/** @type {HTMLElement | null} */ (result.querySelector("[autofocus]")) ?? result).focus();
@@ -197,4 +200,15 @@ function showWhatApplies(form) {
     const [name, ...values] = fieldset.dataset.when?.split(" ") ?? [];
     if (name) fieldset.hidden = fieldset.disabled = !new FormData(form).getAll(name).some((value) => values.includes(String(value)));
   }
+}
+
+/** @param {HTMLFormElement} form */
+function sumUnits(form) {
+  let [questions, marks] = [0, 0];
+  for (const { value, dataset } of form.querySelectorAll("input")) {
+    if (!dataset.marks) continue;
+    questions += Number(value);
+    marks += Number(value) * Number(dataset.marks);
+  }
+  form.querySelector(".units output")?.replaceChildren(`${questions} · ${Number(marks.toFixed(2))}`);
 }

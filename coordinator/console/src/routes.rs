@@ -14,8 +14,8 @@ use crate::{
         machines::{invitations, members, one_pc},
         mark::{exam_marking, marks, stored_scores},
         prepare::{
-            applications, board, candidates, cards, class_tests, debarments, exam_work, exams, new_exam,
-            papers, sittings, slips, venues,
+            applications, board, candidates, cards, class_tests, debarments, draws, exam_work, exams,
+            new_exam, papers, sittings, slips, venues,
         },
         publish::{class_marks, objections, portal, publications, results},
     },
@@ -190,6 +190,8 @@ fn the_day_and_after() -> Vec<Route> {
         Get "/candidates/cards", prepare::cards::NoteCards => cards::page;
         Roster "/candidates/cards", prepare::cards::NoteCards => cards::make;
         Get "/papers", prepare::papers::ImportPaper => papers::list;
+        Get "/papers/draws", prepare::banks::DrawPapers => draws::page;
+        Upload "/papers/draws", prepare::banks::DrawPapers => draws::ask;
         Get "/papers/template", prepare::papers::ImportPaper => papers::template;
         Upload "/papers", prepare::papers::ImportPaper => papers::upload;
         Get "/papers/{paper}", prepare::papers::ImportPaper => papers::page;

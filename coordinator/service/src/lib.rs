@@ -148,6 +148,10 @@ impl Service {
         tasks.spawn("portal-sync", portals.run(tasks.child_token()));
         let confirmer = exam_day::deliveries::confirmer::run(service.clone(), tasks.child_token());
         tasks.spawn("delivery-confirmer", confirmer);
+        tasks.spawn(
+            "paper-dealer",
+            prepare::banks::dealer::run(service.clone(), tasks.child_token()),
+        );
         tasks.spawn("sheet-writer", sheets.run(tasks.child_token()));
         service
     }

@@ -2,6 +2,7 @@
 //!
 //! `namesakes` matches people across exams and against the debarred by name and date of birth. Staff are in [`crate::access`].
 
+pub(crate) mod banks;
 pub(crate) mod board;
 pub(crate) mod candidates;
 pub(crate) mod cards;

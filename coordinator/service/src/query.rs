@@ -92,6 +92,8 @@ pub(crate) fn papers(state: &State) -> Vec<PaperRow> {
             .filter(|_| !state.is_released(paper))
             .map(|row| row.at.0),
         withdrawn: state.withdrawal(paper).is_some(),
+        is_in_bank: state.is_in_bank(paper),
+        draw: state.draw_of(paper),
     };
     state.papers().map(row).collect()
 }

@@ -68,7 +68,7 @@ pub use storage::{
     table::RestoreError,
 };
 pub use subjects::{
-    access, cases, closings, countersigned, debarments, deliveries, departures, differences, exam,
+    access, banks, cases, closings, countersigned, debarments, deliveries, departures, differences, exam,
     hall_codes, incidents, irregularities, joint_draws, keys, lan, languages, locks, occupancy, one_pc,
     places, plans, portal, results, retirement, shares, shifts, sites, slips, venues,
 };
@@ -144,6 +144,8 @@ pub enum SubjectCommand {
     Languages(languages::LanguageCommand) = 23,
     /// Chooses an exam's venues, or schedules all its releases.
     Shifts(shifts::ShiftCommand) = 24,
+    /// Draws papers from a bank.
+    Banks(banks::BankCommand) = 25,
 }
 
 impl SubjectCommand {
@@ -168,6 +170,7 @@ impl SubjectCommand {
             Self::Locks(command) => command,
             Self::Languages(command) => command,
             Self::Shifts(command) => command,
+            Self::Banks(command) => command,
             Self::Deliveries(command) => command,
             Self::Lan(command) => command,
             Self::Slips(command) => command,
@@ -204,6 +207,7 @@ storage::any_table::tables! {
         debarments: debarments::Debarments = debarments::Debarments::new(),
         slips: slips::Slips = slips::Slips::new(),
         shifts: shifts::Shifts = shifts::Shifts::new(),
+        banks: banks::Banks = banks::Banks::new(),
         joint_draws: joint_draws::JointDraws = joint_draws::JointDraws::new(),
     }
 }
@@ -235,6 +239,7 @@ const GOLDEN: &[fn() -> tests::Golden] = &[
     debarments::golden,
     languages::golden,
     shifts::golden,
+    banks::golden,
 ];
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! One module for each subject, with its commands, rules, tables, queries, audit wording and golden bytes. [`incidents`] is a short example.
 
 pub mod access;
+pub mod banks;
 mod case_id;
 pub mod cases;
 pub mod closings;

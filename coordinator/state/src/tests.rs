@@ -49,7 +49,7 @@ mod subjects;
 mod tallies;
 mod years;
 
-pub(crate) use golden::Golden;
+pub(crate) use golden::{Golden, golden_publication};
 
 pub(crate) const PAPER: PaperRef = PaperRef {
     paper: PaperId(1),

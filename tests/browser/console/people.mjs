@@ -16,7 +16,7 @@ const WATCHERS = "viewer district officer engineer auditor";
 const ALLOWED = [
   [/ \/(live|me|me\/shares.*|sign-in.*|sign-out|activate|first|machines\/certificate|\{\*unknown\})?$/u, ALL],
   [/^Get \/(batches|exams|exams\/\{exam\}(\/marking)?)$/u, `${WATCHERS} content marker`],
-  [/one-pc|slips|make-up| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
+  [/one-pc|slips|make-up|draws| \/board$|resit-seats|orders\/(annul|award|revoke)/u, "officer"],
   [/portal\/(invite|remove)| \/time$/u, "officer engineer"],
   [/ \/portal$/u, "viewer officer engineer auditor"],
   [/(schedule|shifts|releases)$/u, "officer"],

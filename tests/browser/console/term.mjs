@@ -36,8 +36,8 @@ const ask = ({ page }, route, slip) => page.request.get(`https://${ADDRESS}/mark
 });
 const answersWith = (lab, status, ...asked) => eventually(async () => assert.equal((await ask(lab, ...asked)).status(), status));
 
-/** The student finds the sign-in form that the last one left. */
-const sits = (lab, slip, options, meanwhile) => telling(lab.page, async () => {
+/** The student finds the sign-in form that the last one left. Returns the texts of both questions. */
+export const sits = (lab, slip, options, meanwhile) => telling(lab.page, async () => {
   const { page } = lab;
   // Otherwise the lobby would take up to a minute to hear of the sitting.
   const open = await eventually(async () => {
@@ -52,8 +52,10 @@ const sits = (lab, slip, options, meanwhile) => telling(lab.page, async () => {
   await page.locator(`button[data-sitting="${open}"]`).click();
   await student.until("item");
   await meanwhile?.();
+  const asked = [];
   for (const place of [0, 1]) {
     if (place > 0) await go(page, "next");
+    asked.push(await question(page).innerText());
     await question(page).getByRole("radio", { name: options }).check();
     await isAtDistrict(page);
   }
@@ -62,9 +64,10 @@ const sits = (lab, slip, options, meanwhile) => telling(lab.page, async () => {
   await hasClassWords(page);
   await page.getByRole("button", { name: "Sign out" }).click();
   await page.locator("#candidate").waitFor();
+  return asked;
 });
 
-async function closes(teacher) {
+export async function closes(teacher) {
   await teacher.page.reload();
   await teacher.follow("Close the exam…");
   await teacher.follow("Close it and show the results");

@@ -3,6 +3,7 @@
 use std::{fs, process::Stdio};
 
 use anyhow::{Context, Result, ensure};
+use rust_xlsxwriter::Workbook;
 use tests::binary::workspace;
 
 use super::{
@@ -87,5 +88,30 @@ async fn browser_holds_a_term_from_one_pc() -> Result<()> {
     let mut pc = lab.in_office("pc", "lab", "192.168.1.20/24").await?;
     lab.sh("ip link set lab address 02:00:00:00:00:01; ip address add 192.168.1.1/24 dev lab")
         .await?;
-    in_browser(&lab, &serve(&mut pc, "--name Modern").await?, "term").await
+    let printed = serve(&mut pc, "--name Modern").await?;
+    in_browser(&lab, &printed, "term").await?;
+    lecturers_bank()?.save(lab.folder.path().join("bank.xlsx"))?;
+    in_browser(&lab, &printed, "bank").await
+}
+
+/// Has five questions for each unit and worth. Only the sheets' names give the marks.
+fn lecturers_bank() -> Result<Workbook> {
+    let mut book = Workbook::new();
+    for (marks, name) in [(1, "1 mark"), (3, "3 Marks")] {
+        let sheet = book.add_worksheet().set_name(name)?;
+        sheet.write_row(
+            0,
+            0,
+            ["Sr. No.", "Unit", "Question", "Option A", "Option B", "Answer"],
+        )?;
+        for (row, unit) in (1..=10).zip(["Stacks", "Trees"].into_iter().cycle()) {
+            let stem = format!("What holds of {unit} {marks}-{}?", row - 1);
+            sheet.write_row(
+                row,
+                0,
+                [&row.to_string(), unit, &stem, "the other", "the correct one", "B"],
+            )?;
+        }
+    }
+    Ok(book)
 }

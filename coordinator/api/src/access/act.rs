@@ -17,6 +17,8 @@ pub enum ActKind {
     Withdrawal,
     /// Deals a paper's key in shares.
     Shares,
+    /// Draws papers from a bank.
+    Draw,
     /// Changes officers, accounts, tokens or strict mode.
     Access,
     /// Plans a sitting of an exam on a paper that somebody could know.

@@ -136,6 +136,12 @@ pub struct PaperRow {
     /// Whether it was withdrawn: nobody may sit it any more.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub withdrawn: bool,
+    /// Whether a draw has withdrawn it, and so made it a part of a bank.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_in_bank: bool,
+    /// The number of the draw that made it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draw: Option<u32>,
     /// When it will be released by itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub release_at: Option<i64>,
@@ -161,6 +167,9 @@ pub struct PaperImported {
     /// The paper as the list shows it.
     #[serde(flatten)]
     pub row: PaperRow,
+    /// The other parts of a file with more than 1,000 questions. Together with the first they are a bank.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub further: Vec<PaperRow>,
     /// Lines that were left out (only with `partial`).
     pub skipped: Vec<InputError>,
     /// What is allowed but looks like a slip.

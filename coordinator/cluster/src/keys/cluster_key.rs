@@ -53,6 +53,10 @@ pub enum Secret {
     Paper(PaperRef),
     /// A paper's answer key.
     Answers(PaperRef),
+    /// The tags of a paper's questions.
+    Tags(PaperRef),
+    /// Which questions the draw with this number gave to which paper.
+    Deal(u32),
     /// The Ed25519 secret that the cluster endorses nodes with.
     Endorsing,
     /// The X25519 secret that exported logs are sealed to.
@@ -68,6 +72,8 @@ impl fmt::Display for Secret {
             Self::LanCa => f.write_str("lan-ca-key"),
             Self::Paper(paper) => write!(f, "paper-key {paper}"),
             Self::Answers(paper) => write!(f, "answer-key {paper}"),
+            Self::Tags(paper) => write!(f, "tags {paper}"),
+            Self::Deal(draw) => write!(f, "deal {draw}"),
             Self::Endorsing => f.write_str("endorsing-key"),
             Self::Sealing => f.write_str("sealing-key"),
             Self::Totp(account) => write!(f, "totp-secret {account}"),

@@ -8,6 +8,7 @@ pub(crate) mod cards;
 pub(crate) mod class_tests;
 pub(crate) mod columns;
 pub(crate) mod debarments;
+pub(crate) mod draws;
 pub(crate) mod exam_work;
 pub(crate) mod exams;
 pub(crate) mod meanings;

@@ -102,6 +102,15 @@ pub fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) -> Stri
     page + "</body></html>\n"
 }
 
+/// Makes one document of the proofs of a bank's parts.
+pub fn joined(pages: impl Iterator<Item = String>) -> String {
+    let join = |mut all: String, next: String| {
+        all.truncate(all.rfind("</body>").unwrap_or(all.len()));
+        all + next.split_once("<body>").map_or("", |(_, body)| body)
+    };
+    pages.reduce(join).unwrap_or_default()
+}
+
 fn summary(paper: &Paper) -> String {
     let order = match paper.order {
         PaperOrder::Shuffled => "each candidate gets the questions in another order",

@@ -275,6 +275,10 @@ pub(crate) enum Problem {
     NoHeader(&'static str),
     #[error("the column is missing; the first line must name it ({0})")]
     MissingColumn(&'static str),
+    #[error("a blueprint has no such column, or has it already; name them {0}")]
+    BlueprintColumn(&'static str),
+    #[error("write in digits how many such questions each paper takes")]
+    BlueprintCount,
     #[error("the column is missing, and this candidate is not registered yet; add it")]
     NewWithoutColumn,
     // Rows.
@@ -302,7 +306,7 @@ pub(crate) enum Problem {
     #[error("option {0} is empty but option {1} is not; options follow each other without a gap from A")]
     OptionGap(char, char),
     #[error(
-        "a question of this kind has at least two options; fill columns a and b, or write another kind into the column `kind`"
+        "a question of this kind has at least two options; fill columns a and b, or write another kind, such as `essay`, into a column `kind`"
     )]
     TooFewOptions,
     #[error("a question of kind number has no options; empty this column or change the kind")]

@@ -17,6 +17,7 @@
 //!
 //! The sources are grouped by subject in private modules. Public modules are re-exported here, and that is their only public path.
 
+pub mod blueprint;
 #[cfg(test)]
 mod clerk_tests;
 mod documents;

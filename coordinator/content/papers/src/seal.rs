@@ -66,22 +66,59 @@ fn cipher(key: &[u8; 32]) -> LessSafeKey {
 
 /// Seals a paper under a key that is used for nothing else.
 pub fn seal(paper: &Paper, key: &[u8; 32]) -> Result<Vec<u8>, SealError> {
+    seal_padded(paper, key, 0)
+}
+
+/// Like [`seal`], but the gzip inside has at least so many bytes, so that the size says nothing about the content.
+pub fn seal_padded(paper: &Paper, key: &[u8; 32], gzip_bytes: usize) -> Result<Vec<u8>, SealError> {
+    let sealed = seal_chunks(
+        &padded(gzipped(paper)?, gzip_bytes),
+        paper.paper,
+        CHUNK_BYTES,
+        key,
+    )?;
+    if sealed.len() > BLOB_BYTES_MAX {
+        return Err(SealError::TooLarge {
+            paper: paper.paper,
+            bytes: sealed.len() as u64,
+        });
+    }
+    Ok(sealed)
+}
+
+/// The length of a paper's gzip before any padding.
+pub fn gzip_bytes(paper: &Paper) -> Result<usize, SealError> {
+    Ok(gzipped(paper)?.len())
+}
+
+/// Browsers refuse bytes after the end of a gzip. So the padding is empty deflate blocks, and a comment for the remainder.
+fn padded(mut gzip: Vec<u8>, bytes: usize) -> Vec<u8> {
+    const HEADER_END: usize = 10;
+    const HAS_COMMENT: u8 = 0x10;
+    const EMPTY_BLOCK: [u8; 5] = [0, 0, 0, 0xff, 0xff];
+    if let Some(spare) = bytes.checked_sub(gzip.len() + 1) {
+        gzip[3] |= HAS_COMMENT;
+        let padding = [
+            vec![b' '; spare % EMPTY_BLOCK.len()],
+            vec![0],
+            EMPTY_BLOCK.repeat(spare / EMPTY_BLOCK.len()),
+        ];
+        gzip.splice(HEADER_END..HEADER_END, padding.concat());
+    }
+    gzip
+}
+
+fn gzipped(paper: &Paper) -> Result<Vec<u8>, SealError> {
     let json = serde_json::to_vec(paper).map_err(std::io::Error::from)?;
-    let too_large = |bytes: usize| SealError::TooLarge {
-        paper: paper.paper,
-        bytes: bytes as u64,
-    };
     if json.len() as u64 > PAPER_JSON_BYTES_MAX {
-        return Err(too_large(json.len()));
+        return Err(SealError::TooLarge {
+            paper: paper.paper,
+            bytes: json.len() as u64,
+        });
     }
     let mut gzip = GzEncoder::new(Vec::new(), Compression::best());
     gzip.write_all(&json)?;
-    let plain = gzip.finish()?;
-    let sealed = seal_chunks(&plain, paper.paper, CHUNK_BYTES, key)?;
-    if sealed.len() > BLOB_BYTES_MAX {
-        return Err(too_large(sealed.len()));
-    }
-    Ok(sealed)
+    Ok(gzip.finish()?)
 }
 
 /// Opens a sealed paper.

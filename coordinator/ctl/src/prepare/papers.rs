@@ -2,6 +2,7 @@
 
 mod arguments;
 mod collect;
+mod draw;
 mod dry_run;
 pub(crate) mod input;
 mod sealed;
@@ -140,6 +141,7 @@ pub(crate) async fn run(command: PaperCommand, client: &Client, output: &Output)
             let rows = client.call(ListPapers {}).await?;
             output.show(&rows, |rows| papers(rows))
         }
+        PaperCommand::Draw(command) => draw::run(command, client, output).await,
         PaperCommand::Release(command) => release::run(command, client, output).await,
     }
 }
@@ -187,7 +189,12 @@ async fn import(command: PaperCommand, client: &Client, output: &Output) -> Resu
     );
     output.left_out(&heading, &imported.skipped);
     output.list("look at these:", &imported.warnings);
-    output.show(&imported, |imported| papers(std::slice::from_ref(&imported.row)))
+    if !imported.further.is_empty() {
+        output.note("the file is too long for one paper, so it was sealed in parts; draw papers from them with: parikshactl paper draw");
+    }
+    output.show(&imported, |imported| {
+        papers(&[std::slice::from_ref(&imported.row), &imported.further].concat())
+    })
 }
 
 fn papers(rows: &[PaperRow]) -> String {
@@ -208,6 +215,7 @@ fn papers(rows: &[PaperRow]) -> String {
                 row.bytes.to_string(),
                 row.key_version.to_string(),
                 match (row.withdrawn, row.released) {
+                    _ if row.is_in_bank => "never: in a bank",
                     (true, _) => "withdrawn",
                     (false, true) => "yes",
                     (false, false) => "no",

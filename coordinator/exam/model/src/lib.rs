@@ -5,9 +5,11 @@
 //! released, their fields and the order of those stay.
 
 pub mod allot;
+pub mod blueprint;
 pub mod board;
 pub mod chain;
 mod corrections;
+pub mod deal;
 mod debarment;
 pub mod difference;
 pub mod edition;

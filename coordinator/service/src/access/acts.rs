@@ -123,6 +123,11 @@ fn of_subject<'a>(state: &State, service: &'a Service, command: &'a SubjectComma
             about_exam(ActKind::Schedule, state, *exam)
                 .preview(crate::prepare::shifts::preview(service, *exam, times))
         }
+        SubjectCommand::Banks(state::banks::BankCommand::Draw(sources, blueprint)) => {
+            Declaration::new(ActKind::Draw, None)
+                .warns(crate::prepare::banks::in_words(service, sources, blueprint))
+                .needs(crate::prepare::banks::require_enough(service, sources, blueprint))
+        }
         SubjectCommand::Results(command) => of_results(state, service, command),
         SubjectCommand::Countersigned(inner) => of_countersigned(state, service, inner.command()),
         _ => undeclared(),

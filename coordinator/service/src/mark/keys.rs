@@ -244,6 +244,7 @@ async fn held(service: &Service, caller: &Caller, paper: PaperRef) -> Result<Hel
     if let Some(why) = service.centre.read(|state| state.sealed_by_exam(paper)) {
         return Err(ServiceError::forbidden(why));
     }
+    verdicts::require_known_hand(service, paper)?;
     let is_open = verdicts::is_open(service, caller, paper).await?;
     let found = service.centre.read(|state| {
         let row = state.paper(paper)?;

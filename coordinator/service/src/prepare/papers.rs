@@ -8,6 +8,7 @@ pub(crate) mod publish;
 mod release;
 pub(crate) mod repeats;
 mod shares;
+pub(crate) mod tags;
 pub(crate) mod unsealed;
 pub(crate) mod verdicts;
 pub(crate) mod versions;

@@ -1,6 +1,7 @@
 //! What one person can do alone, in an exam and without one, each beside the honest case that two officers put right.
 
 mod approvals;
+mod banks;
 mod board;
 mod cards;
 mod cases;

@@ -12,4 +12,5 @@ mod rows;
 mod samples;
 mod subjects;
 
+pub(crate) use samples::publication as golden_publication;
 pub(crate) use subjects::Golden;

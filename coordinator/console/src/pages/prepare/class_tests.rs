@@ -3,6 +3,7 @@
 use ops_api::{
     Decided,
     prepare::{
+        banks::NewDraw,
         class_tests::{HideExam, Listing, NewMakeUp, OtherPaper, PlanMakeUp, ReplacePaper, StartNow},
         exams::{ExamAction, ExamRow},
     },
@@ -13,6 +14,7 @@ use ops_api::{
 };
 
 use super::{
+    draws,
     exams::named,
     papers::{Findings, Upload},
 };
@@ -36,6 +38,7 @@ struct MakeUpForm<'a> {
     absent: Vec<ExamResult>,
     others: Vec<ExamResult>,
     are_answers_shown: bool,
+    has_bank: bool,
     opens: i64,
 }
 
@@ -137,6 +140,7 @@ pub(crate) async fn make_up_form(cx: Context) -> PageResult {
             absent,
             others,
             are_answers_shown: shown.shown_at.is_some(),
+            has_bank: further_draw(&cx, exam).await?.is_some(),
             opens: cx.now(),
         },
     )
@@ -162,6 +166,12 @@ pub(crate) async fn plan_make_up(cx: Context) -> PageResult {
         }
         body.paper = Some(cx.call(upload.request(&cx.form)?).await?.row.paper);
     }
+    if cx.form.text("questions") == "drawn"
+        && !ticked.is_empty()
+        && let Some(draw) = further_draw(&cx, &named(&cx).await?).await?
+    {
+        body.paper = draws::draw_now(&cx, draw).await?.pop();
+    }
     let decided = cx
         .call(PlanMakeUp {
             exam: cx.form.text("exam"),
@@ -169,6 +179,17 @@ pub(crate) async fn plan_make_up(cx: Context) -> PageResult {
         })
         .await?;
     Ok(to_exam(&cx, &decided, t("class.make_up_is_planned")))
+}
+
+/// The draw of one more paper like those of a drawn test.
+async fn further_draw(cx: &Context, exam: &ExamRow) -> Result<Option<NewDraw>, ServiceError> {
+    let Some(first) = exam.sittings.first().filter(|_| crate::texts::is_alone()) else {
+        return Ok(None);
+    };
+    Ok(draws::draw_of(cx, &first.paper).await?.map(|mut draw| {
+        (draw.request.blueprint.papers, draw.request.blueprint.reuse) = (1, true);
+        draw.request
+    }))
 }
 
 /// A request that waits stands at the top of every page, so it needs no message.

@@ -4,11 +4,15 @@
 mod batches;
 mod class_list;
 mod class_test;
+mod questions;
+
+use std::collections::BTreeMap;
 
 use ops_api::{
     DistrictRow,
     machines::districts::ListDistricts,
     prepare::{
+        banks::ListDraws,
         board::GetBoard,
         exams::{CreateExam, ExamRow, ExamStep, ListExams, NewExam},
         slips::SLIPS_MAX,
@@ -35,6 +39,8 @@ struct Blank {
     earlier: Vec<ExamRow>,
     /// The name of the one that the address proposes.
     people: String,
+    /// The sources of each earlier bank, and the title of the last test that drew from it.
+    banks: BTreeMap<String, String>,
     board: String,
     opens: i64,
 }
@@ -43,7 +49,15 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let (mut districts, exams) = (cx.call(ListDistricts {}).await?, cx.call(ListExams {}).await?);
     districts.retain(|one| one.nodes > 0);
     let entered = Some(cx.call(GetBoard {}).await?.name).filter(|name| !name.is_empty());
+    let draws = cx
+        .call(ListDraws {})
+        .await?
+        .into_iter()
+        .filter(|_| crate::texts::is_alone());
     let blank = Blank {
+        banks: draws
+            .map(|one| (one.request.sources.join(","), one.request.blueprint.title))
+            .collect(),
         proposes_test: exams.first().map_or(districts.len() == 1, ExamRow::has_slips),
         districts,
         earlier: exams

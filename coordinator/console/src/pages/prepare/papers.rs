@@ -2,34 +2,20 @@
 //! for each check and once more for the seal.
 
 mod settle;
+mod upload;
 
-use std::collections::BTreeMap;
-
-use base64::{Engine, engine::general_purpose::STANDARD};
-use bytes::Bytes;
-use import::{
-    Options,
-    decisions::Decisions,
-    folder::packed,
-    format::{Format, HEAD_BYTES, Recognised, recognise},
-    paper::{Source, read_with_decisions},
-    review::review,
-    summary::Summary,
-    survey,
-};
 use ops_api::{
-    Download, InputError, MakeShares, PaperRow, ScheduleRequest, SittingRow, WithdrawRequest,
+    Download, MakeShares, PaperRow, ScheduleRequest, SittingRow, WithdrawRequest,
     access::{
         accounts::{AccountRow, ListAccounts},
         approvals::ListRequests,
     },
-    input_errors,
     prepare::{
+        banks::{TracePaper, TracedQuestion},
         exams::{ExamRow, GetExam},
-        paper_file,
         papers::{
-            DealShares, GetRepeats, ImportPaper, ListPapers, ReleasePaper, ScheduleRelease,
-            UnscheduleRelease, WithdrawPaper,
+            DealShares, GetRepeats, ListPapers, ReleasePaper, ScheduleRelease, UnscheduleRelease,
+            WithdrawPaper,
         },
         shares::{DealToAccounts, DealingRow, FetchShare, ListDealings, NewDealing, OwnShare},
         sittings::ListSittings,
@@ -40,13 +26,12 @@ use protocol::{
     language::Language,
 };
 
-use self::settle::Settle;
-use super::columns::{self, ColumnsStep};
+pub(crate) use self::upload::{Findings, Upload};
+
 use crate::{
-    form::{Form, unreadable},
+    form::unreadable,
     pages::exam_day::sitting_summary::{self, Gate},
     prelude::*,
-    reply::render,
 };
 
 /// The form proposes to open a paper this long before its first sitting.
@@ -58,45 +43,7 @@ struct List {
     /// The exam that the paper is for, if the officer came from its page.
     exam: Option<ExamRow>,
     papers: Vec<(Gate, PaperRow)>,
-}
-
-/// A paper's file, with what its form says about reading it.
-#[derive(Clone)]
-pub(crate) struct Upload {
-    format: Format,
-    bytes: Bytes,
-    language: String,
-    options: Options,
-    decisions: Decisions,
-}
-
-/// What a check of a paper found. Its template adds the button that seals the paper.
-#[derive(Default, Template)]
-#[template(path = "prepare/papers/findings.html")]
-pub(crate) struct Findings {
-    pub(crate) html: String,
-    /// Whether it can be sealed.
-    pub(crate) is_whole: bool,
-    pub(crate) electives: Electives,
-    /// The warning that the exam's applicants chose electives which the paper lacks.
-    lacking: Option<Text>,
-}
-
-#[derive(Template)]
-#[template(path = "prepare/papers/checked.html")]
-struct Checked {
-    settle: Option<Settle>,
-    /// Of a paper that can be sealed.
-    summary: Option<Summary>,
-    /// Those that `settle` does not show; the same for the warnings.
-    errors: Vec<InputError>,
-    warnings: Vec<InputError>,
-    /// The questions without their key, as Base64 of JSON.
-    paper: Option<String>,
-    /// Their file, to be sent again with the next decision or the seal; empty if there are none.
-    decisions: String,
-    /// What the person said the columns are, to be sent again with the seal.
-    columns: String,
+    may_draw: bool,
 }
 
 #[derive(Template)]
@@ -116,6 +63,8 @@ struct Paper<'a> {
     is_closed: bool,
     /// The warning of repeated questions, until the paper is released.
     repeats: Option<String>,
+    /// Of a drawn paper whose key is open.
+    origins: Vec<TracedQuestion>,
 }
 
 #[derive(Template)]
@@ -141,6 +90,7 @@ pub(crate) async fn list(cx: Context) -> PageResult {
         &List {
             exam: super::exams::asked(&cx).await?,
             papers: with_gates(&cx).await?,
+            may_draw: cx.may(Permission::Officers),
         },
     )
 }
@@ -157,86 +107,14 @@ pub(crate) async fn template(cx: Context) -> PageResult {
     Reply::workbook("questions", export::workbook::template(import::template::TABLE))
 }
 
-/// The uploaded file with its format. Several files are one paper, and become a zip.
-async fn uploaded(form: &Form) -> Result<(Format, Bytes), ServiceError> {
-    let files = form.files().to_vec();
-    if files.len() > 1 {
-        return blocking::run(move || {
-            let by_name: BTreeMap<_, _> = files
-                .iter()
-                .map(|(name, bytes)| (name.clone(), bytes.to_vec()))
-                .collect();
-            if by_name.len() < files.len() {
-                return Err(ServiceError::bad_request(t("papers.same_name")));
-            }
-            Ok((Format::Package, packed(&by_name).map_err(unreadable)?.into()))
-        })
-        .await?;
-    }
-    let (name, bytes) = form.file()?;
-    match recognise(&name, &bytes[..bytes.len().min(HEAD_BYTES)]) {
-        Recognised::Questions(format) => blocking::run(move || Ok((format.refined(&bytes), bytes))).await?,
-        Recognised::Other(why) | Recognised::Unknown(why) => Err(ServiceError::bad_request(why)),
-    }
-}
-
-impl Upload {
-    pub(crate) async fn read(form: &Form) -> Result<Self, ServiceError> {
-        let (format, bytes) = uploaded(form).await?;
-        let named = form
-            .files()
-            .first()
-            .and_then(|(name, _)| format.language_of(name));
-        Ok(Self {
-            format,
-            bytes,
-            language: named.map_or_else(|| form.text("language"), str::to_owned),
-            options: Options {
-                key_from_emphasis: form.has("emphasis"),
-                columns: columns::mapping(form)?,
-            },
-            decisions: settle::decisions(form)?,
-        })
-    }
-
-    pub(crate) async fn check(&self, form: &Form) -> Result<Findings, ServiceError> {
-        let (upload, form) = (self.clone(), form.clone());
-        blocking::run(move || {
-            let source = Source {
-                name: "",
-                bytes: &upload.bytes,
-                format: Some(upload.format),
-                language: &upload.language,
-                title: &form.text("title"),
-            };
-            check(&form, source, upload.format, &upload.options, &upload.decisions)
-        })
-        .await?
-    }
-
-    /// The operation that seals it.
-    pub(crate) fn request(self, form: &Form) -> Result<ImportPaper, ServiceError> {
-        let (format, body) = paper_file::joined(self.format.id(), self.bytes, &self.decisions);
-        Ok(ImportPaper {
-            title: Some(form.text("title")),
-            partial: false,
-            version_of: None,
-            format,
-            language: Some(self.language),
-            keep_order: form.get("order")?,
-            penalty: form.get("penalty")?,
-            columns: Some(self.options.columns.to_string()),
-            key_from_emphasis: Some(self.options.key_from_emphasis),
-            body,
-        })
-    }
-}
-
 pub(crate) async fn upload(cx: Context) -> PageResult {
     let upload = Upload::read(&cx.form).await?;
     if cx.form.has("confirmed") {
-        let paper = cx.call(upload.request(&cx.form)?).await?.row.paper;
-        return Ok(sealed(&cx, &paper));
+        let imported = cx.call(upload.request(&cx.form)?).await?;
+        if imported.further.is_empty() {
+            return Ok(sealed(&cx, &imported.row.paper));
+        }
+        return Ok(Reply::done("/papers", t("papers.bank_is_sealed")));
     }
     let (mut findings, exam) = (upload.check(&cx.form).await?, cx.form.text("exam"));
     if findings.is_whole
@@ -272,71 +150,6 @@ fn sealed(cx: &Context, paper: &str) -> Reply {
     Reply::done(to, format!("{done} {}", t("steps.now_plan_sitting")))
 }
 
-/// Says what the file would be as a paper, and keeps nothing of it.
-fn check(
-    form: &Form,
-    source: Source<'_>,
-    format: Format,
-    options: &Options,
-    decisions: &Decisions,
-) -> Result<Findings, ServiceError> {
-    let (mut imported, mut errors) = match read_with_decisions(source, &|_| None, options, decisions) {
-        Ok(read) => (Some(read.imported), read.errors),
-        Err(errors) => (None, errors),
-    };
-    if let Some(imported) = imported.as_mut().filter(|_| form.has("penalty")) {
-        imported.set_penalty(form.text("penalty").parse().map_err(unreadable)?);
-    }
-    let paper = imported.as_ref().map(|imported| &imported.paper);
-    let name = form.files().first().map_or("", |(name, _)| name);
-    let mut settle =
-        review(source, options, decisions).and_then(|review| Settle::of(review, paper, decisions, name));
-    if imported.is_none() && settle.is_none() {
-        let Some(columns) = survey::paper(format, source.bytes, &options.columns) else {
-            return Err(errors.into());
-        };
-        let html = render(&ColumnsStep::of_paper(form, columns, input_errors(errors)))?;
-        return Ok(Findings {
-            html,
-            ..Findings::default()
-        });
-    }
-    let whole = imported.as_ref().filter(|_| errors.is_empty());
-    let summary = whole.map(|imported| Summary::of(imported, source.title, format));
-    let paper = paper
-        .map(serde_json::to_vec)
-        .transpose()
-        .map_err(ServiceError::fault)?;
-    let mut warnings = imported.map(|imported| imported.warnings).unwrap_or_default();
-    if let Some(settle) = &mut settle {
-        errors.errors.retain(|error| !settle.shows(error));
-        warnings.retain(|warning| !settle.shows(warning));
-        settle.other_errors = errors.errors.len();
-    }
-    let offered = summary.iter().flat_map(|summary| summary.electives.keys());
-    let electives = offered.filter_map(|name| name.parse().ok()).collect();
-    let is_whole = summary.is_some();
-    let html = render(&Checked {
-        settle,
-        summary,
-        errors: input_errors(errors),
-        warnings: warnings.into_iter().map(InputError::from).collect(),
-        paper: paper.map(|json| STANDARD.encode(json)),
-        decisions: if decisions.is_empty() {
-            String::new()
-        } else {
-            decisions.to_string()
-        },
-        columns: options.columns.to_string(),
-    })?;
-    Ok(Findings {
-        html,
-        is_whole,
-        electives,
-        lacking: None,
-    })
-}
-
 pub(crate) async fn page(cx: Context) -> PageResult {
     let paper = cx.form.text("paper");
     let found = with_gates(&cx)
@@ -364,9 +177,15 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             .await
             .flatten()
     };
+    let origins = if row.draw.is_some() && row.released && sittings.iter().all(|one| one.is_closed) {
+        cx.call_if_allowed(TracePaper { paper: paper.clone() }).await
+    } else {
+        None
+    };
     Reply::page(
         row.title.clone(),
         &Paper {
+            origins: origins.unwrap_or_default(),
             dealing: dealings.into_iter().find(|one| one.paper == paper),
             accounts,
             repeats: repeats.map(|found| found.to_string()),

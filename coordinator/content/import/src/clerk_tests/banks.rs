@@ -276,3 +276,31 @@ fn the_shared_banks_have_their_expected_values() {
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
+
+#[test]
+fn a_second_key_with_its_text_is_not_dropped() {
+    for key in ["b) blue, c) green", "(b) blue and (c) green"] {
+        let text = format!(
+            "Section A\n1. Sky?\na) red\nb) blue\nAns: b\n\n2. Sea?\na) red\nb) blue\nc) green\nAns: {key}\n"
+        );
+        let typed = Source {
+            format: Some(crate::format::Format::Text),
+            ..source("a.txt", text.as_bytes())
+        };
+        let read = bank::read(typed, &Options::default(), &Decisions::default()).unwrap();
+        assert_eq!(read.errors.errors.len(), 1, "{key}");
+    }
+}
+
+#[test]
+fn marks_in_a_stem_and_a_unit_that_is_written_once_are_named() {
+    let read = bank(
+        "a.csv",
+        b"unit,stem,a,b,key\n1,Sky? [2 marks],red,blue,B\n,Grass?,red,green,B\n",
+    );
+    let warnings = format!("{:?}", read.parts[0].imported.warnings);
+    assert!(
+        warnings.contains("are not applied") && warnings.contains("without a unit"),
+        "{warnings}"
+    );
+}

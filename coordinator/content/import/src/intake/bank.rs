@@ -39,11 +39,21 @@ pub fn read(
     options: &Options,
     decisions: &Decisions,
 ) -> Result<Bank, ImportErrors> {
+    read_with_files(source, &beside::nothing, options, decisions)
+}
+
+/// Like [`read`], for a file whose pictures lie beside it.
+pub fn read_with_files(
+    source: paper::Source<'_>,
+    beside: beside::Beside<'_>,
+    options: &Options,
+    decisions: &Decisions,
+) -> Result<Bank, ImportErrors> {
     let mut bank = Bank {
         parts: Vec::new(),
         errors: ImportErrors::default(),
     };
-    match paper::content(source, &beside::nothing, options, decisions, DRAFTS_MAX)? {
+    match paper::content(source, beside, options, decisions, DRAFTS_MAX)? {
         Content::Paper(read) => bank.add(*read, BTreeMap::new()),
         Content::Questions(all) => {
             for mut part in all.split() {
@@ -56,6 +66,15 @@ pub fn read(
 }
 
 impl Bank {
+    /// The parts, if no question was left out.
+    pub fn whole(self) -> Result<Vec<Part>, ImportErrors> {
+        if self.errors.is_empty() {
+            Ok(self.parts)
+        } else {
+            Err(self.errors)
+        }
+    }
+
     fn add(
         &mut self,
         PartlyImported { imported, errors }: PartlyImported,

@@ -29,6 +29,7 @@
 mod minimums;
 mod script;
 mod sheet;
+mod unread;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -445,6 +446,7 @@ fn prepare(
     repeated.extend(columns.classifiers.keys());
     table.repeat(&repeated);
     columns.sheet_marks = sheet::marks(table);
+    unread::warn(&table.rows[first..], columns, warnings);
     for row in &mut table.rows[first..] {
         item::strip_key_caption(row, columns);
     }

@@ -181,6 +181,13 @@ fn blocks(header: &Row, layout: &Layout) -> Vec<Row> {
     (0..count).map(block).collect()
 }
 
+fn is_batch(header: &str) -> bool {
+    header
+        .to_lowercase()
+        .split([' ', '.', '/', '_'])
+        .any(|word| BATCH_WORDS.contains(&word))
+}
+
 /// The people below one header; `None` if it has no column of names.
 fn read_block(
     table: &mut Table,
@@ -224,19 +231,17 @@ fn read_block(
     names
         .skipped
         .extend(beside.map(|place| format!("{} (without a header)", table::column_letters(place))));
+    let span = |place, name| {
+        if is_name(name) {
+            merged(table, place)
+        } else {
+            place..place + 1
+        }
+    };
     let columns: Vec<_> = read
         .read
         .iter()
-        .map(|&(place, name)| {
-            (
-                name,
-                if is_name(name) {
-                    merged(table, place)
-                } else {
-                    place..place + 1
-                },
-            )
-        })
+        .map(|&(place, name)| (name, span(place, name)))
         .collect();
     for row in rows.into_iter().filter(|row| row.check(errors, name_at)) {
         let cells: Cells = columns
@@ -258,11 +263,7 @@ impl Names {
         for (place, cell) in header.cells.iter().enumerate() {
             if is_unread(place) && !cell.is_empty() {
                 self.skipped.push(cell.clone());
-                if cell
-                    .to_lowercase()
-                    .split([' ', '.', '/', '_'])
-                    .any(|word| BATCH_WORDS.contains(&word))
-                {
+                if is_batch(cell) {
                     self.batch_columns.push(cell.clone());
                     of_batches.push(place);
                 }

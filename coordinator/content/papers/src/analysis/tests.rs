@@ -221,3 +221,17 @@ fn the_order_follows_what_the_paper_says() {
     );
     assert!(by_section[15..].iter().all(|no| no.0 % 2 == 0));
 }
+
+#[test]
+fn a_slightly_negative_correlation_is_doubtful_only_among_many() {
+    let mut report = analysed(&ORDER).remove(0);
+    for (candidates, correlation, expected) in [
+        (30, "-0.2", false),
+        (30, "-0.4", true),
+        (500, "-0.2", true),
+        (500, "0.2", false),
+    ] {
+        (report.candidates, report.item_rest) = (candidates, Some(correlation.into()));
+        assert_eq!(report.is_doubtful(), expected, "{correlation} among {candidates}");
+    }
+}

@@ -122,3 +122,17 @@ proptest! {
         prop_assert!(open(&with_magic, &KEY).is_err());
     }
 }
+
+#[test]
+fn papers_that_are_padded_to_one_size_open_unchanged() {
+    let both = [
+        paper(&["Short?".into()]),
+        paper(&["A longer one?".into(), "And another?".into()]),
+    ];
+    for spare in [0, 1, 2, 300, 70_000, 1 << 20] {
+        let size = gzip_bytes(&both[1]).unwrap() + spare;
+        let sealed = both.each_ref().map(|one| seal_padded(one, &KEY, size).unwrap());
+        assert_eq!(sealed[0].len(), sealed[1].len(), "{spare}");
+        assert_eq!(sealed.map(|bytes| open(&bytes, &KEY).unwrap()), both);
+    }
+}

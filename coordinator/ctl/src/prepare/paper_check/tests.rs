@@ -178,7 +178,7 @@ fn the_check_passes_nothing_that_the_import_refuses() {
         ("formula.xml", (5, 5)),
         ("description.gift", (5, 5)),
         ("category.gift", (5, 5)),
-        ("many.gift", (5, 5)),
+        ("many.gift", (0, 0)),
         ("two.zip", (5, 5)),
         ("without-rules.xml", (5, 5)),
         ("imsmanifest.xml", (5, 5)),
@@ -193,11 +193,8 @@ fn the_check_passes_nothing_that_the_import_refuses() {
         let path = folder.path().join(name);
         assert_eq!((code(&path), import_code(&path)), expected, "{name}");
     }
-    let printed = text(&check_path(&folder.path().join("many.gift")));
-    assert!(
-        printed.contains("the import: at most 1000 questions make a paper"),
-        "{printed}"
-    );
+    let printed = text(&check_path(&folder.path().join("two.zip")));
+    assert!(printed.contains("the import: "), "{printed}");
 }
 
 #[test]

@@ -32,8 +32,14 @@ pub(super) fn of_files(
     let name = path.file_stem().unwrap_or_default().to_string_lossy();
     let title: String = name.chars().take(TITLE_CHARS_MAX).collect();
     let partly = read.showable(path, flags, if title.is_empty() { "Preview" } else { &title })?;
+    let Ok([only]) = <[_; 1]>::try_from(partly.parts) else {
+        return Err(Failure::Usage(format!(
+            "{}: it is too long for one paper; read it with `paper proof`",
+            path.display()
+        )));
+    };
     Ok(Questions {
-        paper: partly.imported.paper,
+        paper: only.imported.paper,
         refused: input_errors(partly.errors),
     })
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use import::{KeepOrder, format::Format};
 
-use super::template::TemplateFormat;
+use super::{draw::DrawCommand, template::TemplateFormat};
 use crate::prepare::{
     import_flags::{ColumnFlags, PaperFlags},
     release::ReleaseCommand,
@@ -166,6 +166,8 @@ pub(crate) enum PaperCommand {
     },
     /// Lists papers and their versions
     List,
+    #[command(flatten)]
+    Draw(DrawCommand),
     #[command(flatten)]
     Release(ReleaseCommand),
 }

@@ -1,7 +1,7 @@
 //! `parikshactl paper import --dry-run`: what an import would publish, read here and by nobody else. It shows how many
 //! questions of which kind there are and what is wrong; what is right stands in the file alone.
 
-use import::{KeepOrder, summary::Summary};
+use import::{KeepOrder, bank, summary::Summary};
 use ops_api::{InputError, input_errors};
 use papers::plural::counted;
 use serde::Serialize;
@@ -14,6 +14,9 @@ use crate::{failure::Failure, output::Output, prepare::import_flags::PaperFlags}
 struct DryRun {
     #[serde(flatten)]
     summary: Summary,
+    /// The other parts of a file that is too long for one paper.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    further: Vec<Summary>,
     warnings: Vec<InputError>,
     skipped: Vec<InputError>,
 }
@@ -38,21 +41,33 @@ pub(super) fn run(input: &Input, options: &ImportOptions<'_>, output: &Output) -
     if !options.partial && !partly.errors.is_empty() {
         return Err(refused(partly.errors));
     }
-    let mut imported = partly.imported;
-    if let Some(penalty) = options.penalty {
-        imported.set_penalty(penalty);
-    }
-    if let Some(keep_order) = options.keep_order {
-        keep_order.keep(&mut imported);
+    let (mut further, mut warnings) = (Vec::new(), Vec::new());
+    for bank::Part { mut imported, .. } in partly.parts {
+        if let Some(penalty) = options.penalty {
+            imported.set_penalty(penalty);
+        }
+        if let Some(keep_order) = options.keep_order {
+            keep_order.keep(&mut imported);
+        }
+        further.push(Summary::of(&imported, options.title, input.format));
+        warnings.extend(imported.warnings.into_iter().map(InputError::from));
     }
     let dry_run = DryRun {
-        summary: Summary::of(&imported, options.title, input.format),
-        warnings: imported.warnings.into_iter().map(InputError::from).collect(),
+        summary: further.remove(0),
+        further,
+        warnings,
         skipped: input_errors(partly.errors),
     };
     output.left_out("would be left out:", &dry_run.skipped);
     output.list("look at these:", &dry_run.warnings);
-    output.show(&dry_run, |dry_run| text(&dry_run.summary))
+    output.show(&dry_run, |dry_run| {
+        let parts: Vec<_> = [&dry_run.summary]
+            .into_iter()
+            .chain(&dry_run.further)
+            .map(text)
+            .collect();
+        parts.join("\n\nThe next part of this bank:\n") + "\nNothing was sent."
+    })
 }
 
 fn text(summary: &Summary) -> String {
@@ -109,7 +124,7 @@ fn text(summary: &Summary) -> String {
     });
     lines.push("It begins:".to_owned());
     lines.extend(summary.first.iter().map(|first| format!("  {first}")));
-    lines.push("Nothing was sent.".to_owned());
+
     lines.join("\n")
 }
 

@@ -8,11 +8,11 @@ use std::{
 
 use import::{
     ImportErrors,
+    bank::{self, Bank},
     beside::Beside,
-    csv::PartlyImported,
     folder::packed,
     format::{Format, HEAD_BYTES, Recognised, recognise},
-    paper::{Source, read_with_decisions},
+    paper::Source,
 };
 use ops_api::UPLOAD_BYTES_MAX;
 
@@ -42,7 +42,7 @@ impl Input {
         flags: &PaperFlags,
         title: &str,
         beside: Beside<'_>,
-    ) -> Result<PartlyImported, ImportErrors> {
+    ) -> Result<Bank, ImportErrors> {
         let source = Source {
             name: "",
             bytes: &self.bytes,
@@ -50,16 +50,11 @@ impl Input {
             language: self.language(flags),
             title,
         };
-        read_with_decisions(source, beside, &flags.options(), &flags.decisions())
+        bank::read_with_files(source, beside, &flags.options(), &flags.decisions())
     }
 
     /// The questions that a preview or a proof can show, and the errors of the others.
-    pub(crate) fn showable(
-        &self,
-        path: &Path,
-        flags: &PaperFlags,
-        title: &str,
-    ) -> Result<PartlyImported, Failure> {
+    pub(crate) fn showable(&self, path: &Path, flags: &PaperFlags, title: &str) -> Result<Bank, Failure> {
         self.import(flags, title, &|_| None).map_err(|errors| {
             Failure::input(
                 &format!("{}: there is no question to show", path.display()),

@@ -168,12 +168,11 @@ pub(super) fn proof_of_file(options: &ProofOptions<'_>, output: &Output) -> Opti
             "not in the proof, because it cannot be delivered:",
             &input_errors(partly.errors),
         );
-        let imported = partly.imported;
-        write(
-            &ExportedPaper::new(imported.paper, Some(imported.key)),
-            options,
-            output,
-        )
+        let parts = partly
+            .parts
+            .into_iter()
+            .map(|part| ExportedPaper::new(part.imported.paper, Some(part.imported.key)));
+        write(&parts.collect::<Vec<_>>(), options, output)
     })
 }
 
@@ -184,22 +183,26 @@ pub(super) async fn proof(
     output: &Output,
 ) -> Result<(), Failure> {
     let bytes = content(&input::first(options.what).to_string_lossy(), client, output).await?;
-    write(&read(&bytes)?, options, output)
+    write(&[read(&bytes)?], options, output)
 }
 
-fn write(exported: &ExportedPaper, options: &ProofOptions<'_>, output: &Output) -> Result<(), Failure> {
-    let has_key = exported.key.is_some() && !options.without_key;
-    if has_key {
-        warn_of_mediums(exported, output);
+fn write(parts: &[ExportedPaper], options: &ProofOptions<'_>, output: &Output) -> Result<(), Failure> {
+    let has_key = parts.iter().all(|one| one.key.is_some()) && !options.without_key;
+    for one in parts.iter().filter(|_| has_key) {
+        warn_of_mediums(one, output);
     }
-    let page = page(&exported.paper, exported.key.as_ref(), has_key);
+    let page = proof::joined(
+        parts
+            .iter()
+            .map(|one| page(&one.paper, one.key.as_ref(), has_key)),
+    );
     NewFile::replacing(options.out, proof::BEGINNING)?.save(page.as_bytes())?;
     let written = Written {
         file: options.out.to_owned(),
         has_key,
     };
     output.show(&written, |_| {
-        let questions = exported.paper.items.len();
+        let questions = parts.iter().map(|one| one.paper.items.len()).sum::<usize>();
         let key = if has_key { "" } else { ", without the answer key" };
         format!(
             "{} in {}{key}; open it in a browser and print it",

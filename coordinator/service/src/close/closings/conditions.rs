@@ -49,13 +49,20 @@ pub(crate) async fn require_over(
     exam: ExamId,
     sittings: BTreeSet<SittingId>,
 ) -> Result<(), ServiceError> {
-    let Some(sitting) = running_sitting(service, exam, sittings).await? else {
+    if running_sitting(service, exam, sittings.clone()).await?.is_none() {
         return Ok(());
-    };
+    }
     let worker = service.clone();
-    Err(ServiceError::conflict(
-        blocking::run(move || why_running(&worker, &sitting)).await?,
-    ))
+    // A sitting in which somebody writes is named before one that only waits for absentees.
+    let explain = move || {
+        let running = verdicts::all_still_sat(&worker, &sittings);
+        running
+            .map(|sitting| why_running(&worker, &sitting))
+            .min_by_key(|(begun, _)| *begun == 0)
+    };
+    blocking::run(explain)
+        .await?
+        .map_or(Ok(()), |(_, why)| Err(ServiceError::conflict(why)))
 }
 
 /// The check of [`require_over`] without its explanation, which takes a walk over all candidates.
@@ -71,8 +78,8 @@ pub(crate) async fn running_sitting(
     blocking::run(move || verdicts::still_sat(&worker, &sittings)).await
 }
 
-/// Says for whom a sitting still runs, and until when. Blocks.
-fn why_running(service: &Service, sitting: &Sitting) -> String {
+/// Counts those who write, and says for whom a sitting still runs, and until when. Blocks.
+fn why_running(service: &Service, sitting: &Sitting) -> (usize, String) {
     let now = service.now();
     let (candidates, closes) = service.centre.read(|state| {
         let held = state
@@ -112,9 +119,10 @@ fn why_running(service: &Service, sitting: &Sitting) -> String {
         ),
         _ => format!("{} begun and not handed in", have(begun)),
     };
-    format!(
+    let text = format!(
         "sitting {} still runs, because {why}. It is over by {}",
         sitting.id,
         time_in_india(until)
-    )
+    );
+    (begun, text)
 }

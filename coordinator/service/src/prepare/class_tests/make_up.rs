@@ -138,14 +138,12 @@ async fn seal_again(
             answer_key::newest(&worker, source)?,
         ))
     };
-    let paper = publish::publish(
-        service,
-        caller,
-        blocking::run(read).await??,
-        title,
-        Some(source.paper),
-    )
-    .await?;
+    let sealing = publish::Sealing {
+        title: title.into(),
+        version_of: Some(source.paper),
+        ..publish::Sealing::default()
+    };
+    let paper = publish::publish(service, caller, blocking::run(read).await??, &sealing).await?;
     service
         .wait_until_applied(|state| state.paper(paper).map(|_| paper))
         .await

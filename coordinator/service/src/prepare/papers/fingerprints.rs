@@ -23,15 +23,25 @@ struct Content<'a> {
 /// The fingerprints of each question. A question that people mark has no answer key, and gets none.
 pub(super) fn of_paper(paper: &Paper) -> Vec<Fingerprints> {
     let of_item = |item: &Item| {
-        let languages = paper.languages.iter().filter(|_| !item.is_marked_by_hand);
-        languages
-            .filter_map(|language| fingerprint(paper, item, language))
-            .collect()
+        if item.is_marked_by_hand {
+            Vec::new()
+        } else {
+            of_question(paper, item)
+        }
     };
     paper.items.iter().map(of_item).collect()
 }
 
-/// The fingerprints of what a key accepts, by the options' words and not by their places. Use it only once the key is open.
+/// The fingerprints of any question, an essay too.
+pub(crate) fn of_question(paper: &Paper, item: &Item) -> Fingerprints {
+    paper
+        .languages
+        .iter()
+        .filter_map(|language| fingerprint(paper, item, language))
+        .collect()
+}
+
+/// The fingerprints of what a key accepts, by the options' words and not by their places. No reply may use it while the key is sealed.
 pub(crate) fn of_key(paper: &Paper, item: &Item, key: &ItemKey) -> Fingerprints {
     let in_language = |language: &String| {
         let mut content = Content {

@@ -4,6 +4,8 @@
 //! into the state is the sealed paper and the two keys wrapped under the cluster key. Only a release puts the paper's key
 //! into the state in the clear.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use cluster::{
     keys::{
@@ -12,11 +14,12 @@ use cluster::{
     },
     raft::ProposeError,
 };
+use exams::blueprint::Tags;
 use import::{
     KeepOrder, Options,
-    csv::Imported,
+    bank::{self, Bank, Part},
     format::Format,
-    paper::{self, Source},
+    paper::Source,
 };
 use ops_api::{
     InputError, PaperImported, input_errors,
@@ -28,17 +31,39 @@ use ops_api::{
 use papers::{KeySet, seal};
 use protocol::{
     hash::Hash,
-    ids::{PaperId, PaperRef},
+    ids::{ItemNo, PaperId, PaperRef},
     limits::BLOB_CHUNK_BYTES,
     outline::Outline,
     paper::Paper,
 };
-use state::{Command, Outcome, Rejection, State, SubjectCommand, languages::LanguageCommand};
+use state::{
+    Command, Outcome, Rejection, State, SubjectCommand, banks::BankCommand, languages::LanguageCommand,
+};
 
+use super::tags;
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
 
 /// Somebody else may publish between our look at the next number and our proposal; then it is sealed anew.
 const NUMBER_TRIES_MAX: usize = 5;
+
+/// How a paper is published.
+#[derive(Default)]
+pub(crate) struct Sealing {
+    /// What staff call it.
+    pub(crate) title: String,
+    pub(crate) version_of: Option<PaperId>,
+    pub(crate) tags: BTreeMap<ItemNo, Tags>,
+    pub(crate) hand: Option<Hand>,
+}
+
+/// A paper's place in its draw.
+#[derive(Clone, Copy)]
+pub(crate) struct Hand {
+    pub(crate) draw: u32,
+    pub(crate) place: u16,
+    /// All papers of the draw are padded to this.
+    pub(crate) gzip_bytes: usize,
+}
 
 /// A paper as it goes into the state.
 struct Sealed {
@@ -80,33 +105,53 @@ impl Handler for ImportPaper {
             self.title.clone().unwrap_or_default(),
             self.version_of.map(PaperId),
         );
-        let (imported, skipped) = blocking::run(move || read_file(&self)).await??;
-        let warnings = imported.warnings.iter().cloned().map(InputError::from).collect();
-        let paper = publish(
-            &service,
-            &caller,
-            (imported.paper, imported.key.into()),
-            &title,
-            version_of,
-        )
-        .await?;
-        let row = service
+        let (parts, skipped) = blocking::run(move || read_parts(&self)).await??;
+        let (count, mut sealed, mut warnings) = (parts.len(), Vec::new(), Vec::new());
+        if count > 1 {
+            service.require_level(11, "a file of more than 1,000 questions")?;
+            if version_of.is_some() {
+                return Err(ServiceError::bad_request(
+                    "a file of more than 1,000 questions is a bank, and cannot be a version of a paper",
+                ));
+            }
+        }
+        for (place, Part { imported, tags, .. }) in (1..).zip(parts) {
+            warnings.extend(imported.warnings.into_iter().map(InputError::from));
+            let title = if count > 1 {
+                format!("{title}, part {place} of {count}")
+            } else {
+                title.clone()
+            };
+            let sealing = Sealing {
+                title,
+                version_of,
+                tags,
+                hand: None,
+            };
+            sealed.push(
+                publish(&service, &caller, (imported.paper, imported.key.into()), &sealing)
+                    .await?
+                    .to_string(),
+            );
+        }
+        let mut further = service
             .wait_until_applied(|state| {
-                query::papers(state)
-                    .into_iter()
-                    .find(|row| row.paper == paper.to_string())
+                let mut rows = query::papers(state);
+                rows.retain(|row| sealed.contains(&row.paper));
+                (rows.len() == count).then_some(rows)
             })
             .await?;
         Ok(PaperImported {
-            row,
+            row: further.remove(0),
+            further,
             skipped,
             warnings,
         })
     }
 }
 
-/// Reads a file as an import would; what was left out comes with it.
-pub(super) fn read_file(request: &ImportPaper) -> Result<(Imported, Vec<InputError>), ServiceError> {
+/// Reads a file as an import would, and also gives what was left out. It has several parts only if it is too long for a paper.
+pub(super) fn read_parts(request: &ImportPaper) -> Result<(Vec<Part>, Vec<InputError>), ServiceError> {
     let (format, bytes, decisions) =
         paper_file::split(request.format.as_deref().unwrap_or_default(), &request.body.0)
             .map_err(|error| ServiceError::bad_request(format!("decisions: {error}")))?;
@@ -135,31 +180,32 @@ pub(super) fn read_file(request: &ImportPaper) -> Result<(Imported, Vec<InputErr
         key_from_emphasis: request.key_from_emphasis.unwrap_or_default(),
         columns: columns.map_err(|error| ServiceError::bad_request(format!("columns: {error}")))?,
     };
-    let partly = paper::read_with_decisions(source, &|_| None, &options, &decisions)?;
-    let (mut imported, skipped) = if request.partial {
-        (partly.imported, input_errors(partly.errors))
-    } else {
-        (partly.whole()?, Vec::new())
-    };
-    if let Some(kept) = kept {
-        kept.keep(&mut imported);
+    let Bank {
+        mut parts, errors, ..
+    } = bank::read(source, &options, &decisions)?;
+    if !request.partial && !errors.is_empty() {
+        return Err(errors.into());
     }
-    if let Some(text) = request.penalty.as_deref().filter(|text| !text.is_empty()) {
-        imported.set_penalty(
-            text.parse()
-                .map_err(|error| ServiceError::bad_request(format!("penalty: {error}")))?,
-        );
+    for Part { imported, .. } in &mut parts {
+        if let Some(kept) = kept {
+            kept.keep(imported);
+        }
+        if let Some(text) = request.penalty.as_deref().filter(|text| !text.is_empty()) {
+            imported.set_penalty(
+                text.parse()
+                    .map_err(|error| ServiceError::bad_request(format!("penalty: {error}")))?,
+            );
+        }
     }
-    Ok((imported, skipped))
+    Ok((parts, input_errors(errors)))
 }
 
-/// Seals a paper under the next number, or as the next version `of` an earlier one.
+/// Seals a paper under the next number, or as the next version of an earlier one.
 pub(crate) async fn publish(
     service: &Service,
     caller: &Caller,
     (texts, keys): (Paper, KeySet),
-    title: &str,
-    of: Option<PaperId>,
+    sealing: &Sealing,
 ) -> Result<PaperRef, ServiceError> {
     let electives = &keys.common.electives;
     if service
@@ -169,7 +215,9 @@ pub(crate) async fn publish(
         let why = "electives, and more than 500 questions, are possible once the upgrade of the main server is finished";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
     }
-    let mut number = service.centre.read(|state| state.next_paper(of))?;
+    let mut number = service
+        .centre
+        .read(|state| state.next_paper(sealing.version_of))?;
     for _ in 0..NUMBER_TRIES_MAX {
         let sealed = seal(
             service,
@@ -178,29 +226,28 @@ pub(crate) async fn publish(
                 ..texts.clone()
             },
             keys.clone().numbered(number),
+            sealing.hand,
         )
         .await?;
         let blob = put_blob(service, caller, &sealed.bytes).await?;
-        if !electives.is_empty() {
-            service
-                .propose(caller, Command::SetElectives(blob, electives.clone()))
-                .await?;
-        }
-        if service.centre.read(State::level) >= 10 {
-            let note = LanguageCommand::Note(blob, texts.languages.clone());
-            service
-                .propose(caller, Command::Subject(SubjectCommand::Languages(note)))
-                .await?;
-        }
-        let command = Command::PublishPaper {
-            paper: of,
-            title: title.to_owned(),
+        note_for_nodes(service, caller, blob, (&texts, &keys)).await?;
+        tags::store(service, caller, (number, blob), &sealing.tags).await?;
+        let mut command = Command::PublishPaper {
+            paper: sealing.version_of,
+            title: sealing.title.clone(),
             blob,
             bytes: sealed.bytes.len() as u32,
             outline: sealed.outline,
             wrapped_key: sealed.wrapped_key,
             wrapped_answer_key: sealed.wrapped_answer_key,
         };
+        if let Some(Hand { draw, place, .. }) = sealing.hand {
+            command = Command::Subject(SubjectCommand::Banks(BankCommand::Seal(
+                draw,
+                place,
+                command.into(),
+            )));
+        }
         match service.centre.propose(&caller.audit_name(), command).await {
             Ok(Outcome::Paper(paper)) => return Ok(paper),
             Ok(_) => {
@@ -217,19 +264,53 @@ pub(crate) async fn publish(
     ))
 }
 
-async fn seal(service: &Service, texts: Paper, keys: KeySet) -> Result<Sealed, ServiceError> {
-    let cluster_key = service.cluster_key.clone();
-    blocking::run(move || seal_and_wrap(&cluster_key, &texts, &keys)).await?
+/// Nodes never open a paper, so they are told its electives and languages.
+async fn note_for_nodes(
+    service: &Service,
+    caller: &Caller,
+    blob: Hash,
+    (texts, keys): (&Paper, &KeySet),
+) -> Result<(), ServiceError> {
+    let electives = &keys.common.electives;
+    if !electives.is_empty() {
+        service
+            .propose(caller, Command::SetElectives(blob, electives.clone()))
+            .await?;
+    }
+    if service.centre.read(State::level) >= 10 {
+        let note = LanguageCommand::Note(blob, texts.languages.clone());
+        service
+            .propose(caller, Command::Subject(SubjectCommand::Languages(note)))
+            .await?;
+    }
+    Ok(())
 }
 
-fn seal_and_wrap(cluster_key: &ClusterKey, texts: &Paper, keys: &KeySet) -> Result<Sealed, ServiceError> {
+async fn seal(
+    service: &Service,
+    texts: Paper,
+    keys: KeySet,
+    hand: Option<Hand>,
+) -> Result<Sealed, ServiceError> {
+    let cluster_key = service.cluster_key.clone();
+    blocking::run(move || seal_and_wrap(&cluster_key, &texts, &keys, hand.map_or(0, |one| one.gzip_bytes)))
+        .await?
+}
+
+fn seal_and_wrap(
+    cluster_key: &ClusterKey,
+    texts: &Paper,
+    keys: &KeySet,
+    gzip_bytes: usize,
+) -> Result<Sealed, ServiceError> {
     let outline = texts.outline();
     let paper = outline.paper;
     keys.common
         .check(&outline)
         .map_err(|error| ServiceError::conflict(error.to_string()))?;
     let key: [u8; 32] = rand::random();
-    let bytes = seal::seal(texts, &key).map_err(|error| ServiceError::conflict(error.to_string()))?;
+    let bytes = seal::seal_padded(texts, &key, gzip_bytes)
+        .map_err(|error| ServiceError::conflict(error.to_string()))?;
     let answer_key = keys.to_bytes().map_err(ServiceError::fault)?;
     Ok(Sealed {
         bytes: bytes.into(),

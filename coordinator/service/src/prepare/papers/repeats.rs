@@ -77,7 +77,7 @@ pub(crate) async fn of_sittings(
 
 /// Outside an exam, the opening of a key is recorded only where there are officers. So a scored sitting counts too, but only
 /// if its paper was sat. Otherwise one officer could score an empty sitting on guessed questions, and test them against a sealed paper.
-fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
+pub(crate) fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<PaperRef> {
     let is_open = |one: &&Sitting| {
         state.key_opened(one.paper).is_some()
             || (state.current_scores(one.id).is_some() && state.was_sat(one.paper, now))
@@ -106,11 +106,15 @@ fn sat_before(state: &State, paper: PaperRef, now: Instant) -> BTreeSet<PaperRef
 }
 
 /// Compares fingerprints, so it misses a question that was reworded. An earlier version of the same paper is named even if nothing matches.
+/// A drawn paper is compared only after its release. Its draw has left known questions out.
 fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
     let now = service.now();
-    let mut others = service
-        .centre
-        .read(|state| state.paper(paper).map(|_| papers_with_open_keys(state, now)))?;
+    let mut others = service.centre.read(|state| {
+        state
+            .paper(paper)
+            .filter(|_| !state.is_hand_secret(paper))
+            .map(|_| papers_with_open_keys(state, now))
+    })?;
     let sealed = &service.centre.read(|state| sat_before(state, paper, now)) - &others;
     others.extend(&sealed);
     others.remove(&paper);

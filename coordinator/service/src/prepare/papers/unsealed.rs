@@ -13,7 +13,7 @@ use state::{Command, State, SubjectCommand, keys::KeyCommand};
 
 use super::{
     answer_key,
-    publish::{self, read_file},
+    publish::{self, read_parts},
     verdicts,
 };
 use crate::{
@@ -75,6 +75,7 @@ impl Handler for ExportPaper {
 impl Handler for ComparePaper {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
+        verdicts::require_known_hand(&service, paper)?;
         let import = ImportPaper {
             // The file is not published, so any title will do.
             title: Some("compared".to_owned()),
@@ -88,7 +89,14 @@ impl Handler for ComparePaper {
             key_from_emphasis: self.key_from_emphasis,
             body: self.body,
         };
-        let (file, _) = blocking::run(move || read_file(&import)).await??;
+        let (mut parts, _) = blocking::run(move || read_parts(&import)).await??;
+        let file = parts
+            .pop()
+            .filter(|_| parts.is_empty())
+            .ok_or_else(|| {
+                ServiceError::bad_request("the file has more than 1,000 questions, so it is no single paper")
+            })?
+            .imported;
         // The verdict on the key confirms a guess, so it is audited and rate-limited.
         if service.centre.read(State::has_exams) {
             service

@@ -201,6 +201,14 @@ pub(crate) fn is_over(service: &Service, paper: PaperRef) -> bool {
 
 /// A sitting in which somebody can still answer the paper of one of these. Blocks.
 pub(crate) fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Option<Sitting> {
+    all_still_sat(service, sittings).next()
+}
+
+/// Like [`still_sat`], but goes on after the first.
+pub(crate) fn all_still_sat(
+    service: &Service,
+    sittings: &BTreeSet<SittingId>,
+) -> impl Iterator<Item = Sitting> {
     let now = service.now();
     let recent: Vec<Sitting> = service.centre.read(|state| {
         let papers: BTreeSet<PaperRef> = sittings
@@ -213,7 +221,7 @@ pub(crate) fn still_sat(service: &Service, sittings: &BTreeSet<SittingId>) -> Op
             .filter(|one| papers.contains(&one.paper) && now < state.last_close(one).plus_ms(OVERRUN_MS));
         recent.cloned().collect()
     });
-    recent.into_iter().find(|sitting| {
+    recent.into_iter().filter(move |sitting| {
         let candidates = service.centre.read(|state| state.candidates_of([sitting.id]));
         // One officer can empty a sitting and fill it again.
         let may_be_filled = |state: &State| {
@@ -265,4 +273,14 @@ pub(crate) fn answers_until(state: &State, sitting: &Sitting, candidate: Candida
             })
         }
     }
+}
+
+/// Refuses what would tell a setter whether a drawn paper has their question.
+pub(crate) fn require_known_hand(service: &Service, paper: PaperRef) -> Result<(), ServiceError> {
+    if service.centre.read(|state| state.is_hand_secret(paper)) {
+        return Err(ServiceError::forbidden(format!(
+            "paper {paper} was drawn from a bank, so nothing is said of its questions before its release"
+        )));
+    }
+    Ok(())
 }

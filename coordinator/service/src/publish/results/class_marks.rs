@@ -155,6 +155,7 @@ fn repeated_in(service: &Service, view: &View) -> Result<Vec<String>, ServiceErr
         let is_coming = |one: &&Sitting| {
             one.exam().and_then(|exam| state.slips_since(exam)).is_some()
                 && !state.is_closed(one.id)
+                && !(state.has_officers() && state.is_hand_secret(one.paper))
                 && state
                     .all_terms(one)
                     .any(|terms| terms.takes_place() && now < terms.ends())

@@ -76,7 +76,7 @@ impl View {
         for (question, text) in &summary.differing_keys {
             if can_decide && !kept.contains(question) {
                 summary.blockers.push(format!(
-                    "{text}; correct one key, or say in the rules that the key of {question} stands"
+                    "a key differs between two papers: {text}; correct one key, or say in the rules that the key of {question} stands"
                 ));
             } else {
                 summary.warnings.push(text.clone());

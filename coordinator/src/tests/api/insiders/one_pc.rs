@@ -259,14 +259,14 @@ async fn one_mark_finishes_an_essay_of_a_class_test_and_a_second_officer_changes
     board.signed().await;
     let shows = async |path, words: &str| board.console_page(&console, path).await.contains(words);
     assert!(shows("/exams/tet/ranking", "waits for marking").await);
-    assert!(!shows("/exams/tet/marking", "Download the workbook").await);
+    assert!(!shows("/exams/tet/marking", "See the results").await);
     for marks in [4, 7] {
         board.mark("asha", "asha", marks).await.unwrap();
         let rows = board.get("asha", "exams/tet/ranking").await.unwrap();
         assert_eq!(rows[0]["status"], "scored");
         assert!(shows("/exams/tet/ranking", &format!("{marks} of 10")).await);
     }
-    assert!(shows("/exams/tet/marking", "Download the workbook").await);
+    assert!(shows("/exams/tet/marking", "See the results").await);
     assert!(shows("/marking/1/progress", "One mark is enough").await);
     assert!(!shows("/marking/1/progress", "markers").await);
     let stage = json!({ "stage": "provisional" });

@@ -1,6 +1,7 @@
 //! Properties over the table of operations: no reply depends on a sealed key or on sealed answers, and nobody alone changes a closed exam.
 
 mod answers;
+mod seeds;
 
 use ops_api::{Method, Spec, operations::specs};
 use protocol::{ids::OptionId, response::Response};

@@ -79,7 +79,7 @@ pub(super) fn node(name: &str, district: DistrictId) -> Command {
     token_for(NewNewcomer::NewNode { name, district })
 }
 
-pub(super) fn publication(number: u32) -> Command {
+pub(crate) fn publication(number: u32) -> Command {
     let item = ItemOutline {
         no: ITEM,
         kind: ResponseKind::Choice { options: 4 },

@@ -83,6 +83,9 @@ fn subjects_write_their_golden_audit_entries_and_rows() {
         if matches!(golden.commands[0].1, SubjectCommand::Shifts(_)) {
             crate::shifts::prepare_golden(&mut state);
         }
+        if matches!(golden.commands[0].1, SubjectCommand::Banks(_)) {
+            must_apply(&mut state, samples::publication(5));
+        }
         let mut founding = matches!(golden.commands[0].1, SubjectCommand::OnePc(_)).then(being_founded);
         let state = founding.as_mut().unwrap_or(&mut state);
         for (_, command, expected) in golden.commands {

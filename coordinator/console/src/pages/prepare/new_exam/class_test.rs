@@ -4,6 +4,7 @@ use ops_api::{
     CreateSitting, InputError, ScheduleRequest, SittingRow,
     access::approvals::ListRequests,
     prepare::{
+        banks::Blueprint,
         exams::{CreateExam, ListExams, NewExam},
         papers::{ListPapers, ReleasePaper, ScheduleRelease},
         sittings::PlanSitting,
@@ -15,11 +16,13 @@ use tokio::sync::Mutex;
 use super::{
     batches::{self, Batch},
     class_list::{Class, Source},
+    questions::Questions,
 };
 use crate::{
     pages::prepare::{
         class_tests::start_time,
-        papers::{Findings, Upload},
+        draws::{self, Units},
+        papers::Findings,
     },
     prelude::*,
 };
@@ -41,6 +44,8 @@ struct Checked {
     name: String,
     list: Result<Class, Vec<InputError>>,
     paper: Findings,
+    /// A draw that waits for a second officer cannot be part of this form, so only one who approves alone is offered it.
+    units: Option<Units>,
     /// The sitting that the whole class would have together.
     sitting: CreateSitting,
     batches: Vec<Batch>,
@@ -49,8 +54,8 @@ struct Checked {
 /// Shows what the form would make, or makes it once that is confirmed and nothing is wrong.
 pub(super) async fn answer(mut cx: Context, name: String) -> PageResult {
     let source = Source::take(&mut cx).await?;
-    let (sitting, upload) = (sitting(&cx, source.districts())?, Upload::read(&cx.form).await?);
-    let paper = upload.check(&cx.form).await?;
+    let (sitting, questions) = (sitting(&cx, source.districts())?, Questions::read(&cx).await?);
+    let paper = questions.check(&cx).await?;
     let (list, mut batches) = (source.read(&cx, paper.electives.clone()).await?, Vec::new());
     if let Ok(class) = &list {
         batches = batches::divide(&cx, &class.list, &sitting)?;
@@ -58,14 +63,19 @@ pub(super) async fn answer(mut cx: Context, name: String) -> PageResult {
             batches::check_free(&cx, &name, slips, &batches).await?;
         }
     }
+    let units = Units::read(&cx.form, paper.units.clone(), batches.len() as u16)?;
     match list {
         Ok(class) if paper.is_whole && cx.form.has("confirmed") => {
+            let blueprint = units.blueprint(&cx.form)?;
+            if paper.is_bank && blueprint.is_none() {
+                return Err(ServiceError::bad_request(t("new_exam.say_how_many")));
+            }
             let done = if class.earlier.is_some() {
                 t("new_exam.slips_stay")
             } else {
                 t("new_exam.title_is_created")
             };
-            make(&cx, &name, class, upload, batches).await?;
+            make(&cx, &name, class, (questions, blueprint), batches).await?;
             Ok(Reply::done(
                 format!("/exams/{name}/slips"),
                 done.with("title", cx.form.text("title")),
@@ -75,6 +85,7 @@ pub(super) async fn answer(mut cx: Context, name: String) -> PageResult {
             name,
             list,
             paper,
+            units: crate::texts::is_alone().then_some(units),
             sitting,
             batches,
         }),
@@ -111,15 +122,22 @@ async fn make(
     cx: &Context,
     name: &str,
     class: Class,
-    upload: Upload,
+    (questions, blueprint): (Questions, Option<Blueprint>),
     batches: Vec<Batch>,
 ) -> Result<(), ServiceError> {
-    let (title, import) = (cx.form.text("title"), upload.request(&cx.form)?);
+    let title = cx.form.text("title");
     let _turn = MAKING.lock().await;
     let mut all = cx.call(ListExams {}).await?.into_iter();
-    let exam = if let Some(begun) =
-        all.find(|one| one.name == name && one.title == title && (one.has_slips() || one.registered == 0))
-    {
+    let begun =
+        all.find(|one| one.name == name && one.title == title && (one.has_slips() || one.registered == 0));
+    // The papers come first, so that a draw which lacks questions leaves no exam behind.
+    let papers = match begun.as_ref().and_then(|one| one.sittings.first()) {
+        Some(first) => draws::draw_of(cx, &first.paper)
+            .await?
+            .map_or_else(|| vec![first.paper.clone()], |draw| draw.papers),
+        None => questions.seal(cx, blueprint).await?,
+    };
+    let exam = if let Some(begun) = begun {
         begun
     } else {
         let body = NewExam {
@@ -131,11 +149,7 @@ async fn make(
         cx.call(CreateExam { body }).await?
     };
     let (mut planned, mut own) = (exam.sittings, vec![None; class.list.people.len()]);
-    let paper = match planned.first() {
-        Some(first) => first.paper.clone(),
-        None => cx.call(import).await?.row.paper,
-    };
-    for (place, batch) in batches.iter().enumerate() {
+    for (place, (batch, paper)) in batches.iter().zip(papers.iter().cycle()).enumerate() {
         if place == planned.len() {
             let body = CreateSitting {
                 paper: paper.clone(),
@@ -152,10 +166,12 @@ async fn make(
     if exam.registered == 0 {
         class.register(cx, exam.name, own).await?;
     }
-    match planned.iter().min_by_key(|row| row.opens) {
-        Some(first) => release(cx, first).await,
-        None => Ok(()),
+    planned.sort_by_key(|row| row.opens);
+    planned.dedup_by_key(|row| row.paper.clone());
+    for sitting in &planned {
+        release(cx, sitting).await?;
     }
+    Ok(())
 }
 
 /// Where two officers decide, this is the first approval.

@@ -245,6 +245,19 @@ impl Split {
         Ok(answer)
     }
 
+    /// Whether a key goes on to a second option with its text, as in `b) blue, c) green`.
+    fn ends_with_option(&self, text: &str) -> bool {
+        labels::within(text).any(|(at, label)| {
+            let option = self
+                .sequence
+                .place(label.name)
+                .and_then(|place| self.options.get(place));
+            option.is_some_and(|one| {
+                comparable(&text_of(&one.blocks)) == comparable(&text[at + label.length..])
+            })
+        })
+    }
+
     /// The options in `a, b` or `(a) and (c)`, unless an option itself lists such labels. `a or b` is no such list.
     fn places_of(&self, key: &str) -> Option<Vec<usize>> {
         let places = |text: &str| -> Vec<Option<usize>> {
@@ -389,7 +402,11 @@ impl Split {
             .and_then(by_text);
         match (by_label, named) {
             (Some(one), Some(other)) if one != other => Err(ambiguous(one, other)),
-            (Some(_), None) if text.is_some_and(names_another) => Err(unknown()),
+            (Some(_), None)
+                if text.is_some_and(|text| names_another(text) || self.ends_with_option(text)) =>
+            {
+                Err(unknown())
+            }
             (one, other) => one.or(other).ok_or_else(unknown),
         }
     }

@@ -32,7 +32,7 @@ pub(super) fn contents(parent: &Element) -> Vec<&Element> {
         match element.name.as_str() {
             "material" | "flow" | "flow_mat" | "flow_label" => found.extend(contents(element)),
             "mat_extension" if element.first("mat_formattedtext").is_some() => {
-                found.extend(contents(element))
+                found.extend(contents(element));
             }
             "qticomment" => {}
             _ => found.push(element),

@@ -56,6 +56,10 @@ impl Classifier {
         })
     }
 
+    pub(crate) fn is_unit(&self) -> bool {
+        self.kind == "unit"
+    }
+
     pub(crate) fn tags(&self, cell: &str) -> Tags {
         let value = if is_number(cell) {
             format!("{} {cell}", self.word)

@@ -18,7 +18,7 @@ impl World {
             ClassAct::UseSlips => {
                 self.board
                     .propose(Command::Subject(SubjectCommand::Slips(SlipCommand::Use(tet()))))
-                    .await
+                    .await;
             }
             ClassAct::StartNow => self.start_now().await?,
             ClassAct::ReplacePaper => self.replace_paper().await?,
@@ -125,11 +125,11 @@ impl World {
             let why = before["blockers"].to_string();
             return (!why.contains("correct one key")).then(|| self.breach(Breach::ClassIsStuck, why));
         };
-        if !asked.is_null() {
+        if asked.is_object() {
             let shown = self.approve(&asked).await.unwrap();
             self.model.publications += 1;
             self.check_publication(&shown).await;
-            assert_eq!(self.ask(PATH, json!({})).await, Some(Value::Null));
+            assert_eq!(self.ask(PATH, json!({})).await, Some(json!("")));
         }
         self.carry_files().await;
         assert_eq!(self.board.get("asha", PATH).await.unwrap()["is_current"], true);

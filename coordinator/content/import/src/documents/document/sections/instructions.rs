@@ -68,3 +68,31 @@ impl Reader<'_> {
             .push(Note::of_lines(places, format!("{} {what}", quoted(blocks))));
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::{Options, bank, decisions::Decisions, format::Format, paper::Source};
+
+    #[test]
+    fn instructions_are_kept_without_the_title_and_a_promised_choice_is_warned_of() {
+        let text = "Modern College\n\nInstructions:\nAttempt any two.\n\n1. Which rivers?\n(a) These\n(b) Those\nAns: a\n";
+        let source = Source {
+            name: "",
+            bytes: text.as_bytes(),
+            format: Some(Format::Text),
+            language: "en",
+            title: "T",
+        };
+        let read = bank::read(source, &Options::default(), &Decisions::default())
+            .unwrap()
+            .parts
+            .remove(0)
+            .imported;
+        assert_eq!(read.paper.instructions()["en"], "Instructions:\nAttempt any two.");
+        assert!(
+            format!("{:?}", read.warnings).contains("counts every question"),
+            "{:?}",
+            read.warnings
+        );
+    }
+}

@@ -1,0 +1,245 @@
+//! Reads an uploaded file of questions as its form says, and shows what it would be. Nothing of it is kept.
+
+use std::collections::BTreeMap;
+
+use base64::{Engine, engine::general_purpose::STANDARD};
+use bytes::Bytes;
+use exams::blueprint::{self, BlueprintRow, Tags};
+use import::{
+    Options,
+    bank::{self, Part},
+    decisions::Decisions,
+    folder::packed,
+    format::{Format, HEAD_BYTES, Recognised, recognise},
+    paper::Source,
+    review::review,
+    summary::Summary,
+    survey,
+};
+use ops_api::{
+    InputError, input_errors,
+    prepare::{paper_file, papers::ImportPaper},
+};
+use protocol::choices::Electives;
+
+use super::settle::{self, Settle};
+use crate::{
+    form::{Form, unreadable},
+    pages::prepare::columns::{self, ColumnsStep},
+    prelude::*,
+    reply::render,
+};
+
+/// A paper's file, with what its form says about reading it.
+#[derive(Clone)]
+pub(crate) struct Upload {
+    format: Format,
+    bytes: Bytes,
+    language: String,
+    options: Options,
+    decisions: Decisions,
+}
+
+/// What a check of a paper found. Its template adds the button that seals the paper.
+#[derive(Default, Template)]
+#[template(path = "prepare/papers/findings.html")]
+pub(crate) struct Findings {
+    pub(crate) html: String,
+    /// Whether it can be sealed.
+    pub(crate) is_whole: bool,
+    /// Whether it is too long to be sat.
+    pub(crate) is_bank: bool,
+    pub(crate) units: Vec<BlueprintRow>,
+    pub(crate) electives: Electives,
+    /// The warning that the exam's applicants chose electives which the paper lacks.
+    pub(crate) lacking: Option<Text>,
+}
+
+#[derive(Template)]
+#[template(path = "prepare/papers/checked.html")]
+struct Checked {
+    settle: Option<Settle>,
+    /// Of a paper that can be sealed.
+    summary: Option<Summary>,
+    /// The number of all questions, if `summary` is only of the first part.
+    bank_size: Option<usize>,
+    /// Those that `settle` does not show; the same for the warnings.
+    errors: Vec<InputError>,
+    warnings: Vec<InputError>,
+    /// The questions without their key, as Base64 of JSON.
+    paper: Option<String>,
+    /// Their file, to be sent again with the next decision or the seal; empty if there are none.
+    decisions: String,
+    /// What the person said the columns are, to be sent again with the seal.
+    columns: String,
+}
+
+/// The uploaded file with its format. Several files are one paper, and become a zip.
+async fn uploaded(form: &Form) -> Result<(Format, Bytes), ServiceError> {
+    let files = form.files().to_vec();
+    if files.len() > 1 {
+        return blocking::run(move || {
+            let by_name: BTreeMap<_, _> = files
+                .iter()
+                .map(|(name, bytes)| (name.clone(), bytes.to_vec()))
+                .collect();
+            if by_name.len() < files.len() {
+                return Err(ServiceError::bad_request(t("papers.same_name")));
+            }
+            Ok((Format::Package, packed(&by_name).map_err(unreadable)?.into()))
+        })
+        .await?;
+    }
+    let (name, bytes) = form.file()?;
+    match recognise(&name, &bytes[..bytes.len().min(HEAD_BYTES)]) {
+        Recognised::Questions(format) => blocking::run(move || Ok((format.refined(&bytes), bytes))).await?,
+        Recognised::Other(why) | Recognised::Unknown(why) => Err(ServiceError::bad_request(why)),
+    }
+}
+
+impl Upload {
+    pub(crate) async fn read(form: &Form) -> Result<Self, ServiceError> {
+        let (format, bytes) = uploaded(form).await?;
+        let named = form
+            .files()
+            .first()
+            .and_then(|(name, _)| format.language_of(name));
+        Ok(Self {
+            format,
+            bytes,
+            language: named.map_or_else(|| form.text("language"), str::to_owned),
+            options: Options {
+                key_from_emphasis: form.has("emphasis"),
+                columns: columns::mapping(form)?,
+            },
+            decisions: settle::decisions(form)?,
+        })
+    }
+
+    pub(crate) async fn check(&self, form: &Form) -> Result<Findings, ServiceError> {
+        let (upload, form) = (self.clone(), form.clone());
+        blocking::run(move || {
+            let source = Source {
+                name: "",
+                bytes: &upload.bytes,
+                format: Some(upload.format),
+                language: &upload.language,
+                title: &form.text("title"),
+            };
+            check(&form, source, upload.format, &upload.options, &upload.decisions)
+        })
+        .await?
+    }
+
+    /// The operation that seals it.
+    pub(crate) fn request(self, form: &Form) -> Result<ImportPaper, ServiceError> {
+        let (format, body) = paper_file::joined(self.format.id(), self.bytes, &self.decisions);
+        Ok(ImportPaper {
+            title: Some(form.text("title")),
+            partial: form.has("partial"),
+            version_of: None,
+            format,
+            language: Some(self.language),
+            keep_order: form.get("order")?,
+            penalty: form.get("penalty")?,
+            columns: Some(self.options.columns.to_string()),
+            key_from_emphasis: Some(self.options.key_from_emphasis),
+            body,
+        })
+    }
+}
+
+/// Says what the file would be as a paper, and keeps nothing of it.
+fn check(
+    form: &Form,
+    source: Source<'_>,
+    format: Format,
+    options: &Options,
+    decisions: &Decisions,
+) -> Result<Findings, ServiceError> {
+    let (mut parts, mut errors) = match bank::read(source, options, decisions) {
+        Ok(read) => (read.parts, read.errors),
+        Err(errors) => (Vec::new(), errors),
+    };
+    let bank_size = (parts.len() > 1).then(|| parts.iter().map(|part| part.imported.paper.items.len()).sum());
+    let (units, mut imported) = (units(&parts), parts.first_mut().map(|part| &mut part.imported));
+    if let Some(imported) = imported.as_mut().filter(|_| form.has("penalty")) {
+        imported.set_penalty(form.text("penalty").parse().map_err(unreadable)?);
+    }
+    let paper = imported.as_ref().map(|imported| &imported.paper);
+    let name = form.files().first().map_or("", |(name, _)| name);
+    let mut settle =
+        review(source, options, decisions).and_then(|review| Settle::of(review, paper, decisions, name));
+    if imported.is_none() && settle.is_none() {
+        let Some(columns) = survey::paper(format, source.bytes, &options.columns) else {
+            return Err(errors.into());
+        };
+        let html = render(&ColumnsStep::of_paper(form, columns, input_errors(errors)))?;
+        return Ok(Findings {
+            html,
+            ..Findings::default()
+        });
+    }
+    let whole = imported
+        .as_ref()
+        .filter(|_| errors.is_empty() || form.has("partial"));
+    let summary = whole.map(|imported| Summary::of(imported, source.title, format));
+    let paper = paper
+        .map(serde_json::to_vec)
+        .transpose()
+        .map_err(ServiceError::fault)?;
+    let mut warnings: Vec<_> = parts
+        .into_iter()
+        .flat_map(|part| part.imported.warnings)
+        .collect();
+    if let Some(settle) = &mut settle {
+        errors.errors.retain(|error| !settle.shows(error));
+        warnings.retain(|warning| !settle.shows(warning));
+        settle.other_errors = errors.errors.len();
+    }
+    let offered = summary.iter().flat_map(|summary| summary.electives.keys());
+    let electives = offered.filter_map(|name| name.parse().ok()).collect();
+    let is_whole = summary.is_some();
+    let html = render(&Checked {
+        settle,
+        summary,
+        bank_size,
+        errors: input_errors(errors),
+        warnings: warnings.into_iter().map(InputError::from).collect(),
+        paper: paper.map(|json| STANDARD.encode(json)),
+        decisions: if decisions.is_empty() {
+            String::new()
+        } else {
+            decisions.to_string()
+        },
+        columns: options.columns.to_string(),
+    })?;
+    Ok(Findings {
+        html,
+        is_whole,
+        is_bank: bank_size.is_some(),
+        units,
+        electives,
+        lacking: None,
+    })
+}
+
+fn units(parts: &[Part]) -> Vec<BlueprintRow> {
+    let none = &Tags::new();
+    blueprint::units(parts.iter().flat_map(|part| {
+        part.imported.paper.items.iter().map(move |item| {
+            let elective = part
+                .imported
+                .key
+                .electives
+                .0
+                .iter()
+                .find(|(_, own)| own.contains(&item.no));
+            (
+                part.tags.get(&item.no).unwrap_or(none),
+                item.marks.as_str(),
+                elective.map(|(name, _)| name.as_str()),
+            )
+        })
+    }))
+}

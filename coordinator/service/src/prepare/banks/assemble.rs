@@ -1,0 +1,222 @@
+//! Makes an ordinary paper and its answer key of one hand of questions.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt::Display,
+    str::FromStr,
+};
+
+use exams::blueprint::Blueprint;
+use papers::{
+    AnswerKey, ItemKey, Key, Marks,
+    answer_key::{FileLayout, Section},
+};
+use protocol::{
+    choices::ElectiveItems,
+    ids::ItemNo,
+    paper::{Flow, Item, Paper, PaperOrder, Picture},
+};
+use serde::{Serialize, de::DeserializeOwned};
+use serde_json::Value;
+
+use super::{
+    bank::{Bank, Origin, Question},
+    deals::History,
+};
+use crate::ServiceError;
+
+type Pictures = BTreeMap<String, Picture>;
+
+/// The places of the blueprint's rows, with those of one section together.
+pub(super) fn row_order(blueprint: &Blueprint) -> Vec<usize> {
+    let (rows, mut order) = (&blueprint.rows, (0..blueprint.rows.len()).collect::<Vec<_>>());
+    order.sort_by_cached_key(|place| {
+        rows.iter()
+            .position(|first| first.section == rows[*place].section)
+    });
+    order
+}
+
+/// Parses an optional cell of a blueprint.
+pub(super) fn parsed<T: FromStr<Err: Display>>(cell: Option<&str>) -> Result<Option<T>, ServiceError> {
+    cell.map(|text| {
+        text.parse()
+            .map_err(|error: T::Err| ServiceError::bad_request(error.to_string()))
+    })
+    .transpose()
+}
+
+/// A question that a person or its own program marks has no penalty.
+pub(super) fn takes_penalty(key: &ItemKey) -> bool {
+    !matches!(key.key, Key::ByHand | Key::Program(_))
+}
+
+/// Both have the first source's number until they are sealed.
+pub(super) fn paper(
+    bank: &Bank,
+    history: &History,
+    blueprint: &Blueprint,
+    hand: &[Origin],
+) -> Result<(Paper, AnswerKey), ServiceError> {
+    let (mut paper, penalty) = (
+        blank(bank, blueprint),
+        parsed::<Marks>(blueprint.penalty.as_deref())?,
+    );
+    let (mut items, mut layout, mut electives) =
+        (BTreeMap::new(), FileLayout::default(), ElectiveItems::default());
+    let mut passages = BTreeMap::new();
+    let rows = row_order(blueprint)
+        .into_iter()
+        .map(|place| &blueprint.rows[place]);
+    let rows = rows.flat_map(|row| std::iter::repeat_n(row, row.questions.into()));
+    for ((no, row), origin) in (1..).map(ItemNo).zip(rows).zip(hand) {
+        let one = bank
+            .question(*origin)
+            .ok_or_else(|| ServiceError::fault("a deal names a question that its bank lacks"))?;
+        let source = bank.source(one);
+        let right = history
+            .corrected
+            .get(&(source.paper, one.item.no))
+            .unwrap_or(&one.key);
+        let key = ItemKey {
+            marks: one.key.marks,
+            penalty: penalty
+                .filter(|_| takes_penalty(right))
+                .unwrap_or(one.key.penalty),
+            ..right.clone()
+        };
+        let mut stimulus = None;
+        if let Some(passage) = passage(bank, one) {
+            let place = *passages
+                .entry((origin.0, one.item.stimulus))
+                .or_insert(paper.stimuli.len());
+            if place == paper.stimuli.len() {
+                paper
+                    .stimuli
+                    .push(with_pictures(passage, source, &mut paper.pictures)?);
+            }
+            stimulus = Some(place as u16);
+        }
+        paper.items.push(Item {
+            no,
+            stimulus,
+            section: row.section.clone(),
+            marks: key.marks.to_string(),
+            penalty: key.penalty.to_string(),
+            ..with_pictures(&one.item, source, &mut paper.pictures)?
+        });
+        items.insert(no, key);
+        layout.pairs.extend(one.pairs.clone().map(|pairs| (no, pairs)));
+        if let Some(elective) = parsed(row.elective.as_deref())? {
+            electives.0.entry(elective).or_default().insert(no);
+        }
+    }
+    let sections = name_sections(bank, &mut paper);
+    let instructions = bank.sources[0].instructions();
+    if bank.sources.iter().all(|one| one.instructions() == instructions) {
+        paper.add_instructions(instructions);
+    }
+    let key = AnswerKey {
+        paper: paper.paper,
+        items,
+        sections,
+        layout: Some(layout),
+        electives,
+    };
+    Ok((paper, key))
+}
+
+/// An upper bound of what one question, or a passage with its questions, adds to a paper.
+pub(super) fn bytes_of(bank: &Bank, questions: &[Question]) -> usize {
+    let items: Vec<_> = questions.iter().map(|one| &one.item).collect();
+    let json = serde_json::to_string(&(items, passage(bank, &questions[0]))).unwrap_or_default();
+    let shown = bank
+        .source(&questions[0])
+        .pictures
+        .iter()
+        .filter(|(name, _)| json.contains(*name));
+    json.len() + shown.map(|(_, picture)| picture.data.len()).sum::<usize>()
+}
+
+fn blank(bank: &Bank, blueprint: &Blueprint) -> Paper {
+    let first = &bank.sources[0];
+    Paper {
+        paper: first.paper,
+        title: first
+            .languages
+            .iter()
+            .take(1)
+            .map(|language| (language.clone(), blueprint.title.clone()))
+            .collect(),
+        languages: first.languages.clone(),
+        items: Vec::new(),
+        order: if bank.sources.iter().all(|one| one.order == PaperOrder::Fixed) {
+            PaperOrder::Fixed
+        } else {
+            PaperOrder::Sections
+        },
+        stimuli: Vec::new(),
+        pictures: Pictures::new(),
+    }
+}
+
+fn passage<'a>(bank: &'a Bank, question: &Question) -> Option<&'a Flow> {
+    bank.source(question)
+        .stimuli
+        .get(usize::from(question.item.stimulus?))
+}
+
+/// Lists the sections for the key. One that is named as in a source gets that source's translations.
+fn name_sections(bank: &Bank, paper: &mut Paper) -> Vec<Section> {
+    let runs = paper
+        .items
+        .chunk_by(|one, next| one.section == next.section)
+        .filter(|run| !run[0].section.is_empty());
+    let sections: Vec<_> = runs
+        .map(|run| Section {
+            name: run[0].section.clone(),
+            items: run.iter().map(|item| item.no).collect::<BTreeSet<_>>(),
+            minimum: None,
+        })
+        .collect();
+    for Section { name, .. } in &sections {
+        paper.name_section(
+            name,
+            bank.sources
+                .iter()
+                .flat_map(|source| source.section_names(name))
+                .collect(),
+        );
+    }
+    sections
+}
+
+/// Copies a question or a passage with its pictures. They are named after their content, because two sources may use one name.
+fn with_pictures<T: Serialize + DeserializeOwned + Clone>(
+    part: &T,
+    source: &Paper,
+    pictures: &mut Pictures,
+) -> Result<T, ServiceError> {
+    if source.pictures.is_empty() {
+        return Ok(part.clone());
+    }
+    // A picture can stand in a dozen places of a question, and is called `image` in each.
+    let mut json = serde_json::to_value(part).map_err(ServiceError::fault)?;
+    let mut pending = vec![&mut json];
+    while let Some(value) = pending.pop() {
+        match value {
+            Value::Array(list) => pending.extend(list),
+            Value::Object(fields) => {
+                if let Some(Value::String(name)) = fields.get_mut("image")
+                    && let Some(picture) = source.pictures.get(name)
+                {
+                    *name = protocol::hash::Hash::blake3(picture.data.as_bytes()).to_string();
+                    pictures.entry(name.clone()).or_insert_with(|| picture.clone());
+                }
+                pending.extend(fields.values_mut());
+            }
+            Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {}
+        }
+    }
+    serde_json::from_value(json).map_err(ServiceError::fault)
+}

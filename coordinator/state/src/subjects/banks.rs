@@ -1,0 +1,177 @@
+//! Draws of papers from a bank, which is a set of sealed papers that nobody sits. Officers approve a draw, and the leader then stores its
+//! deal and seals its papers one by one. Tags and deals are wrapped, so the state knows only counts.
+
+mod command;
+#[cfg(test)]
+mod golden;
+
+use std::collections::BTreeSet;
+
+use exams::blueprint::{Blueprint, DEALT_MAX, PAPERS_MAX, ROWS_MAX, SOURCES_MAX};
+use protocol::{hash::Hash, ids::PaperRef, limits::ITEMS_MAX, time::Instant};
+use serde::{Deserialize, Serialize};
+
+pub use self::command::BankCommand;
+#[cfg(test)]
+pub(crate) use self::golden::golden;
+use crate::{
+    model::{
+        bounds::{self, TITLE_BYTES_MAX, count_within, optional_text, room, text},
+        rejection::Rejection,
+    },
+    state::State,
+    storage::{any_table::tables, paged_table::PagedTable, row::Offset, table::Table},
+};
+
+/// The most bytes of one paper's wrapped tags, or of one wrapped deal.
+pub const WRAPPED_BYTES_MAX: usize = 512 * 1024;
+const TAGS_PER_ROW_MAX: usize = 8;
+/// A drawn paper's title has room for its place in the draw.
+const SUFFIX_BYTES: usize = 12;
+
+/// A draw that officers have approved.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Draw {
+    /// The sealed papers whose questions are dealt out.
+    pub sources: BTreeSet<PaperRef>,
+    /// What it makes.
+    pub blueprint: Blueprint,
+    /// Who approved it.
+    pub by: String,
+    /// When they did.
+    pub at: Instant,
+    /// The papers that are sealed so far.
+    pub papers: Vec<PaperRef>,
+    /// Why no deal was possible. Such a draw has no paper.
+    pub failure: Option<String>,
+}
+
+tables! {
+    pub(crate) struct Banks {
+        /// By the hash of the sealed bytes.
+        tags: PagedTable<Hash, Vec<u8>> = PagedTable::new(243_u8),
+        /// Numbered from 1.
+        draws: Table<Offset, Draw> = Table::new(244_u8),
+        deals: PagedTable<Offset, Vec<u8>> = PagedTable::new(245_u8),
+        /// The number of each drawn paper's draw.
+        drawn: Table<PaperRef, u32> = Table::new(246_u8),
+        /// The number of the draw that withdrew each source.
+        sources: Table<PaperRef, u32> = Table::new(247_u8),
+    }
+}
+
+impl Draw {
+    /// Whether the leader still has work to do for it.
+    pub fn is_running(&self) -> bool {
+        self.failure.is_none() && self.papers.len() < self.blueprint.papers.into()
+    }
+}
+
+impl State {
+    /// The wrapped tags of a paper's questions, if its file had any.
+    pub fn wrapped_tags(&self, paper: PaperRef) -> Option<&Vec<u8>> {
+        self.subjects.banks.tags.get(&self.paper(paper)?.blob)
+    }
+
+    /// All draws of papers with their numbers, the oldest first.
+    pub fn paper_draws(&self) -> impl DoubleEndedIterator<Item = (u32, &Draw)> {
+        self.subjects
+            .banks
+            .draws
+            .iter()
+            .map(|(number, draw)| (number.0, draw))
+    }
+
+    /// The draw with this number.
+    pub fn paper_draw(&self, number: u32) -> Option<&Draw> {
+        self.subjects.banks.draws.get(&Offset(number))
+    }
+
+    /// A draw's deal, once the leader has made it.
+    pub fn wrapped_deal(&self, number: u32) -> Option<&Vec<u8>> {
+        self.subjects.banks.deals.get(&Offset(number))
+    }
+
+    /// The number of the draw that made a paper.
+    pub fn draw_of(&self, paper: PaperRef) -> Option<u32> {
+        self.subjects.banks.drawn.get(&paper).copied()
+    }
+
+    /// Whether a paper was drawn and is not released. No reply may depend on its questions.
+    pub fn is_hand_secret(&self, paper: PaperRef) -> bool {
+        self.draw_of(paper).is_some() && !self.is_released(paper)
+    }
+
+    /// Whether a draw has made this paper a part of a bank.
+    pub fn is_in_bank(&self, paper: PaperRef) -> bool {
+        self.subjects.banks.sources.contains(&paper)
+    }
+
+    /// Why questions cannot be drawn from these papers.
+    pub fn check_sources(&self, sources: &BTreeSet<PaperRef>) -> Result<(), Rejection> {
+        if !(1..=SOURCES_MAX).contains(&sources.len()) {
+            return Err(Rejection::Invalid(format!(
+                "name 1 to {SOURCES_MAX} sealed papers to draw from"
+            )));
+        }
+        for &paper in sources.iter().filter(|paper| !self.is_in_bank(**paper)) {
+            self.registry.known_paper(paper)?;
+            let why = match () {
+                () if self.is_released(paper) || self.authorised(paper).is_some() => "was released",
+                () if self.was_dealt_openly(paper) || self.dealing(paper).is_some() => "was dealt in shares",
+                () if self.draw_of(paper).is_some() => "was drawn itself",
+                () if self.withdrawal(paper).is_some() => "was withdrawn",
+                () if self.schedule(paper).is_some() || self.sittings().any(|one| one.paper == paper) => {
+                    "is planned to be sat"
+                }
+                () => continue,
+            };
+            return Err(Rejection::NotPossible(format!(
+                "paper {paper} {why}, so it cannot be part of a bank; leave it out"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Why this draw cannot begin, whatever questions its sources have.
+    pub fn check_paper_draw(
+        &self,
+        sources: &BTreeSet<PaperRef>,
+        blueprint: &Blueprint,
+    ) -> Result<(), Rejection> {
+        self.check_sources(sources)?;
+        let papers = usize::from(blueprint.papers);
+        if papers == 0 || blueprint.rows.is_empty() || blueprint.rows.iter().any(|row| row.questions == 0) {
+            return Err(Rejection::Invalid(
+                "draw at least one paper, with at least one question in each row of its blueprint".into(),
+            ));
+        }
+        text(
+            "the papers' title",
+            &blueprint.title,
+            TITLE_BYTES_MAX - SUFFIX_BYTES,
+        )?;
+        count_within("papers of one draw", papers, PAPERS_MAX)?;
+        count_within("papers", self.registry.papers.len() + papers, bounds::PAPERS_MAX)?;
+        count_within("rows of a blueprint", blueprint.rows.len(), ROWS_MAX)?;
+        count_within("questions of a paper", blueprint.questions(), ITEMS_MAX)?;
+        count_within(
+            "questions in all papers of one draw",
+            blueprint.questions() * papers,
+            DEALT_MAX,
+        )?;
+        room("draws", self.subjects.banks.draws.len(), bounds::PAPERS_MAX)?;
+        for row in &blueprint.rows {
+            count_within("tags of a row", row.tags.len(), TAGS_PER_ROW_MAX)?;
+            let mut texts = row
+                .tags
+                .iter()
+                .chain([&row.section])
+                .chain(&row.marks)
+                .chain(&row.elective)
+                .chain(&blueprint.penalty);
+            texts.try_for_each(|own| optional_text("a cell of the blueprint", own, TITLE_BYTES_MAX))?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,169 @@
+//! The steps of a draw. Each is refused once it is done, so two leaders cannot deal twice or seal one hand twice.
+
+use std::collections::BTreeSet;
+
+use exams::blueprint::Blueprint;
+use numbered::numbered;
+use protocol::{hash::Hash, ids::PaperRef, time::Instant};
+use serde::{Deserialize, Serialize};
+
+use super::{Draw, WRAPPED_BYTES_MAX};
+use crate::{
+    model::{
+        act::Act,
+        bounds::size,
+        command::{
+            Audit::{Audited, Unaudited},
+            Command, CommandSpec,
+            Retry::{AtMostOnce, Idempotent},
+            Stamped,
+        },
+        effects::{Changes, Outcome},
+        rejection::Rejection,
+        wording::list,
+    },
+    rules::Rules,
+    state::State,
+    storage::row::Offset,
+};
+
+/// What makes a bank, and papers from it. The leader's commands begin with the draw's number.
+#[numbered]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BankCommand {
+    /// Stores the wrapped tags of the paper that is about to be published with these sealed bytes.
+    NoteTags(Hash, Vec<u8>) = 0,
+    /// Two officers begin a draw. It withdraws its sources for good.
+    Draw(BTreeSet<PaperRef>, Box<Blueprint>) = 1,
+    /// Stores the wrapped deal.
+    Deal(u32, Vec<u8>) = 2,
+    /// Ends a draw for which no deal was found.
+    Fail(u32, String) = 3,
+    /// Applies the [`Command::PublishPaper`] of the hand at this place.
+    Seal(u32, u16, Box<Command>) = 4,
+}
+
+impl Rules for BankCommand {
+    fn spec(&self) -> CommandSpec {
+        match self {
+            Self::NoteTags(..) => CommandSpec::new("note tags of paper", 11, Idempotent, Unaudited),
+            Self::Draw(..) => CommandSpec::new("draw papers", 11, AtMostOnce, Audited),
+            Self::Deal(..) => CommandSpec::new("store deal", 11, AtMostOnce, Unaudited),
+            Self::Fail(..) => CommandSpec::new("end draw without papers", 11, AtMostOnce, Audited),
+            Self::Seal(..) => CommandSpec::new("seal drawn paper", 11, AtMostOnce, Audited),
+        }
+    }
+
+    fn needs_two_officers(&self, _: &State) -> bool {
+        matches!(self, Self::Draw(..))
+    }
+
+    fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
+        // A step's place is the number of sealed papers, or `None` before the deal.
+        let is_next = |number: u32, place: Option<usize>| {
+            let draw = state.paper_draw(number).filter(|draw| draw.is_running());
+            let due = draw.filter(|draw| state.wrapped_deal(number).map(|_| draw.papers.len()) == place);
+            due.map(drop)
+                .ok_or_else(|| Rejection::NotPossible(format!("this step of draw {number} is not the next")))
+        };
+        match self {
+            Self::NoteTags(_, wrapped) => size("the tags of a paper", wrapped.len(), WRAPPED_BYTES_MAX),
+            Self::Draw(sources, blueprint) => state.check_paper_draw(sources, blueprint),
+            Self::Deal(number, wrapped) => {
+                size("a deal", wrapped.len(), WRAPPED_BYTES_MAX).and(is_next(*number, None))
+            }
+            Self::Fail(number, _) => is_next(*number, None),
+            Self::Seal(number, place, inner) if matches!(**inner, Command::PublishPaper { .. }) => {
+                is_next(*number, Some((*place).into()))
+            }
+            Self::Seal(..) => Err(Rejection::Misrouted),
+        }
+    }
+
+    fn apply(
+        &self,
+        state: &mut State,
+        by: &str,
+        at: Instant,
+        changes: &mut Changes,
+    ) -> Result<Outcome, Rejection> {
+        match self {
+            Self::NoteTags(blob, wrapped) => state.subjects.banks.tags.put(changes, *blob, wrapped.clone()),
+            Self::Draw(sources, blueprint) => {
+                let number = state.subjects.banks.draws.len() as u32 + 1;
+                for &paper in sources {
+                    if !state.is_in_bank(paper) {
+                        let withdrawal = Act::Withdraw {
+                            paper,
+                            reason: "It is part of a bank.".into(),
+                        };
+                        state.registry.carry_out(&withdrawal, &[by], at, changes)?;
+                        state.subjects.banks.sources.put(changes, paper, number);
+                    }
+                }
+                let draw = Draw {
+                    sources: sources.clone(),
+                    blueprint: Blueprint::clone(blueprint),
+                    by: by.into(),
+                    at,
+                    papers: Vec::new(),
+                    failure: None,
+                };
+                state.subjects.banks.draws.put(changes, Offset(number), draw);
+            }
+            Self::Deal(number, wrapped) => {
+                state
+                    .subjects
+                    .banks
+                    .deals
+                    .put(changes, Offset(*number), wrapped.clone());
+            }
+            Self::Fail(number, why) => {
+                update(state, *number, changes, |draw| draw.failure = Some(why.clone()));
+            }
+            Self::Seal(number, _, inner) => {
+                let outcome = state.decide(
+                    &Stamped {
+                        at,
+                        by: by.into(),
+                        command: Command::clone(inner),
+                    },
+                    changes,
+                )?;
+                if let Outcome::Paper(paper) = outcome {
+                    state.subjects.banks.drawn.put(changes, paper, *number);
+                    update(state, *number, changes, |draw| draw.papers.push(paper));
+                }
+                return Ok(outcome);
+            }
+        }
+        Ok(Outcome::Done)
+    }
+
+    fn describe(&self, _: &State) -> String {
+        match self {
+            Self::NoteTags(blob, _) => blob.to_string(),
+            Self::Draw(sources, plan) => format!(
+                "{}: {} × {} questions from {}",
+                plan.title,
+                plan.papers,
+                plan.questions(),
+                list(sources)
+            ),
+            Self::Deal(number, _) | Self::Fail(number, _) => format!("draw {number}"),
+            Self::Seal(number, _, inner) => match &**inner {
+                Command::PublishPaper { outline, blob, .. } => {
+                    format!("draw {number}: paper {}, sealed as {blob}", outline.paper)
+                }
+                _ => format!("draw {number}"),
+            },
+        }
+    }
+}
+
+fn update(state: &mut State, number: u32, changes: &mut Changes, change: impl FnOnce(&mut Draw)) {
+    if let Some(mut draw) = state.paper_draw(number).cloned() {
+        change(&mut draw);
+        state.subjects.banks.draws.put(changes, Offset(number), draw);
+    }
+}

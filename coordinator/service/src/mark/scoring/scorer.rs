@@ -350,7 +350,7 @@ pub fn answer_key(
     key_set(centre, cluster_key, sitting, version).map(|(set, version)| (set.common, version))
 }
 
-/// A version of a sitting's answer key; the latest where none is asked for. Refused while an exam keeps it sealed.
+/// A version of a sitting's answer key; the latest where none is asked for. Refused while an exam or a draw keeps it sealed.
 fn key_set(
     centre: &Centre,
     cluster_key: &ClusterKey,
@@ -367,6 +367,11 @@ fn key_set(
     let (paper, key) = found.ok_or(ScoreError::UnknownSitting(sitting))?;
     if let Some(why) = centre.read(|state| state.sealed_by_exam(paper)) {
         return Err(ScoreError::Sealed(why));
+    }
+    if centre.read(|state| state.is_hand_secret(paper)) {
+        return Err(ScoreError::Sealed(format!(
+            "paper {paper} was drawn from a bank, so its answer key stays sealed until its release"
+        )));
     }
     let (version, wrapped) = key.ok_or(ScoreError::NoKey(sitting))?;
     let unusable = |reason: String| ScoreError::Key { sitting, reason };

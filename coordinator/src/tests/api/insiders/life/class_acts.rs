@@ -26,6 +26,8 @@ impl World {
                 self.model.running()?;
                 self.agree_to_all("exams/tet/end", json!({})).await?;
                 self.model.running()?.is_running = false;
+                self.clock.skip(1000);
+                self.confirm_deliveries().await;
             }
             ClassAct::MakeUp(one, other) => self.plan_make_up([one, other].into()).await?,
             ClassAct::ShareKey => self.share_key().await?,

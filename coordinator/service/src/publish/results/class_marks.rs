@@ -14,7 +14,9 @@ use state::State;
 
 use super::{handler::on_exam, publications::publish, stored, view::View};
 use crate::{
-    Caller, Handler, Service, ServiceError, lookup,
+    Caller, Handler, Service, ServiceError,
+    exam_day::deliveries,
+    lookup,
     prepare::papers::{repeats, versions},
     query,
 };
@@ -75,6 +77,15 @@ impl Handler for ShowMarks {
         if lacks_portal(&service) {
             return Err(ServiceError::conflict(NO_PORTAL));
         }
+        // A node confirms an early end a moment later. Marks that were signed before that would be outdated at once.
+        let own: HashSet<_> = service.centre.read(|state| {
+            state
+                .originals()
+                .filter(|one| one.exam() == Some(exam))
+                .map(|one| one.id)
+                .collect()
+        });
+        deliveries::await_confirmations(&service, |id, _| own.contains(&id)).await;
         let published = on_exam(&service, &self.exam, |service, exam| {
             published_as(service, &View::of(service, exam, None)?)
         });

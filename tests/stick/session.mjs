@@ -272,7 +272,7 @@ inOrder("the exam stick's session", {
   async "after the hand-in and the sign-out, staff clear the stick"() {
     for (const does of ["review", "submit", "submit-yes"]) await click(does);
     await page.getByText("Write down the reference.").waitFor();
-    assert.deepEqual(await page.locator("main button:visible").allInnerTexts(), ["Back to your exams"]);
+    assert.deepEqual(await page.locator("main button:visible").allInnerTexts(), ["Back to your exams", "Sign out"]);
     const hasLayout = (layout) => eventually(() => sh(`setxkbmap -query | grep 'layout: *${layout}$'`));
     await press("super+2");
     await hasLayout("in");

@@ -144,7 +144,8 @@ pub fn units<'a>(
         let number = tags
             .concat()
             .split(|one: char| !one.is_ascii_digit())
-            .find_map(|digits| digits.parse::<u32>().ok());
+            .find_map(|digits| digits.parse().ok())
+            .unwrap_or(u32::MAX);
         let row = rows
             .entry((elective, number, unit, marks))
             .or_insert_with(|| BlueprintRow {

@@ -100,9 +100,9 @@ pub struct PaperDrawRow {
     pub number: u32,
     /// What was approved.
     pub request: NewDraw,
-    /// Who approved it.
+    /// The names of the officers who approved the draw.
     pub by: String,
-    /// When they did.
+    /// The time of the last approval.
     pub at: i64,
     /// The papers that are sealed so far.
     pub papers: Vec<String>,

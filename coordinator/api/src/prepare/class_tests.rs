@@ -44,7 +44,7 @@ pub struct OtherPaper {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewMakeUp {
-    /// Who may sit it. An attempt in it replaces their earlier one.
+    /// The candidates who may sit the make-up. An attempt in it replaces their earlier one.
     pub candidates: BTreeSet<CandidateId>,
     /// A sealed paper's version. Without it, a new version of the test's paper is sealed, with the corrected key.
     pub paper: Option<String>,

@@ -55,7 +55,7 @@ pub enum Secret {
     Answers(PaperRef),
     /// The tags of a paper's questions.
     Tags(PaperRef),
-    /// Which questions the draw with this number gave to which paper.
+    /// The deal of the draw with this number, which lists each paper's questions.
     Deal(u32),
     /// The Ed25519 secret that the cluster endorses nodes with.
     Endorsing,

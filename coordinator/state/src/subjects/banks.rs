@@ -36,9 +36,9 @@ pub struct Draw {
     pub sources: BTreeSet<PaperRef>,
     /// What it makes.
     pub blueprint: Blueprint,
-    /// Who approved it.
+    /// The names of the officers who approved the draw.
     pub by: String,
-    /// When they did.
+    /// The time of the last approval.
     pub at: Instant,
     /// The papers that are sealed so far.
     pub papers: Vec<PaperRef>,

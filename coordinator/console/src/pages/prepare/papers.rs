@@ -63,7 +63,7 @@ struct Paper<'a> {
     is_closed: bool,
     /// The warning of repeated questions, until the paper is released.
     repeats: Option<String>,
-    /// Of a drawn paper whose key is open.
+    /// The source of each question. It is empty unless the paper was drawn and its key is open.
     origins: Vec<TracedQuestion>,
 }
 

@@ -6,12 +6,19 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use sd_notify::NotifyState;
 use tokio::task::JoinSet;
 
 /// The watchdog is fed so often within its time.
 const FEEDS: u32 = 6;
+/// How often a start checks its own progress.
+const PROGRESS_EVERY: Duration = Duration::from_secs(10);
+/// A start that reads less than this between two checks makes no progress. The check itself reads a few bytes.
+const PROGRESS_BYTES_MIN: u64 = 64 << 10;
+/// Each report of progress gives the start at least ten more minutes.
+const EXTENSION_US: u32 = 600_000_000;
 
 /// Shows whether a thread is still within the same piece of work. Clones are the same.
 #[derive(Debug, Clone, Default)]
@@ -45,6 +52,7 @@ impl Service {
     /// a tokio runtime of several threads.
     pub fn begin() -> Self {
         let (writer, mut feeding) = (Arc::<OnceLock<LivenessProbe>>::default(), JoinSet::new());
+        feeding.spawn(report_progress(Arc::clone(&writer)));
         if let Some(limit) = sd_notify::watchdog_enabled() {
             let writer = Arc::clone(&writer);
             feeding.spawn(async move {
@@ -73,6 +81,28 @@ impl Service {
         self.writer.get_or_init(|| writer);
         notify(NotifyState::Ready);
     }
+}
+
+/// Extends systemd's timeout for as long as the start keeps reading from the disk. A start that hangs is still ended.
+async fn report_progress(ready: Arc<OnceLock<LivenessProbe>>) {
+    let mut before = 0;
+    while ready.get().is_none() {
+        let read = bytes_read().unwrap_or_default();
+        if read >= before + PROGRESS_BYTES_MIN {
+            let _ = crate::blocking::spawn(|| notify(NotifyState::ExtendTimeoutUsec(EXTENSION_US))).await;
+        }
+        before = read;
+        tokio::time::sleep(PROGRESS_EVERY).await;
+    }
+}
+
+fn bytes_read() -> Option<u64> {
+    let counters = std::fs::read_to_string("/proc/self/io").ok()?;
+    counters
+        .lines()
+        .find_map(|line| line.strip_prefix("rchar: "))?
+        .parse()
+        .ok()
 }
 
 fn notify(state: NotifyState<'_>) {

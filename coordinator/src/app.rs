@@ -129,7 +129,7 @@ pub async fn start(
         },
     };
     start_maintenance(&core, data, &tasks).await;
-    let gateway = serve(core, settings, data, page, endpoint.clone(), listener, &tasks);
+    let gateway = serve(core, settings, data, page, endpoint.clone(), listener, &tasks)?;
     tend(disk, protected.clone(), &tasks);
     tracing::info!(coordinator = id, %link_address, %ops_address, "the coordinator runs");
     Ok(Running {
@@ -216,7 +216,7 @@ fn serve(
     endpoint: Endpoint,
     listener: Listener,
     tasks: &Tasks,
-) -> Gateway {
+) -> Result<Gateway> {
     let Core {
         centre,
         cluster_key,
@@ -241,6 +241,13 @@ fn serve(
     tasks.spawn("gateway", gateway.clone().run(tasks.child_token()));
     cluster::accept::spawn(tasks, endpoint, centre.clone(), Arc::new(gateway.clone()));
     let deps = service::Deps {
+        backup: cluster::backup::start(
+            centre.clone(),
+            cluster_key.clone(),
+            data,
+            settings.backup.clone(),
+            tasks,
+        )?,
         centre: centre.clone(),
         gateway: gateway.clone(),
         cluster_key: cluster_key.clone(),
@@ -265,7 +272,7 @@ fn serve(
         clock,
     };
     tasks.spawn("leader-duties", leader_tasks.run(tasks.child_token()));
-    gateway
+    Ok(gateway)
 }
 
 impl Running {

@@ -4,6 +4,7 @@
 mod backup;
 mod configuration;
 mod doctor;
+mod follow;
 mod init;
 mod join;
 mod local_client;
@@ -49,7 +50,7 @@ enum Command {
     Setup(setup::Setup),
     /// Checks this machine and its links to the others, and says how to fix each fault
     Doctor(doctor::Doctor),
-    /// Writes all that the main server knows into one encrypted file while it runs, and checks it by restoring it
+    /// Keeps an encrypted backup current in a folder, or writes one into a file, and checks it by restoring it
     Backup(backup::Backup),
     /// Restores the main server from a backup on a new machine, or only checks the backup
     Restore(backup::Restore),

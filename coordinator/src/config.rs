@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use cluster::{gateway::GatewaySettings, raft::RaftSettings};
+use cluster::{backup::BackupSettings, gateway::GatewaySettings, raft::RaftSettings};
 use console::ConsoleSettings;
 use daemon::{LogSettings, Settings, SettingsError};
 use ops_http::OpsSettings;
@@ -37,6 +37,8 @@ pub struct CoordinatorSettings {
     pub raft: RaftSettings,
     /// What is kept back on the disk.
     pub disk: DiskSettings,
+    /// How many full backups the continuous backup makes and keeps.
+    pub backup: BackupSettings,
     /// The log of this process. openraft is left out by default: while a peer is down it says so twice a second, as an
     /// error; what ends it is logged by the task that runs it.
     pub log: LogSettings,
@@ -52,6 +54,7 @@ impl Default for CoordinatorSettings {
             gateway: GatewaySettings::default(),
             raft: RaftSettings::default(),
             disk: DiskSettings::default(),
+            backup: BackupSettings::default(),
             log: LogSettings {
                 filter: "info,openraft=off".to_owned(),
                 ..LogSettings::default()

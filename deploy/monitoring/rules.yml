@@ -37,6 +37,13 @@ groups:
         annotations:
           summary: "Coordinator {{ $labels.coordinator }} has less than 2 GiB free."
           runbook: docs/operating/monitor.md#parikshacentredisklow
+      - alert: ParikshaBackupFails
+        expr: max by (coordinator) (pariksha_coordinator_backup_failing) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of coordinator {{ $labels.coordinator }} is behind, or cannot be relied on."
+          runbook: docs/operating/monitor.md#parikshabackupfails
       - alert: ParikshaClockWrong
         expr: max(pariksha_coordinator_clocks_doubted) > 0
         for: 5m

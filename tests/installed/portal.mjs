@@ -133,7 +133,6 @@ export async function portalShowsAResult() {
   await machine.follow("sudo systemctl restart pariksha-portal");
   assert.equal((await myExam(FIRST)).result.status, "qualified");
   console.log(await machine.follow("sudo pariksha-portal doctor"));
-  await machine.follow("sudo pariksha-portal export /var/backups/portal");
 }
 
 export async function portalBehindNginx() {
@@ -213,12 +212,12 @@ export async function portalIsLost() {
   await lost.lose();
   await fires("ParikshaPortalDown");
   const machine = await lost.successor();
-  await carry(lost, machine, "/var/backups/portal");
   await certify(machine, FIRST, 90);
   const invitation = await desk().follow(INVITE, { [FIRST]: `${FIRST} --ca ca.pem` });
-  for (const words of ["sudo apt install ./pariksha-portal", "sudo install -d", "sudo cp -r", "sudo chown -R", `${INSTALL} -t`]) await machine.follow(words);
+  for (const words of ["sudo apt install ./pariksha-portal", `${INSTALL} -t`]) await machine.follow(words);
   await machine.follow(SETUP, {}, `${invitation}\n`);
   await inStep();
+  await eventually(async () => assert.equal((await myExam(FIRST)).objections.length, 1));
   const { result, objections: [{ answer, evidence }] } = await myExam(FIRST);
   assert.deepEqual([result.certificate, answer.is_accepted], ["stands", true]);
   await board.ctl(`objection evidence tet-1 1 ${evidence.id} --out evidence.pdf`);

@@ -11,6 +11,7 @@
 
 #[cfg(test)]
 mod access;
+pub mod backup;
 pub mod binary;
 pub mod cluster;
 pub mod cores;

@@ -53,6 +53,9 @@ struct Arguments {
     /// Run the exam day with a pair of nodes at each venue, instead of the whole test by districts. Its figures go to DIR/venues
     #[arg(long, conflicts_with = "tenth")]
     venues: bool,
+    /// Let the real district sit with and without a continuous backup, in turns. Its figures go to DIR/backup
+    #[arg(long, conflicts_with_all = ["tenth", "venues"])]
+    backup: bool,
     /// The mean number of answers in a simulated node's frame
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=500))]
     answers_per_frame: u32,
@@ -86,6 +89,11 @@ async fn run(arguments: &Arguments) -> Result<()> {
         seed: arguments.seed,
         answers_per_frame: arguments.answers_per_frame,
     };
+    if arguments.backup {
+        return scenario::run(model, Part::Backup, &arguments.out.join("backup"))
+            .await?
+            .verdict();
+    }
     if arguments.venues {
         // A venue's nodes have few candidates each, so nearly every answer is a frame of its own.
         let model = Model {

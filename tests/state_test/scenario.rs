@@ -1,6 +1,7 @@
-//! Runs a scenario step by step, and holds the steps that both scenarios share. Each step has work, which is measured, and a check
+//! Runs a scenario step by step, and holds the steps that the scenarios share. Each step has work, which is measured, and a check
 //! of its result, which is not.
 
+mod backup;
 mod declaration;
 mod districts;
 mod venues;
@@ -27,13 +28,15 @@ use crate::{
     report::{Metrics, Report},
 };
 
-/// Which of the two scenarios is run.
+/// Which scenario is run.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Part {
     /// The whole test, with one site for each district.
     Districts,
     /// The exam day, with a pair of nodes at each venue.
     Venues,
+    /// The real district alone, with and without a continuous backup.
+    Backup,
 }
 
 impl Part {
@@ -48,6 +51,7 @@ impl Part {
                 model.answers_per_frame
             ),
             Self::Venues => venues::introduction(model),
+            Self::Backup => format!("{} sit at two real nodes, in turns.", model.district(0).len()),
         }
     }
 }
@@ -73,6 +77,7 @@ pub(crate) async fn run(model: Model, part: Part, out: &Path) -> Result<Report> 
     let ended = match part {
         Part::Districts => Box::pin(run.whole_test()).await,
         Part::Venues => Box::pin(run.day_at_venues()).await,
+        Part::Backup => Box::pin(run.turns_with_backup()).await,
     };
     let folder = run.report.folder(out);
     for entry in fs::read_dir(&centre.cluster.plan.data)?.flatten() {

@@ -3,6 +3,7 @@
 mod accounts;
 mod alarms;
 mod answers_file;
+mod backups;
 mod bad_input;
 mod batches;
 mod browser;

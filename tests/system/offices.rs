@@ -4,6 +4,7 @@ mod class_test;
 mod dual_boot;
 mod lab;
 mod lab_network;
+mod lost_disk;
 mod serve;
 mod venues;
 

@@ -1,5 +1,6 @@
 //! The cluster as its engineer runs it: districts, nodes and coordinators, their TLS certificates and logs, upgrades, and one PC.
 
+pub mod backups;
 pub mod districts;
 pub(crate) mod invitation;
 pub mod lan;

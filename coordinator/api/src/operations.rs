@@ -9,7 +9,7 @@ use crate::{
     by_batch::roster,
     close::{closings, screening},
     exam_day::{amendments, cases, deliveries, halls, monitoring, overview, readiness},
-    machines::{districts, lan, logs, members, one_pc},
+    machines::{backups, districts, lan, logs, members, one_pc},
     mark::{marks, stored_scores},
     prepare::{
         banks, board, candidate_data, candidates, cards, class_tests, debarments, exams, papers,
@@ -21,7 +21,12 @@ use crate::{
 /// Calls [`Visit::visit`] for each operation.
 pub fn visit<V>(visitor: &mut V)
 where
-    V: monitoring::Visitor + members::Visitor + lan::Visitor + districts::Visitor + papers::Visitor,
+    V: monitoring::Visitor
+        + backups::Visitor
+        + members::Visitor
+        + lan::Visitor
+        + districts::Visitor
+        + papers::Visitor,
     V: sittings::Visitor + stored_scores::Visitor + one_pc::Visitor + marks::Visitor + logs::Visitor,
     V: approvals::Visitor + shares::Visitor + candidates::Visitor + amendments::Visitor + slips::Visitor,
     V: accounts::Visitor + audit::Visitor + overview::Visitor + halls::Visitor + cases::Visitor,
@@ -70,6 +75,7 @@ where
     logs::Visitor::visit_all(visitor);
     accounts::Visitor::visit_all(visitor);
     one_pc::Visitor::visit_all(visitor);
+    backups::Visitor::visit_all(visitor);
     audit::Visitor::visit_all(visitor);
 }
 

@@ -2,12 +2,16 @@
 //!
 //! [`raft`] replicates the state machine, and gives the [`raft::Centre`] through which everything else reads the state and proposes
 //! commands. [`gateway`] serves nodes, [`sessions`] has what they last reported, and [`accept`] hands each new link to Raft or the gateway.
-//! [`keys`] has the cluster's secrets, and [`clock`] the time that a majority agrees on.
+//! [`keys`] has the cluster's secrets, and [`clock`] the time that a majority agrees on. [`backup`] keeps a copy of everything on another disk,
+//! and [`evidence_files`] stores what candidates attach to objections.
 
 pub mod accept;
+pub mod backup;
 pub mod clock;
+pub mod evidence_files;
 pub mod gateway;
 pub mod keys;
+mod listing;
 pub mod raft;
 #[cfg(any(test, feature = "samples"))]
 pub mod samples;

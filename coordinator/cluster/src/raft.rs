@@ -13,12 +13,15 @@
 //! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | who runs, how far, and whether a disk was put back or copied |
 //! | `centre`, `loading`, `proposer`, `membership` | what the rest of the coordinator calls |
 //! | `backup` | the state and all frames as a row of pieces, and back |
+//! | `changes` | applied entries for the continuous backup |
+//! | `storage_reports` | each coordinator's backup and evidence, as the others learn of them |
 //! | `recover` | what a person does to a coordinator that does not run |
 
 mod activity;
 mod appender;
 mod backup;
 mod centre;
+mod changes;
 mod checksum;
 mod entry_cache;
 mod files;
@@ -45,6 +48,7 @@ mod snapshot;
 mod start;
 mod state_disk;
 mod state_machine;
+mod storage_reports;
 mod target;
 mod types;
 mod wal;
@@ -53,8 +57,11 @@ mod wal;
 mod tests;
 
 pub use backup::{Restored, take_back};
+pub(crate) use backup::{check_whole, discard_state, take_back_with_changes};
 pub use centre::{Centre, Member, MemberRole};
+pub(crate) use changes::{BACKUP_RECORD, Changes, NextChanges};
 pub use files::RaftFiles;
+pub use message::StorageReport;
 pub use peer_heartbeat::disk_nearly_full;
 pub use progress::Progress;
 pub use proposer::ProposeError;

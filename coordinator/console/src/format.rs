@@ -153,6 +153,25 @@ pub(crate) fn attention_title(attention: impl std::borrow::Borrow<Attention>) ->
     }
 }
 
+pub(crate) fn gigabytes(bytes: impl std::borrow::Borrow<u64>) -> String {
+    format!("{:.1} GB", *bytes.borrow() as f64 / 1e9)
+}
+
+/// Says how current a continuous backup is.
+pub(crate) fn backed_up(
+    backup: &ops_api::machines::backups::BackupStatus,
+    now: impl std::borrow::Borrow<i64>,
+) -> crate::texts::Text {
+    use crate::texts::t;
+    let now = *now.borrow();
+    match backup.current_at {
+        None if backup.problem.is_some() => t("one_pc.nothing_is_backed_up"),
+        None => t("one_pc.first_backup_is_written"),
+        Some(at) if now - at < 120_000 => t("one_pc.backed_up_seconds_ago").count(((now - at) / 1000).max(1)),
+        Some(at) => t("one_pc.backed_up_until").with("time", at.near(now)),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -103,6 +103,7 @@ fn on_one_pc() -> Vec<Route> {
         Post "/one-pc", machines::one_pc::ConfirmKeySaved => one_pc::confirm_key;
         Get "/one-pc/key", machines::one_pc::DownloadKey => one_pc::key;
         Get "/one-pc/backup", machines::one_pc::DownloadBackup => one_pc::backup;
+        Post "/one-pc/drive", machines::backups::ChooseBackupDrive => one_pc::choose_drive;
         Get "/time", machines::one_pc::ConfirmTime => one_pc::time;
         Post "/time", machines::one_pc::ConfirmTime => one_pc::confirm_time;
     }

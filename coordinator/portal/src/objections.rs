@@ -5,6 +5,7 @@
 
 mod changes;
 mod partial_file;
+mod recovery;
 pub(crate) mod rules;
 
 use std::{
@@ -89,7 +90,7 @@ impl Objections {
         file: Option<&[u8]>,
         rule: impl FnOnce(&mut Vec<ListEntry>) -> Result<T, Refusal>,
     ) -> Result<T, Error> {
-        let _locked = self.lock(owner);
+        let _locked = self.lock(owner.candidate);
         self.change_locked(owner, file, rule)
     }
 
@@ -101,7 +102,7 @@ impl Objections {
         offset: usize,
         chunk: &[u8],
     ) -> Result<usize, Error> {
-        let _locked = self.lock(owner);
+        let _locked = self.lock(owner.candidate);
         let list = self.list(owner)?;
         let is_meant = |file: &PromisedFile| file.blake3 == blake3;
         let Some(promised) = list.iter().filter_map(ListEntry::awaited).find(is_meant) else {
@@ -147,8 +148,8 @@ impl Objections {
         })
     }
 
-    fn lock(&self, owner: Owner<'_>) -> MutexGuard<'_, ()> {
-        lock(&self.locks[owner.candidate.0 as usize % LOCKS])
+    fn lock(&self, candidate: CandidateId) -> MutexGuard<'_, ()> {
+        lock(&self.locks[candidate.0 as usize % LOCKS])
     }
 
     fn change_locked<T>(

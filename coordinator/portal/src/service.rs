@@ -143,6 +143,7 @@ impl Portal {
             refused: self.uploads.refused(),
             objections: self.objections.cursors(),
             is_disk_full: self.disk.is_full(),
+            instance: Some(self.objections.instance()),
         }
     }
 

@@ -44,6 +44,8 @@ pub(crate) enum PortalTask {
     Watch,
     /// The leader sends files and collects objections.
     Sync,
+    /// The leader gives back the objections that the portal has lost.
+    Refill,
 }
 
 type PaperFingerprints = Arc<[Vec<u64>]>;

@@ -30,6 +30,7 @@ use std::{
 };
 
 use cluster::{
+    backup::ContinuousBackup,
     clock::CentreClock,
     gateway::Gateway,
     keys::{cluster_key::ClusterKey, own_certificates::OwnCertificates},
@@ -65,6 +66,8 @@ pub struct Deps {
     pub centre: Centre,
     /// Knows the nodes that are linked to this coordinator.
     pub gateway: Gateway,
+    /// This coordinator's continuous backup.
+    pub backup: Arc<ContinuousBackup>,
     /// Decrypts the secrets in the state.
     pub cluster_key: ClusterKey,
     /// The time that the coordinators agree on.
@@ -84,6 +87,7 @@ pub struct Deps {
 pub struct Service {
     centre: Centre,
     gateway: Gateway,
+    backup: Arc<ContinuousBackup>,
     cluster_key: ClusterKey,
     clock: CentreClock,
     certificates: OwnCertificates,
@@ -126,6 +130,7 @@ impl Service {
             staleness: Staleness::new(deps.centre.clone(), deps.cluster_key.clone()),
             centre: deps.centre,
             gateway: deps.gateway,
+            backup: deps.backup,
             cluster_key: deps.cluster_key,
             clock: deps.clock,
             certificates: deps.certificates,
@@ -146,6 +151,7 @@ impl Service {
         });
         let portals = PortalSync::new(service.clone());
         tasks.spawn("portal-sync", portals.run(tasks.child_token()));
+        tasks.spawn_endless("evidence-copier", publish::portal::copy_evidence(service.clone()));
         let confirmer = exam_day::deliveries::confirmer::run(service.clone(), tasks.child_token());
         tasks.spawn("delivery-confirmer", confirmer);
         tasks.spawn(

@@ -1,5 +1,6 @@
 //! The cluster as its engineer runs it: districts, nodes and coordinators, their TLS certificates and logs, upgrades, and one PC.
 
+mod backups;
 mod ca;
 pub(crate) mod districts;
 pub(crate) mod heartbeats;

@@ -1,8 +1,8 @@
 //! `pariksha-coordinator backup` and `restore`. A backup counts only once it was restored into a folder beside it.
 
 use std::{
-    fs::{self, File, OpenOptions},
-    io::{BufReader, Write},
+    fs::{self, OpenOptions},
+    io::Write,
     os::unix::fs::{DirBuilderExt, OpenOptionsExt},
     path::{Path, PathBuf},
 };
@@ -10,11 +10,11 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use cluster::{
     keys::{
-        authority, backup_file,
+        authority,
         cluster_key::{ClusterKey, ClusterKeyError},
         own_certificates::IDENTITY_DIRECTORY,
     },
-    raft::{self, RaftSettings, Restored},
+    raft::Restored,
 };
 use daemon::{Clock, SystemClock, stdout};
 use link::{Authorities, Limits, TrustAnchor};
@@ -26,7 +26,7 @@ use store::whole_file;
 use upkeep::{Package, block_on, centre::Reachability};
 
 use super::{
-    Run, init, local_client,
+    Run, follow, init, local_client,
     place::MachineArguments,
     recover,
     setup::{self, Reached},
@@ -38,13 +38,19 @@ pub(super) struct Backup {
     #[command(flatten)]
     run: Run,
     /// The file to write, which must not exist; or a folder, in which it is named by day and time
-    #[arg(value_name = "FILE|DIR")]
-    out: PathBuf,
+    #[arg(value_name = "FILE|DIR", required_unless_present = "stop")]
+    out: Option<PathBuf>,
+    /// Keep a backup current in this folder from now on. It must be on another disk. With the package, a drive's device will do
+    #[arg(long)]
+    follow: bool,
+    /// End what --follow began. Nothing is deleted
+    #[arg(long, conflicts_with_all = ["out", "follow"])]
+    stop: bool,
 }
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Restore {
-    /// The file of `pariksha-coordinator backup`
+    /// The file of `pariksha-coordinator backup`, or the folder of its --follow
     file: PathBuf,
     /// The copy of the main server's key from the safe
     #[arg(long, value_name = "FILE", default_value = setup::KEY_FILE)]
@@ -71,7 +77,15 @@ pub(super) struct Restore {
     advertise_link_address: Option<String>,
 }
 
-pub(super) fn backup(Backup { run, out }: &Backup) -> Result<()> {
+pub(super) fn backup(flags: &Backup) -> Result<()> {
+    match &flags.out {
+        Some(folder) if flags.follow => follow::start(&flags.run, folder),
+        Some(out) => write_file(&flags.run, out),
+        None => follow::stop(&flags.run),
+    }
+}
+
+fn write_file(run: &Run, out: &Path) -> Result<()> {
     let settings = run.settings()?;
     ensure!(
         run.data.join(IDENTITY_DIRECTORY).exists(),
@@ -89,7 +103,7 @@ pub(super) fn backup(Backup { run, out }: &Backup) -> Result<()> {
             shown(Instant(SystemClock.wall_ms()), "%Y-%m-%d-%H%M%S")?
         ))
     } else {
-        out.clone()
+        out.to_owned()
     };
     ensure!(
         !out.exists(),
@@ -143,6 +157,11 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
             &key,
             &folder.join(format!("pariksha-check-{}", std::process::id())),
         )?;
+        ensure!(
+            held.warnings.is_empty(),
+            "it is not whole, but this much can be restored.\n{}",
+            describe(&held)?
+        );
         return Ok(stdout::line(format_args!(
             "It is whole. {}\n{}",
             describe(&held)?,
@@ -172,7 +191,7 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
     })?;
     stdout::line(format_args!(
         "{}\nThis machine is the whole main server now. The exam servers deliver their newer answers again; what officers did since then must be done \
-         again.\nPlan nothing until `parikshactl status` shows every exam server as connected.",
+         again.\nPlan nothing until `parikshactl status` shows every exam server as connected. Then name a folder for the backup again.",
         describe(&held)?
     ))?;
     match flags.data {
@@ -211,14 +230,7 @@ fn checked(file: &Path, key: &ClusterKey, folder: &Path) -> Result<Restored> {
 }
 
 fn taken(file: &Path, key: &ClusterKey, data: &Path) -> Result<Restored> {
-    let take = || {
-        raft::take_back(
-            data,
-            &RaftSettings::default(),
-            backup_file::opened(key, BufReader::new(File::open(file)?))?,
-        )
-    };
-    take().with_context(|| file.display().to_string())
+    cluster::backup::restore(file, key, data).with_context(|| file.display().to_string())
 }
 
 fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> Result<Restored> {
@@ -279,10 +291,12 @@ fn leading_to(place: &MachineArguments, file: &Path) -> Result<ContextFile> {
 
 fn describe(held: &Restored) -> Result<String> {
     let made = shown(held.made, "%-d %B %Y, %H:%M")?;
-    Ok(format!(
+    let mut lines = vec![format!(
         "The main server {} as of {made}: {}.",
         held.cluster.name, held.holds
-    ))
+    )];
+    lines.extend(held.warnings.iter().map(|warning| format!("WARNING: {warning}.")));
+    Ok(lines.join("\n"))
 }
 
 fn shown(at: Instant, format: &str) -> Result<String> {

@@ -7,7 +7,7 @@ use anyhow::{Result, ensure};
 use cluster::keys::{cluster_key::ClusterKey, own_certificates::IDENTITY_DIRECTORY};
 use daemon::{Clock, SystemClock, stdout};
 use link::{Identity, IdentityError, TrustAnchor};
-use ops_api::{AlarmKind, HostStatus, Status};
+use ops_api::{AlarmKind, HostStatus, Status, machines::backups::BackupStatus};
 use protocol::{time::Instant, wire::renewal::days_until};
 use service::RECOMMENDED_COORDINATORS;
 use upkeep::{
@@ -27,6 +27,7 @@ const ALARMS_MAX: usize = 10;
 
 /// An older backup is worth a look.
 const BACKUP_DAYS_MAX: i64 = 7;
+const FOLLOW: &str = "sudo pariksha-coordinator backup --follow FOLDER";
 
 #[derive(Debug, clap::Args)]
 pub(super) struct Doctor {
@@ -105,7 +106,10 @@ fn findings(run: &Run) -> Result<Findings> {
     if let Some(status) = &status {
         findings.add(machine::open_files(PACKAGE, data));
         findings.add(others(status, &identity, &settings)?);
-        findings.add([last_backup(data, now)]);
+        findings.add([status
+            .backup
+            .as_ref()
+            .map_or_else(|| last_backup(data, now), continuous_backup)]);
     } else {
         findings.add(machine::silent_service(PACKAGE, || ports(&settings)));
     }
@@ -206,6 +210,17 @@ fn alarms(centre: &Status) -> impl Iterator<Item = Finding> {
         .map(|alarm| Finding::warning("alarm", format!("{alarm}."), "sudo parikshactl status"))
 }
 
+fn continuous_backup(BackupStatus { folder, problem, .. }: &BackupStatus) -> Finding {
+    match problem {
+        None => Finding::good("backup", format!("It is kept current in {folder}.")),
+        Some(problem) => Finding::warning(
+            "backup",
+            format!("{folder}: {problem}. To name another folder:"),
+            FOLLOW,
+        ),
+    }
+}
+
 /// How long ago a backup was made on this machine.
 fn last_backup(data: &Path, now: Instant) -> Finding {
     let made = fs::metadata(data.join(BACKUP_MARK)).and_then(|mark| mark.modified());
@@ -215,9 +230,9 @@ fn last_backup(data: &Path, now: Instant) -> Finding {
         }
         Ok(_) | Err(_) => {
             let said = format!(
-                "None was made on this machine in the last {BACKUP_DAYS_MAX} days. Make one, and carry it elsewhere."
+                "None was made on this machine in the last {BACKUP_DAYS_MAX} days. Have one kept current on another disk:"
             );
-            Finding::warning("backup", said, "sudo pariksha-coordinator backup /var/backups")
+            Finding::warning("backup", said, FOLLOW)
         }
     }
 }

@@ -21,6 +21,14 @@ const STATUS_WITHIN: Duration = Duration::from_secs(20);
 
 /// Calls an operation that has no parameters and takes the host's token.
 pub(super) async fn get<O: Operation>(run: &Run) -> Result<reqwest::Response> {
+    call::<O>(run, None).await
+}
+
+/// With a body, the call is a POST.
+pub(super) async fn call<O: Operation>(
+    run: &Run,
+    body: Option<serde_json::Value>,
+) -> Result<reqwest::Response> {
     let configured = run.settings()?.ops.address;
     let identity = Identity::load(&run.data.join(IDENTITY_DIRECTORY))?;
     let mut address: SocketAddr = configured
@@ -37,7 +45,8 @@ pub(super) async fn get<O: Operation>(run: &Run) -> Result<reqwest::Response> {
         .no_proxy()
         .read_timeout(SILENCE_MAX)
         .build()?;
-    let asked = client.get(format!("https://localhost:{}{}", address.port(), O::SPEC.path));
+    let url = format!("https://localhost:{}{}", address.port(), O::SPEC.path);
+    let asked = body.map_or_else(|| client.get(&url), |body| client.post(&url).json(&body));
     let answer = asked.bearer_auth(host_token(&identity)).send().await;
     let answer = answer.with_context(|| {
         format!("the main server does not answer at {address}; `pariksha-coordinator doctor` says why")

@@ -7,6 +7,7 @@
 //! | [`finding`] | what a check says, with its remedy |
 //! | [`machine`], [`encryption`], [`centre`] | the checks of this machine, and of its way to the centre |
 //! | [`network`], [`firewall`] | the networks that this machine is plugged into, and whether it lets them in |
+//! | [`drives`] | which folders can hold a backup, and mounting a drive for the service |
 //! | [`prompt`] | what only a person knows: the invitation, an address |
 //! | [`restart_blocker`], [`versions`], [`upgrade`] | when a service may be restarted; versions side by side; the switch |
 //! | [`examples`] | the examples in every program's `--help` |
@@ -14,11 +15,13 @@
 
 pub mod bundle;
 pub mod centre;
+pub mod drives;
 pub mod encryption;
 pub mod examples;
 pub mod finding;
 pub mod firewall;
 pub mod machine;
+mod mounts;
 pub mod network;
 pub mod package;
 pub mod prompt;

@@ -13,7 +13,7 @@ use crate::{finding::Finding, system::run, versions::Versions};
 /// As whom the services run.
 pub const USER: &str = "pariksha";
 
-/// One of the two packages with a service.
+/// A package with a service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Package {
     /// That of the package, its program and its service.
@@ -33,6 +33,12 @@ impl Package {
     pub const COORDINATOR: Self = Self {
         name: "pariksha-coordinator",
         data: "/var/lib/pariksha-coordinator",
+    };
+
+    /// The package that runs `pariksha serve`.
+    pub const ONE_PC: Self = Self {
+        name: "pariksha",
+        data: "/var/lib/pariksha",
     };
 
     /// The versions that lie on this machine.

@@ -1,10 +1,9 @@
 //! Whether a folder is known to lose its files at a restart. Many school PCs are set up so on purpose. What a hypervisor or a card in the
 //! machine discards cannot be seen from here.
 
-use std::{
-    fs,
-    path::{Path, PathBuf},
-};
+use std::{fs, path::Path};
+
+use crate::mounts::{self, Mount};
 
 /// File systems that have no disk.
 const IN_MEMORY: [&str; 5] = ["tmpfs", "ramfs", "rootfs", "devtmpfs", "hugetlbfs"];
@@ -21,16 +20,6 @@ const LAYERED: [&str; 6] = [
 
 /// How many devices and files on top of each other are followed.
 const DEPTH_MAX: u8 = 6;
-
-/// A line of `/proc/self/mountinfo`.
-#[derive(Debug)]
-struct Mount {
-    /// Major and minor number, as in `/sys/dev/block`.
-    device: String,
-    point: PathBuf,
-    kind: String,
-    options: String,
-}
 
 /// What `statvfs` says of a file system's size.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,7 +55,7 @@ pub(crate) fn cause(folder: &Path) -> Option<&'static str> {
         .and_then(|word| word.parse::<u64>().ok());
     let page_bytes = rustix::fs::statvfs("/proc").map_or(4096, |stat| stat.f_bsize.max(1));
     let machine = Machine {
-        mounts: mounts(&String::from_utf8_lossy(&fs::read("/proc/self/mountinfo").ok()?)),
+        mounts: mounts::all(),
         size: &size,
         devices: Path::new("/sys/dev/block"),
         memory_pages: kibibytes.unwrap_or_default() * 1024 / page_bytes,
@@ -74,25 +63,9 @@ pub(crate) fn cause(folder: &Path) -> Option<&'static str> {
     machine.cause(&folder.canonicalize().ok()?, DEPTH_MAX)
 }
 
-fn mounts(mountinfo: &str) -> Vec<Mount> {
-    let mount = |line: &str| {
-        let (place, system) = line.split_once(" - ")?;
-        let (place, system): (Vec<_>, Vec<_>) = (place.split(' ').collect(), system.split(' ').collect());
-        Some(Mount {
-            device: (*place.get(2)?).to_owned(),
-            point: place.get(4)?.replace("\\040", " ").into(),
-            kind: (*system.first()?).to_owned(),
-            options: (*system.get(2)?).to_owned(),
-        })
-    };
-    mountinfo.lines().filter_map(mount).collect()
-}
-
 impl Machine<'_> {
     fn cause(&self, path: &Path, depth: u8) -> Option<&'static str> {
-        // Of several mounts at one point, the last covers the others.
-        let around = self.mounts.iter().filter(|mount| path.starts_with(&mount.point));
-        let mount = around.max_by_key(|mount| mount.point.as_os_str().len())?;
+        let mount = mounts::holding(&self.mounts, path)?;
         if !LAYERED.contains(&mount.kind.as_str()) {
             return self.is_in_memory(mount, depth).then_some("lies in memory");
         }
@@ -185,7 +158,7 @@ mod tests {
             })
         };
         let machine = Machine {
-            mounts: mounts(&mountinfo),
+            mounts: mounts::parse(&mountinfo),
             size: &size,
             devices,
             memory_pages: MEMORY_PAGES,

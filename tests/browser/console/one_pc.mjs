@@ -1,12 +1,13 @@
 // One person holds a test on a PC that runs `pariksha serve`, from the first account to the results' workbook. The script gives no command.
 // It counts that person's actions as cycle.mjs does, and checks the words of each page. Its argument is `first`, `renumbered` for the
-// start after the PC has got another address, `restored` for a new PC that has its backup, or `term` and `bank` for those files.
+// start after the PC has got another address, `restored` for a new PC that has its backup, or a part of term.mjs, bank.mjs or drive.mjs.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { Tablet } from "../invigilator/tablet.mjs";
 import { go, isAtDistrict, question, telling, withDevices } from "../drivers/page.mjs";
 import { drawsFromBank } from "./bank.mjs";
+import { addsOfficer, choosesDrive, closesOnNewPc } from "./drive.mjs";
 import { CREATE, PAPER, checkAndSettle, resultsOf, slipsOf } from "./class.mjs";
 import { findings } from "./desk.mjs";
 import { eventually, file, inIndia, path } from "./system.mjs";
@@ -163,6 +164,9 @@ async function afterRestoring(device) {
 test(`one person holds a test from one PC: ${process.argv[2]}`, () => withDevices(async ({ device }) => {
   // As if the lab's computers had installed the certificate, which offices/serve.rs checks.
   const pastWarning = (options) => device({ ...options, ignoreHTTPSErrors: true });
-  await { first: firstStart, renumbered: afterRenumbering, restored: afterRestoring, term: wholeTerm, bank: drawsFromBank }[process.argv[2]](pastWarning);
+  await {
+    first: firstStart, renumbered: afterRenumbering, restored: afterRestoring, term: wholeTerm, bank: drawsFromBank,
+    drive: choosesDrive, lost: closesOnNewPc, officer: addsOfficer,
+  }[process.argv[2]](pastWarning);
   assert.deepEqual([[...retired], [...findings].filter(([, found]) => found.length > 0)], [[], []]);
 }));

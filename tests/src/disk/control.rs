@@ -17,7 +17,8 @@ const THREADS: usize = 4;
 /// A mounted disk; unmounted when dropped. Whoever uses files on it must have ended by then.
 pub struct Disk {
     shared: Arc<Shared>,
-    session: Option<BackgroundSession>,
+    /// Dropping it unmounts. Nothing waits for its threads, which live as long as any mount namespace has a copy of the mount.
+    _session: BackgroundSession,
 }
 
 // === impl Disk ===
@@ -37,7 +38,7 @@ impl Disk {
         let session = fuser::spawn_mount(Mounted(Arc::clone(&shared)), at, &options)?;
         Ok(Self {
             shared,
-            session: Some(session),
+            _session: session,
         })
     }
 
@@ -45,6 +46,18 @@ impl Disk {
     /// must have been killed first.
     pub fn cut_power(&self, keep: Keep, random: &mut impl Rng) -> Taken {
         self.shared.state().image.cut(keep, random)
+    }
+
+    /// Pulls the disk out under a running process. It loses what a power cut takes, and no name is found on it until [`Self::plug_in`].
+    pub fn pull(&self, keep: Keep, random: &mut impl Rng) -> Taken {
+        let mut state = self.shared.state();
+        state.faults.is_unplugged = true;
+        state.image.cut(keep, random)
+    }
+
+    /// Ends what [`Self::pull`] began.
+    pub fn plug_in(&self) {
+        self.shared.state().faults.is_unplugged = false;
     }
 
     /// From now on only so many bytes are free.
@@ -77,13 +90,5 @@ impl Disk {
     /// What it has done.
     pub fn counts(&self) -> Counts {
         self.shared.state().counts
-    }
-}
-
-impl Drop for Disk {
-    fn drop(&mut self) {
-        if let Some(Err(error)) = self.session.take().map(BackgroundSession::umount_and_join) {
-            eprintln!("the test's disk was not unmounted: {error}");
-        }
     }
 }

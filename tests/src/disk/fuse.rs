@@ -67,6 +67,9 @@ fn attributes(state: &State, inode: Inode) -> Answer<FileAttr> {
 impl Mounted {
     fn make(&self, parent: INodeNo, name: &OsStr, entry: Entry) -> Answer<FileAttr> {
         let mut state = self.0.state();
+        if state.faults.is_unplugged {
+            return Err(Refusal::Missing);
+        }
         let inode = state.image.make(parent.0, name, entry)?;
         attributes(&state, inode)
     }
@@ -80,7 +83,7 @@ impl Mounted {
             std::thread::sleep(takes);
         }
         let mut state = self.0.state();
-        if state.image.cuts != cuts {
+        if state.image.cuts != cuts || state.faults.is_unplugged {
             return Err(Errno::EIO); // The power went meanwhile: nobody hears this.
         }
         if state.faults.syncs_fail {
@@ -105,6 +108,9 @@ impl Mounted {
 
     fn write_some(&self, inode: Inode, at: usize, flags: OpenFlags, data: &[u8]) -> Answer<()> {
         let mut state = self.0.state();
+        if state.faults.is_unplugged {
+            return Err(Refusal::Missing);
+        }
         let appends = flags.0 as u32 & rustix::fs::OFlags::APPEND.bits() != 0;
         let at = if appends {
             state.image.content(inode)?.bytes().len()
@@ -179,6 +185,9 @@ impl Filesystem for Mounted {
 
     fn lookup(&self, _: &Request, parent: INodeNo, name: &OsStr, reply: ReplyEntry) {
         let state = self.0.state();
+        if state.faults.is_unplugged {
+            return reply.error(Errno::ENOENT);
+        }
         let found = state
             .image
             .lookup(parent.0, name)

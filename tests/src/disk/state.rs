@@ -19,6 +19,7 @@ pub(super) struct State {
 #[derive(Debug, Default, Clone, Copy)]
 pub(super) struct Faults {
     pub(super) syncs_fail: bool,
+    pub(super) is_unplugged: bool,
     pub(super) sync_takes: Duration,
     pub(super) reads_fail_of: Option<&'static str>,
     pub(super) no_space_for: Option<&'static str>,

@@ -282,7 +282,7 @@ impl Run<'_> {
 }
 
 /// Imports the paper, plans the sitting, and waits until both real nodes have paper and key.
-async fn release(centre: &Centre, sign_ins: &[SignIn]) -> Result<Sitting> {
+pub(super) async fn release(centre: &Centre, sign_ins: &[SignIn]) -> Result<Sitting> {
     let cluster = &centre.cluster;
     let sitting = plan(centre).await?;
     centre
@@ -353,7 +353,7 @@ async fn deliver(
 }
 
 /// A hand-in is a candidate's last record.
-async fn wait_for_hand_ins(centre: &Centre, candidates: u64) -> Result<()> {
+pub(super) async fn wait_for_hand_ins(centre: &Centre, candidates: u64) -> Result<()> {
     let has_all = async || {
         let status = centre.json(1, "status").await?;
         let districts = status["sittings"].as_array().into_iter().flatten();

@@ -13,7 +13,7 @@ use super::{
 use crate::browser::{self, console::write_class_paper};
 
 /// Runs one part of `one_pc.mjs`. It knows only what `serve` has printed.
-async fn in_browser(lab: &Lab, printed: &str, part: &str) -> Result<()> {
+pub(super) async fn in_browser(lab: &Lab, printed: &str, part: &str) -> Result<()> {
     let console = printed
         .split_whitespace()
         .skip_while(|word| *word != "Console:")

@@ -19,7 +19,7 @@ use tokio::sync::watch;
 
 use super::lab::{Lab, Machine};
 
-const CANDIDATES: u32 = 60;
+pub(super) const CANDIDATES: u32 = 60;
 const QUESTIONS: usize = 20;
 
 /// The paper, and the browsers that have installed the certificate.
@@ -132,9 +132,9 @@ impl Class {
         Ok(client)
     }
 
-    /// The answer to the first question whose answer was not confirmed.
-    fn next_answer(&self, client: &Client, seq: u32) -> [Given; 1] {
-        let item = ItemNo(client.memory.acknowledged.len() as u16 + 1);
+    /// The answer to the first question whose answer was not confirmed. After the last question it begins again.
+    pub(super) fn next_answer(&self, client: &Client, seq: u32) -> [Given; 1] {
+        let item = ItemNo((client.memory.acknowledged.len() % QUESTIONS) as u16 + 1);
         let mut random =
             StdRng::seed_from_u64(u64::from(client.memory.candidate.0) * 100 + u64::from(item.0));
         let response = Some(any_response(&self.exam.items[&item].kind, &mut random));

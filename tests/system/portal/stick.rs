@@ -155,6 +155,12 @@ pub(super) async fn objections_come_back_once(
     )
     .await?;
     ensure!(fs::read(cluster.path("carried.pdf"))? == EVIDENCE);
+    ctl(
+        cluster,
+        &format!("objection evidence tet 2 {id} --out @collected.pdf"),
+    )
+    .await?;
+    ensure!(fs::read(cluster.path("collected.pdf"))? == EVIDENCE);
 
     ctl(
         cluster,

@@ -181,6 +181,23 @@ pub enum AlarmKind {
         /// What must be free for the alarm to end.
         needed_bytes: u64,
     },
+    /// A coordinator's continuous backup is behind, or cannot be relied on.
+    BackupTrouble {
+        /// The folder that was named for it.
+        folder: String,
+        /// Says in English what is wrong, and what to do.
+        problem: String,
+    },
+    /// A coordinator has no copy of some evidence that collected objections name.
+    EvidenceNotCopied {
+        /// Says in English what is missing, and what to do.
+        problem: String,
+    },
+    /// Files of a coordinator's archive are damaged or missing, and no other copy could be fetched.
+    ArchiveDamaged {
+        /// The sittings whose recorded answers this coordinator cannot read.
+        sittings: Vec<u32>,
+    },
     /// A coordinator runs but stays behind the others.
     CoordinatorLags {
         /// How long it has lacked an entry that another has applied.
@@ -413,6 +430,9 @@ impl AlarmKind {
             | Self::DataRecovered { .. }
             | Self::CoordinatorRunsTwice { .. }
             | Self::CoordinatorLags { .. }
+            | Self::BackupTrouble { .. }
+            | Self::EvidenceNotCopied { .. }
+            | Self::ArchiveDamaged { .. }
             | Self::ClockSkew { .. }
             | Self::CertificateEnds { .. }
             | Self::CaEnds { .. }

@@ -81,6 +81,9 @@ pub struct HostStatus {
     pub level: u16,
     /// Whether its cluster key opens what the cluster keeps under it.
     pub key_fits: bool,
+    /// Its continuous backup, if a folder is named.
+    #[serde(default)]
+    pub backup: Option<crate::machines::backups::BackupStatus>,
     /// Without counts of candidates, and without incidents.
     pub centre: Status,
     /// Why this coordinator should not restart now.

@@ -69,6 +69,7 @@ pub struct Overview {
     pub contacts: Vec<Profile>,
     /// When each coordinator last made a backup and checked it, by its id.
     pub backups: BTreeMap<u64, i64>,
+
     /// The open cases of the last 180 days, by sitting and then the gravest first.
     #[serde(default)]
     pub cases: Vec<OpenCases>,

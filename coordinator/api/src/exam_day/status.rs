@@ -12,6 +12,9 @@ pub struct Status {
     pub leader: Option<u64>,
     /// All coordinators that were not removed.
     pub coordinators: Vec<CoordinatorRow>,
+    /// The continuous backups of the coordinators that have one, by their ids.
+    #[serde(default)]
+    pub continuous_backups: std::collections::BTreeMap<u64, crate::machines::backups::BackupStatus>,
     /// All districts, also those without a node.
     pub districts: Vec<DistrictStatus>,
     /// By sitting and district, for those that take place and closed less than 12 hours ago or have not closed.

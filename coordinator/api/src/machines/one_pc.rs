@@ -58,6 +58,9 @@ pub struct Installation {
     pub key_unsaved: bool,
     /// When a backup was last downloaded.
     pub backup_downloaded: Option<i64>,
+    /// The continuous backup of the coordinator that answers, if a folder is named.
+    #[serde(default)]
+    pub backup: Option<super::backups::BackupStatus>,
     /// Whether a person must confirm the time.
     pub time_unconfirmed: bool,
     /// The time that the installation goes by.

@@ -59,7 +59,7 @@ operations! {
     Post "/api/v1/exams/{exam}/objections/{number}/candidates/{candidate}", Manage,
     AnswerResultObjection { exam: String, number: u32, candidate: CandidateId } with ResultAnswer => ();
 
-    /// Fetches the file that was attached to an objection from the portal. It comes from a stranger: offer it only as a download.
+    /// Gives the file that was attached to an objection. It comes from a stranger: offer it only as a download.
     /// The file of an objection to somebody's own sheet or result also takes the permission to read records.
     Get "/api/v1/exams/{exam}/objections/{number}/evidence/{id}", Objections [Shows("evidence of an objection")],
     ExportEvidence { exam: String, number: u32, id: String } => Document as [BINARY];
@@ -72,6 +72,10 @@ operations! {
     /// an older one, changes nothing.
     Post "/api/v1/exams/{exam}/objections", Manage,
     ImportObjections { exam: String } with Upload => ObjectionsImported;
+
+    /// Takes an encrypted file of evidence from a stick, after its objection. A file that no collected objection names is ignored.
+    Post "/api/v1/exams/{exam}/evidence/{candidate}/{id}", Manage,
+    ImportEvidence { exam: String, candidate: CandidateId, id: String } with Upload => ();
 }
 
 /// All objections to one question of one paper.

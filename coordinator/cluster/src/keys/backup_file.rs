@@ -15,6 +15,8 @@ use crate::keys::cluster_key::ClusterKey;
 
 const MAGIC: &[u8; 18] = b"pariksha backup 1\n";
 
+/// The magic and the salt.
+pub(crate) const HEADER_BYTES: u64 = MAGIC.len() as u64 + 16;
 /// No piece is longer.
 const PIECE_BYTES_MAX: u32 = 4 << 20;
 
@@ -22,23 +24,40 @@ fn key_of(cluster_key: &ClusterKey, salt: &[u8; 16]) -> [u8; 32] {
     *blake3::keyed_hash(&cluster_key.derived("pariksha backup v1"), salt).as_bytes()
 }
 
+/// Encrypts the pieces of one file, in their order.
+pub(crate) struct Sealer {
+    key: [u8; 32],
+    number: u64,
+}
+
+impl Sealer {
+    /// Also returns the file's first bytes.
+    pub(crate) fn begin(cluster_key: &ClusterKey) -> (Self, Vec<u8>) {
+        let salt = rand::random();
+        (
+            Self {
+                key: key_of(cluster_key, &salt),
+                number: 0,
+            },
+            [&MAGIC[..], &salt].concat(),
+        )
+    }
+
+    pub(crate) fn seal(&mut self, piece: &[u8]) -> Result<Vec<u8>> {
+        let sealed = wrap::wrap(&self.key, &self.number.to_string(), piece, rand::random())?;
+        self.number += 1;
+        Ok([&u32::try_from(sealed.len())?.to_be_bytes()[..], &sealed].concat())
+    }
+}
+
 /// The file's bytes, as the pieces come.
 pub fn sealed<E: Into<ChunkError>, P: Iterator<Item = Result<Vec<u8>, E>>>(
     cluster_key: &ClusterKey,
     pieces: P,
 ) -> impl Iterator<Item = Result<Vec<u8>, ChunkError>> + use<E, P> {
-    let salt = rand::random();
-    let key = key_of(cluster_key, &salt);
-    let pieces = pieces.enumerate().map(move |(number, piece)| {
-        let sealed = wrap::wrap(
-            &key,
-            &number.to_string(),
-            &piece.map_err(Into::into)?,
-            rand::random(),
-        )?;
-        Ok([&u32::try_from(sealed.len())?.to_be_bytes()[..], &sealed].concat())
-    });
-    [Ok([&MAGIC[..], &salt].concat())].into_iter().chain(pieces)
+    let (mut sealer, header) = Sealer::begin(cluster_key);
+    let pieces = pieces.map(move |piece| Ok(sealer.seal(&piece.map_err(Into::into)?)?));
+    [Ok(header)].into_iter().chain(pieces)
 }
 
 /// The pieces of a file, as far as it goes.
@@ -50,10 +69,11 @@ pub fn opened<R: Read>(
     let began = file
         .read_exact(&mut magic)
         .and_then(|()| file.read_exact(&mut salt));
-    ensure!(
-        began.is_ok() && magic == *MAGIC,
-        "it is not a file of `pariksha-coordinator backup`"
-    );
+    let is_backup = match began {
+        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => false,
+        read => read.map(|()| magic == *MAGIC).context("it cannot be read")?,
+    };
+    ensure!(is_backup, "it is not a file of `pariksha-coordinator backup`");
     let key = key_of(cluster_key, &salt);
     Ok((0u64..).map_while(move |number| match next(&mut file) {
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => None,

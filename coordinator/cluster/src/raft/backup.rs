@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{
     centre::Centre,
+    changes::Changes,
     message::FRAMES_BYTES,
     settings::RaftSettings,
     snapshot::Spool,
@@ -47,7 +48,7 @@ enum Piece {
 pub struct Restored {
     /// Who made it.
     pub by: CoordinatorId,
-    /// When the backup was made.
+    /// When the backup was made, or the time of the last change that followed it.
     pub made: Instant,
     /// The identity of the cluster that the backup is from.
     pub cluster: state::Cluster,
@@ -55,6 +56,8 @@ pub struct Restored {
     pub coordinators: Vec<String>,
     /// What is in it, in words.
     pub holds: String,
+    /// Says in English what could not be used, or did not come out as it was.
+    pub warnings: Vec<String>,
 }
 
 impl Centre {
@@ -62,7 +65,15 @@ impl Centre {
     pub fn backup(
         &self,
     ) -> Result<impl Iterator<Item = Result<Vec<u8>, StateDiskError>> + use<>, StateDiskError> {
+        Ok(self.backup_with_index()?.1)
+    }
+
+    /// Does the same, and also gives the index of the last entry that the backup covers.
+    pub(crate) fn backup_with_index(
+        &self,
+    ) -> Result<(u64, impl Iterator<Item = Result<Vec<u8>, StateDiskError>> + use<>), StateDiskError> {
         let (snapshot, centre) = (self.inner.machine.open_snapshot()?, self.clone());
+        let index = snapshot.meta.last_log_id.map_or(0, |entry| entry.index);
         let rows = snapshot.pieces().map(|piece| piece.map(Piece::Rows));
         let frames = snapshot.logs.into_iter().flat_map(move |(log, held)| {
             centre
@@ -83,10 +94,13 @@ impl Centre {
             made: self.now(),
             meta: Box::new(snapshot.meta),
         };
-        Ok(frames
-            .chain(rows)
-            .chain([Ok(end)])
-            .map(|piece| Ok(codec::encode_large(&piece?)?)))
+        Ok((
+            index,
+            frames
+                .chain(rows)
+                .chain([Ok(end)])
+                .map(|piece| Ok(codec::encode_large(&piece?)?)),
+        ))
     }
 }
 
@@ -95,6 +109,36 @@ pub fn take_back(
     data: &Path,
     settings: &RaftSettings,
     pieces: impl Iterator<Item = Result<Vec<u8>>>,
+) -> Result<Restored> {
+    take_back_with_changes(data, settings, pieces, std::iter::empty())
+}
+
+/// Reads all pieces without restoring them, and fails unless the last one ends the backup.
+pub(crate) fn check_whole(mut pieces: impl Iterator<Item = Result<Vec<u8>>>) -> Result<()> {
+    let last = pieces.try_fold(Vec::new(), |_, piece| piece)?;
+    anyhow::ensure!(
+        matches!(codec::decode_large(&last), Ok(Piece::End { .. })),
+        "its end is missing"
+    );
+    Ok(())
+}
+
+/// Deletes what a failed restore has written.
+pub(crate) fn discard_state(data: &Path) -> std::io::Result<()> {
+    let state = data.join(STATE_DIRECTORY);
+    if state.exists() {
+        std::fs::remove_dir_all(state)
+    } else {
+        Ok(())
+    }
+}
+
+/// Like [`take_back`], and then applies the changes that followed. They may overlap, and must have no gap.
+pub(crate) fn take_back_with_changes(
+    data: &Path,
+    settings: &RaftSettings,
+    pieces: impl Iterator<Item = Result<Vec<u8>>>,
+    changes: impl Iterator<Item = Changes>,
 ) -> Result<Restored> {
     let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
     let machine = Machine::open(&data.join(STATE_DIRECTORY), &settings.store, eviction_policy)?;
@@ -112,25 +156,73 @@ pub fn take_back(
                 .with_context(|| format!("its rows cannot be written to {}", data.display()))?,
             Piece::End { by, made, meta } => {
                 machine.install(&meta, rows)?;
+                let (made, warning) = replay(&machine, made, changes)?;
                 set_mark(data)?;
-                return machine.read(|state| restored(state, by, made));
+                return machine.read(|state| restored(state, by, made, warning));
             }
         }
     }
     bail!("its end is missing: it was not copied whole")
 }
 
-fn restored(state: &state::State, by: CoordinatorId, made: Instant) -> Result<Restored> {
+/// Returns the time of the last change, and a warning if the rows differ from those that the coordinator had.
+fn replay(
+    machine: &Machine,
+    mut made: Instant,
+    changes: impl Iterator<Item = Changes>,
+) -> Result<(Instant, Option<String>)> {
+    const EVICT_EVERY_BATCHES: usize = 64;
+    let mut warning = None;
+    for (count, batch) in changes.enumerate() {
+        let (applied, _) = machine.position()?;
+        anyhow::ensure!(
+            batch.after <= applied,
+            "the changes after entry {applied} are missing"
+        );
+        if batch.last() <= applied {
+            continue;
+        }
+        machine.apply_entries(
+            batch
+                .entries
+                .into_iter()
+                .filter(|entry| entry.log_id.index > applied)
+                .collect(),
+        )?;
+        let (applied, found) = machine.position()?;
+        if let Some(expected) = batch.checksum {
+            warning = (found != expected).then(|| format!("the data after change {applied} differs from what the main server had; keep this backup, and tell an engineer"));
+        }
+        made = made.max(batch.at);
+        if count % EVICT_EVERY_BATCHES == 0 {
+            machine.evict_unused()?;
+            machine.evict_pages(0);
+        }
+    }
+    Ok((made, warning))
+}
+
+fn restored(
+    state: &state::State,
+    by: CoordinatorId,
+    made: Instant,
+    warning: Option<String>,
+) -> Result<Restored> {
     let answers: u64 = state
         .watermarks()
         .map(|(log, _)| state.log_counts(&log).answered)
         .sum();
-    let serving = state.coordinators().filter(|(_, row)| !row.removed);
+    let serving = || state.coordinators().filter(|(_, row)| !row.removed);
     Ok(Restored {
-        by,
+        // The last changes may have removed the coordinator that wrote them.
+        by: serving()
+            .map(|(id, _)| id)
+            .min_by_key(|id| *id != by)
+            .unwrap_or(by),
+        warnings: Vec::from_iter(warning),
         made,
         cluster: state.cluster().cloned().context("it holds no main server")?,
-        coordinators: serving.map(|(_, row)| row.entry.link_address.clone()).collect(),
+        coordinators: serving().map(|(_, row)| row.entry.link_address.clone()).collect(),
         holds: format!(
             "candidates {}, papers {}, sittings {}, answers {answers}",
             state.people_by_district().values().sum::<u64>() as usize,

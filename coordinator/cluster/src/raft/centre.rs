@@ -77,6 +77,11 @@ pub(super) struct Inner {
     pub(super) receiving: Activity,
     pub(super) lag_history: Mutex<LagHistory>,
     pub(super) tasks: Tasks,
+    /// The index of the last entry that the continuous backup has, or the maximum if there is no such backup.
+    pub(super) backed_up: std::sync::atomic::AtomicU64,
+    pub(super) storage_reports:
+        Mutex<std::collections::BTreeMap<CoordinatorId, super::message::StorageReport>>,
+    pub(super) evidence: crate::evidence_files::EvidenceFiles,
 }
 
 /// A coordinator as Raft's membership has it.
@@ -377,10 +382,7 @@ impl Centre {
     async fn ask_others(&self, ask: &PeerRequest, since: u16) -> Vec<PeerResponse> {
         let others = self.members().into_iter().filter(|member| member.id != self.id());
         let asked = join_all(others.map(|member| async move {
-            let peers = &self.inner.peers;
-            let version = peers.version(member.id, &member.link_address);
-            let knows = timeout(SESSIONS_WITHIN, version).await;
-            if !matches!(knows, Ok(Ok(version)) if version >= since) {
+            if !self.speaks(&member, since).await {
                 return None;
             }
             self.ask_for_status(&member, ask).await
@@ -388,8 +390,14 @@ impl Centre {
         asked.await.into_iter().flatten().collect()
     }
 
+    /// Whether a member has a link of version `since` or a later one.
+    pub(super) async fn speaks(&self, member: &Member, since: u16) -> bool {
+        let version = self.inner.peers.version(member.id, &member.link_address);
+        matches!(timeout(SESSIONS_WITHIN, version).await, Ok(Ok(version)) if version >= since)
+    }
+
     /// The answer grows with the number of nodes, and may queue behind a transfer.
-    async fn ask_for_status(&self, member: &Member, ask: &PeerRequest) -> Option<PeerResponse> {
+    pub(super) async fn ask_for_status(&self, member: &Member, ask: &PeerRequest) -> Option<PeerResponse> {
         let peers = &self.inner.peers;
         let asked = peers.transfer(member.id, &member.link_address, ask, SESSIONS_WITHIN);
         timeout(SESSIONS_TIME_MAX, asked).await.ok()?.ok()

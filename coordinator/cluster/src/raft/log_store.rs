@@ -88,9 +88,36 @@ impl LogStore {
         self.lock().is_empty()
     }
 
+    /// Makes sure that the vote is not older than an applied entry, as it is after the log was deleted. A coordinator that is alone would
+    /// otherwise lead in an earlier term, and never commit. Blocks.
+    pub(super) fn raise_vote_to(&self, applied: EntryId) -> Result<(), WalError> {
+        let mut wal = self.lock();
+        if wal.vote().is_none_or(|vote| vote.leader_id < applied.leader_id) {
+            wal.save_vote(Vote {
+                leader_id: applied.leader_id,
+                committed: false,
+            })?;
+        }
+        Ok(())
+    }
+
     /// The last entry that was purged: the state must have applied at least this.
     pub(super) fn purged(&self) -> Option<EntryId> {
         self.lock().purged()
+    }
+
+    pub(super) fn bytes(&self) -> u64 {
+        self.lock().bytes()
+    }
+
+    /// Reads entries from their files, without holding the log meanwhile.
+    pub(super) fn read_blocking(
+        &self,
+        range: impl RangeBounds<u64>,
+        bytes_max: usize,
+    ) -> Result<Vec<Entry>, WalError> {
+        let found = self.lock().find(range, bytes_max);
+        found.read()
     }
 
     fn lock(&self) -> MutexGuard<'_, Wal> {
@@ -128,10 +155,7 @@ impl LogStore {
         }
         let store = self.clone();
         // A write may hold the log for as long as the disk takes.
-        let reading = daemon::blocking::spawn(move || {
-            let found = store.lock().find(range, bytes_max);
-            found.read()
-        });
+        let reading = daemon::blocking::spawn(move || store.read_blocking(range, bytes_max));
         let read = reading
             .await
             .unwrap_or_else(|error| Err(WalError::Failed(error.to_string())));

@@ -35,6 +35,18 @@ pub(super) const LEVELS_SINCE: u16 = 5;
 pub(super) const LEVEL_KNOWN_SINCE: u16 = 15;
 const _: () = assert!(state::LEVEL == 11, "say since which version this level is known");
 
+/// The version since which coordinators exchange storage reports and evidence.
+pub(super) const STORAGE_SINCE: u16 = 15;
+
+/// What a coordinator says about the files that it keeps outside Raft.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct StorageReport {
+    /// Its continuous backup, if a folder is named.
+    pub backup: Option<ops_api::machines::backups::BackupStatus>,
+    /// Says which evidence it lacks, and why.
+    pub missing_evidence: Option<String>,
+}
+
 /// Entries for a follower; without any, a heartbeat.
 pub(super) type Append = AppendEntriesRequest<TypeConfig>;
 
@@ -128,6 +140,10 @@ pub(super) enum PeerRequest {
     Preparations = 15,
     /// What the nodes' doctors last found. Since [`protocol::wire::checkup::CHECKUP_SINCE`].
     Checkups = 16,
+    /// Asks how the coordinator's backup and files are. Since [`STORAGE_SINCE`].
+    Storage = 17,
+    /// Asks for a part of an encrypted file of evidence, from this offset on. Since [`STORAGE_SINCE`].
+    Evidence(crate::evidence_files::EvidenceId, u32) = 18,
 }
 
 /// A change of the members, asked of the leader.
@@ -214,6 +230,10 @@ pub(super) enum PeerResponse {
     Preparations(Vec<NodePreparation>) = 19,
     /// What each node's doctor last found, for Readiness.
     Checkups(Vec<NodeCheckup>) = 20,
+    /// The answering coordinator's own report.
+    Storage(StorageReport) = 21,
+    /// The part of the file. One that is shorter than [`FRAMES_BYTES`] is the last.
+    Evidence(Bytes) = 22,
 }
 
 /// The heartbeat beside a long transfer. It names no entry, so it fits every log and commits nothing.

@@ -12,11 +12,12 @@ use super::centre::Centre;
 const ENTRIES_HELD_MAX: u64 = 100_000;
 
 impl Centre {
-    /// Purges what a snapshot covers, but not what a follower that answers still lacks, while the disk has room.
+    /// Purges what a snapshot covers, but not what the backup or a follower that answers still lacks, while the disk has room.
     pub(super) async fn purge_log(&self) {
         let Self { inner } = self;
         let metrics = inner.raft.metrics().borrow().clone();
         let covered = metrics.snapshot.map_or(0, |entry| entry.index);
+        let purged = metrics.purged.map_or(0, |entry| entry.index);
         let lately = Duration::from_millis(inner.settings.election_max_ms);
         let followers = metrics.replication.iter().flatten();
         let slowest = followers
@@ -25,7 +26,12 @@ impl Centre {
             .min()
             .filter(|_| inner.own.disk.space().state == SpaceState::Ample);
         let upto = purge_upto(covered.saturating_sub(inner.settings.entries_kept), slowest);
-        if upto > metrics.purged.map_or(0, |entry| entry.index) {
+        let upto = if upto > purged {
+            upto.min(self.backup_allows_purge_to(purged))
+        } else {
+            upto
+        };
+        if upto > purged {
             // It fails only when Raft has ended, which the caller watches.
             let _ = inner.raft.trigger().purge_log(upto).await;
         }

@@ -104,17 +104,9 @@ async fn answer(
         PeerRequest::Places => PeerResponse::Places(centre.inner.others.live_peers()),
         PeerRequest::Propose { by, command } => centre.propose_for_another(&by, vec![command]).await.alone(),
         PeerRequest::ProposeAll { by, commands } => centre.propose_for_another(&by, commands).await,
-        PeerRequest::Frames { log, from } => {
-            let centre = centre.clone();
-            let read = daemon::blocking::spawn(move || centre.frames(log, from, FRAMES_BYTES)).await;
-            match read {
-                Ok(Ok(frames)) => {
-                    PeerResponse::Frames(frames.iter().map(|frame| frame.bytes().clone()).collect())
-                }
-                Ok(Err(error)) => failed(error),
-                Err(error) => failed(error),
-            }
-        }
+        PeerRequest::Frames { log, from } => frames(centre.clone(), log, from).await,
+        PeerRequest::Storage => PeerResponse::Storage(centre.storage_report()),
+        PeerRequest::Evidence(id, offset) => centre.evidence_part(id, offset).await,
         PeerRequest::Sessions => PeerResponse::Sessions(visitors.sessions()),
         PeerRequest::Clock => PeerResponse::Clock(visitors.clock()),
         PeerRequest::Health => PeerResponse::Health(visitors.health()),
@@ -140,6 +132,14 @@ async fn answer(
 
 fn failed(error: impl std::fmt::Display) -> PeerResponse {
     PeerResponse::Failed(error.to_string())
+}
+
+async fn frames(centre: Centre, log: LogId, from: protocol::ids::Sequence) -> PeerResponse {
+    match daemon::blocking::spawn(move || centre.frames(log, from, FRAMES_BYTES)).await {
+        Ok(Ok(frames)) => PeerResponse::Frames(frames.iter().map(|frame| frame.bytes().clone()).collect()),
+        Ok(Err(error)) => failed(error),
+        Err(error) => failed(error),
+    }
 }
 
 async fn append(centre: &Centre, entries: Append) -> PeerResponse {

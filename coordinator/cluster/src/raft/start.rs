@@ -168,6 +168,7 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     }
     tasks.spawn("raft", watch_over(centre.clone(), data, tasks.clone()));
     run_until_stopped(tasks, "rest", centre.clone().evict_periodically());
+    run_until_stopped(tasks, "storage-reports", centre.clone().poll_storage_reports());
     run_until_stopped(
         tasks,
         "peer-heartbeat",
@@ -215,6 +216,11 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         others: others.clone(),
     };
     let config = start.settings.config()?;
+    let backed_up = if start.data.join(super::changes::BACKUP_RECORD).exists() {
+        log.purged().map_or(0, |entry| entry.index)
+    } else {
+        u64::MAX
+    };
     let raft = Raft::new(start.id.0, config, network, log, machine.clone())
         .await
         .map_err(|error| StartError::Raft(error.to_string()))?;
@@ -241,6 +247,9 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
         sending,
         receiving: Activity::default(),
         lag_history: Mutex::default(),
+        backed_up: backed_up.into(),
+        storage_reports: Mutex::default(),
+        evidence: crate::evidence_files::EvidenceFiles::within(&start.data),
         tasks: tasks.clone(),
     };
     Ok(Centre {
@@ -356,6 +365,9 @@ fn open_stores(
     }
     if log.purged() > machine.last_applied() {
         return Err(StartError::Wiped(state_dir));
+    }
+    if let Some(applied) = machine.last_applied() {
+        log.raise_vote_to(applied)?;
     }
     Ok((log, machine))
 }

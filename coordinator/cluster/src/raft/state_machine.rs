@@ -134,6 +134,15 @@ impl Machine {
         self.manifest().applied
     }
 
+    /// The index of the last applied entry, and the checksum of all rows after it.
+    pub(super) fn position(&self) -> Result<(u64, super::checksum::Checksum), StateDiskError> {
+        let manifest = self.manifest();
+        if self.failed().is_cancelled() {
+            return Err(StateDiskError::Stopped);
+        }
+        Ok((manifest.applied.map_or(0, |entry| entry.index), manifest.checksum))
+    }
+
     pub(super) fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
         read(&self.core.state.read().unwrap_or_else(PoisonError::into_inner))
     }
@@ -180,7 +189,7 @@ impl Machine {
     }
 
     /// Applies entries; blocks until they are on the disk.
-    fn apply_entries(&self, entries: Vec<Entry>) -> Result<Vec<Applied>, StateDiskError> {
+    pub(super) fn apply_entries(&self, entries: Vec<Entry>) -> Result<Vec<Applied>, StateDiskError> {
         let mut manifest = self.manifest();
         // Raised before the manifest is free again: whoever takes it next must know that memory is ahead of the disk.
         self.apply_to(&mut manifest, entries)

@@ -37,15 +37,29 @@ fn text(status: &Status) -> String {
         None => "there is no leader just now: changes wait\n",
     };
     format!(
-        "{}\n\n{}\n\n{}{}{}{}{}{leader}{alarms}",
+        "{}\n\n{}\n\n{}{}{}{}{}{}{leader}{alarms}",
         members::coordinators(&status.coordinators),
         districts(&status.districts),
         sittings(&status.sittings),
         outstanding(&status.outstanding),
         slow_lines(&status.districts),
         not_ready(&status.districts),
-        venues(&status.districts)
+        venues(&status.districts),
+        backups(status)
     )
+}
+
+fn backups(status: &Status) -> String {
+    let lines = status.continuous_backups.iter().map(|(id, backup)| {
+        let state = backup.current_at.map_or("is not complete yet".into(), |at| {
+            format!("had everything at {}", crate::times::shown(at))
+        });
+        format!(
+            "the backup of machine {id} in {} {state}\n",
+            crate::output::printable(&backup.folder)
+        )
+    });
+    lines.collect::<Vec<_>>().concat()
 }
 
 /// One line for all venues with their own nodes. The alarms name those in trouble.

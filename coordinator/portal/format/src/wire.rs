@@ -8,6 +8,8 @@
 //! | `POST /centre/v1/files/{name}` | checks the upload whole, and installs it |
 //! | `GET /centre/v1/objections/{exam}?since=CURSOR&after=NUMBER` | gives a [`Page`]; both parameters are optional |
 //! | `GET /centre/v1/evidence/{exam}/{candidate}/{id}` | gives the encrypted file |
+//! | `PUT /centre/v1/evidence/{exam}/{candidate}/{id}` | stores an encrypted file that the portal has lost |
+//! | `PUT /centre/v1/objections/{exam}/{candidate}?replaces=BLAKE3` | stores an encrypted list, if the held one has this hash. Without the parameter, none may be held |
 //!
 //! A refusal has a status of 400 or more, and its reason as plain text.
 
@@ -25,6 +27,8 @@ pub const PREFIX: &str = "/centre/v1";
 /// Of one `PUT`. nginx takes this much without further settings.
 pub const CHUNK_BYTES_MAX: usize = 1_000_000;
 
+/// The largest encrypted list or file of evidence.
+pub const SEALED_BYTES_MAX: usize = exams::portal::EVIDENCE_BYTES_MAX + 1024;
 /// A [`Page`] ends with the list that brings it to this size.
 pub const PAGE_BYTES: usize = 1 << 20;
 
@@ -43,6 +47,9 @@ pub struct Status {
     pub objections: BTreeMap<String, String>,
     /// Whether its disk is too full to take objections.
     pub is_disk_full: bool,
+    /// This changes at each start of the portal. Portals up to 0.6.0 send none, and take no objections back.
+    #[serde(default)]
+    pub instance: Option<String>,
 }
 
 /// Some candidates' objections. A cursor from [`Status`] leaves out those that have not changed since; an unknown one leaves out none.

@@ -3,7 +3,7 @@
 use std::str::FromStr;
 
 use hyper::{StatusCode, Uri, header, http::request::Parts};
-use portal_format::wire::CHUNK_BYTES_MAX;
+use portal_format::wire::{CHUNK_BYTES_MAX, SEALED_BYTES_MAX};
 
 use super::{
     PublicSite,
@@ -40,11 +40,11 @@ async fn serve(
     body: &mut RequestBody,
 ) -> Result<Reply, CentreError> {
     let route = route.ok_or(CentreError::NotFound)?;
-    let (portal, uri, chunk) = (
-        site.portal.clone(),
-        uri.clone(),
-        body.read(CHUNK_BYTES_MAX).await?,
-    );
+    let bytes_max = match route {
+        CentreRoute::RestoreList(..) | CentreRoute::RestoreEvidence(..) => SEALED_BYTES_MAX,
+        _ => CHUNK_BYTES_MAX,
+    };
+    let (portal, uri, chunk) = (site.portal.clone(), uri.clone(), body.read(bytes_max).await?);
     site.centre
         .run(move || operate(&portal, route, &uri, &chunk))
         .await?
@@ -62,6 +62,19 @@ fn operate(portal: &Portal, route: CentreRoute, uri: &Uri, chunk: &[u8]) -> Resu
         }
         CentreRoute::Install(name) => {
             portal.uploads.install(&name, &portal.library, portal.now())?;
+            reply::empty(StatusCode::NO_CONTENT)
+        }
+        CentreRoute::RestoreList(exam, candidate) => {
+            if !portal
+                .objections
+                .restore_list(&exam, candidate, number(uri, "replaces")?, chunk)?
+            {
+                return Err(CentreError::Changed);
+            }
+            reply::empty(StatusCode::NO_CONTENT)
+        }
+        CentreRoute::RestoreEvidence(exam, candidate, id) => {
+            portal.objections.restore_evidence(&exam, candidate, id, chunk)?;
             reply::empty(StatusCode::NO_CONTENT)
         }
         CentreRoute::Objections(exam) => {

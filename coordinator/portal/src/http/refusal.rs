@@ -34,6 +34,8 @@ pub(super) enum CentreError {
     NotFound,
     #[error("the parameter `{0}` must be a number")]
     Parameter(&'static str),
+    #[error("the candidate has changed these objections meanwhile")]
+    Changed,
     #[error("a chunk is larger than this portal takes")]
     TooLarge,
     #[error("the portal is busy, or the request broke off; send it again")]
@@ -131,7 +133,7 @@ pub(super) fn to_centre(error: &CentreError) -> Reply {
         CentreError::Parameter(_) => StatusCode::BAD_REQUEST,
         CentreError::TooLarge | CentreError::Install(InstallError::TooLarge) => StatusCode::PAYLOAD_TOO_LARGE,
         CentreError::Busy => StatusCode::SERVICE_UNAVAILABLE,
-        CentreError::Install(InstallError::Offset(_)) => StatusCode::CONFLICT,
+        CentreError::Changed | CentreError::Install(InstallError::Offset(_)) => StatusCode::CONFLICT,
         CentreError::Io(cause)
         | CentreError::Install(
             InstallError::Io(cause) | InstallError::File(portal_format::Error::Io(cause)),

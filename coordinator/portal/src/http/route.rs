@@ -55,6 +55,8 @@ pub(super) enum CentreRoute {
     Install(FileName),
     Objections(String),
     Evidence(String, CandidateId, Hash),
+    RestoreList(String, CandidateId),
+    RestoreEvidence(String, CandidateId, Hash),
 }
 
 impl Route {
@@ -119,6 +121,7 @@ impl Route {
                 CentreRoute::Install(_) => "centre-install",
                 CentreRoute::Objections(_) => "centre-objections",
                 CentreRoute::Evidence(..) => "centre-evidence",
+                CentreRoute::RestoreList(..) | CentreRoute::RestoreEvidence(..) => "centre-restore",
             },
         }
     }
@@ -166,6 +169,12 @@ impl CentreRoute {
     fn parse(method: &str, segments: &[&str]) -> Option<Self> {
         Some(match (method, segments) {
             ("GET", &["status"]) => Self::Status,
+            ("PUT", &["objections", exam, candidate]) if is_exam_name(exam) => {
+                Self::RestoreList(exam.into(), candidate.parse().ok()?)
+            }
+            ("PUT", &["evidence", exam, candidate, id]) if is_exam_name(exam) => {
+                Self::RestoreEvidence(exam.into(), candidate.parse().ok()?, id.parse().ok()?)
+            }
             ("PUT", &["files", name]) => Self::Chunk(name.parse().ok()?),
             ("POST", &["files", name]) => Self::Install(name.parse().ok()?),
             ("GET", &["objections", exam]) if is_exam_name(exam) => Self::Objections(exam.into()),

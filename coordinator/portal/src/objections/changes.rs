@@ -14,7 +14,7 @@ use crate::lock::lock;
 const REMEMBERED_MAX: u64 = 20_000;
 
 pub(super) struct Changes {
-    epoch: u64,
+    pub(super) epoch: u64,
     exams: Mutex<BTreeMap<String, Log>>,
 }
 

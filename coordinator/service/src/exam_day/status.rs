@@ -5,6 +5,7 @@
 
 pub(crate) mod alarms;
 mod attendance;
+mod backup_metrics;
 mod copies;
 mod health;
 mod incidents;
@@ -60,6 +61,7 @@ impl Handler for GetStatus {
 }
 
 pub(crate) fn narrow(status: &mut Status, scope: &Scope) {
+    status.continuous_backups.retain(|_, _| scope.is_whole_state());
     status.districts.retain(|row| scope.sees(DistrictId(row.id)));
     status.sittings.retain(|row| scope.sees(DistrictId(row.district)));
     let seen = |name: &String| status.districts.iter().any(|row| row.name == *name);
@@ -128,6 +130,7 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
     let status = Status {
         leader: service.centre.leader().map(|id| id.0),
         coordinators: coordinator_rows(service, &answered),
+        continuous_backups: continuous_backups(service),
         districts: districts
             .map(|sites| district_status(sites, attendance.in_district(sites[0].site.district)))
             .collect(),
@@ -137,6 +140,13 @@ async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec
         alarm_details: venues::group(alarms),
     };
     (status, sites)
+}
+
+fn continuous_backups(service: &Service) -> BTreeMap<u64, ops_api::machines::backups::BackupStatus> {
+    let reports = service.centre.storage_reports().into_iter();
+    reports
+        .filter_map(|(id, report)| Some((id.0, report.backup?)))
+        .collect()
 }
 
 /// Still without their nodes.

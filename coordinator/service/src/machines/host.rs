@@ -58,6 +58,7 @@ impl Handler for GetHostStatus {
             now,
             level: service.centre.read(state::State::level),
             key_fits: authority::opened(&cluster, &service.cluster_key).is_ok(),
+            backup: service.centre.storage_report().backup,
             centre,
             restart_blockers,
         })

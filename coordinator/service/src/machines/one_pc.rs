@@ -17,6 +17,7 @@ impl Service {
     /// What kind of installation this is. The console words every page by it, also before anybody has signed in.
     pub fn installation(&self) -> Installation {
         let reading = self.clock.reading();
+        let backup = self.centre.storage_report().backup;
         let time_unconfirmed = self.clock.confidence() == Confidence::Unconfirmed;
         self.centre.read(|state| Installation {
             name: state.cluster().map(|one| one.name.clone()).unwrap_or_default(),
@@ -25,6 +26,7 @@ impl Service {
             approves_alone: state.approves_alone(),
             key_unsaved: state.approves_alone() && !state.is_key_saved(),
             backup_downloaded: state.backup_downloaded().map(|at| at.0),
+            backup,
             time_unconfirmed,
             now: reading.time.0,
             machine_time: reading.wall.0,
@@ -60,7 +62,11 @@ impl Handler for DownloadBackup {
 }
 
 /// Has the state allow and audit something before it is done.
-async fn record(service: &Service, caller: &Caller, command: OnePcCommand) -> Result<(), ServiceError> {
+pub(super) async fn record(
+    service: &Service,
+    caller: &Caller,
+    command: OnePcCommand,
+) -> Result<(), ServiceError> {
     if service.centre.read(state::State::approves_alone) && matches!(caller, Caller::Program(_)) {
         return Err(ServiceError::forbidden("a named token cannot do this; sign in"));
     }

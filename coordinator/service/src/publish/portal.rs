@@ -5,12 +5,16 @@
 
 mod alarms;
 mod evidence;
+mod evidence_copier;
+mod evidence_sources;
 mod files;
 mod notices;
 mod portals;
+mod refill;
 mod schedule;
 mod status;
 mod sync;
 
 pub(crate) use self::alarms::alarms;
+pub(crate) use self::evidence_copier::run as copy_evidence;
 pub(crate) use self::sync::PortalSync;

@@ -122,6 +122,41 @@ impl Client {
         send(self.request(Method::GET, &format!("evidence/{exam}/{candidate}/{id}"))).await
     }
 
+    /// Gives back a list that the portal has lost. It refuses unless its own has the hash `replaces`, or is missing too.
+    pub(crate) async fn restore_list(
+        &self,
+        exam: &str,
+        candidate: CandidateId,
+        replaces: Option<Hash>,
+        sealed: Vec<u8>,
+    ) -> Result<(), PortalError> {
+        let replaces = replaces.map(|hash| hash.to_string()).unwrap_or_default();
+        send(
+            self.request(
+                Method::PUT,
+                &format!("objections/{exam}/{candidate}?replaces={replaces}"),
+            )
+            .body(sealed),
+        )
+        .await
+        .map(drop)
+    }
+
+    pub(crate) async fn restore_evidence(
+        &self,
+        exam: &str,
+        candidate: CandidateId,
+        id: Hash,
+        sealed: Vec<u8>,
+    ) -> Result<(), PortalError> {
+        send(
+            self.request(Method::PUT, &format!("evidence/{exam}/{candidate}/{id}"))
+                .body(sealed),
+        )
+        .await
+        .map(drop)
+    }
+
     fn request(&self, method: Method, route: &str) -> RequestBuilder {
         let url = format!("{}{PREFIX}/{route}", self.portal.url);
         self.http

@@ -84,7 +84,11 @@ async fn every_operation_refuses_callers_without_its_permission() {
     );
     assert_eq!(
         with(Permission::Host),
-        ["/api/v1/own/standing", "/api/v1/own/backup"]
+        [
+            "/api/v1/own/standing",
+            "/api/v1/own/backup",
+            "/api/v1/own/backup/folder"
+        ]
     );
     cluster.stop().await;
 }

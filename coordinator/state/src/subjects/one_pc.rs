@@ -64,6 +64,8 @@ pub enum OnePcCommand {
     FetchBackup = 4,
     /// Records that a person has said what time it is.
     ConfirmTime(Instant) = 5,
+    /// Records the drive that the officer has chosen for the continuous backup, or that they have stopped it.
+    ChooseBackupDrive(Option<String>) = 6,
 }
 
 impl State {
@@ -209,6 +211,9 @@ fn add_account(profile: &Profile) -> Act {
 impl Rules for OnePcCommand {
     fn spec(&self) -> CommandSpec {
         let (name, retry) = match self {
+            Self::ChooseBackupDrive(_) => {
+                return CommandSpec::new("choose backup drive", 11, AtMostOnce, Audited);
+            }
             Self::Found => ("found on one PC", Idempotent),
             Self::MakeFirstAccount(..) => ("make first account", AtMostOnce),
             Self::FetchKey => ("download key", AtMostOnce),
@@ -232,11 +237,15 @@ impl Rules for OnePcCommand {
                 return state.registry.check_act(&add_account(profile), at);
             }
             Self::MakeFirstAccount(..) => "the first account exists already; sign in",
-            Self::FetchKey | Self::FetchBackup if !state.approves_alone() => {
+            Self::FetchKey | Self::FetchBackup | Self::ChooseBackupDrive(_) if !state.approves_alone() => {
                 "a backup and the key together open every paper, so with two officers neither is given out; make backups on the PC itself"
             }
             Self::ConfirmKeySaved if !state.subjects.one_pc.key.contains(&()) => "download the key first",
-            Self::FetchKey | Self::FetchBackup | Self::ConfirmKeySaved | Self::ConfirmTime(_) => {
+            Self::FetchKey
+            | Self::FetchBackup
+            | Self::ConfirmKeySaved
+            | Self::ConfirmTime(_)
+            | Self::ChooseBackupDrive(_) => {
                 return Ok(());
             }
         };
@@ -263,7 +272,7 @@ impl Rules for OnePcCommand {
             Self::FetchKey => tables.key.put(changes, (), is_saved),
             Self::ConfirmKeySaved => tables.key.put(changes, (), true),
             Self::FetchBackup => tables.backup.put(changes, (), at),
-            Self::ConfirmTime(_) => {}
+            Self::ConfirmTime(_) | Self::ChooseBackupDrive(_) => {}
         }
         Ok(Outcome::Done)
     }
@@ -275,6 +284,9 @@ impl Rules for OnePcCommand {
             Self::FetchKey | Self::ConfirmKeySaved => "the main server's key".into(),
             Self::FetchBackup => "the whole installation".into(),
             Self::ConfirmTime(at) => time(*at),
+            Self::ChooseBackupDrive(folder) => folder
+                .as_ref()
+                .map_or("none".into(), |folder| format!("{folder:.200}")),
         }
     }
 }
@@ -322,6 +334,11 @@ pub(crate) fn golden() -> crate::tests::Golden {
             "12 05 02",
             C::ConfirmTime(Instant(1)),
             "level 10|confirm time|1970-01-01 05:30:00 IST||",
+        ),
+        (
+            "12 06 01 0164",
+            C::ChooseBackupDrive(Some("d".into())),
+            "level 11|choose backup drive|d||",
         ),
     ];
     crate::tests::Golden {

@@ -42,7 +42,13 @@ enum Verb {
     /// Hold real exams from this PC: a main server and an exam server at its address in the network, without a sample.
     Serve(serve::Options),
     /// The same as a service that starts with this PC. It needs the Debian package pariksha.
-    Setup(serve::Options),
+    Setup {
+        #[command(flatten)]
+        options: serve::Options,
+        /// Keep a backup current on this USB drive: its folder, or its device. It is mounted whenever it is connected
+        #[arg(long, value_name = "DRIVE")]
+        backup: Option<PathBuf>,
+    },
     #[command(flatten)]
     Demo(demo::cli::Verb),
     /// Run parikshactl against this system: `ctl exam list`.
@@ -58,7 +64,7 @@ impl Arguments {
     fn data(&self) -> PathBuf {
         let usual = match self.command {
             Some(Verb::Serve(_)) => Some(serve::DATA_DEFAULT.into()),
-            Some(Verb::Setup(_)) => packaged_data(),
+            Some(Verb::Setup { .. }) => packaged_data(),
             // What the demonstration tells people to type must never reach real exams.
             Some(Verb::Ctl { .. }) if !Path::new(DATA_DEFAULT).exists() => packaged_data(),
             _ => None,
@@ -89,7 +95,9 @@ pub fn main_from(arguments: Vec<OsString>, run_ctl: RunCtl) -> ExitCode {
     let result = runtime.block_on(async {
         match parsed.command {
             Some(Verb::Serve(options)) => Box::pin(serve::run(&data, &options)).await,
-            Some(Verb::Setup(options)) => Box::pin(serve::setup(&data, &options)).await,
+            Some(Verb::Setup { options, backup }) => {
+                Box::pin(serve::setup(&data, &options, backup.as_deref())).await
+            }
             _ if serve::owns(&data) => Err(serve::refusal_of_demonstration(&data)),
             Some(Verb::Demo(verb)) => demo::cli::run(&data, verb, &parsed.up).await,
             None => demo::cli::run(&data, demo::cli::Verb::Up, &parsed.up).await,

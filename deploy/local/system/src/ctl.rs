@@ -75,9 +75,14 @@ async fn role_output(role: Role, arguments: &[OsString]) -> anyhow::Result<Outpu
 
 /// Runs a command of a program to its end.
 pub(crate) async fn run_role(role: Role, arguments: Vec<OsString>) -> anyhow::Result<()> {
+    role_stdout(role, arguments).await.map(drop)
+}
+
+/// Like [`run_role`], and returns what the command printed.
+pub(crate) async fn role_stdout(role: Role, arguments: Vec<OsString>) -> anyhow::Result<String> {
     let output = role_output(role, &arguments).await?;
     if output.status.success() {
-        return Ok(());
+        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
     bail!(
         "`{}` failed: {}",

@@ -8,10 +8,7 @@ use upkeep::Package;
 /// Where the system's data stays when nobody says where.
 pub(crate) const DATA_DEFAULT: &str = "data/local";
 
-pub(crate) const PACKAGE: Package = Package {
-    name: "pariksha",
-    data: "/var/lib/pariksha",
-};
+pub(crate) const PACKAGE: Package = Package::ONE_PC;
 
 /// The service's data directory, if this program is the package's.
 pub(crate) fn packaged_data() -> Option<PathBuf> {

@@ -5,14 +5,19 @@ use std::{ffi::OsString, fs, io::ErrorKind, path::Path};
 use anyhow::Context;
 use serde_json::Value;
 
-use crate::{ctl::run_role, preflight::make_private_directory, role::Role};
+use crate::{ctl::role_stdout, preflight::make_private_directory, role::Role};
 
 /// Runs the `command` that makes a program's data directory. The directory gets its name only when it is complete, so an interrupted
-/// start begins again. A directory that exists already, perhaps as another disk, is filled in place.
-pub(crate) async fn make(role: Role, data: &Path, command: &str, flags: Vec<OsString>) -> anyhow::Result<()> {
+/// start begins again. A directory that exists already, perhaps as another disk, is filled in place. Returns what the command printed.
+pub(crate) async fn make(
+    role: Role,
+    data: &Path,
+    command: &str,
+    flags: Vec<OsString>,
+) -> anyhow::Result<String> {
     let run = |place: &Path| {
         let arguments = [command.into(), "--data".into(), place.into()];
-        run_role(role, arguments.into_iter().chain(flags).collect())
+        role_stdout(role, arguments.into_iter().chain(flags).collect())
     };
     if data.is_dir() {
         return run(data).await;
@@ -24,8 +29,8 @@ pub(crate) async fn make(role: Role, data: &Path, command: &str, flags: Vec<OsSt
         }
         _ => make_private_directory(&unfinished)?,
     }
-    run(&unfinished).await?;
-    fs::rename(&unfinished, data).with_context(|| {
+    let printed = run(&unfinished).await?;
+    fs::rename(&unfinished, data).map(|()| printed).with_context(|| {
         format!(
             "{} holds something else than the data of a program that has joined; move it away",
             data.display()

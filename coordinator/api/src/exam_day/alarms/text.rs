@@ -53,6 +53,9 @@ impl Alarm {
             Kind::WildcardAddress { address } => format!("{place} is registered at {address}, where no other machine finds it"),
             Kind::OpenFiles { open, max } => format!("{place}: {open} of {max} files that this process may open are open"),
             Kind::DataRecovered { text } => text.clone(),
+            Kind::BackupTrouble { folder, problem } => format!("the backup of {place} in {folder}: {problem}"),
+            Kind::EvidenceNotCopied { problem } => format!("{place} lacks {problem}"),
+            Kind::ArchiveDamaged { sittings } => format!("{place} has damaged or missing files in its archive, and cannot read the recorded answers of sittings {sittings:?}"),
             Kind::CoordinatorIsCopy { address } => format!("this is a copy of {place}, which runs at {address}: nobody hears it, and nothing that is done here counts"),
             Kind::CoordinatorRunsTwice { address } => format!("{place} runs twice: a copy of it runs at {address}. Nobody hears the copy"),
             Kind::DiskNearlyFull { free_bytes, needed_bytes } => format!("the disk of {place} is nearly full: {} MiB are free, {} are needed", free_bytes >> 20, needed_bytes >> 20),
@@ -97,7 +100,10 @@ impl Alarm {
     pub(super) fn remedy(&self) -> &'static str {
         let is_node = self.place.node.is_some();
         match &self.kind {
-            Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::Irregularity { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::PortalTrouble { .. } | Kind::Unknown(_) => "",
+            Kind::LogIncident { .. } | Kind::NodeIncident { .. } | Kind::Irregularity { .. } | Kind::DataRecovered { .. } | Kind::NoLeader { .. } | Kind::CoordinatorSilent { .. } | Kind::PortalTrouble { .. }
+            | Kind::BackupTrouble { .. }
+            | Kind::EvidenceNotCopied { .. } | Kind::Unknown(_) => "",
+            Kind::ArchiveDamaged { .. } => ". Connect the backup's drive or start the other machines, and it repairs them by itself",
             Kind::UnseenIncidents { omitted: 0 } => ", mark them as seen",
             Kind::UnseenIncidents { .. } => ". Look at all of them, and mark them as seen",
             Kind::NearLimit { .. } if is_node => ". When nobody sits there, remove the exam server and join it anew",

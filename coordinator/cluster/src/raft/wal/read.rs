@@ -25,6 +25,11 @@ impl Wal {
         self.metadata.purged
     }
 
+    /// The size of the log, rounded up to whole segments.
+    pub(in crate::raft) fn bytes(&self) -> u64 {
+        self.segments.len() as u64 * self.segment_bytes
+    }
+
     /// The last entry, or what was purged last.
     pub(in crate::raft) fn last(&self) -> Option<EntryId> {
         self.places

@@ -38,6 +38,8 @@ pub(crate) fn all<'a>(cx: &Context, overview: &'a Overview) -> Vec<ProblemView<'
             _ => "look",
         };
         let step = portal_step(&alarm.kind).or_else(|| step(problem, overview, district.unwrap_or_default()));
+        let is_own_backup = matches!(alarm.kind, Kind::BackupTrouble { .. }) && cx.installation().one_pc;
+        let step = step.or_else(|| is_own_backup.then(|| ("/one-pc".into(), t("common.details"))));
         let step = venues_step(alarm).or(step.filter(|_| cx.may(Permission::Officers)));
         ProblemView {
             problem,
@@ -237,6 +239,10 @@ fn quoted(alarm: &Alarm) -> (String, String) {
         Kind::NodeNotReady { reasons } => (
             t("problems.node_is_not_ready").with("node", &alarm.place),
             reasons.join("; "),
+        ),
+        Kind::BackupTrouble { folder, problem } => (
+            t("problems.backup_needs_attention").with("folder", folder),
+            problem.clone(),
         ),
         Kind::PortalTrouble { url, problems } => (
             t("problems.portal_has_problem").with("url", url),

@@ -67,6 +67,14 @@ impl Today<'_> {
             .count()
     }
 
+    fn freshest_backup(&self) -> Option<&ops_api::machines::backups::BackupStatus> {
+        self.overview
+            .status
+            .continuous_backups
+            .values()
+            .max_by_key(|backup| backup.current_at)
+    }
+
     fn coordinators_up(&self) -> usize {
         self.overview
             .status
@@ -246,6 +254,9 @@ fn headline(overview: &Overview, problems: &[ProblemView<'_>], irregularities: u
         }
         Some(first) if matches!(first.problem.alarm.kind, AlarmKind::CorrectionNotScheduled { .. }) => {
             t("today.count_problems_schedule").count(count.grouped())
+        }
+        Some(first) if matches!(first.problem.alarm.kind, AlarmKind::BackupTrouble { .. }) => {
+            t("today.count_problems_backup").count(count.grouped())
         }
         Some(_) => t("today.count_problems_call_engineer").count(count.grouped()),
     }

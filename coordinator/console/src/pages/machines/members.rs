@@ -64,10 +64,6 @@ fn at_venues(district: &DistrictStatus) -> (usize, usize) {
     )
 }
 
-fn gigabytes(bytes: u64) -> String {
-    format!("{:.1} GB", bytes as f64 / 1e9)
-}
-
 pub(crate) async fn page(cx: Context) -> PageResult {
     let overview = &*cx.call(GetOverview {}).await?;
     let nodes = || {

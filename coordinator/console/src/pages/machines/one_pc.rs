@@ -1,5 +1,6 @@
 //! The pages of an installation on one PC: the first account, the key and backups, and the time.
 
+use ops_api::machines::backups::{BackupDrive, BackupFolder, ChooseBackupDrive, ListBackupDrives};
 use ops_api::machines::one_pc::{
     ConfirmKeySaved, ConfirmTime, DownloadBackup, DownloadKey, FirstAccount, Installation, MakeFirstAccount,
     NewTime, TimeChange,
@@ -17,6 +18,8 @@ struct FirstAccountPage {
 #[derive(Template)]
 #[template(path = "machines/one_pc/backup.html")]
 struct BackupPage {
+    /// The drives that could take the backup, without the one that has it.
+    drives: Vec<BackupDrive>,
     installation: Installation,
 }
 
@@ -53,7 +56,29 @@ pub(crate) async fn make_first_account(cx: Context) -> PageResult {
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let installation = installation(&cx)?;
-    Reply::page(t("one_pc.key_and_backup"), &BackupPage { installation })
+    // The key and the download must stay within reach while a share hangs.
+    let mut drives = cx.call(ListBackupDrives {}).await.unwrap_or_default();
+    drives.retain(|drive| {
+        installation
+            .backup
+            .as_ref()
+            .is_none_or(|used| used.folder != drive.folder || used.problem.is_some())
+    });
+    Reply::page(t("one_pc.key_and_backup"), &BackupPage { drives, installation })
+}
+
+pub(crate) async fn choose_drive(cx: Context) -> PageResult {
+    let folder = cx.form.has("folder").then(|| cx.form.text("folder"));
+    let done = if folder.is_some() {
+        t("one_pc.leave_drive_connected")
+    } else {
+        t("one_pc.backup_is_stopped")
+    };
+    cx.call(ChooseBackupDrive {
+        body: BackupFolder { folder },
+    })
+    .await?;
+    Ok(Reply::done("/one-pc", done))
 }
 
 pub(crate) async fn key(cx: Context) -> PageResult {

@@ -9,12 +9,12 @@ use std::{
 
 use bytes::Bytes;
 use ops_api::publish::{
-    objections::{ImportObjections, ObjectionsImported},
+    objections::{ImportEvidence, ImportObjections, ObjectionsImported},
     portal::{ExportPortalFile, ListPortalFiles},
 };
 use portal_format::{
     FileName, is_exam_name,
-    objections::{LIST_BYTES_MAX, evidence_path, list_path, lists_folder},
+    objections::{LIST_BYTES_MAX, evidence_folder, evidence_path, list_path, lists_folder},
     wire::{PAGE_BYTES, Page, SealedList},
 };
 use protocol::{hash::Hash, ids::CandidateId};
@@ -108,6 +108,17 @@ pub(super) async fn collect(root: &Path, client: &Client, output: &Output) -> Re
             }
             done => done?,
         };
+        if let Err(failure) = output
+            .spin(
+                &format!("collecting evidence from {exam}"),
+                send_evidence(root, &exam, client),
+            )
+            .await
+        {
+            output.warn(&format!(
+                "some evidence of exam {exam} is only on the portal and on this drive: {failure}"
+            ));
+        }
         exams.insert(exam, done);
     }
     output.show(&exams, view::collected)?;
@@ -115,6 +126,43 @@ pub(super) async fn collect(root: &Path, client: &Client, output: &Output) -> Re
         0 => Ok(()),
         count => Err(Failure::UnreadableLists(count)),
     }
+}
+
+/// A damaged file does not keep the others back. Returns the first failure.
+async fn send_evidence(root: &Path, exam: &str, client: &Client) -> Result<(), Failure> {
+    let (folder, mut outcome) = (evidence_folder(root).join(exam), Ok(()));
+    for name in if folder.is_dir() {
+        file_names(&folder)?
+    } else {
+        Vec::new()
+    } {
+        let Some((Ok(candidate), Ok(id))) = name
+            .split_once('-')
+            .map(|(number, id)| (number.parse(), id.parse::<Hash>()))
+        else {
+            continue;
+        };
+        let sent = match read(&folder.join(&name), EVIDENCE_BYTES_MAX) {
+            Ok(sealed) => match client
+                .call(ImportEvidence {
+                    exam: exam.into(),
+                    candidate,
+                    id: id.to_string(),
+                    body: sealed.into(),
+                })
+                .await
+            {
+                Err(Failure::Refused(problem)) if problem.status != NOT_FOUND => {
+                    Err(Failure::Refused(problem))
+                }
+                Err(failure) => return Err(failure),
+                Ok(()) => Ok(()),
+            },
+            Err(failure) => Err(failure),
+        };
+        outcome = outcome.and(sent);
+    }
+    outcome
 }
 
 /// Each exam's candidates by ascending number. Other names, such as the `._NAME` that a Mac leaves, are passed over.

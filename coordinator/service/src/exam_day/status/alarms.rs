@@ -41,6 +41,7 @@ pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Al
     }
     alarms.extend(service.centre.disk_alarms());
     alarms.extend(lagging(service));
+    alarms.extend(storage(service));
     alarms.extend(service.clock.doubts().iter().map(ClockDoubt::alarm));
     alarms.extend(tls::alarms(service));
     alarms.extend(web::alarms(service));
@@ -122,6 +123,28 @@ fn lost_closings(state: &State) -> Vec<Alarm> {
         Alarm::new(AlarmKind::ClosingLost { exam, edition }, AlarmPlace::CENTRE)
     };
     state.lost_editions().map(alarm).collect()
+}
+
+/// What each coordinator has last reported about its backup and its files.
+fn storage(service: &Service) -> Vec<Alarm> {
+    let mut alarms = Vec::new();
+    for (id, report) in service.centre.storage_reports() {
+        let alarm = |kind| Alarm::new(kind, AlarmPlace::coordinator(id));
+        if let Some(backup) = report.backup
+            && let Some(problem) = backup.problem
+        {
+            alarms.push(alarm(AlarmKind::BackupTrouble {
+                folder: backup.folder,
+                problem,
+            }));
+        }
+        alarms.extend(
+            report
+                .missing_evidence
+                .map(|problem| alarm(AlarmKind::EvidenceNotCopied { problem })),
+        );
+    }
+    alarms
 }
 
 /// Coordinators that run and stay behind the others.

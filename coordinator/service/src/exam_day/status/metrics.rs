@@ -17,6 +17,8 @@ use crate::{
     machines::tls::{self, web},
 };
 
+use super::backup_metrics::BackupGauges;
+
 type Coordinator = [(&'static str, u64); 1];
 type Node = [(&'static str, String); 1];
 type Resource = [(&'static str, String); 1];
@@ -27,6 +29,7 @@ type DistrictAndCause = [(&'static str, String); 2];
 #[derive(Debug, Clone)]
 pub(crate) struct Gauges {
     raft: RaftGauges,
+    backups: BackupGauges,
     districts: DistrictGauges,
     venues: VenueGauges,
     alarms: Gauge,
@@ -80,6 +83,7 @@ impl Gauges {
     pub(crate) fn register(metrics: &Metrics) -> Self {
         Self {
             raft: RaftGauges::register(metrics),
+            backups: BackupGauges::register(metrics),
             districts: DistrictGauges::register(metrics),
             venues: VenueGauges::register(metrics),
             alarms: metrics.gauge(
@@ -128,6 +132,7 @@ impl Gauges {
     /// Sets all of them. Waits for the other coordinators' answers: 0.8 s for a silent one, 4 s behind a busy line.
     pub(super) async fn set(&self, service: &Service) {
         self.raft.set(service);
+        self.backups.set(service);
         let status = status::without_candidates(service).await;
         self.districts.set(&status.districts);
         self.venues.set(service, &status.districts).await;

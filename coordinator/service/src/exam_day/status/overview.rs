@@ -114,6 +114,7 @@ async fn compute(service: &Service) -> Result<Shared, ServiceError> {
         Preparations::of(service)
     );
     let now = service.now();
+
     let readiness = service
         .centre
         .read(|state| readiness::report(state, &sites, &attendance, &preparations, now));
@@ -205,6 +206,7 @@ fn narrow(state: &State, mut overview: Overview, scope: &Scope) -> Overview {
         .retain(|one| one.districts.iter().all(|name| names.contains(name)));
     overview.cases.retain(|one| names.contains(&one.district));
     overview.batches.clear();
+
     overview.sittings = query::sittings(state, |id: DistrictId| scope.sees(id));
     overview
 }

@@ -63,6 +63,16 @@ impl Round {
         found.ok_or_else(|| ServiceError::not_found(format!("this exam has no publication {number}")))
     }
 
+    /// The rounds of all of an exam's publications.
+    pub(crate) fn all_of(service: &Service, exam: ExamId) -> impl Iterator<Item = Self> {
+        let numbers: Vec<u32> = service
+            .centre
+            .read(|state| state.publications(exam).map(|one| one.value.number).collect());
+        numbers
+            .into_iter()
+            .filter_map(move |number| Self::of(service, exam, number).ok())
+    }
+
     /// Runs work on a thread that may block.
     pub(crate) async fn with<T: Send + 'static>(
         service: &Service,
@@ -85,7 +95,7 @@ impl Round {
     }
 
     /// With the withdrawn ones.
-    pub(super) fn objections_from(
+    pub(crate) fn objections_from(
         &self,
         mut from: Bound<(CandidateId, ItemNo)>,
     ) -> impl Iterator<Item = (CandidateId, Objection)> {

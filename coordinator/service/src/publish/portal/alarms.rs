@@ -52,13 +52,19 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
 fn problems(service: &Service, url: &str) -> Vec<String> {
     let seen = found(service, url, PortalTask::Watch);
     if seen.is_empty() {
-        found(service, url, PortalTask::Sync)
+        of_leader(service, url)
     } else {
         seen
     }
 }
 
-pub(super) fn found(service: &Service, url: &str, task: PortalTask) -> Vec<String> {
+pub(super) fn of_leader(service: &Service, url: &str) -> Vec<String> {
+    [PortalTask::Sync, PortalTask::Refill]
+        .map(|task| found(service, url, task))
+        .concat()
+}
+
+fn found(service: &Service, url: &str, task: PortalTask) -> Vec<String> {
     all(service)
         .get(&(url.to_owned(), task))
         .cloned()

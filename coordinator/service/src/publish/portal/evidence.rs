@@ -1,96 +1,94 @@
-//! The files that candidates attached. They stay on the portal, and pass through a coordinator's memory only to be decrypted.
+//! The operations on the files that candidates attached. A coordinator stores them encrypted, and decrypts one only for its reader.
+
+use std::ops::Bound;
 
 use exams::portal::Objection;
 use ops_api::{
     Document, Permission,
     download::BINARY,
-    publish::objections::{ExportEvidence, OpenEvidence},
+    publish::objections::{ExportEvidence, ImportEvidence, OpenEvidence},
 };
-use protocol::{hash::Hash, ids::CandidateId};
-use state::State;
+use protocol::{hash::Hash, ids::ItemNo};
 
-use crate::{
-    Caller, Handler, Service, ServiceError, lookup,
-    publish::{objections::Round, portal_client::Client},
-};
-
-/// A file that a collected objection names.
-struct Attached {
-    exam: String,
-    candidate: CandidateId,
-    id: Hash,
-}
+use super::evidence_sources::{Attached, Sources};
+use crate::{Caller, Handler, Service, ServiceError, lookup, publish::objections::Round};
 
 impl Handler for ExportEvidence {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let attached = Attached::find(&service, &caller, (&self.exam, self.number), &self.id).await?;
-        let mut portals = service.centre.read(State::portal_board).portals;
-        // Another one may have taken objections earlier. The error that is reported is the last one's.
-        portals.sort_by_key(|one| one.takes_objections);
-        let mut failure = ServiceError::conflict(
-            "the main server reaches no portal; take the file from the USB drive with its objections",
-        );
-        for portal in portals.iter().filter(|one| !one.is_offline) {
-            let fetch = async {
-                let client = Client::new(&service.cluster_key, portal)?;
-                let sealed = client.evidence(&attached.exam, attached.candidate, attached.id);
-                attached.open(&service, &sealed.await?)
-            };
-            match fetch.await {
-                Ok(file) => return Ok(file),
-                Err(error) => failure = error,
-            }
-        }
-        Err(failure)
+        let attached = find(&service, &caller, (&self.exam, self.number), &self.id).await?;
+        let sealed = Sources::new(&service).get(&attached).await.ok_or_else(|| {
+            let why = "the main server has no copy of this file, and reaches no portal that has it; check the portal, or collect the USB drive with its objections";
+if service.centre.read(state::State::portal_board).portals.iter().all(|one| one.is_offline) { ServiceError::conflict(why) } else { ServiceError::unavailable(why) }
+        })?;
+        Ok(Document::new(BINARY, attached.open(&service, &sealed)?))
     }
 }
 
 impl Handler for OpenEvidence {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        Attached::find(&service, &caller, (&self.exam, self.number), &self.id)
-            .await?
-            .open(&service, &self.body.0)
+        let attached = find(&service, &caller, (&self.exam, self.number), &self.id).await?;
+        Ok(Document::new(BINARY, attached.open(&service, &self.body.0)?))
     }
 }
 
-impl Attached {
-    async fn find(
-        service: &Service,
-        caller: &Caller,
-        (exam, number): (&str, u32),
-        id: &str,
-    ) -> Result<Self, ServiceError> {
-        let unknown =
-            || ServiceError::not_found("no objection has this evidence; its candidate may have replaced it");
-        let (exam, id) = (
-            lookup::exam(service, exam)?.name,
-            id.parse::<Hash>().map_err(|_| unknown())?,
+impl Handler for ImportEvidence {
+    async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
+        let (exam, candidate, id) = (
+            lookup::exam(&service, &self.exam)?,
+            self.candidate,
+            self.id.parse().map_err(|_| unknown())?,
         );
-        let reads_records = caller.has(Permission::Records);
-        let found = Round::with(service, (&exam, number), move |round| {
-            let has_it = |(_, one): &(_, Objection)| one.evidence.is_some_and(|file| file.id == id);
-            // A caller gets the evidence of just the objections that they can list.
-            Ok(if reads_records {
-                round.all_versions().find(has_it)
-            } else {
-                round.key_objections().find(has_it)
+        let is_named = service.centre.read(|state| {
+            state.publications(exam.id()).any(|publication| {
+                let rest = state.objections(
+                    (exam.id(), publication.value.number),
+                    Bound::Included((candidate, ItemNo(0))),
+                );
+                let own = rest.take_while(|(of, _)| *of == candidate);
+                own.flat_map(|(_, one)| state.earlier_versions(exam.id(), candidate, one).chain([one]))
+                    .any(|one| names(one, id))
             })
         });
-        let (candidate, _) = found.await?.ok_or_else(unknown)?;
-        Ok(Self { exam, candidate, id })
+        let attached = Attached {
+            exam: exam.name,
+            candidate,
+            id,
+        };
+        if is_named && attached.read(&service).await.is_none() {
+            attached.store(&service, self.body.0.into()).await?;
+        }
+        Ok(())
     }
+}
 
-    fn open(&self, service: &Service, sealed: &[u8]) -> Result<Document, ServiceError> {
-        let key = service
-            .cluster_key
-            .portal_key()
-            .record_key(&self.exam, self.candidate);
-        let file = key.open_evidence(self.id, sealed);
-        let file = file.map_err(|_| {
-            ServiceError::conflict(
-                "this is not that evidence, or it is damaged; take it from a backup of the portal",
-            )
-        })?;
-        Ok(Document::new(BINARY, file))
-    }
+/// A caller gets the evidence of just the objections that they can list.
+async fn find(
+    service: &Service,
+    caller: &Caller,
+    (exam, number): (&str, u32),
+    id: &str,
+) -> Result<Attached, ServiceError> {
+    let (exam, id) = (
+        lookup::exam(service, exam)?.name,
+        id.parse().map_err(|_| unknown())?,
+    );
+    let reads_records = caller.has(Permission::Records);
+    let found = Round::with(service, (&exam, number), move |round| {
+        let has_it = |(_, one): &(_, Objection)| names(one, id);
+        Ok(if reads_records {
+            round.all_versions().find(has_it)
+        } else {
+            round.key_objections().find(has_it)
+        })
+    });
+    let (candidate, _) = found.await?.ok_or_else(unknown)?;
+    Ok(Attached { exam, candidate, id })
+}
+
+fn names(objection: &Objection, id: Hash) -> bool {
+    objection.evidence.is_some_and(|file| file.id == id)
+}
+
+fn unknown() -> ServiceError {
+    ServiceError::not_found("no objection has this evidence; its candidate may have replaced it")
 }

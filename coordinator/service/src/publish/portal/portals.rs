@@ -15,7 +15,6 @@ use state::{
 use super::{alarms, files, status};
 use crate::{
     Caller, Handler, Service, ServiceError,
-    cache::PortalTask,
     publish::{
         objections::command,
         portal_client::{Client, normal_url},
@@ -110,7 +109,7 @@ async fn ask(service: &Service, portal: &Portal) -> PortalRow {
     )
     .await;
     if row.problems.is_empty() && !row.is_current {
-        row.problems = alarms::found(service, &portal.url, PortalTask::Sync);
+        row.problems = alarms::of_leader(service, &portal.url);
     }
     row
 }

@@ -14,7 +14,7 @@ use state::{
 };
 use tokio::time::Instant;
 
-use super::{alarms, files, status};
+use super::{alarms, evidence_copier, files, refill, status};
 use crate::{
     Service, ServiceError,
     cache::PortalTask,
@@ -78,7 +78,12 @@ impl PortalSync {
                 .iter()
                 .filter(|_| begun.1)
                 .map(|one| keep_current(service, one).boxed());
-            let mut loops: FuturesUnordered<_> = watches.chain(syncs).collect();
+            let refills = begun
+                .0
+                .iter()
+                .filter(|one| begun.1 && one.takes_objections)
+                .map(|one| refill::run(service, one).boxed());
+            let mut loops: FuturesUnordered<_> = watches.chain(syncs).chain(refills).collect();
             while duties() == begun {
                 tokio::select! {
                     Some(()) = loops.next() => {}
@@ -209,15 +214,16 @@ impl Syncer {
                 break;
             };
             after = Some(last);
+            evidence_copier::prefetch(&self.service, &self.client, name, &page).await;
             unreadable.extend(collect(&self.service, BY, name, page).await?.unreadable);
             if unreadable.len() > UNREADABLE_MAX {
                 break;
             }
         }
-        // The cursor stays, so that the portal shows as not current until somebody has put the files back.
+        // The cursor stays, so that the portal shows as not current until somebody has dealt with the files.
         if !unreadable.is_empty() {
             return Err(ServiceError::conflict(format!(
-                "the objections of candidate {} and {} others in exam {name} do not open; restore them on the portal from its backup",
+                "the objections of candidate {} and {} others in exam {name} do not open; delete their files on the portal and restart it, and it gets back what was collected",
                 unreadable[0],
                 unreadable.len() - 1
             )));

@@ -286,7 +286,7 @@ async fn join_node(system: &mut System, node: &NodePlan) -> anyhow::Result<()> {
     for way in system.plan.relays(node) {
         flags.extend(["--coordinator".into(), way.listen.to_string().into()]);
     }
-    make(Role::Node, &node.data, "join", flags).await
+    make(Role::Node, &node.data, "join", flags).await.map(drop)
 }
 
 /// Starts the sample's portal, if the system has one. One that is new, or has lost its disk, is invited and set up first.

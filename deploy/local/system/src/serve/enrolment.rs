@@ -54,10 +54,10 @@ async fn join(folder: &Folder, client: &Client) -> Result<()> {
         Some(first) => first.clone(),
         None => client.post("districts", json!({ "name": DISTRICT })).await?,
     };
-    // A restored backup still lists the node of the PC that was lost.
+    // A restored backup still lists the node of the PC that was lost. Its last answers may be missing, and its sittings go on waiting for them.
     if row_with(&client.get("nodes").await?, "name", &NODE.into()).is_some()
         && let Err(error) = client
-            .delete(&format!("nodes/{NODE}?undelivered=false&replacing=true"))
+            .delete(&format!("nodes/{NODE}?undelivered=true&replacing=true"))
             .await
     {
         say(format_args!(

@@ -130,7 +130,14 @@ impl Folder {
             say(format_args!("Restoring {} …", backup.display()));
             let content = fs::read(copy).with_context(|| format!("{} cannot be read", copy.display()))?;
             flags.extend([copy.into(), std::path::absolute(backup)?.into()]);
-            make(Role::Coordinator, &directory, "restore", flags).await?;
+            let printed = make(Role::Coordinator, &directory, "restore", flags).await?;
+            // The lines after the description and its warnings are advice for a board's engineer.
+            for line in printed
+                .lines()
+                .take_while(|line| !line.starts_with("This machine"))
+            {
+                say(format_args!("{line}"));
+            }
             // Only where the installation began on one PC does the key give the operators' token.
             if folder.context().is_err() {
                 fs::remove_dir_all(&directory)?;
@@ -139,6 +146,9 @@ impl Folder {
                 );
             }
             whole_file::replace(&key, &content)?;
+            say(format_args!(
+                "This PC has no backup yet. Set one up again: see \"Key and backup\" in the console."
+            ));
         } else {
             flags.extend([
                 key.into(),

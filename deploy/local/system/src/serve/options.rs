@@ -17,7 +17,7 @@ pub(crate) struct Options {
     /// What a new installation is called, such as "Modern College"
     #[arg(long, default_value = "Pariksha", value_parser = name)]
     pub(super) name: String,
-    /// Begin with this backup of a PC that is lost
+    /// Begin with this backup of a PC that is lost: its file, or the folder on its drive
     #[arg(long, value_name = "FILE", requires = "cluster_key", conflicts_with = "name")]
     pub(super) restore: Option<PathBuf>,
     /// With --restore: your copy of the main server's key

@@ -7,10 +7,14 @@ use daemon::{stdout, telemetry::say};
 use upkeep::package::give_to_user;
 
 use super::{client::with_retry, folder::Folder, greeting, options::Options};
-use crate::invocation::{PACKAGE, packaged_data};
+use crate::{
+    ctl::role_stdout,
+    invocation::{PACKAGE, packaged_data},
+    role::Role,
+};
 
-/// While the service runs, this only prints its addresses again.
-pub(crate) async fn setup(data: &Path, options: &Options) -> Result<()> {
+/// While the service runs, this only prints its addresses again, and names the backup's drive.
+pub(crate) async fn setup(data: &Path, options: &Options, backup: Option<&Path>) -> Result<()> {
     ensure!(
         packaged_data().as_deref() == Some(data),
         "`setup` starts the service of the Debian package pariksha, on {}. Otherwise use `serve`",
@@ -36,7 +40,17 @@ pub(crate) async fn setup(data: &Path, options: &Options) -> Result<()> {
     PACKAGE.systemctl("start")?;
     let last_words = "It starts with this PC. `sudo pariksha setup` shows this again.";
     let text = with_retry(async || greeting::text(&Folder::read(data)?, None, last_words).await).await;
-    Ok(stdout::line(text.context(
-        "it is not ready; see why with: sudo journalctl -u pariksha -n 20",
-    )?)?)
+    let mut text = text.context("it is not ready; see why with: sudo journalctl -u pariksha -n 20")?;
+    if let Some(drive) = backup {
+        let arguments = vec![
+            "backup".into(),
+            "--follow".into(),
+            drive.into(),
+            "--data".into(),
+            data.join("coordinator").into(),
+        ];
+        text.push_str("\n\n");
+        text.push_str(role_stdout(Role::Coordinator, arguments).await?.trim_end());
+    }
+    Ok(stdout::line(text)?)
 }

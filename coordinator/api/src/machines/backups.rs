@@ -1,0 +1,52 @@
+//! The continuous backup, which each coordinator can keep in a folder on another disk.
+
+use serde::{Deserialize, Serialize};
+
+use crate::operation::operations;
+
+operations! {
+    /// Names the folder of this coordinator's continuous backup. For `pariksha-coordinator backup --follow`.
+    Post "/api/v1/own/backup/folder", Host,
+    SetBackupFolder {} with BackupFolder => ();
+
+    /// Lists the drives that can take the continuous backup, while one officer approves alone.
+    Get "/api/v1/one-pc/drives", Officers,
+    ListBackupDrives {} => Vec<BackupDrive>;
+
+    /// Keeps the continuous backup on one of those drives, until there is a second officer.
+    Post "/api/v1/one-pc/drives", Officers,
+    ChooseBackupDrive {} with BackupFolder => ();
+}
+
+/// Says where the continuous backup goes.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct BackupFolder {
+    /// An absolute path on the coordinator's machine. Null stops the backup, and deletes nothing.
+    pub folder: Option<String>,
+}
+
+/// A drive that the coordinator can write to, and that holds neither its data nor its key.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct BackupDrive {
+    /// The drive's mount point.
+    pub folder: String,
+    /// The room that is left on the drive.
+    pub free_bytes: u64,
+}
+
+/// The status of one coordinator's continuous backup.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub struct BackupStatus {
+    /// The folder that was named, on that coordinator's machine.
+    pub folder: String,
+    /// A restore has everything up to this time. It is null until the first full backup is complete.
+    pub current_at: Option<i64>,
+    /// The backup last passed its check at this time.
+    pub checked_at: Option<i64>,
+    /// Says in English why the backup is behind or unsafe, and what to do. It is null if all is well.
+    pub problem: Option<String>,
+}

@@ -1,0 +1,67 @@
+//! The continuous backup: full backups, and the applied Raft entries after them, in a folder on another disk
+//! (`docs/decisions/0062-a-backup-follows-the-log.md`).
+//!
+//! Only two threads of its own touch the drive, and they hold no lock of Raft's meanwhile. So a drive that hangs delays nothing else.
+//!
+//! | module | what it does |
+//! |---|---|
+//! | `target`, `drive` | checks and remembers the folder that was named, and gives its status |
+//! | `series`, `full`, `segment` | the files on the drive |
+//! | `writer` | the thread that appends changes |
+//! | `maintainer`, `check` | the thread that makes full backups, checks them, deletes old ones and copies evidence |
+//! | `restore` | finds the newest state in a folder, and restores it |
+
+mod check;
+mod drive;
+mod full;
+mod maintainer;
+mod restore;
+mod segment;
+mod series;
+mod settings;
+mod target;
+#[cfg(test)]
+mod tests;
+mod writer;
+
+use std::{io, path::Path, sync::Arc, time::Duration};
+
+use daemon::Tasks;
+
+pub use self::{
+    drive::check_folder,
+    restore::restore,
+    series::ROOT,
+    settings::BackupSettings,
+    target::{ContinuousBackup, NamedBy},
+};
+use crate::{keys::cluster_key::ClusterKey, raft::Centre};
+
+const REPORT_EVERY: Duration = Duration::from_millis(500);
+
+/// Starts the backup's threads. They idle until a folder is named.
+pub fn start(
+    centre: Centre,
+    key: ClusterKey,
+    data: &Path,
+    settings: BackupSettings,
+    tasks: &Tasks,
+) -> io::Result<Arc<ContinuousBackup>> {
+    let backup = Arc::new(ContinuousBackup::open(
+        centre,
+        key,
+        data,
+        settings,
+        tasks.child_token(),
+    ));
+    let (writing, maintaining, reporting) = (backup.clone(), backup.clone(), backup.clone());
+    tasks.spawn_thread("backup-writer", move || writer::run(&writing))?;
+    tasks.spawn_thread("backup-fulls", move || maintainer::run(&maintaining))?;
+    tasks.spawn_endless("backup-status", async move {
+        loop {
+            reporting.report();
+            tokio::time::sleep(REPORT_EVERY).await;
+        }
+    });
+    Ok(backup)
+}

@@ -1,0 +1,70 @@
+//! Checks the backup by restoring it into a folder within the data directory. The restored data is not encrypted, so it must not lie on
+//! the backup's drive. Where the coordinator's disk has no room for it, the backup is only read and authenticated.
+
+use std::fs;
+
+use anyhow::{Result, bail, ensure};
+use daemon::CancellationToken;
+use upkeep::drives;
+
+use super::{full::Full, series::Series, target::ContinuousBackup};
+use crate::raft::{self, RaftSettings};
+
+const TRIAL: &str = "backup-check";
+/// A restored state takes up to three times its backup's size. The trial must leave as much again, and this reserve.
+const FREE_PER_BYTE: u64 = 6;
+const RESERVE_BYTES: u64 = 1 << 30;
+/// The trial evicts sittings a year before their end, so that it does not hold a second copy of the open attempts in memory.
+const EVICT_AFTER_MS: i64 = -365 * 86_400_000;
+
+/// Fails unless the full backup and its changes give every entry up to the index `written`.
+pub(super) fn run(
+    backup: &ContinuousBackup,
+    series: &Series,
+    full: &Full,
+    written: u64,
+    stop: &CancellationToken,
+) -> Result<()> {
+    let pieces = full.pieces(&backup.key)?.take_while(|_| !stop.is_cancelled());
+    let mut reader = series.changes_after(full, &backup.key);
+    let changes = reader.by_ref().take_while(|_| !stop.is_cancelled());
+    let needed = (full.bytes()? + series.bytes_after(full)?) * FREE_PER_BYTE + RESERVE_BYTES;
+    if drives::free_bytes(&backup.data)? >= needed {
+        let (trial, settings) = (
+            backup.data.join(TRIAL),
+            RaftSettings {
+                rest_after_ms: EVICT_AFTER_MS,
+                ..RaftSettings::default()
+            },
+        );
+        fs::create_dir_all(&trial)?;
+        let restored = raft::take_back_with_changes(&trial, &settings, pieces, changes);
+        remove_trial(backup);
+        if let Some(warning) = restored?.warnings.pop() {
+            bail!(warning);
+        }
+    } else {
+        tracing::warn!(
+            needed,
+            "this disk has no room to restore the backup as a check, so it is only read"
+        );
+        raft::check_whole(pieces)?;
+        changes.for_each(drop);
+    }
+    ensure!(
+        reader.reached >= written,
+        reader
+            .damage
+            .unwrap_or_else(|| "its newest changes are damaged".into())
+    );
+    Ok(())
+}
+
+pub(super) fn remove_trial(backup: &ContinuousBackup) {
+    let trial = backup.data.join(TRIAL);
+    if trial.exists()
+        && let Err(error) = fs::remove_dir_all(&trial)
+    {
+        tracing::warn!(%error, "the backup's trial restore cannot be deleted");
+    }
+}

@@ -1,0 +1,72 @@
+//! Decides which drives may take a backup, and words their failures.
+
+use std::{fs, io, path::Path};
+
+use anyhow::{Result, ensure};
+use upkeep::drives;
+
+use super::series::ROOT;
+use crate::keys::cluster_key::ClusterKey;
+
+/// The search for the key looks at this many names in a folder, and at files of up to this size.
+const NAMES_SEARCHED_MAX: usize = 2_000;
+const KEY_FILE_BYTES_MAX: u64 = 80;
+
+/// Refuses a folder that is no second copy of `data`, or that has the key beside it. Blocks.
+pub fn check_folder(folder: &Path, data: &Path, key: &ClusterKey) -> Result<()> {
+    ensure!(
+        folder.is_absolute() && folder.is_dir(),
+        "there is no such folder, or it is closed to this user; connect the drive, and mount it"
+    );
+    drives::check_separate(folder, data)?;
+    check_key_is_absent(folder, key)
+}
+
+/// Looks for the key under any name, from the backup's folder up to the top of its drive.
+pub(super) fn check_key_is_absent(folder: &Path, key: &ClusterKey) -> Result<()> {
+    let (root, top) = (
+        folder.join(ROOT),
+        drives::mount_point(folder).unwrap_or_else(|| folder.into()),
+    );
+    for place in root.ancestors().take_while(|place| place.starts_with(&top)) {
+        for entry in fs::read_dir(place)
+            .into_iter()
+            .flatten()
+            .take(NAMES_SEARCHED_MAX)
+            .flatten()
+        {
+            let is_key = entry
+                .metadata()
+                .is_ok_and(|file| file.is_file() && file.len() <= KEY_FILE_BYTES_MAX)
+                && ClusterKey::read(&entry.path())
+                    .is_ok_and(|found| found.check_value() == key.check_value());
+            ensure!(
+                !is_key,
+                "the main server's key is on the same drive, and both together open every paper; move {} to another drive",
+                entry.path().display()
+            );
+        }
+    }
+    Ok(())
+}
+
+/// Words a failure for the alarm.
+pub(super) fn problem(error: &anyhow::Error) -> String {
+    match error.downcast_ref::<io::Error>() {
+        _ if is_full(error) => "the drive is too full; make room on it, or use a larger one".into(),
+        Some(cause) if cause.kind() == io::ErrorKind::NotFound => {
+            "its drive or folder is missing; connect the drive, or choose another".into()
+        }
+        Some(cause) => format!("the drive fails ({cause}); connect it again, or use another"),
+        None => format!("{error:#}"),
+    }
+}
+
+pub(super) fn is_full(error: &anyhow::Error) -> bool {
+    error.downcast_ref::<io::Error>().is_some_and(|cause| {
+        matches!(
+            cause.kind(),
+            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded
+        )
+    })
+}

@@ -1,0 +1,141 @@
+//! A series is the folder that one coordinator writes to, with its full backups and segments. Nobody else changes it.
+
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+};
+
+use store::whole_file;
+
+use super::{
+    full::{Full, UNFINISHED},
+    segment::Segment,
+};
+use crate::{keys::cluster_key::ClusterKey, listing::names_in, raft::Changes};
+
+/// All series lie in a folder of this name. Only naming a folder creates it, so it is missing at an empty mount point.
+pub const ROOT: &str = "pariksha-backup";
+
+/// A listing of a series. Both lists begin with the oldest.
+#[derive(Debug)]
+pub(super) struct Series {
+    pub(super) path: PathBuf,
+    pub(super) fulls: Vec<Full>,
+    pub(super) segments: Vec<Segment>,
+}
+
+/// Reads the changes after a full backup, as far as they have no gap.
+pub(super) struct ChangeReader<'a> {
+    key: &'a ClusterKey,
+    segments: &'a [Segment],
+    batches: std::vec::IntoIter<Changes>,
+    /// The index of the last entry that was read.
+    pub(super) reached: u64,
+    /// Once all is read, this says why later changes cannot be used.
+    pub(super) damage: Option<String>,
+}
+
+impl Series {
+    pub(super) fn list(path: &Path) -> io::Result<Self> {
+        let names = names_in(path)?;
+        let paths = || names.iter().map(|name| path.join(name));
+        let mut series = Self {
+            path: path.into(),
+            fulls: paths().filter_map(Full::parse).collect(),
+            segments: paths().filter_map(Segment::parse).collect(),
+        };
+        series.fulls.sort();
+        series.segments.sort();
+        Ok(series)
+    }
+
+    pub(super) fn newest_full(&self, chain: u32) -> Option<&Full> {
+        self.fulls.iter().rfind(|full| full.position.chain == chain)
+    }
+
+    /// The segments that may have entries after this full backup.
+    pub(super) fn segments_after(&self, full: &Full) -> &[Segment] {
+        let mut chains = self
+            .segments
+            .chunk_by(|one, next| one.after.chain == next.after.chain);
+        let chain = chains
+            .find(|chain| chain[0].after.chain == full.position.chain)
+            .unwrap_or_default();
+        &chain[chain
+            .partition_point(|segment| segment.after <= full.position)
+            .saturating_sub(1)..]
+    }
+
+    /// Leaves out the segment that was being written while the full backup was made.
+    pub(super) fn bytes_after(&self, full: &Full) -> io::Result<u64> {
+        let later = self
+            .segments
+            .iter()
+            .filter(|segment| segment.after >= full.position);
+        later.map(|segment| Ok(fs::metadata(&segment.path)?.len())).sum()
+    }
+
+    pub(super) fn changes_after<'a>(&'a self, full: &Full, key: &'a ClusterKey) -> ChangeReader<'a> {
+        ChangeReader {
+            key,
+            segments: self.segments_after(full),
+            batches: Vec::new().into_iter(),
+            reached: full.position.index,
+            damage: None,
+        }
+    }
+
+    pub(super) fn remove_unfinished(&self) -> io::Result<()> {
+        match fs::remove_dir_all(self.path.join(UNFINISHED)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+            removed => removed,
+        }
+    }
+
+    /// Deletes the oldest full backup with its changes, but only if a later one has passed its check. Says whether it did.
+    pub(super) fn remove_oldest(&mut self) -> io::Result<bool> {
+        if !self.fulls.iter().skip(1).any(|full| full.checked_at().is_some()) {
+            return Ok(false);
+        }
+        let oldest = self.fulls.remove(0);
+        self.remove_unfinished()?;
+        fs::rename(&oldest.path, self.path.join(UNFINISHED))?;
+        whole_file::sync_parent(&oldest.path)?;
+        self.remove_unfinished()?;
+        let unused = self
+            .segments
+            .partition_point(|segment| segment.after <= self.fulls[0].position)
+            .saturating_sub(1);
+        self.segments
+            .drain(..unused)
+            .try_for_each(|segment| fs::remove_file(segment.path))?;
+        Ok(true)
+    }
+}
+
+impl Iterator for ChangeReader<'_> {
+    type Item = Changes;
+
+    fn next(&mut self) -> Option<Changes> {
+        loop {
+            if let Some(batch) = self.batches.next() {
+                self.reached = self.reached.max(batch.last());
+                return Some(batch);
+            }
+            let segment = self.segments.split_off_first()?;
+            let name = segment.path.display();
+            if segment.after.index > self.reached {
+                self.damage
+                    .get_or_insert_with(|| format!("some changes before {name} are missing or damaged"));
+                self.segments = &[];
+                return None;
+            }
+            let mut batches = Vec::new();
+            self.damage = segment
+                .read(self.key, &mut batches)
+                .err()
+                .map(|error| format!("{name}: {error:#}"));
+            self.batches = batches.into_iter();
+        }
+    }
+}

@@ -1,0 +1,309 @@
+//! The folder that was named for the backup, what the two threads share about it, and its status.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, ensure};
+use daemon::CancellationToken;
+use ops_api::machines::backups::{BackupDrive, BackupStatus};
+use protocol::time::Instant;
+use serde::{Deserialize, Serialize};
+use state::State;
+use store::whole_file;
+use upkeep::drives;
+
+use super::{
+    drive::{check_folder, check_key_is_absent},
+    full::time_in_name,
+    segment::Position,
+    series::ROOT,
+    settings::BackupSettings,
+};
+use crate::{
+    keys::cluster_key::ClusterKey,
+    raft::{BACKUP_RECORD, Centre},
+};
+
+/// A backup that has not been current for this long is an alarm.
+const BEHIND_AFTER: Duration = Duration::from_mins(1);
+const NOTE: &str = "This is the encrypted backup of a Pariksha installation. Change nothing here.\r\n\
+To restore it, you need this folder and the file cluster.key. Never keep that file on this drive.\r\n\
+    On a new PC: sudo pariksha setup --restore THIS-FOLDER --cluster-key cluster.key\r\n\
+    At a board: see `pariksha-coordinator restore --help`.\r\n";
+
+/// One coordinator's continuous backup.
+#[derive(Debug)]
+pub struct ContinuousBackup {
+    pub(super) centre: Centre,
+    pub(super) key: ClusterKey,
+    pub(super) data: PathBuf,
+    pub(super) settings: BackupSettings,
+    pub(super) stop: CancellationToken,
+    target: Mutex<Option<Arc<Target>>>,
+    /// Held while the record is written, so that a replaced target cannot overwrite its successor's.
+    saving: Mutex<()>,
+}
+
+/// The content of `backup.json`.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub(super) struct Record {
+    pub(super) folder: PathBuf,
+    pub(super) series: String,
+    /// An officer who approved alone has the key, so their backup ends with that mode.
+    pub(super) is_sole_officers: bool,
+    /// This is saved before entries are written. A series that goes further was written by another copy of this data directory.
+    pub(super) written_max: u64,
+    pub(super) current_at: Option<Instant>,
+}
+
+/// One naming of a folder. Its lock is never held while the drive is used.
+#[derive(Debug)]
+pub(super) struct Target {
+    pub(super) replaced: CancellationToken,
+    progress: Mutex<Progress>,
+}
+
+#[derive(Debug)]
+pub(super) struct Progress {
+    pub(super) record: Record,
+    /// The backup was last current then, or this target was opened then.
+    pub(super) current_since: tokio::time::Instant,
+    /// How far the writer has come, and a token that is cancelled when it loses the drive or leaves this chain.
+    pub(super) connection: Option<(Position, CancellationToken)>,
+    pub(super) newest_full: Position,
+    /// This chain has failed its check, and no check has passed since.
+    pub(super) damaged_chain: Option<u32>,
+    pub(super) checked_at: Option<Instant>,
+    /// The writer has found the drive full, and asks the maintainer to delete an old backup.
+    pub(super) needs_room: bool,
+    pub(super) writer_problem: Option<String>,
+    pub(super) maintainer_problem: Option<String>,
+}
+
+impl Record {
+    pub(super) fn series_path(&self) -> PathBuf {
+        self.folder.join(ROOT).join(&self.series)
+    }
+}
+
+impl Target {
+    fn new(record: Record) -> Arc<Self> {
+        let progress = Progress {
+            record,
+            current_since: tokio::time::Instant::now(),
+            connection: None,
+            newest_full: Position::default(),
+            damaged_chain: None,
+            checked_at: None,
+            needs_room: false,
+            writer_problem: None,
+            maintainer_problem: None,
+        };
+        Arc::new(Self {
+            replaced: CancellationToken::new(),
+            progress: progress.into(),
+        })
+    }
+
+    pub(super) fn progress(&self) -> MutexGuard<'_, Progress> {
+        lock(&self.progress)
+    }
+
+    pub(super) fn record(&self) -> Record {
+        self.progress().record.clone()
+    }
+
+    fn status(&self) -> BackupStatus {
+        let progress = self.progress();
+        let lacks_full = progress
+            .connection
+            .as_ref()
+            .is_some_and(|(end, _)| end.chain != progress.newest_full.chain);
+        let lag = (progress.current_since.elapsed() > BEHIND_AFTER).then_some(if lacks_full {
+            "it is behind until a full backup is written; leave the drive connected"
+        } else {
+            "it is more than a minute behind; check that the drive answers, and that this machine reaches the others"
+        });
+        let damage = progress
+            .damaged_chain
+            .map(|_| "it was found damaged, and is being written again; use another drive");
+        BackupStatus {
+            folder: progress.record.folder.display().to_string(),
+            current_at: progress.record.current_at.map(|at| at.0),
+            checked_at: progress.checked_at.map(|at| at.0),
+            problem: progress
+                .writer_problem
+                .as_deref()
+                .or(progress.maintainer_problem.as_deref())
+                .or(damage)
+                .or(lag)
+                .map(str::to_owned),
+        }
+    }
+}
+
+impl ContinuousBackup {
+    pub(super) fn open(
+        centre: Centre,
+        key: ClusterKey,
+        data: &Path,
+        settings: BackupSettings,
+        stop: CancellationToken,
+    ) -> Self {
+        let file = data.join(BACKUP_RECORD);
+        // A record that cannot be read names no folder, and so raises the alarm of a missing drive.
+        let read = || {
+            fs::read(&file)
+                .ok()
+                .and_then(|json| serde_json::from_slice(&json).ok())
+                .unwrap_or_default()
+        };
+        let target = file.exists().then(|| Target::new(read())).into();
+        Self {
+            centre,
+            key,
+            data: data.into(),
+            settings,
+            stop,
+            target,
+            saving: Mutex::default(),
+        }
+    }
+
+    /// Lists the drives that could take the backup. Blocks.
+    pub fn drives(&self) -> Vec<BackupDrive> {
+        let usable = drives::writable(&self.data)
+            .into_iter()
+            .filter(|folder| check_key_is_absent(folder, &self.key).is_ok());
+        usable
+            .filter_map(|folder| {
+                Some(BackupDrive {
+                    free_bytes: drives::free_bytes(&folder).ok()?,
+                    folder: folder.to_str()?.into(),
+                })
+            })
+            .collect()
+    }
+
+    /// Keeps the backup in this folder from now on, or stops it. The error says what to do. Blocks.
+    pub fn set_folder(&self, folder: Option<&Path>, named_by: NamedBy) -> Result<()> {
+        let is_sole_officers = named_by == NamedBy::SoleOfficer || self.centre.read(State::approves_alone);
+        if let Some(folder) = folder {
+            self.prepare(folder)
+                .with_context(|| format!("{} cannot take the backup", folder.display()))?;
+        }
+        let (_saving, old) = (lock(&self.saving), self.target());
+        let record = folder.map(|folder| {
+            let series = || Record {
+                series: self.new_series_name(),
+                ..Record::default()
+            };
+            let kept = old
+                .as_ref()
+                .map(|old| old.record())
+                .filter(|old| !old.series.is_empty())
+                .unwrap_or_else(series);
+            Record {
+                folder: folder.into(),
+                is_sole_officers,
+                current_at: None,
+                ..kept
+            }
+        });
+        self.write_record(record.as_ref())?;
+        if let Some(old) = old {
+            old.replaced.cancel();
+        }
+        *lock(&self.target) = record.map(Target::new);
+        self.report();
+        tracing::info!(?folder, "the backup's folder is set");
+        Ok(())
+    }
+
+    fn prepare(&self, folder: &Path) -> Result<()> {
+        check_folder(folder, &self.data, &self.key)?;
+        let root = folder.join(ROOT);
+        let written = fs::create_dir_all(&root)
+            .and_then(|()| whole_file::sync_parent(&root))
+            .and_then(|()| whole_file::replace(&root.join("README.txt"), NOTE.as_bytes()));
+        written.context("the main server's user must be able to write there")
+    }
+
+    pub(super) fn new_series_name(&self) -> String {
+        format!(
+            "{}_machine-{}_{:08x}",
+            time_in_name(self.centre.now()),
+            self.centre.id(),
+            rand::random::<u32>()
+        )
+    }
+
+    pub(super) fn target(&self) -> Option<Arc<Target>> {
+        lock(&self.target).clone()
+    }
+
+    /// Changes a target's record durably.
+    pub(super) fn save(&self, target: &Target, change: impl FnOnce(&mut Record)) -> Result<()> {
+        let _saving = lock(&self.saving);
+        ensure!(!target.replaced.is_cancelled(), "another folder was named");
+        change(&mut target.progress().record);
+        self.write_record(Some(&target.record()))
+    }
+
+    fn write_record(&self, record: Option<&Record>) -> Result<()> {
+        let file = self.data.join(BACKUP_RECORD);
+        let written = match record {
+            Some(record) => whole_file::replace(&file, &serde_json::to_vec(record)?),
+            None if file.exists() => fs::remove_file(&file).and_then(|()| whole_file::sync_parent(&file)),
+            None => Ok(()),
+        };
+        // The error loses its type, so that `problem` does not blame the drive.
+        written.map_err(|error| {
+            anyhow::anyhow!(
+                "{} cannot be written ({error}); check this machine's own disk",
+                file.display()
+            )
+        })
+    }
+
+    /// Call it after reading what is to be written. Then nothing that follows the second officer can reach the first one's drive.
+    pub(super) fn check_allowed(&self, target: &Target) -> Result<()> {
+        ensure!(
+            !target.record().is_sole_officers || self.centre.read(State::approves_alone),
+            "it has stopped, because there are two officers now and the first has the key; have the PC's administrator name a folder that no officer gets alone"
+        );
+        Ok(())
+    }
+
+    /// Publishes the status, and logs each new problem.
+    pub(super) fn report(&self) {
+        self.centre.report_storage(|report| {
+            let status = self.target().map(|target| target.status());
+            let [before, now] =
+                [&report.backup, &status].map(|one| one.as_ref().and_then(|one| one.problem.as_deref()));
+            match now {
+                _ if now == before => {}
+                Some(problem) => tracing::error!(problem, "the backup has a problem"),
+                None => tracing::info!("the backup's problem is gone"),
+            }
+            report.backup = status;
+        });
+    }
+}
+
+/// Who names a backup's folder.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NamedBy {
+    /// The officer who approves alone chooses it in the console.
+    SoleOfficer,
+    /// Somebody who can read the data directory names it on the machine.
+    Root,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,20 @@
+//! The files of a full backup. The system and fault tests cover the rest.
+
+use std::fs;
+
+use protocol::time::Instant;
+
+use super::{full::Full, segment::Position};
+use crate::keys::ClusterKey;
+
+#[test]
+fn a_full_backup_is_read_across_its_parts() {
+    let (folder, key) = (tempfile::tempdir().unwrap(), ClusterKey::generate());
+    let full = Full::new(folder.path(), Position::default(), Instant(0), 11);
+    let pieces: Vec<_> = (0..9).map(|byte| vec![byte; 3000]).collect();
+    full.write(&key, pieces.iter().cloned().map(Ok)).unwrap();
+    let read = || full.pieces(&key).unwrap().collect::<Result<Vec<_>, _>>();
+    assert_eq!(read().unwrap(), pieces);
+    fs::copy(full.path.join("00003.part"), full.path.join("00002.part")).unwrap();
+    assert!(read().is_err());
+}

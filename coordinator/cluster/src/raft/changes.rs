@@ -1,0 +1,122 @@
+//! Applied entries for the continuous backup. They are read from the log afterwards, so applying never waits for the backup's drive.
+
+use std::sync::atomic::Ordering;
+
+use anyhow::Result;
+use openraft::EntryPayload;
+use protocol::time::Instant;
+use serde::{Deserialize, Serialize};
+
+use super::{centre::Centre, checksum::Checksum, types::Entry};
+
+/// This file is in the data directory while a backup's folder is named. The log is then held from the start on.
+pub(crate) const BACKUP_RECORD: &str = "backup.json";
+/// One batch has about this many bytes of entries at most.
+const BATCH_BYTES: usize = 1 << 20;
+/// The log is held for the backup up to this size, and up to a quarter of the free disk. Each start reads all of the log.
+const HELD_BYTES_MAX: u64 = 1 << 30;
+
+/// A batch of consecutive applied entries. Its encoding is part of the backup's format.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Changes {
+    /// The index of the entry before the first.
+    pub(crate) after: u64,
+    /// The time of the last command, or of the batch if it has no command.
+    pub(crate) at: Instant,
+    pub(super) entries: Vec<Entry>,
+    /// The checksum of all rows after the last entry. It is known only if that was the newest one.
+    pub(super) checksum: Option<Checksum>,
+}
+
+/// What the log has after an index.
+pub(crate) enum NextChanges {
+    Nothing,
+    Batch(Changes),
+    /// The next entry was purged, or came within a snapshot.
+    Gap,
+}
+
+impl Changes {
+    pub(crate) fn last(&self) -> u64 {
+        self.after + self.entries.len() as u64
+    }
+
+    /// Whether the coordinator had applied nothing further when the batch was read.
+    pub(crate) fn is_newest(&self) -> bool {
+        self.checksum.is_some()
+    }
+}
+
+impl Centre {
+    /// Reads the next applied entries. Blocks.
+    pub(crate) fn changes_after(&self, after: u64) -> Result<NextChanges> {
+        let (applied, checksum) = self.inner.machine.position()?;
+        if applied <= after {
+            return Ok(NextChanges::Nothing);
+        }
+        let entries = self
+            .inner
+            .files
+            .log
+            .read_blocking(after + 1..=applied, BATCH_BYTES)?;
+        if entries
+            .first()
+            .is_none_or(|first| first.log_id.index != after + 1)
+        {
+            return Ok(NextChanges::Gap);
+        }
+        let at = entries.iter().rev().find_map(|entry| match &entry.payload {
+            EntryPayload::Normal(stamped) => Some(stamped.at),
+            EntryPayload::Blank | EntryPayload::Membership(_) => None,
+        });
+        let checksum = (after + entries.len() as u64 == applied).then_some(checksum);
+        Ok(NextChanges::Batch(Changes {
+            after,
+            at: at.unwrap_or_else(|| self.now()),
+            entries,
+            checksum,
+        }))
+    }
+
+    /// Asks that the entries after this index stay in the log. `None` releases them.
+    pub(crate) fn hold_log_after(&self, index: Option<u64>) {
+        self.inner
+            .backed_up
+            .store(index.unwrap_or(u64::MAX), Ordering::Relaxed);
+    }
+
+    /// The last index that may be purged as far as the backup is concerned.
+    pub(super) fn backup_allows_purge_to(&self, purged: u64) -> u64 {
+        let backed_up = self.inner.backed_up.load(Ordering::Relaxed);
+        if backed_up == u64::MAX {
+            return backed_up;
+        }
+        purge_limit(
+            backed_up,
+            purged,
+            self.inner.files.log.bytes(),
+            self.inner.own.disk.free_bytes(),
+        )
+    }
+}
+
+fn purge_limit(backed_up: u64, purged: u64, log_bytes: u64, free_bytes: u64) -> u64 {
+    if backed_up < purged || log_bytes > HELD_BYTES_MAX.min(free_bytes / 4) {
+        u64::MAX
+    } else {
+        backed_up
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_log_is_held_for_the_backup_only_while_it_is_small_and_has_no_gap() {
+        assert_eq!(purge_limit(70, 70, 100, 400), 70);
+        assert_eq!(purge_limit(70, 71, 100, 400), u64::MAX);
+        assert_eq!(purge_limit(70, 70, 101, 400), u64::MAX);
+        assert_eq!(purge_limit(70, 70, HELD_BYTES_MAX + 1, u64::MAX), u64::MAX);
+    }
+}

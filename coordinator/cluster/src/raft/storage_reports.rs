@@ -1,0 +1,112 @@
+//! Shares what each coordinator keeps outside Raft: its report on its backup and files, and the evidence itself.
+
+use std::{
+    collections::BTreeMap,
+    sync::{MutexGuard, PoisonError},
+    time::Duration,
+};
+
+use bytes::Bytes;
+use futures::future::join_all;
+use portal_format::wire::SEALED_BYTES_MAX;
+use protocol::ids::CoordinatorId;
+
+use super::{
+    centre::{Centre, Member},
+    message::{FRAMES_BYTES, PeerRequest, PeerResponse, STORAGE_SINCE, StorageReport},
+    target::TRANSFER_SILENCE,
+};
+use crate::evidence_files::{EvidenceFiles, EvidenceId};
+
+const POLL_EVERY: Duration = Duration::from_secs(1);
+
+impl Centre {
+    /// The latest report of each member. One that does not answer keeps its last report.
+    #[must_use]
+    pub fn storage_reports(&self) -> BTreeMap<CoordinatorId, StorageReport> {
+        self.reports().clone()
+    }
+
+    /// This coordinator's own report.
+    #[must_use]
+    pub fn storage_report(&self) -> StorageReport {
+        self.reports().get(&self.id()).cloned().unwrap_or_default()
+    }
+
+    /// Changes this coordinator's own report.
+    pub fn report_storage(&self, change: impl FnOnce(&mut StorageReport)) {
+        change(self.reports().entry(self.id()).or_default());
+    }
+
+    fn reports(&self) -> MutexGuard<'_, BTreeMap<CoordinatorId, StorageReport>> {
+        self.inner
+            .storage_reports
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) async fn poll_storage_reports(self) {
+        loop {
+            let others = self.other_members();
+            self.reports()
+                .retain(|id, _| *id == self.id() || others.iter().any(|member| member.id == *id));
+            join_all(others.iter().map(|member| self.poll_storage_report(member))).await;
+            tokio::time::sleep(POLL_EVERY).await;
+        }
+    }
+
+    async fn poll_storage_report(&self, member: &Member) {
+        if self.speaks(member, STORAGE_SINCE).await
+            && let Some(PeerResponse::Storage(report)) =
+                self.ask_for_status(member, &PeerRequest::Storage).await
+        {
+            self.reports().insert(member.id, report);
+        }
+    }
+
+    /// Lists the members beside this coordinator.
+    #[must_use]
+    pub fn other_members(&self) -> Vec<Member> {
+        self.members()
+            .into_iter()
+            .filter(|member| member.id != self.id())
+            .collect()
+    }
+
+    /// The evidence on this coordinator's disk.
+    #[must_use]
+    pub fn evidence(&self) -> &EvidenceFiles {
+        &self.inner.evidence
+    }
+
+    /// Fetches another coordinator's copy of a file. The caller must verify it.
+    pub async fn evidence_at(&self, member: &Member, id: &EvidenceId) -> Option<Vec<u8>> {
+        let mut file = Vec::new();
+        while file.len() <= SEALED_BYTES_MAX && self.speaks(member, STORAGE_SINCE).await {
+            let request = PeerRequest::Evidence(id.clone(), file.len() as u32);
+            let reply =
+                self.inner
+                    .peers
+                    .transfer(member.id, &member.link_address, &request, TRANSFER_SILENCE);
+            let Ok(PeerResponse::Evidence(part)) = reply.await else {
+                break;
+            };
+            file.extend_from_slice(&part);
+            if part.len() < FRAMES_BYTES {
+                return Some(file);
+            }
+        }
+        None
+    }
+
+    pub(super) async fn evidence_part(&self, id: EvidenceId, offset: u32) -> PeerResponse {
+        let files = self.evidence().clone();
+        match daemon::blocking::spawn(move || files.read(&id)).await {
+            Ok(Ok(file)) => {
+                let rest = file.get(offset as usize..).unwrap_or_default();
+                PeerResponse::Evidence(Bytes::copy_from_slice(&rest[..rest.len().min(FRAMES_BYTES)]))
+            }
+            Ok(Err(_)) | Err(_) => PeerResponse::Failed("it does not have this file".into()),
+        }
+    }
+}

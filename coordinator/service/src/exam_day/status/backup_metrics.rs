@@ -1,0 +1,57 @@
+//! The metrics of the continuous backups. A coordinator without such a backup has no series.
+
+use daemon::{
+    Metrics,
+    metrics::{Family, Gauge},
+};
+
+use crate::Service;
+
+type ByCoordinator = Family<[(&'static str, u64); 1], Gauge>;
+
+#[derive(Debug, Clone)]
+pub(super) struct BackupGauges {
+    lag: ByCoordinator,
+    check_age: ByCoordinator,
+    failing: ByCoordinator,
+}
+
+impl BackupGauges {
+    pub(super) fn register(metrics: &Metrics) -> Self {
+        Self {
+            lag: metrics.gauges(
+                "backup_lag_seconds",
+                "How long ago a coordinator's continuous backup last had everything",
+            ),
+            check_age: metrics.gauges(
+                "backup_check_age_seconds",
+                "How long ago it last passed its check",
+            ),
+            failing: metrics.gauges("backup_failing", "1 while it is behind or cannot be relied on"),
+        }
+    }
+
+    pub(super) fn set(&self, service: &Service) {
+        for family in [&self.lag, &self.check_age, &self.failing] {
+            family.clear();
+        }
+        for (id, report) in service.centre.storage_reports() {
+            let (label, Some(backup)) = ([("coordinator", id.0)], report.backup) else {
+                continue;
+            };
+            self.failing
+                .get_or_create(&label)
+                .set(backup.problem.is_some().into());
+            for (family, at) in [
+                (&self.lag, backup.current_at),
+                (&self.check_age, backup.checked_at),
+            ] {
+                if let Some(at) = at {
+                    family
+                        .get_or_create(&label)
+                        .set((service.now().0 - at).max(0) / 1000);
+                }
+            }
+        }
+    }
+}

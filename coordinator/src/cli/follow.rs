@@ -1,0 +1,98 @@
+//! `pariksha-coordinator backup --follow` and `--stop`: root names the folder of the continuous backup.
+
+use std::{
+    fs,
+    os::unix::fs::{MetadataExt, lchown},
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, bail};
+use cluster::{
+    backup::{ROOT, check_folder},
+    keys::cluster_key::ClusterKey,
+};
+use daemon::stdout;
+use ops_api::machines::backups::{BackupFolder, SetBackupFolder};
+use upkeep::{Package, block_on, drives, within};
+
+use super::{Run, local_client};
+
+/// The command waits this long for the first full backup. The service goes on after that.
+const WAIT: Duration = Duration::from_secs(45);
+
+pub(super) fn start(run: &Run, given: &Path) -> Result<()> {
+    let key = ClusterKey::read(&run.settings()?.cluster_key_file)?;
+    local_client::status(run)?;
+    let folder =
+        prepare(run, given, &key).with_context(|| format!("{} cannot take the backup", given.display()))?;
+    let folder = folder
+        .to_str()
+        .context("the folder's path is not UTF-8; rename it")?;
+    set(run, Some(folder.into()))?;
+    let status = || local_client::status(run).ok().and_then(|status| status.backup);
+    let is_settled = within(WAIT, || {
+        status().is_some_and(|backup| backup.current_at.is_some() || backup.problem.is_some())
+    });
+    if let Some(problem) = status().and_then(|backup| backup.problem) {
+        bail!("{folder} is named for the backup, but {problem}");
+    }
+    let state = if is_settled {
+        "has everything, and is kept current from now on"
+    } else {
+        "is being written. An alarm shows until it has caught up"
+    };
+    Ok(stdout::line(format_args!(
+        "The backup in {folder} {state}.\nLeave the drive connected, and keep the main server's key elsewhere."
+    ))?)
+}
+
+pub(super) fn stop(run: &Run) -> Result<()> {
+    let before = local_client::status(run)?.backup;
+    set(run, None)?;
+    if let Some((package, backup)) = running_package(&std::path::absolute(&run.data)?).zip(before)
+        && drives::release_from_service(package, Path::new(&backup.folder))?
+    {
+        stdout::line("The drive is unmounted. When you connect it again, it is an ordinary drive.")?;
+    }
+
+    Ok(stdout::line(
+        "This machine keeps no backup current from now on. Nothing was deleted.",
+    )?)
+}
+
+/// Returns the folder as the service reaches it.
+fn prepare(run: &Run, given: &Path, key: &ClusterKey) -> Result<PathBuf> {
+    let check = |folder: &Path| check_folder(folder, &run.data, key);
+    let (given, data) = (
+        given
+            .canonicalize()
+            .context("check the name, connect the drive, and mount it")?,
+        std::path::absolute(&run.data)?,
+    );
+    let given = if given.ends_with(ROOT) {
+        given.parent().unwrap_or(&given)
+    } else {
+        &given
+    };
+
+    let folder = match running_package(&data) {
+        Some(package) => drives::mount_for_service(package, given, check)?,
+        None => check(given).map(|()| given.into())?,
+    };
+    // FAT and many shares refuse a change of owner. The service says whether it can write.
+    let (root, owner) = (folder.join(ROOT), fs::metadata(data)?);
+    let _ = fs::create_dir_all(&root).and_then(|()| lchown(&root, Some(owner.uid()), Some(owner.gid())));
+    Ok(folder)
+}
+
+fn running_package(data: &Path) -> Option<Package> {
+    [Package::COORDINATOR, Package::ONE_PC]
+        .into_iter()
+        .find(|package| data.starts_with(package.data) && package.systemctl("is-active").is_ok())
+}
+
+fn set(run: &Run, folder: Option<String>) -> Result<()> {
+    let body = serde_json::to_value(BackupFolder { folder })?;
+    block_on(local_client::call::<SetBackupFolder>(run, Some(body)))?.map(drop)
+}

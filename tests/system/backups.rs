@@ -1,0 +1,239 @@
+//! The continuous backup: a portal and then a whole centre of three are lost, and a drive is misused and damaged.
+
+mod portal;
+
+use std::{fs, path::Path, process::Command};
+
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
+use tests::{
+    backup::{self, Drive},
+    cluster::{Cluster, until},
+    portal::{
+        Portal,
+        sample::{self, Sample, ctl},
+        search,
+    },
+};
+
+use crate::{care, staff};
+
+fn sh(script: &str, folder: &Path) -> Result<String> {
+    let output = Command::new("sh")
+        .args(["-ec", script])
+        .current_dir(folder)
+        .output()?;
+    ensure!(output.status.success(), "{script}: {output:?}");
+    Ok(String::from_utf8(output.stdout)?)
+}
+
+fn digest(folder: &Path) -> Result<String> {
+    sh("find . -type f | sort | xargs sha256sum", folder)
+}
+
+async fn decisions(cluster: &Cluster) -> Result<Vec<Value>> {
+    let mut all = Vec::new();
+    for part in ["editions", "orders", "publications"] {
+        all.push(
+            backup::get(cluster, &format!("/api/v1/exams/tet/{part}"))
+                .await?
+                .json::<Value>()
+                .await?,
+        );
+    }
+    ensure!(all.iter().all(|list| list[0].is_object()), "{all:?}");
+    Ok(all)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_portal_and_a_centre_of_three_are_lost_and_nothing_needs_taking_back() -> Result<()> {
+    let drive = Drive::mount()?;
+    let mut cluster = Cluster::whole().districts(&["pune"]).start().await?;
+    for index in [1, 3] {
+        drive.follow(&cluster.plan.coordinator(index).data).await?;
+    }
+    let (sample, mut portal) = (Sample::closed(&cluster).await?, Portal::of(&cluster).await?);
+    sample::publish(&cluster, "tet", "provisional").await?;
+    sample::show(&cluster, "tet", 1, "--objections-until +1h").await?;
+    portal::is_lost_during_a_round(&cluster, &mut portal, &sample).await?;
+
+    until("the evidence is on the drive", async || {
+        drive
+            .series()?
+            .iter()
+            .try_for_each(|series| portal::has_evidence(series))
+    })
+    .await?;
+    // The restore must pass over the series that ends here.
+    backup::coordinator(&format!(
+        "backup --stop --data {}",
+        cluster.plan.coordinator(3).data.display()
+    ))
+    .await?;
+    sample::uphold(&cluster).await?;
+    ctl(&cluster, "exam withhold tet 5 --reason Documents").await?;
+    sample::publish(&cluster, "tet", "final").await?;
+    sample::show(&cluster, "tet", 2, "").await?;
+    let (decided, shown) = (decisions(&cluster).await?, portal::shown(&portal, &sample).await?);
+    ensure!(shown.to_string().contains(sample::ANSWER));
+    backup::until_current(&cluster).await?;
+    ensure!(
+        drive.files("full")?.len() == 1,
+        "the exam must come from the changes"
+    );
+
+    portal::lose(&mut portal)?;
+    care::restore(&mut cluster, &drive.path().to_string_lossy()).await?;
+    ensure!(decisions(&cluster).await? == decided);
+    let alarms = ctl(&cluster, "status").await?["alarms"].to_string();
+    ensure!(
+        !alarms.contains("take-back") && !alarms.contains("backup"),
+        "{alarms}"
+    );
+    portal::evidence_opens(&cluster).await?;
+    portal.join(&cluster, &[]).await?;
+    portal::until_it_shows(&portal, &sample, &shown).await?;
+
+    let old = drive.series()?;
+    let digests = || {
+        old.iter()
+            .map(|series| digest(series))
+            .collect::<Result<Vec<_>>>()
+    };
+    let before = digests()?;
+    drive.follow(&cluster.plan.coordinator(1).data).await?;
+    ensure!(sample::publish(&cluster, "tet", "correction --note Again").await? == 3);
+    ctl(&cluster, "verify @tet-3 --previous @tet-2 --closing @tet-closing").await?;
+    backup::until_current(&cluster).await?;
+    ensure!(
+        drive.series()?.len() == 3 && digests()? == before,
+        "the restored centre must write a series of its own"
+    );
+    drop(cluster);
+    let texts = ["Om Patil", "geography textbook", "encrypted backup"].map(String::from);
+    let found = search::found_in(drive.path(), &texts)?;
+    ensure!(
+        found == ["encrypted backup"].into(),
+        "only the README may be readable: {found:?}"
+    );
+    Ok(())
+}
+
+async fn register(cluster: &Cluster, number: u32) -> Result<()> {
+    cluster.takes_commands().await?;
+    sample::register(
+        cluster,
+        &format!("e{number}"),
+        "Test",
+        &format!("number,name,district\n{number},Person {number},pune\n"),
+    )
+    .await?;
+    backup::until_current(cluster).await
+}
+
+fn flip_a_bit(file: &Path) -> Result<()> {
+    let mut bytes = fs::read(file)?;
+    bytes[60] ^= 1;
+    Ok(fs::write(file, bytes)?)
+}
+
+async fn only_a_second_copy_without_the_key_is_taken(cluster: &Cluster, drive: &Drive) -> Result<()> {
+    let data = cluster.plan.coordinator(1).data;
+    for (folder, why) in [
+        (&*cluster.plan.data, "no second copy"),
+        (Path::new("/dev/shm"), "lies in memory"),
+        (&drive.path().join("none"), "connect the drive"),
+    ] {
+        staff::refused(
+            backup::coordinator(&format!(
+                "backup --follow {} --data {}",
+                folder.display(),
+                data.display()
+            ))
+            .await,
+            why,
+        )?;
+    }
+    let (key, copy) = (
+        fs::read(cluster.plan.cluster_key())?,
+        drive.path().join("cluster (1).key"),
+    );
+    fs::write(&copy, &key)?;
+    staff::refused(drive.follow(&data).await, "key is on the same drive")?;
+    fs::remove_file(&copy)?;
+    staff::refused(backup::check(cluster, drive.path()).await, "no complete backup")?;
+    drive.follow(&data).await?;
+    fs::write(&copy, &key)?;
+    backup::until_alarm(cluster, "key is on the same drive").await?;
+    let metrics = backup::get(cluster, "/metrics").await?.text().await?;
+    ensure!(
+        metrics.contains("backup_failing{coordinator=\"1\"} 1") && metrics.contains("backup_lag_seconds{"),
+        "{metrics}"
+    );
+    Ok(fs::remove_file(&copy)?)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_notices_damage_a_gap_and_an_older_data_folder() -> Result<()> {
+    let drive = Drive::mount()?;
+    let cluster = Cluster::builder().districts(&["pune"]).start().await?;
+    let place = cluster.plan.coordinator(1);
+    let restart_after = async |script: &str| {
+        cluster.kill(&place.name).await?;
+        sh(script, &cluster.plan.data)?;
+        cluster.start_again(&place.name).await
+    };
+    let until_checked = async |count: usize| {
+        until("the newest full backup is checked", async || {
+            let full = drive
+                .files("full")?
+                .into_iter()
+                .nth(count - 1)
+                .context("too few")?;
+            ensure!(!fs::read(full.join("checked"))?.is_empty());
+            Ok(full)
+        })
+        .await
+    };
+    only_a_second_copy_without_the_key_is_taken(&cluster, &drive).await?;
+    register(&cluster, 1).await?;
+    restart_after("cp -a coordinator-1 image").await?;
+    register(&cluster, 2).await?;
+    let first = until_checked(1).await?;
+    ensure!(
+        backup::check(&cluster, drive.path()).await? == [2, 0]
+            && backup::check(&cluster, &first).await? == [0, 0]
+    );
+
+    flip_a_bit(&drive.files("changes")?[0])?;
+    staff::refused(
+        backup::check(&cluster, drive.path()).await,
+        "Nothing after that place is restored",
+    )?;
+    fs::write(first.join("checked"), "0")?;
+    until_checked(2).await?;
+    ensure!(backup::check(&cluster, drive.path()).await? == [2, 0]);
+
+    drive.disk.pull(tests::disk::Keep::Nothing, &mut rand::rng());
+    ctl(&cluster, "district add Latur").await?;
+    restart_after("rm -r coordinator-1/raft").await?;
+    drive.disk.plug_in();
+    register(&cluster, 3).await?;
+    let part = until_checked(3).await?.join("00000.part");
+    ensure!(backup::check(&cluster, drive.path()).await? == [3, 0]);
+    backup::check(&cluster, &part)
+        .await
+        .context("a full backup is an ordinary backup file")?;
+    flip_a_bit(&part)?;
+    staff::refused(backup::check(&cluster, drive.path()).await, "candidates 2")?;
+
+    restart_after("rm -r coordinator-1; mv image coordinator-1").await?;
+    let before = digest(&drive.series()?[0])?;
+    register(&cluster, 4).await?;
+    ensure!(drive.series()?.len() == 2 && digest(&drive.series()?[0])? == before);
+    ensure!(
+        backup::check(&cluster, drive.path()).await? == [2, 0],
+        "the newest series has persons 1 and 4"
+    );
+    Ok(())
+}

@@ -1,5 +1,6 @@
 //! Power cuts and disk faults: a district node whose data directory lies on the tests' own disk.
 
+mod archive;
 mod backup;
 mod centre;
 mod district;

@@ -9,12 +9,14 @@
 //! | `series`, `full`, `segment` | the files on the drive |
 //! | `writer` | the thread that appends changes |
 //! | `maintainer`, `check` | the thread that makes full backups, checks them, deletes old ones and copies evidence |
+//! | `repair` | gives the archive its damaged files back |
 //! | `restore` | finds the newest state in a folder, and restores it |
 
 mod check;
 mod drive;
 mod full;
 mod maintainer;
+mod repair;
 mod restore;
 mod segment;
 mod series;

@@ -13,12 +13,14 @@
 //! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | who runs, how far, and whether a disk was put back or copied |
 //! | `centre`, `loading`, `proposer`, `membership` | what the rest of the coordinator calls |
 //! | `backup` | the state and all frames as a row of pieces, and back |
+//! | `archiver`, `scrubber`, `repair` | evicted frames move to files, which are checked and repaired |
 //! | `changes` | applied entries for the continuous backup |
 //! | `storage_reports` | each coordinator's backup and evidence, as the others learn of them |
 //! | `recover` | what a person does to a coordinator that does not run |
 
 mod activity;
 mod appender;
+mod archiver;
 mod backup;
 mod centre;
 mod changes;
@@ -40,8 +42,10 @@ mod progress;
 mod proposer;
 mod purge;
 mod recover;
+mod repair;
 mod restore;
 mod rollback_guard;
+mod scrubber;
 mod server;
 mod settings;
 mod snapshot;
@@ -57,7 +61,7 @@ mod wal;
 mod tests;
 
 pub use backup::{Restored, take_back};
-pub(crate) use backup::{check_whole, discard_state, take_back_with_changes};
+pub(crate) use backup::{check_whole, discard_state, frames_in, take_back_with_changes};
 pub use centre::{Centre, Member, MemberRole};
 pub(crate) use changes::{BACKUP_RECORD, Changes, NextChanges};
 pub use files::RaftFiles;

@@ -57,6 +57,11 @@ impl Context {
         self.service.has_batches()
     }
 
+    /// Whether this page's list leaves out what is long over.
+    pub(crate) fn omits_older(&self) -> bool {
+        !self.form.has("older") && self.service.has_older_sittings()
+    }
+
     pub(crate) fn installation(&self) -> ops_api::machines::one_pc::Installation {
         self.service.installation()
     }

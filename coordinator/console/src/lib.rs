@@ -15,6 +15,7 @@ mod form;
 mod format;
 mod layout;
 mod listeners;
+mod lookup;
 mod naming;
 mod navigation;
 mod pages;

@@ -3,7 +3,6 @@
 use std::collections::HashMap;
 
 use axum::{extract::Query, http::Uri};
-use ops_api::prepare::{exams::ListExams, sittings::ListSittings};
 
 use crate::prelude::*;
 
@@ -79,16 +78,20 @@ impl Position {
     }
 
     async fn under_exam(cx: &Context, name: &str) -> Option<Self> {
-        let all = cx.call_if_allowed(ListExams {}).await?;
-        let exam = all.into_iter().find(|row| row.name.eq_ignore_ascii_case(name))?;
+        if !cx.may(Permission::Overview) {
+            return None;
+        }
+        let exam = crate::lookup::exam(cx, name).await.ok()??;
         let mut position = Self::under_entry(cx, EXAMS.into());
         position.trail.push((format!("/exams/{}", exam.name), exam.title));
         Some(position)
     }
 
     async fn under_sitting(cx: &Context, id: u32, parts: &[&str]) -> Option<Self> {
-        let all = cx.call_if_allowed(ListSittings {}).await?;
-        let sitting = all.into_iter().find(|row| row.id == id)?;
+        if !cx.may(Permission::Overview) {
+            return None;
+        }
+        let sitting = crate::lookup::sitting(cx, id).await.ok()??;
         let mut position = match &sitting.exam {
             Some(name) => Self::under_exam(cx, name).await?,
             None => Self::under_entry(cx, BATCHES.into()),

@@ -254,7 +254,11 @@ impl From<ExportError> for ServiceError {
 
 impl From<StateDiskError> for ServiceError {
     fn from(error: StateDiskError) -> Self {
-        Self::fault(error)
+        if matches!(error, StateDiskError::Archive(_)) {
+            Self::unavailable(error.to_string())
+        } else {
+            Self::fault(error)
+        }
     }
 }
 

@@ -189,7 +189,15 @@ impl Service {
     /// Whether the cluster has a roster, or a sitting outside any exam. Only then does the console offer sittings by batch.
     pub fn has_batches(&self) -> bool {
         self.centre
-            .read(|state| state.candidate_count() > 0 || state.sittings().any(|one| one.exam().is_none()))
+            .read(|state| state.candidate_count() > 0 || state.sittings_in(None).next().is_some())
+    }
+
+    /// Whether lists of what is recent leave anything out.
+    pub fn has_older_sittings(&self) -> bool {
+        self.centre.read(|state| {
+            let recent = query::Recent::new(state, self.now());
+            state.sittings().any(|one| !recent.has_sitting(one))
+        })
     }
 
     /// Without a leader, nothing can be changed.

@@ -2,6 +2,8 @@
 //! each is bounded by what it names.
 
 pub(crate) mod halls;
+mod labels;
+mod recent;
 mod sittings;
 
 use std::collections::BTreeMap;
@@ -15,7 +17,11 @@ use protocol::{
 use state::{Group, State};
 
 pub(crate) use self::sittings::{
-    counted_sittings, district_terms, full_title, is_counted, label, lost_sittings, sitting, sittings,
+    counted_sittings, district_terms, is_counted, lost_sittings, sitting, sittings,
+};
+pub(crate) use self::{
+    labels::{full_title, label},
+    recent::Recent,
 };
 
 /// Candidates that are looked at under one lock of the state, so that applying never waits long.
@@ -78,7 +84,7 @@ pub(crate) fn nodes(state: &State) -> Vec<NodeRow> {
 }
 
 /// All published papers.
-pub(crate) fn papers(state: &State) -> Vec<PaperRow> {
+pub(crate) fn papers(state: &State, is_wanted: impl Fn(protocol::ids::PaperRef) -> bool) -> Vec<PaperRow> {
     let row = |(paper, row): (protocol::ids::PaperRef, &state::PaperRow)| PaperRow {
         paper: paper.to_string(),
         title: row.title.clone(),
@@ -95,7 +101,11 @@ pub(crate) fn papers(state: &State) -> Vec<PaperRow> {
         is_in_bank: state.is_in_bank(paper),
         draw: state.draw_of(paper),
     };
-    state.papers().map(row).collect()
+    state
+        .papers()
+        .filter(|(paper, _)| is_wanted(*paper))
+        .map(row)
+        .collect()
 }
 
 pub(crate) fn logs(state: &State) -> Vec<LogRow> {

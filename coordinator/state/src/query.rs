@@ -16,6 +16,7 @@ mod people;
 pub(crate) mod reconcile;
 pub(crate) mod recount;
 mod scores;
+mod sitting_index;
 mod sittings;
 
 use std::{collections::BTreeMap, ops::Bound};
@@ -145,6 +146,14 @@ impl State {
     /// The registered candidates by district and group.
     pub fn cohorts(&self) -> impl Iterator<Item = Cohort<'_>> {
         self.registry.cohorts.iter()
+    }
+
+    /// The cohorts that a sitting is for in one district.
+    pub fn cohorts_admitted<'a>(&'a self, terms: &'a crate::Terms<'_>) -> impl Iterator<Item = Cohort<'a>> {
+        self.registry
+            .cohorts
+            .of(terms.district, terms.exam)
+            .filter(|one| terms.admits(one.group))
     }
 
     /// The candidates whose number is greater, by number: to go through them in pages.

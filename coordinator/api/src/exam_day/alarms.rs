@@ -193,9 +193,9 @@ pub enum AlarmKind {
         /// Says in English what is missing, and what to do.
         problem: String,
     },
-    /// Files of a coordinator's archive are damaged or missing, and no other copy could be fetched.
+    /// Files of a coordinator's archive are damaged or missing.
     ArchiveDamaged {
-        /// The sittings whose recorded answers this coordinator cannot read.
+        /// The newest twenty of the sittings whose recorded answers this coordinator cannot read.
         sittings: Vec<u32>,
     },
     /// A coordinator runs but stays behind the others.

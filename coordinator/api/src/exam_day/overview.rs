@@ -16,7 +16,10 @@ use crate::{
 operations! {
     /// Shows the exam day with its problems in order. It may be 1.5 seconds old, and is cheap to poll.
     Get "/api/v1/overview", Status,
-    GetOverview {} => Arc<Overview>;
+    GetOverview {
+        /// Leave out what is over, except what belongs to the newest 200 sittings.
+        recent: bool,
+    } => Arc<Overview>;
 
     /// Shows the same as the state of the upgrade. It may be 30 seconds old, and is cheap to poll.
     Get "/api/v1/overview/versions", Monitor,
@@ -69,6 +72,9 @@ pub struct Overview {
     pub contacts: Vec<Profile>,
     /// When each coordinator last made a backup and checked it, by its id.
     pub backups: BTreeMap<u64, i64>,
+    /// Whether `recent` has left any sitting out.
+    #[serde(default)]
+    pub omits_older: bool,
 
     /// The open cases of the last 180 days, by sitting and then the gravest first.
     #[serde(default)]

@@ -14,7 +14,10 @@ pub const SPARE_PERCENT: u8 = 10;
 operations! {
     /// Lists the exams, the newest first.
     Get "/api/v1/exams", Overview,
-    ListExams {} => Vec<ExamRow>;
+    ListExams {
+        /// Leave out what is over, except what belongs to the newest 200 sittings.
+        recent: bool,
+    } => Vec<ExamRow>;
 
     /// Creates an exam, without candidates or sittings.
     Post "/api/v1/exams", Manage,

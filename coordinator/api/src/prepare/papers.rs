@@ -10,7 +10,10 @@ use crate::{
 operations! {
     /// Lists the papers, without questions and keys.
     Get "/api/v1/papers", Overview,
-    ListPapers {} => Vec<PaperRow>;
+    ListPapers {
+        /// Leave out what is over, except what belongs to the newest 200 sittings.
+        recent: bool,
+    } => Vec<PaperRow>;
 
     /// Imports and seals a paper.
     Post "/api/v1/papers", Content,

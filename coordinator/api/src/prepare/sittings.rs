@@ -8,7 +8,10 @@ use crate::{Download, NamedCandidates, OtherMaximum, Reopen, ReopenOrdered, oper
 operations! {
     /// Lists the sittings.
     Get "/api/v1/sittings", Overview,
-    ListSittings {} => Vec<SittingRow>;
+    ListSittings {
+        /// Leave out what is over, except what belongs to the newest 200 sittings.
+        recent: bool,
+    } => Vec<SittingRow>;
 
     /// Plans a sitting. It is planned even if the result has warnings.
     Post "/api/v1/sittings", Manage,

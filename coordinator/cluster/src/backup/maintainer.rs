@@ -78,7 +78,8 @@ impl Maintainer<'_> {
         while !self.connection.is_cancelled() {
             let began = tokio::time::Instant::now();
             let outcome = self
-                .tend_fulls()
+                .repair_archive()
+                .and_then(|()| self.tend_fulls())
                 .and(self.copy_evidence())
                 .and(drive::check_key_is_absent(
                     &self.target.record().folder,
@@ -99,6 +100,23 @@ impl Maintainer<'_> {
                 thread::sleep(TICK);
             }
         }
+    }
+
+    /// No full backup can be made while the archive is damaged, so that is a problem of the backup too.
+    fn repair_archive(&self) -> Result<()> {
+        let is_whole = || self.backup.centre.archive_repair().is_done();
+        if !is_whole() {
+            super::repair::run(
+                self.backup,
+                &Series::list(&self.target.record().series_path())?,
+                &self.connection,
+            )?;
+            ensure!(
+                is_whole(),
+                "it has not repaired all files of the archive; if this stays, name a drive with an earlier backup"
+            );
+        }
+        Ok(())
     }
 
     fn tend_fulls(&self) -> Result<()> {
@@ -155,7 +173,7 @@ impl Maintainer<'_> {
         let (index, pieces) = centre.backup_with_index()?;
         self.backup.check_allowed(&self.target)?;
         self.backup.save(&self.target, |record| {
-            record.written_max = record.written_max.max(index)
+            record.written_max = record.written_max.max(index);
         })?;
         let full = Full::new(
             &series.path,

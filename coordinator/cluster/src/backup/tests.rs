@@ -5,11 +5,12 @@ use std::fs;
 use protocol::time::Instant;
 
 use super::{full::Full, segment::Position};
-use crate::keys::ClusterKey;
+use crate::keys::cluster_key::ClusterKey;
 
 #[test]
 fn a_full_backup_is_read_across_its_parts() {
-    let (folder, key) = (tempfile::tempdir().unwrap(), ClusterKey::generate());
+    let folder = tempfile::tempdir().unwrap();
+    let key = ClusterKey::read_or_create(&folder.path().join("key"), [7; 32]).unwrap();
     let full = Full::new(folder.path(), Position::default(), Instant(0), 11);
     let pieces: Vec<_> = (0..9).map(|byte| vec![byte; 3000]).collect();
     full.write(&key, pieces.iter().cloned().map(Ok)).unwrap();

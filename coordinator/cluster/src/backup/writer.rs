@@ -87,7 +87,7 @@ impl<'a> Writer<'a> {
             },
         };
         backup.save(target, |record| {
-            record.written_max = record.written_max.max(after.index)
+            record.written_max = record.written_max.max(after.index);
         })?;
         let file = SegmentWriter::create(&series.path, after, &backup.key)?;
         target.progress().newest_full = newest_full.unwrap_or_default();
@@ -134,7 +134,7 @@ impl<'a> Writer<'a> {
                 NextChanges::Batch(batch) => {
                     self.backup.check_allowed(self.target)?;
                     self.backup.save(self.target, |record| {
-                        record.written_max = record.written_max.max(batch.last())
+                        record.written_max = record.written_max.max(batch.last());
                     })?;
                     self.rotate_if_due()?;
                     self.file.append(&batch)?;

@@ -45,9 +45,9 @@ pub(super) fn logs_of_site(centre: &Centre, node: NodeId) -> Vec<(LogId, Waterma
     };
     centre.read(|state| {
         let owners: BTreeSet<NodeId> = state.nodes_ever_at(site).collect();
-        state
-            .watermarks()
-            .filter(|(log, _)| owners.contains(&log.node))
+        owners
+            .into_iter()
+            .flat_map(|owner| state.logs_of(owner))
             .collect()
     })
 }

@@ -52,7 +52,17 @@ impl Gateway {
     /// Which logs of the node's district there are.
     pub(super) async fn logs(self, node: NodeId, mut stream: FramedStream) -> Result<(), ServeError> {
         let mut logs = access::logs_of_site(&self.inner.centre, node);
-        logs.truncate(LOGS_MAX);
+        if logs.len() > LOGS_MAX {
+            // The oldest are left out. A log without a signed head may be the newest.
+            self.inner.centre.read(|state| {
+                logs.sort_by_cached_key(|(log, _)| {
+                    state
+                        .signed_head(log)
+                        .map(|head| std::cmp::Reverse(head.checkpoint.at))
+                });
+            });
+            logs.truncate(LOGS_MAX);
+        }
         self.send(&mut stream, &Logs { logs }).await?;
         Ok(stream.finish()?)
     }

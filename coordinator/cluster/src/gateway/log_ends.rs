@@ -66,7 +66,9 @@ impl LogEndsWatch {
     /// The node has asked for the watermarks of these logs.
     pub(super) fn asked_for(&mut self, logs: &[LogId]) {
         self.is_shipping = true;
-        let room = state::bounds::LOGS_PER_NODE_MAX.saturating_sub(self.asked.len());
+        let room = state::bounds::Capacity::at_level(state::LEVEL)
+            .logs_per_node
+            .saturating_sub(self.asked.len());
         self.asked
             .extend(logs.iter().filter(|log| log.node == self.node).take(room));
     }

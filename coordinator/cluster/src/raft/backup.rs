@@ -123,6 +123,14 @@ pub(crate) fn check_whole(mut pieces: impl Iterator<Item = Result<Vec<u8>>>) -> 
     Ok(())
 }
 
+/// Returns the frames in a piece, or `None` for the pieces that follow all frames.
+pub(crate) fn frames_in(piece: &[u8]) -> Result<Option<Vec<Bytes>>> {
+    Ok(match codec::decode_large(piece)? {
+        Piece::Frames(frames) => Some(frames),
+        Piece::Rows(_) | Piece::End { .. } => None,
+    })
+}
+
 /// Deletes what a failed restore has written.
 pub(crate) fn discard_state(data: &Path) -> std::io::Result<()> {
     let state = data.join(STATE_DIRECTORY);

@@ -41,6 +41,17 @@ impl Changes {
         self.after + self.entries.len() as u64
     }
 
+    /// The frames that were delivered, including repeated and refused ones.
+    pub(crate) fn into_frames(self) -> impl Iterator<Item = bytes::Bytes> {
+        self.entries.into_iter().flat_map(|entry| match entry.payload {
+            EntryPayload::Normal(state::Stamped {
+                command: state::Command::Frames { frames },
+                ..
+            }) => frames,
+            EntryPayload::Normal(_) | EntryPayload::Blank | EntryPayload::Membership(_) => Vec::new(),
+        })
+    }
+
     /// Whether the coordinator had applied nothing further when the batch was read.
     pub(crate) fn is_newest(&self) -> bool {
         self.checksum.is_some()

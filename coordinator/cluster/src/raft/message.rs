@@ -45,6 +45,8 @@ pub struct StorageReport {
     pub backup: Option<ops_api::machines::backups::BackupStatus>,
     /// Says which evidence it lacks, and why.
     pub missing_evidence: Option<String>,
+    /// If archive files are damaged, this names some of the sittings that they hold.
+    pub damaged_archive: Option<Vec<u32>>,
 }
 
 /// Entries for a follower; without any, a heartbeat.

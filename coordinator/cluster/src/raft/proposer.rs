@@ -116,6 +116,13 @@ impl Centre {
         let Ok(_permit) = self.inner.proposals.try_acquire() else {
             return Err(ProposeError::Busy(self.inner.settings.proposals_max));
         };
+        for command in &commands {
+            self.inner
+                .machine
+                .check_archive_for(command)
+                .await
+                .map_err(|error| Rejection::NotPossible(error.to_string()))?;
+        }
         let by: String = by
             .chars()
             .scan(0, |bytes, letter| {

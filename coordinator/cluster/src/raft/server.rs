@@ -306,7 +306,7 @@ async fn fetch(
 }
 
 /// Some frames that follow, one at least, from one coordinator.
-async fn fetch_some(
+pub(super) async fn fetch_some(
     centre: &Centre,
     from: CoordinatorId,
     address: &str,

@@ -28,6 +28,7 @@ pub struct RaftSettings {
     /// Proposals under way at once; more are answered "busy". Default 256.
     pub proposals_max: usize,
     /// So long after its end an exam is evicted: its answers are no longer kept in memory, but read from the disk when they are asked for.
+    /// Frames also stay in the database for so long after they were archived.
     /// Default 12 hours. Below zero it is evicted before its end, which tests make use of: nothing may depend on it.
     pub rest_after_ms: i64,
     /// How the state's store is opened.
@@ -64,6 +65,12 @@ impl RaftSettings {
             return Err(RaftSettingsError(text.to_owned()));
         }
         self.config().map(drop)
+    }
+
+    /// Scales a pause of the archive's tasks down with [`Self::rest_after_ms`].
+    pub(super) fn archive_pause(&self, longest: Duration) -> Duration {
+        Duration::from_millis(self.rest_after_ms.try_into().unwrap_or_default())
+            .clamp(Duration::from_secs(1), longest)
     }
 
     pub(super) fn propose_timeout(&self) -> Duration {

@@ -111,7 +111,11 @@ impl StartError {
         match self {
             Self::Wiped(_)
             | Self::Log(WalError::Damaged { .. } | WalError::Gap { .. })
-            | Self::State(StateDiskError::Damaged(_) | StateDiskError::Open(OpenError::Doubt { .. })) => true,
+            | Self::State(
+                StateDiskError::Damaged(_)
+                | StateDiskError::Archive(_)
+                | StateDiskError::Open(OpenError::Doubt { .. }),
+            ) => true,
             Self::Log(_)
             | Self::State(_)
             | Self::Settings(_)
@@ -168,6 +172,8 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     }
     tasks.spawn("raft", watch_over(centre.clone(), data, tasks.clone()));
     run_until_stopped(tasks, "rest", centre.clone().evict_periodically());
+    run_until_stopped(tasks, "archiver", centre.clone().archive_periodically());
+    run_until_stopped(tasks, "scrubber", centre.clone().scrub_archive());
     run_until_stopped(tasks, "storage-reports", centre.clone().poll_storage_reports());
     run_until_stopped(
         tasks,
@@ -379,7 +385,11 @@ fn set_aside(data: &Path) -> io::Result<PathBuf> {
         fs::remove_dir_all(&aside)?;
     }
     fs::create_dir(&aside)?;
-    for name in [LOG_DIRECTORY, STATE_DIRECTORY] {
+    for name in [
+        LOG_DIRECTORY,
+        STATE_DIRECTORY,
+        super::state_disk::ARCHIVE_DIRECTORY,
+    ] {
         match fs::rename(data.join(name), aside.join(name)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}

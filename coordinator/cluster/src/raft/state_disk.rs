@@ -8,6 +8,8 @@
 //! | `k` generation, pack's name, part | neighbouring rows in one pack ([`pack`]), in parts too |
 //! | `f` node, incarnation, first sequence | one frame, or a run of frames ([`run`]), unchanged bytes |
 //! | `z` node, incarnation | the summary of the log's evicted frames ([`evicted`]) |
+//! | `a` node, incarnation, last sequence | the entry of a file that has these frames ([`archive`]) |
+//! | `g` | the bytes that have moved there since the last [`compaction`] |
 //! | `s` set of scores | the sum over its rows ([`sets`]) |
 //! | `t` sitting, part | the tally of an evicted sitting ([`evicted`]) |
 //! | `n` note's number | what a node noted that belongs to no candidate |
@@ -16,7 +18,12 @@
 //! in the middle leaves the old state whole. Frames never change, and those of another coordinator's state were agreed
 //! on: they may be stored before the rows that count them.
 
+mod archive;
+mod archive_file;
+mod archiving;
+mod compaction;
 mod evicted;
+mod frame_reader;
 mod frames;
 mod pack;
 mod rows;
@@ -46,7 +53,7 @@ use store::{
     durable::{Batch, Durable},
 };
 
-pub(super) use self::view::View;
+pub(super) use self::{archive::Archive, archive_file::Span, view::View};
 use self::{rows::Kind, view::Views};
 use super::{
     checksum::Checksum,
@@ -59,8 +66,13 @@ pub(super) const COMMIT_BYTES: usize = 8 * 1024 * 1024;
 /// Bytes of small rows in one commit while a generation is written or removed. sled needs 4 KB for each row until the commit ends.
 const BULK_BYTES: usize = 1024 * 1024;
 
+/// The archive lies beside the store's directory, under this name.
+pub(super) const ARCHIVE_DIRECTORY: &str = "archive";
+
 const MANIFEST: &[u8] = b"m";
 const FRAME: u8 = b'f';
+const ARCHIVED: u8 = b'a';
+const FREED: &[u8] = b"g";
 const EVICTED: u8 = b'z';
 const SET: u8 = b's';
 const NOTE: u8 = b'n';
@@ -80,6 +92,14 @@ pub enum StateDiskError {
         "the coordinator's state on the disk cannot be trusted ({0}): keep the data directory for an inquiry, and join this machine anew with a new token"
     )]
     Damaged(String),
+    /// An archive file cannot be read. Only its own exams are affected.
+    #[error(
+        "the archive file {0} is damaged or missing; the main server fetches it from its other machines or its backup, so connect those and try again"
+    )]
+    Archive(std::path::PathBuf),
+    /// A directory cannot be renamed or deleted while the database is shrunk.
+    #[error("{0}: {1}; check that this user may write there")]
+    Io(std::path::PathBuf, io::Error),
     /// A value cannot be encoded.
     #[error(transparent)]
     Codec(#[from] CodecError),
@@ -114,6 +134,7 @@ pub(super) struct Manifest {
 #[derive(Debug, Clone)]
 pub(super) struct StateDisk {
     store: Durable,
+    pub(super) archive: Archive,
     views: Arc<Views>,
     /// For each log that was written since the opening, a sequence after which no frame is stored or in a batch.
     frame_bounds: Arc<Mutex<BTreeMap<LogId, Sequence>>>,
@@ -123,7 +144,8 @@ impl StateDisk {
     /// Opens the store, removes what an interrupted snapshot left, and packs what an earlier version left unpacked.
     pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<(Self, Manifest), StateDiskError> {
         let state_disk = Self {
-            store: Durable::open(dir, settings)?,
+            store: compaction::open(dir, settings)?,
+            archive: Archive::new(dir.with_file_name(ARCHIVE_DIRECTORY)),
             views: Arc::default(),
             frame_bounds: Arc::default(),
         };
@@ -133,6 +155,7 @@ impl StateDisk {
             }
             None => Manifest::default(),
         };
+        state_disk.load_catalogue()?;
         state_disk.remove_other_generations(&manifest)?;
         state_disk.gather_packs(manifest.generation)?;
         Ok((state_disk, manifest))

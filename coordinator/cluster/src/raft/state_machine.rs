@@ -4,6 +4,7 @@
 
 mod eviction;
 mod page_source;
+mod prefetch;
 mod snapshots;
 
 use std::{
@@ -120,7 +121,7 @@ impl Machine {
             .unwrap_or_else(|| fatal.to_string())
     }
 
-    fn has_room(&self) -> Result<(), StateDiskError> {
+    pub(super) fn has_room(&self) -> Result<(), StateDiskError> {
         let disk = self.core.disk.get();
         if disk.is_none_or(|disk| disk.wait_for(ROOM_BYTES)) {
             Ok(())
@@ -174,7 +175,11 @@ impl Machine {
         let mut frames = Vec::new();
         let mut bytes = 0;
         for frame in self.core.state_disk.frames_from(log, from)? {
-            let frame = frame?;
+            let frame = match frame {
+                // The caller may need nothing from the damaged file, as when two coordinators repair each other.
+                Err(StateDiskError::Archive(_)) if !frames.is_empty() => break,
+                frame => frame?,
+            };
             bytes += frame.bytes().len();
             if frame.last() > held || (bytes > max_bytes && !frames.is_empty()) {
                 break;

@@ -1,5 +1,6 @@
 //! Whole coordinators' Raft parts in one process: real endpoints on loopback, real certificates, real directories.
 
+mod archive;
 mod cluster;
 mod eviction;
 mod golden;

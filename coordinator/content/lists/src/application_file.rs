@@ -143,7 +143,7 @@ impl Known {
     where
         C: Call<ListExams, E> + Call<ListDistricts, E> + Call<ListMeanings, E>,
     {
-        let exams = centre.run(ListExams {}).await?;
+        let exams = centre.run(ListExams { recent: false }).await?;
         let districts = centre.run(ListDistricts {}).await?;
         let meanings = centre.run(ListMeanings { all: true }).await?;
         Ok(Self {

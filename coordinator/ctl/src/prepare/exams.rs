@@ -68,7 +68,9 @@ pub(crate) async fn run(command: ExamCommand, client: &Client, output: &Output) 
                 |detail| view::detail(detail, &[]),
             )
         }
-        ExamCommand::List => output.show(&client.call(ListExams {}).await?, |rows| view::list(rows)),
+        ExamCommand::List => output.show(&client.call(ListExams { recent: false }).await?, |rows| {
+            view::list(rows)
+        }),
         ExamCommand::Show { name } => show(name, client, output).await,
         ExamCommand::Schedule(options) => releases::run(options, client, output).await,
         ExamCommand::Seb(options) => seb_files(options, client, output).await,

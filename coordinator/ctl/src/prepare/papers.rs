@@ -138,7 +138,7 @@ pub(crate) async fn run(command: PaperCommand, client: &Client, output: &Output)
         | PaperCommand::Proof { .. }
         | PaperCommand::Template { .. } => Ok(()),
         PaperCommand::List => {
-            let rows = client.call(ListPapers {}).await?;
+            let rows = client.call(ListPapers { recent: false }).await?;
             output.show(&rows, |rows| papers(rows))
         }
         PaperCommand::Draw(command) => draw::run(command, client, output).await,

@@ -301,7 +301,7 @@ async fn withdraw(
     let mut lines =
         vec!["Nobody could begin this paper any more. Answers that were given would stay.".to_owned()];
     if is_dry_run {
-        let sittings = client.call(ListSittings {}).await?;
+        let sittings = client.call(ListSittings { recent: false }).await?;
         lines.extend(sittings.iter().filter(|row| row.paper == paper).map(|row| {
             let (opens, candidates) = (
                 times::shown(row.opens),

@@ -139,7 +139,9 @@ pub(crate) async fn run(command: SittingCommand, client: &Client, output: &Outpu
     match command {
         SittingCommand::Create(plan) => create(plan, client, output).await,
         SittingCommand::Replan(plan) => replan(plan, client, output).await,
-        SittingCommand::List => output.show(&client.call(ListSittings {}).await?, |rows| view::list(rows)),
+        SittingCommand::List => output.show(&client.call(ListSittings { recent: false }).await?, |rows| {
+            view::list(rows)
+        }),
         SittingCommand::Show { sitting } => output.show(
             &output
                 .spin("counting", client.call(GetSitting { sitting }))
@@ -213,7 +215,7 @@ async fn create(plan: Plan, client: &Client, output: &Output) -> Result<(), Fail
 }
 
 async fn replan(plan: NewPlan, client: &Client, output: &Output) -> Result<(), Failure> {
-    let rows = client.call(ListSittings {}).await?;
+    let rows = client.call(ListSittings { recent: false }).await?;
     // The centre refuses a number that it does not have.
     let planned_opens = rows
         .iter()

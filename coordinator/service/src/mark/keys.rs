@@ -150,7 +150,7 @@ impl Handler for CorrectKey {
 /// The paper's sittings that have scores, each with the board's decision on late answers.
 fn score_again(service: &Service, paper: PaperRef) -> Vec<ScoreAgain> {
     service.centre.read(|state| {
-        let sittings = state.sittings().filter(|sitting| sitting.paper == paper);
+        let sittings = state.sittings_on(paper);
         let sets = sittings.filter_map(|sitting| state.current_scores(sitting.id));
         sets.map(|set| ScoreAgain {
             sitting: set.sitting,

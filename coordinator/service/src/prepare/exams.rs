@@ -46,19 +46,22 @@ impl Handler for ListExams {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (scope, now) = (caller.scope(Permission::Overview), service.now());
         Ok(service.centre.read(|state| {
-            let sittings = query::sittings(state, |district| scope.sees(district));
-            let seen = |exam: &Exam| {
-                sittings
-                    .iter()
-                    .filter(|row| row.exam.as_ref() == Some(&exam.name))
-                    .cloned()
-                    .collect()
-            };
-            state
-                .exams()
+            let (mut exams, recent) = (state.exams(), query::Recent::new(state, now));
+            exams.retain(|exam| !self.recent || recent.has_exam(exam.id()));
+            let mut seen = std::collections::BTreeMap::<_, Vec<_>>::new();
+            for row in query::sittings(
+                state,
+                exams.iter().flat_map(|exam| state.sittings_of(exam)),
+                |district| scope.sees(district),
+            ) {
+                seen.entry(row.exam.clone().unwrap_or_default())
+                    .or_default()
+                    .push(row);
+            }
+            exams
                 .into_iter()
                 .map(|exam| ExamRow {
-                    sittings: seen(exam),
+                    sittings: seen.remove(&exam.name).unwrap_or_default(),
                     ..counts(state, exam, now)
                 })
                 .collect()
@@ -144,7 +147,7 @@ async fn detail(service: &Service, exam: Exam) -> Result<ExamDetail, ServiceErro
 
 /// Those whom a resit of the exam names.
 fn resitting(state: &State, exam: ExamId) -> std::collections::BTreeSet<CandidateId> {
-    let own = state.sittings().filter(|sitting| sitting.exam() == Some(exam));
+    let own = state.sittings_in(Some(exam));
     own.filter_map(|sitting| state.replacement(sitting.id)?.candidates())
         .flatten()
         .copied()
@@ -156,10 +159,7 @@ pub(crate) fn command(command: ExamCommand) -> Command {
 }
 
 fn row(state: &State, exam: &Exam, now: Instant) -> ExamRow {
-    let sittings = state
-        .sittings_of(exam)
-        .filter_map(|sitting| query::sitting(state, sitting))
-        .collect();
+    let sittings = query::sittings(state, state.sittings_of(exam), |_| true);
     ExamRow {
         sittings,
         ..counts(state, exam, now)

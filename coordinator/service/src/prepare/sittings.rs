@@ -42,9 +42,13 @@ const EXAMS_SINCE: &str = "0.5.0";
 impl Handler for ListSittings {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let scope = caller.scope(Permission::Overview);
-        Ok(service
-            .centre
-            .read(|state| query::sittings(state, |district| scope.sees(district))))
+        Ok(service.centre.read(|state| {
+            let recent = query::Recent::new(state, service.now());
+            let wanted = state
+                .sittings()
+                .filter(|one| !self.recent || recent.has_sitting(one));
+            query::sittings(state, wanted, |district| scope.sees(district))
+        }))
     }
 }
 

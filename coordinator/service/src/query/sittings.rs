@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::labels::{Labels, label};
 use ops_api::{SittingRow, prepare::sittings::DistrictTerms};
 use protocol::{
     amendment::{Amendment, Replacement},
@@ -27,21 +28,27 @@ pub(crate) fn is_counted(state: &State, sitting: &Sitting, now: Instant) -> bool
     now < state.last_close(sitting).plus_ms(COUNTED_FOR_MS)
 }
 
-/// The sittings of the districts that `sees` accepts, as if they had no others.
-pub(crate) fn sittings(state: &State, sees: impl Fn(DistrictId) -> bool) -> Vec<SittingRow> {
-    let rows = state.sittings().filter_map(|sitting| {
+/// These sittings in the districts that `sees` accepts, as if they had no others.
+pub(crate) fn sittings<'a>(
+    state: &State,
+    wanted: impl IntoIterator<Item = &'a Sitting>,
+    sees: impl Fn(DistrictId) -> bool,
+) -> Vec<SittingRow> {
+    let wanted = Vec::from_iter(wanted);
+    let labels = Labels::of(state, &wanted);
+    let rows = wanted.into_iter().filter_map(|sitting| {
         let terms: Vec<_> = state
             .all_terms(sitting)
             .filter(|terms| sees(terms.district))
             .collect();
-        row(state, sitting, &terms)
+        row(state, sitting, &terms, labels.get(sitting))
     });
     rows.collect()
 }
 
 /// One sitting, or a plan for one, in all its districts.
 pub(crate) fn sitting(state: &State, sitting: &Sitting) -> Option<SittingRow> {
-    row(state, sitting, &state.all_terms(sitting).collect::<Vec<_>>())
+    sittings(state, [sitting], |_| true).pop()
 }
 
 /// Those that the centre has lost, or lost a change of, as their nodes hold them.
@@ -59,7 +66,7 @@ pub(crate) fn lost_sittings(state: &State) -> Vec<SittingRow> {
                 ..state.terms(sitting, *site)
             })
             .collect();
-        row(state, sitting, &terms)
+        row(state, sitting, &terms, label(state, sitting))
     });
     rows.collect()
 }
@@ -85,44 +92,14 @@ pub(crate) fn district_terms(state: &State, terms: &Terms<'_>) -> DistrictTerms 
     }
 }
 
-/// A sitting's title after that of its exam.
-pub(crate) fn full_title(state: &State, sitting: &Sitting) -> String {
-    match sitting.exam().and_then(|exam| state.exam(exam)) {
-        Some(exam) => format!("{}: {}", exam.settings.title, sitting.title),
-        None => sitting.title.clone(),
-    }
-}
-
-/// The same, with its number if another sitting would read alike. A reserve reads like its original.
-pub(crate) fn label(state: &State, sitting: &Sitting) -> String {
-    let original = |one: &Sitting| state.original_of(one.id).map_or(one.id, |original| original.id);
-    let title = full_title(state, sitting);
-    let is_alike = |other: &Sitting| {
-        other.title == sitting.title
-            && original(other) != original(sitting)
-            && full_title(state, other) == title
-    };
-    if state.sittings().any(is_alike) {
-        format!("{title} (sitting {})", original(sitting))
-    } else {
-        title
-    }
-}
-
-fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingRow> {
+fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>], label: String) -> Option<SittingRow> {
     let selected = terms.iter().filter(|terms| terms.is_selected());
     let (venues, districts): (Vec<&Terms<'_>>, Vec<&Terms<'_>>) =
         terms.iter().partition(|terms| terms.site.venue.is_some());
     let candidates = if terms.first()?.named.is_some() || !venues.is_empty() {
         selected.map(|terms| state.members(terms).len()).sum()
     } else {
-        let selected: BTreeMap<DistrictId, &Terms<'_>> =
-            selected.map(|terms| (terms.district, terms)).collect();
-        let theirs = state.cohorts().filter(|cohort| {
-            selected
-                .get(&cohort.district)
-                .is_some_and(|terms| terms.admits(cohort.group))
-        });
+        let theirs = selected.flat_map(|terms| state.cohorts_admitted(terms));
         theirs.map(|cohort| cohort.size()).sum()
     };
     let replacement = state.replacement(sitting.id);
@@ -143,7 +120,7 @@ fn row(state: &State, sitting: &Sitting, terms: &[Terms<'_>]) -> Option<SittingR
             .iter()
             .map(|terms| district_name(state, terms.district))
             .collect(),
-        label: label(state, sitting),
+        label,
         exam: sitting.exam_name().map(str::to_owned),
         batch: if sitting.exam_name().is_some() {
             String::new()

@@ -96,3 +96,36 @@ async fn a_scheduled_release_keeps_its_distance_from_the_first_opening() {
     }
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recent_lists_leave_out_old_sittings_but_no_open_one() {
+    let cluster = Cluster::start().await;
+    assert_eq!(cluster.ctl(&["district", "add", "Pune"]).await, 0);
+    let plan = |closes| {
+        cluster::samples::sitting(
+            "Test",
+            protocol::time::Instant(0),
+            protocol::time::Instant(closes),
+        )
+    };
+    let ends = [SystemClock.wall_ms() + 3_600_000]
+        .into_iter()
+        .chain([10_000; 204]);
+    for command in cluster::samples::paper(1).into_iter().chain(ends.map(plan)) {
+        cluster.running.centre().propose("test", command).await.unwrap();
+    }
+    for (query, first_past) in [("", 2), ("?recent=true", 6)] {
+        let rows: Vec<SittingRow> = cluster.get(&format!("sittings{query}")).await;
+        assert!(
+            rows.iter()
+                .map(|row| row.id)
+                .eq([1].into_iter().chain(first_past..=205)),
+            "{query}"
+        );
+        assert_eq!(rows[0].label, "Test (sitting 1)");
+        let overview: serde_json::Value = cluster.get(&format!("overview{query}")).await;
+        assert_eq!(overview["sittings"], json!(rows));
+        assert_eq!(overview["omits_older"], first_past > 2);
+    }
+    cluster.stop().await;
+}

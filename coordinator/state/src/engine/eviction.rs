@@ -217,13 +217,9 @@ impl State {
     /// The evicted frames that a command refers to, as a range of sequences for each log. [`Self::prefetch`] them before the
     /// command is applied.
     pub fn frames_to_prefetch(&self, command: &Command) -> BTreeMap<LogId, (Sequence, Sequence)> {
-        let ends: Vec<(LogId, Sequence)> = match command {
-            Command::Frames { frames } => frames.iter().filter_map(|bytes| Frame::end_of(bytes)).collect(),
-            Command::NoteHead(signed) => vec![(signed.checkpoint.log, signed.checkpoint.head.sequence)],
-            _ => Vec::new(),
-        };
         let mut wanted: BTreeMap<LogId, (Sequence, Sequence)> = BTreeMap::new();
-        for (log, end) in ends
+        for (log, end) in command
+            .frame_ends()
             .into_iter()
             .filter(|(log, end)| self.is_evicted_at(log, *end))
         {
@@ -237,5 +233,16 @@ impl State {
     pub fn prefetch(&mut self, frame: &Frame) {
         let marks = self.ledger.prefetched.entry(frame.log()).or_default();
         marks.insert(frame.last(), mark(frame.hash()));
+    }
+}
+
+impl Command {
+    /// The frames that this command delivers or names, each by its log and last sequence.
+    pub fn frame_ends(&self) -> Vec<(LogId, Sequence)> {
+        match self {
+            Self::Frames { frames } => frames.iter().filter_map(|bytes| Frame::end_of(bytes)).collect(),
+            Self::NoteHead(signed) => vec![(signed.checkpoint.log, signed.checkpoint.head.sequence)],
+            _ => Vec::new(),
+        }
     }
 }

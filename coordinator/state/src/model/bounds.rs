@@ -40,20 +40,14 @@ pub const SITE_NODES_MAX: usize = 1000;
 pub const COORDINATORS_MAX: usize = 1000;
 /// Numbers that were ever taken off the roster, which a person does one by one: 20,000 for each of twenty tests.
 pub const REMOVED_MAX: usize = 400_000;
-/// Published versions of papers: 100 for each of twenty tests. One version holds all mediums.
-pub const PAPERS_MAX: usize = 2000;
 /// Versions of one paper's answer key.
 pub const KEY_VERSIONS_MAX: u16 = 100;
-/// The most sittings that the state holds, past ones included: 250 for each of twenty tests.
-pub const SITTINGS_MAX: usize = 5000;
 /// The shortest and the longest attempt, in milliseconds: one second (for tests) to a day.
 pub const DURATION_MS: std::ops::RangeInclusive<u32> = 1000..=86_400_000;
 /// Blobs that are being put; when one more begins, the one begun first is dropped.
 pub const UPLOADS_MAX: usize = 8;
 /// Frames of one command.
 pub const FRAMES_PER_COMMAND_MAX: usize = 4096;
-/// Logs of one node: each exam day and each doubt begins one. A node that joins again begins at none.
-pub const LOGS_PER_NODE_MAX: usize = 1000;
 /// Forked frames kept as evidence for one log; after these only the alarm counts on.
 pub const FORKS_PER_LOG_MAX: usize = 8;
 /// Forked frames kept in all.
@@ -110,8 +104,6 @@ pub const CENTRE_BYTES_MAX: usize = 800;
 /// A hall's name or a seat's label: 40 characters of any script.
 pub const SEAT_BYTES_MAX: usize = 160;
 
-/// Exams over the cluster's life: 100 for each of twenty tests.
-pub const EXAMS_MAX: usize = 2000;
 /// Bytes of an exam's name.
 pub const EXAM_NAME_BYTES_MAX: usize = 40;
 /// Registrations in all exams, as many as candidates in the roster.
@@ -138,6 +130,14 @@ pub const HALL_SEATS_MAX: u16 = 2000;
 pub struct Capacity {
     /// Registered candidates.
     pub candidates: usize,
+    /// Exams, closed ones included.
+    pub exams: usize,
+    /// Published versions of papers. One version holds all mediums.
+    pub papers: usize,
+    /// Sittings, past ones included.
+    pub sittings: usize,
+    /// Logs of one node: each exam day and each doubt begins one. A node that joins again begins at none.
+    pub logs_per_node: usize,
     /// Bytes of all sealed papers together.
     pub blobs_bytes: u64,
     /// Scripts with marks.
@@ -155,10 +155,20 @@ pub struct Capacity {
 impl Capacity {
     /// What every coordinator of this level accepts.
     pub const fn at_level(level: u16) -> Self {
+        // A college with 50 teachers stays below the alarm for 20 years, with 1,000 tests on 200 days of each.
+        let [exams, papers, sittings, logs_per_node] = if level < 11 {
+            [2000, 2000, 5000, 1000]
+        } else {
+            [25_000, 75_000, 75_000, 10_000]
+        };
         if level < 8 {
             // These coordinators keep all of it in memory.
             return Self {
                 candidates: 400_000,
+                exams,
+                papers,
+                sittings,
+                logs_per_node,
                 blobs_bytes: 512 << 20,
                 marked_scripts: 1_000_000,
                 nodes: 1000,
@@ -170,7 +180,11 @@ impl Capacity {
         Self {
             // The alarm begins at four fifths.
             candidates: 15_000_000,
-            blobs_bytes: (PAPERS_MAX + UPLOADS_MAX) as u64 * BLOB_BYTES_MAX as u64,
+            exams,
+            papers,
+            sittings,
+            logs_per_node,
+            blobs_bytes: (papers + UPLOADS_MAX) as u64 * BLOB_BYTES_MAX as u64,
             marked_scripts: 100_000_000,
             nodes: if level < 9 { 10_000 } else { 10 * NODES_MAX },
             nodes_at_once: if level < 9 { 1000 } else { NODES_MAX },

@@ -34,7 +34,8 @@ impl State {
 
     /// The exams that a candidate has begun, as far as the centre has heard.
     pub fn begun(&self, candidate: CandidateId) -> impl Iterator<Item = (&Sitting, &MergedAttempt)> {
-        self.sittings().filter_map(move |sitting| {
+        self.attempts.loaded().filter_map(move |id| {
+            let sitting = self.sitting(id)?;
             let key = AttemptKey {
                 sitting: sitting.id,
                 candidate,

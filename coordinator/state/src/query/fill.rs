@@ -3,10 +3,7 @@
 use protocol::ids::NodeId;
 
 use crate::{
-    model::bounds::{
-        ACCOUNTS_MAX, CORRECTED_NAMES_MAX, DECIDED_ITEMS_MAX, EXAMS_MAX, LOGS_PER_NODE_MAX, PAPERS_MAX,
-        REGISTRATIONS_MAX, REMOVED_MAX, SITTINGS_MAX,
-    },
+    model::bounds::{ACCOUNTS_MAX, CORRECTED_NAMES_MAX, DECIDED_ITEMS_MAX, REGISTRATIONS_MAX, REMOVED_MAX},
     state::State,
 };
 
@@ -50,10 +47,10 @@ impl State {
         [
             ("candidates", registry.candidates.len(), capacity.candidates),
             ("removed candidates", self.removals.numbers.len(), REMOVED_MAX),
-            ("exams", self.exams().len(), EXAMS_MAX),
+            ("exams", self.exams().len(), capacity.exams),
             ("registrations", self.registrations_ever(), REGISTRATIONS_MAX),
-            ("versions of papers", registry.papers.len(), PAPERS_MAX),
-            ("sittings", registry.sittings.len(), SITTINGS_MAX),
+            ("versions of papers", registry.papers.len(), capacity.papers),
+            ("sittings", registry.sittings.len(), capacity.sittings),
             (
                 "marked scripts",
                 self.marks.scripts.len(),
@@ -85,8 +82,14 @@ impl State {
             .nodes
             .iter()
             .filter(|(id, _)| !registry.left.contains(id));
-        let logs =
-            serving.map(|(id, _)| Fill::new("logs", Some(*id), self.logs_of(*id).count(), LOGS_PER_NODE_MAX));
+        let logs = serving.map(|(id, _)| {
+            Fill::new(
+                "logs",
+                Some(*id),
+                self.logs_of(*id).count(),
+                registry.capacity().logs_per_node,
+            )
+        });
         let all = self.fills().chain(logs);
         all.filter(|fill| fill.count * 100 >= fill.max * NEAR_PERCENT)
             .collect()

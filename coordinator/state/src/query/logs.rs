@@ -58,6 +58,12 @@ impl State {
             .map(|(log, _)| *log)
     }
 
+    /// The known sittings that a log has records of.
+    pub fn sittings_in_log(&self, log: &LogId) -> impl Iterator<Item = SittingId> {
+        let all = self.ledger.folded.get(log).into_iter().flat_map(Folded::sittings);
+        all.filter(|id| self.sitting(*id).is_some())
+    }
+
     /// What is held of a log.
     pub fn log_counts(&self, log: &LogId) -> LogCounts {
         let folded = self.ledger.folded.get(log);

@@ -42,10 +42,14 @@ impl State {
 
     /// The same without the batches and exams that had a sitting of their own, and none that closes after `since`.
     pub fn candidate_ids_since(&self, since: Instant) -> Vec<CandidateId> {
-        let (over, recent): (Vec<_>, Vec<_>) = self
-            .sittings()
-            .partition(|sitting| self.last_close(sitting) < since);
+        let is_over = |sitting: &&Sitting| self.last_close(sitting) < since;
+        let all: (Vec<_>, Vec<_>) = self.sittings().partition(is_over);
         let mut ids = self.registry.cohorts.select(|cohort| {
+            let of_exam = cohort
+                .group
+                .exam()
+                .map(|exam| self.sittings_in(Some(exam)).partition(is_over));
+            let (over, recent) = of_exam.as_ref().unwrap_or(&all);
             let is_theirs = |sitting: &&Sitting| cohort.may_sit(sitting);
             let is_own = |sitting: &Sitting| {
                 cohort.group.exam().is_some() || cohort.group == Group::Batch(&sitting.batch)

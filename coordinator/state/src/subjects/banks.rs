@@ -16,7 +16,7 @@ pub use self::command::BankCommand;
 pub(crate) use self::golden::golden;
 use crate::{
     model::{
-        bounds::{self, TITLE_BYTES_MAX, count_within, optional_text, room, text},
+        bounds::{TITLE_BYTES_MAX, count_within, optional_text, room, text},
         rejection::Rejection,
     },
     state::State,
@@ -121,7 +121,7 @@ impl State {
                 () if self.was_dealt_openly(paper) || self.dealing(paper).is_some() => "was dealt in shares",
                 () if self.draw_of(paper).is_some() => "was drawn itself",
                 () if self.withdrawal(paper).is_some() => "was withdrawn",
-                () if self.schedule(paper).is_some() || self.sittings().any(|one| one.paper == paper) => {
+                () if self.schedule(paper).is_some() || self.sittings_on(paper).next().is_some() => {
                     "is planned to be sat"
                 }
                 () => continue,
@@ -152,7 +152,11 @@ impl State {
             TITLE_BYTES_MAX - SUFFIX_BYTES,
         )?;
         count_within("papers of one draw", papers, PAPERS_MAX)?;
-        count_within("papers", self.registry.papers.len() + papers, bounds::PAPERS_MAX)?;
+        count_within(
+            "papers",
+            self.registry.papers.len() + papers,
+            self.registry.capacity().papers,
+        )?;
         count_within("rows of a blueprint", blueprint.rows.len(), ROWS_MAX)?;
         count_within("questions of a paper", blueprint.questions(), ITEMS_MAX)?;
         count_within(
@@ -160,7 +164,11 @@ impl State {
             blueprint.questions() * papers,
             DEALT_MAX,
         )?;
-        room("draws", self.subjects.banks.draws.len(), bounds::PAPERS_MAX)?;
+        room(
+            "draws",
+            self.subjects.banks.draws.len(),
+            self.registry.capacity().papers,
+        )?;
         for row in &blueprint.rows {
             count_within("tags of a row", row.tags.len(), TAGS_PER_ROW_MAX)?;
             let mut texts = row

@@ -233,8 +233,8 @@ impl State {
     /// The sites that have not delivered a sitting of the exam that is closed, or is being closed.
     pub fn undelivered_in_closed(&self, exam: ExamId) -> Vec<UndeliveredSite> {
         let closed = self
-            .originals()
-            .filter(|one| one.exam() == Some(exam) && self.closing_of(one.id).is_some());
+            .originals_in(exam)
+            .filter(|one| self.closing_of(one.id).is_some());
         closed.flat_map(|one| self.undelivered_sites(one)).collect()
     }
 
@@ -291,8 +291,8 @@ impl State {
 
     /// The sittings of an exam that its next closing would close.
     pub fn unclosed_sittings(&self, exam: ExamId) -> impl Iterator<Item = &Sitting> {
-        self.sittings()
-            .filter(move |one| one.exam() == Some(exam) && self.closing_of(one.id).is_none())
+        self.sittings_in(Some(exam))
+            .filter(move |one| self.closing_of(one.id).is_none())
     }
 
     /// A candidate's sheet in one edition.

@@ -131,9 +131,7 @@ impl State {
         let mut why = None;
         for paper in reserve.into_iter().chain([new.paper]) {
             self.check_paper_for(exam, paper)?;
-            let is_planned = self
-                .sittings()
-                .any(|one| one.paper == paper && one.exam() == exam);
+            let is_planned = self.sittings_on(paper).any(|one| one.exam() == exam);
             let has_left =
                 self.is_released(paper) || self.authorised(paper).is_some() || self.schedule(paper).is_some();
             if self.was_dealt_openly(paper) {

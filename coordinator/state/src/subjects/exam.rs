@@ -46,7 +46,6 @@ use crate::{
         row::{Number, Offset},
         table::Table,
     },
-    tables::cohorts::Group,
 };
 
 pub(crate) const REGISTRATIONS_TAG: u8 = 73;
@@ -208,10 +207,14 @@ impl State {
         all
     }
 
+    /// All exams in no order, which is cheaper.
+    pub fn unsorted_exams(&self) -> impl Iterator<Item = &Exam> {
+        self.subjects.exams.all.values()
+    }
+
     /// An exam's sittings, with their reserves and resits.
     pub fn sittings_of<'a>(&'a self, exam: &'a Exam) -> impl Iterator<Item = &'a Sitting> {
-        self.sittings()
-            .filter(|sitting| sitting.exam_name() == Some(&exam.name))
+        self.sittings_in(Some(exam.id()))
     }
 
     /// Somebody's registration in an exam, also after their removal.
@@ -247,9 +250,7 @@ impl State {
 
     /// How many an exam has, without those who were removed.
     pub fn registration_count(&self, exam: ExamId) -> u64 {
-        let own = self
-            .cohorts()
-            .filter(|cohort| matches!(cohort.group, Group::Exam(of, _) if of == exam));
+        let own = self.registry.cohorts.of_exam(exam);
         own.map(|cohort| cohort.size() as u64).sum()
     }
 

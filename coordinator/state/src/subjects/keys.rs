@@ -94,17 +94,13 @@ impl State {
             self.all_terms(one)
                 .any(|terms| terms.is_selected() && !terms.is_cancelled() && terms.opens() <= now)
         };
-        let mut sittings = self.sittings().filter(|one| one.paper == paper);
+        let mut sittings = self.sittings_on(paper);
         sittings.any(|one| self.has_answers(one.id) || (self.is_released(paper) && took_place(one)))
     }
 
     /// Whether somebody was taken out of a sitting, and has not handed its paper in anywhere. One officer could put them back.
     pub fn may_be_refilled(&self, sitting: &Sitting) -> bool {
-        let same_paper: Vec<_> = self
-            .sittings()
-            .filter(|one| one.paper == sitting.paper)
-            .map(|one| one.id)
-            .collect();
+        let same_paper: Vec<_> = self.sittings_on(sitting.paper).map(|one| one.id).collect();
         let has_handed_in = |candidate| {
             let attempts = same_paper.iter().map(|sitting| AttemptKey {
                 sitting: *sitting,
@@ -126,12 +122,7 @@ impl State {
 
     /// The open exam that keeps a paper's key sealed, or else the last exam that had this version. Earlier exams had it as an unused reserve.
     pub fn exam_of_paper(&self, paper: PaperRef) -> Option<&str> {
-        let own = || {
-            self.sittings()
-                .filter(|one| one.paper == paper)
-                .filter_map(Sitting::exam_name)
-                .last()
-        };
+        let own = || self.sittings_on(paper).filter_map(Sitting::exam_name).last();
         self.sittings_sealing(paper)
             .find_map(Sitting::exam_name)
             .or_else(own)
@@ -155,18 +146,15 @@ impl State {
     fn sittings_sealing(&self, paper: PaperRef) -> impl Iterator<Item = &Sitting> {
         let is_public = self.level() >= KEYS_STAY_OPEN_LEVEL
             && self.key_opened(paper).is_some()
-            && self
-                .sittings()
-                .any(|one| one.paper == paper && self.is_closed(one.id));
+            && self.sittings_on(paper).any(|one| self.is_closed(one.id));
         self.open_sittings_of(paper)
             .filter(move |one| !is_public || one.paper == paper)
     }
 
     /// The sittings in exams that have any version of a paper and are not closed.
     fn open_sittings_of(&self, paper: PaperRef) -> impl Iterator<Item = &Sitting> {
-        self.sittings().filter(move |one| {
-            one.paper.paper == paper.paper && one.exam_name().is_some() && !self.is_closed(one.id)
-        })
+        self.sittings_on_any_version(paper.paper)
+            .filter(move |one| one.exam_name().is_some() && !self.is_closed(one.id))
     }
 
     /// Why a paper cannot be sat in this exam or, with `None`, by batch.
@@ -194,8 +182,8 @@ impl State {
             self.scores.has_any(one.id) || self.all_terms(one).any(|terms| !terms.is_cancelled())
         };
         match self
-            .sittings()
-            .find(|one| one.paper == paper && one.exam_name().is_none() && counts(one))
+            .sittings_on(paper)
+            .find(|one| one.exam_name().is_none() && counts(one))
         {
             Some(other) => refused(format!(
                 "is planned outside any exam, in sitting {}; take another paper, or cancel or adopt that sitting",
@@ -218,8 +206,8 @@ impl State {
                 || (self.is_released(one.paper) && self.all_terms(one).any(|terms| terms.takes_place()))
         };
         let closed = self
-            .sittings()
-            .filter(|one| one.exam() == Some(exam) && self.is_closed(one.id) && took_place(one));
+            .sittings_in(Some(exam))
+            .filter(|one| self.is_closed(one.id) && took_place(one));
         for paper in closed.map(|one| one.paper).collect::<Vec<_>>() {
             self.open_key(paper, at, changes);
         }

@@ -147,8 +147,8 @@ impl State {
         } else if self.level() >= 11
             && self.has_officers()
             && self
-                .sittings()
-                .any(|one| one.exam() == Some(exam) && self.was_released_alone(one.paper))
+                .sittings_in(Some(exam))
+                .any(|one| self.was_released_alone(one.paper))
         {
             format!("{by} (with a paper that one person released alone)")
         } else {

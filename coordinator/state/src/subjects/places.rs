@@ -103,9 +103,9 @@ impl State {
         let Some((old, served_by)) = Placement::of(held).zip(row.site()) else {
             return;
         };
-        let (name, group) = (self.exam_name(exam), Group::Exam(exam, held.sitting));
+        let group = Group::Exam(exam, held.sitting);
         let (mut past, mut near) = (Vec::new(), Vec::new());
-        for sitting in self.originals().filter(|one| one.exam_name() == Some(name)) {
+        for sitting in self.originals_in(exam) {
             let terms = self.selected(sitting, served_by);
             let is_theirs = terms.includes(id, group);
             if self.has_begun(sitting.id, id) || (is_theirs && terms.closes() <= at) {

@@ -145,7 +145,7 @@ impl State {
         let Some(paper) = dealt_openly_by(act).filter(|_| self.has_exams()) else {
             return Ok(());
         };
-        let mut sittings = self.sittings().filter(|one| one.paper == paper);
+        let mut sittings = self.sittings_on(paper);
         match sittings.find_map(|one| one.exam_name()) {
             Some(exam) if self.takes_two(act) => Err(Rejection::NotPossible(format!(
                 "paper {paper} belongs to exam {exam}, so no officer may get all its shares; name an account for each share"

@@ -230,6 +230,11 @@ impl Attempts {
         self.of(key.sitting)?.get(&key.candidate)
     }
 
+    /// The sittings that have attempts in memory.
+    pub(crate) fn loaded(&self) -> impl Iterator<Item = SittingId> {
+        self.sittings.keys().copied()
+    }
+
     /// What is in memory of a sitting.
     pub(crate) fn of(&self, sitting: SittingId) -> Option<&OfSitting> {
         self.sittings.get(&sitting)

@@ -27,7 +27,7 @@ pub struct Cohort<'a> {
     pub district: DistrictId,
     /// Their batch, or their exam and sitting.
     pub group: Group<&'a str>,
-    ids: &'a RoaringBitmap,
+    pub(crate) ids: &'a RoaringBitmap,
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -141,11 +141,42 @@ impl Cohorts {
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = Cohort<'_>> {
-        self.groups.iter().map(|((district, group), ids)| Cohort {
-            district: *district,
-            group: group.borrowed(),
-            ids,
-        })
+        self.starting_at(DistrictId(0), Group::Batch(String::new()))
+    }
+
+    /// A district's batches, and its cohorts in this exam. A sitting admits no others.
+    pub(crate) fn of(&self, district: DistrictId, exam: Option<ExamId>) -> impl Iterator<Item = Cohort<'_>> {
+        let batches = self
+            .starting_at(district, Group::Batch(String::new()))
+            .take_while(move |one| one.district == district && one.group.exam().is_none());
+        batches.chain(
+            exam.into_iter()
+                .flat_map(move |exam| self.in_exam(district, exam)),
+        )
+    }
+
+    pub(crate) fn of_exam(&self, exam: ExamId) -> impl Iterator<Item = Cohort<'_>> {
+        let last = self
+            .groups
+            .keys()
+            .next_back()
+            .map_or(0, |(district, _)| district.0);
+        (0..=last).flat_map(move |district| self.in_exam(DistrictId(district), exam))
+    }
+
+    fn in_exam(&self, district: DistrictId, exam: ExamId) -> impl Iterator<Item = Cohort<'_>> {
+        self.starting_at(district, Group::Exam(exam, None))
+            .take_while(move |one| one.district == district && one.group.exam() == Some(exam))
+    }
+
+    fn starting_at(&self, district: DistrictId, group: Group<String>) -> impl Iterator<Item = Cohort<'_>> {
+        self.groups
+            .range((district, group)..)
+            .map(|((district, group), ids)| Cohort {
+                district: *district,
+                group: group.borrowed(),
+                ids,
+            })
     }
 
     /// The numbers in all cohorts that are wanted.

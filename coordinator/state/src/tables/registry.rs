@@ -144,6 +144,10 @@ pub(crate) struct Registry {
     pub(crate) cohorts: Cohorts,
     /// Derived from `sittings`: those of each exam, without reserves and resits.
     pub(crate) shifts: BTreeMap<ExamId, BTreeSet<SittingId>>,
+    /// Derived from `sittings`: each with its exam, if it has one.
+    pub(crate) sittings_by_exam: BTreeSet<(Option<ExamId>, SittingId)>,
+    /// Derived from `sittings`: each with its paper, whatever the version.
+    pub(crate) sittings_by_paper: BTreeSet<(protocol::ids::PaperId, SittingId)>,
 }
 
 impl Registry {
@@ -188,6 +192,8 @@ impl Registry {
             page_index: PageIndex::default(),
             cohorts: Cohorts::default(),
             shifts: BTreeMap::new(),
+            sittings_by_exam: BTreeSet::new(),
+            sittings_by_paper: BTreeSet::new(),
         }
     }
 

@@ -3,7 +3,7 @@
 use protocol::ids::{GrantId, Incarnation};
 
 use super::*;
-use crate::{IncidentSource, model::bounds::LOGS_PER_NODE_MAX};
+use crate::IncidentSource;
 
 fn note(id: u64, note: &str) -> Record {
     let event = Event::Incident {
@@ -53,7 +53,7 @@ fn an_alarm_that_was_seen_comes_back_when_it_is_raised_again() {
 #[test]
 fn a_node_is_named_long_before_its_logs_are_refused() {
     let mut world = World::ready();
-    let near = LOGS_PER_NODE_MAX as u64 * 8 / 10;
+    let near = world.state.registry.capacity().logs_per_node as u64 * 8 / 10;
     let frames = |day| {
         let log = LogId {
             incarnation: Incarnation(day),
@@ -62,7 +62,9 @@ fn a_node_is_named_long_before_its_logs_are_refused() {
         chain(log, &[vec![note(day, "a day")]])
     };
     let days: Vec<Frame> = (1..near).flat_map(frames).collect();
-    world.deliver(&days.iter().collect::<Vec<_>>());
+    for some in days.chunks(1000) {
+        world.deliver(&some.iter().collect::<Vec<_>>());
+    }
     assert_eq!(world.state.nearly_full(), []);
     world.deliver(&[&frames(near)[0]]);
     let found = world.state.nearly_full();

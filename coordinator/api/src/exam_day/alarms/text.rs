@@ -55,7 +55,7 @@ impl Alarm {
             Kind::DataRecovered { text } => text.clone(),
             Kind::BackupTrouble { folder, problem } => format!("the backup of {place} in {folder}: {problem}"),
             Kind::EvidenceNotCopied { problem } => format!("{place} lacks {problem}"),
-            Kind::ArchiveDamaged { sittings } => format!("{place} has damaged or missing files in its archive, and cannot read the recorded answers of sittings {sittings:?}"),
+            Kind::ArchiveDamaged { sittings } => format!("{place} has damaged or missing files in its archive, and cannot read the recorded answers of sittings {}", sittings.iter().map(u32::to_string).collect::<Vec<_>>().join(", ")),
             Kind::CoordinatorIsCopy { address } => format!("this is a copy of {place}, which runs at {address}: nobody hears it, and nothing that is done here counts"),
             Kind::CoordinatorRunsTwice { address } => format!("{place} runs twice: a copy of it runs at {address}. Nobody hears the copy"),
             Kind::DiskNearlyFull { free_bytes, needed_bytes } => format!("the disk of {place} is nearly full: {} MiB are free, {} are needed", free_bytes >> 20, needed_bytes >> 20),

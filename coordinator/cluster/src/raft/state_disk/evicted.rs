@@ -111,7 +111,7 @@ impl StateDisk {
 
     /// Whether there are frames of a log up to this sequence, by the last of them.
     pub(in crate::raft) fn has_frames_to(&self, log: LogId, end: Sequence) -> Result<bool, StateDiskError> {
-        Ok(self.last_sequence(log)? >= end)
+        Ok(self.archive.end(log).sequence >= end || self.last_sequence(log)? >= end)
     }
 }
 

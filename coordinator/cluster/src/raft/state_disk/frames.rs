@@ -20,13 +20,14 @@ use crate::raft::state_disk::{StateDisk, StateDiskError};
 impl StateDisk {
     /// How far a log's frames go here.
     pub(in crate::raft) fn frames_end(&self, log: LogId) -> Result<Watermark, StateDiskError> {
-        match self.store.prefix(&log_key(FRAME, log)).next_back() {
-            Some(stored) => Ok(run::frames(stored?.1)?
-                .last()
-                .map(Watermark::after)
-                .unwrap_or_default()),
-            None => Ok(Watermark::default()),
-        }
+        let archived = self.archive.end(log);
+        let Some(stored) = self.store.prefix(&log_key(FRAME, log)).next_back() else {
+            return Ok(archived);
+        };
+        let end = run::frames(stored?.1)?.last().map(Watermark::after);
+        Ok(end
+            .filter(|end| end.sequence > archived.sequence)
+            .unwrap_or(archived))
     }
 
     /// Stores frames that were checked to follow.
@@ -54,7 +55,7 @@ impl StateDisk {
         Ok(())
     }
 
-    /// The last stored sequence of a log, or 0 if it has no frames.
+    /// The last sequence that the database has of a log, or 0.
     pub(super) fn last_sequence(&self, log: LogId) -> Result<Sequence, StateDiskError> {
         match self.store.prefix(&log_key(FRAME, log)).next_back() {
             Some(stored) => run::last(&stored?.1),
@@ -103,12 +104,12 @@ impl StateDisk {
         Ok(())
     }
 
-    /// A log's frames from the one that holds `from` on.
-    pub(in crate::raft) fn frames_from(
+    /// The runs that the database has of a log, from the one that holds `from` on.
+    pub(super) fn runs_from(
         &self,
         log: LogId,
         from: Sequence,
-    ) -> Result<impl Iterator<Item = Result<Frame, StateDiskError>> + use<>, StateDiskError> {
+    ) -> Result<impl Iterator<Item = Result<Vec<Frame>, StateDiskError>> + use<>, StateDiskError> {
         let prefix = log_key(FRAME, log);
         let mut start = frame_key(log, from);
         if let Some(stored) = self.store.range_to(&start).next_back() {
@@ -118,21 +119,9 @@ impl StateDisk {
             }
         }
         let rows = self.store.range_from(&start);
-        let rows = rows
+        Ok(rows
             .take_while(move |stored| stored.as_ref().map_or(true, |(key, _)| key.starts_with(&prefix)))
-            .map(|stored| run::frames(stored?.1));
-        let frames = rows.flat_map(|row| match row {
-            Ok(frames) => frames.into_iter().map(Ok).collect(),
-            Err(error) => vec![Err(error)],
-        });
-        let mut given = from.0.saturating_sub(1);
-        Ok(frames.filter(move |frame| {
-            let Ok(frame) = frame else { return true };
-            // Before what is wanted, or given already from the row before.
-            let is_new = frame.last().0 > given;
-            given = given.max(frame.last().0);
-            is_new
-        }))
+            .map(|stored| run::frames(stored?.1)))
     }
 }
 

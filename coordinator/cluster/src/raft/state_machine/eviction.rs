@@ -10,7 +10,7 @@ use protocol::{
     time::Instant,
     watermark::Watermark,
 };
-use state::{Command, ReloadedAttempts, SittingAttempts, State};
+use state::{ReloadedAttempts, SittingAttempts, State};
 
 use super::{Machine, lock};
 use crate::raft::{
@@ -191,7 +191,11 @@ impl Machine {
     }
 
     /// While the manifest is held, nobody else loads them or adds to them.
-    fn read_evicted_scores(&self, manifest: &Manifest, sitting: SittingId) -> Result<(), StateDiskError> {
+    pub(super) fn read_evicted_scores(
+        &self,
+        manifest: &Manifest,
+        sitting: SittingId,
+    ) -> Result<(), StateDiskError> {
         let Some(beginning) = self.read(|state| state.evicted_scores_prefix(sitting)) else {
             return Ok(());
         };
@@ -222,24 +226,6 @@ impl Machine {
         Ok(())
     }
 
-    /// Reads the evicted frames and scores that a command refers to.
-    pub(super) fn prefetch(&self, manifest: &Manifest, command: &Command) -> Result<(), StateDiskError> {
-        if let Command::RecordScores { sitting, .. } = command {
-            self.read_evicted_scores(manifest, *sitting)?;
-        }
-        for (log, (from, to)) in self.read(|state| state.frames_to_prefetch(command)) {
-            for frame in self.core.state_disk.frames_from(log, from)? {
-                let frame = frame?;
-                if frame.first() > to {
-                    break;
-                }
-                let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
-                state.prefetch(&frame);
-            }
-        }
-        Ok(())
-    }
-
     /// Whether a log is held up to this mark and no frame of it ends as the mark says.
     pub(in crate::raft) fn contradicts(&self, log: LogId, said: Watermark) -> Result<bool, StateDiskError> {
         if !self.read(|state| state.is_evicted_at(&log, said.sequence)) {
@@ -264,7 +250,7 @@ fn reload(
     Ok(reloaded)
 }
 
-/// Damaged frames are an error, and the next start looks for them: then the coordinator takes everything from the others.
+/// The next start looks for frames that are damaged in the database: then the coordinator takes everything from the others.
 fn read_log(
     state_disk: &StateDisk,
     log: LogId,
@@ -272,7 +258,7 @@ fn read_log(
     visit: impl FnMut(&Frame),
 ) -> Result<(), StateDiskError> {
     let read = read_range(state_disk, log, range, visit);
-    if read.is_err() {
+    if !matches!(read, Ok(()) | Err(StateDiskError::Archive(_))) {
         state_disk.forget_evicted()?;
     }
     read
@@ -284,11 +270,11 @@ fn read_range(
     (mut last, end): (Sequence, Sequence),
     mut visit: impl FnMut(&Frame),
 ) -> Result<(), StateDiskError> {
-    for frame in state_disk.frames_from(log, last.next())? {
-        let frame = frame?;
-        if last >= end || frame.first() != last.next() {
-            break;
-        }
+    let mut frames = state_disk.frames_from(log, last.next())?;
+    while last < end
+        && let Some(frame) = frames.next().transpose()?
+        && frame.first() == last.next()
+    {
         visit(&frame);
         last = frame.last();
     }

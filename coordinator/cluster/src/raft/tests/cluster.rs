@@ -168,7 +168,7 @@ impl Cluster {
         self.relay.as_ref().unwrap()
     }
 
-    async fn new(voters: u64, settings: RaftSettings, relay: Option<Relay>) -> Self {
+    pub(super) async fn new(voters: u64, settings: RaftSettings, relay: Option<Relay>) -> Self {
         let mut cluster = Self {
             authority: CertificateAuthority::generate("test", now()).unwrap(),
             dir: tempfile::tempdir().unwrap(),

@@ -12,7 +12,7 @@ use super::{writer::Writer, *};
 const SITTING: SittingId = SittingId(1);
 
 /// An exam that closed long ago.
-async fn plan(cluster: &Cluster, at: u64) {
+pub(super) async fn plan(cluster: &Cluster, at: u64) {
     let sitting = crate::samples::sitting("Long ago", Instant(0), Instant(10_000));
     for command in crate::samples::paper(1).into_iter().chain([sitting]) {
         cluster.give(at, command).await;

@@ -64,7 +64,7 @@ pub(crate) async fn show(
 ) -> Result<Shown, ServiceError> {
     let mut preview = preview.into();
     if let ActPreview::Key(key) = &mut preview {
-        let sittings = cx.call(ListSittings {}).await?;
+        let sittings = cx.call(ListSittings { recent: false }).await?;
         for effect in &mut key.sittings {
             labels::relabel(&mut effect.title, effect.sitting.0, &sittings);
         }

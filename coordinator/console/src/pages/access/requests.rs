@@ -78,7 +78,10 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let obstacle = failure.or_else(|| Some(shown.as_ref()?.preview.obstacle()?.sentence()));
     let mut sittings = Vec::new();
     if matches!(request.kind, ActKind::Release | ActKind::Schedule) {
-        sittings = cx.call_if_allowed(ListSittings {}).await.unwrap_or_default();
+        sittings = cx
+            .call_if_allowed(ListSittings { recent: true })
+            .await
+            .unwrap_or_default();
         sittings.retain(|row| !row.cancelled && request.paper.as_ref() == Some(&row.paper));
         sittings.sort_by_key(|row| row.opens);
     }

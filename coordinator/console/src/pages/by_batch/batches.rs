@@ -13,7 +13,7 @@ struct Batches<'a> {
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let mut all = cx.call(ListSittings {}).await?;
+    let mut all = cx.call(ListSittings { recent: false }).await?;
     all.retain(|row| row.exam.is_none());
     let now = cx.now();
     let mut sittings = stored_scores::opened(&all, now);

@@ -134,7 +134,7 @@ pub(crate) async fn codes(cx: Context) -> PageResult {
     Reply::page(
         t("common.telephone_codes"),
         &Codes {
-            overview: &*cx.call(GetOverview {}).await?,
+            overview: &*cx.call(GetOverview { recent: true }).await?,
             sitting,
             is_cut_off_only,
             is_picked: !picked.is_empty(),
@@ -147,7 +147,7 @@ pub(crate) async fn trouble(cx: Context) -> PageResult {
     let sitting = cx.form.get("sitting")?;
     let progress = cx.call(GetProgress { sitting }).await?;
     let mut troubled = cx.call(ListTroubled { sitting }).await?;
-    let (total, papers) = (troubled.len(), cx.call(ListPapers {}).await?);
+    let (total, papers) = (troubled.len(), cx.call(ListPapers { recent: true }).await?);
     troubled.truncate(TROUBLED_SHOWN_MAX);
     Reply::page(
         t("common.hit_by_trouble"),

@@ -158,7 +158,10 @@ pub(crate) async fn list(cx: Context) -> PageResult {
         all: form.get("all")?,
         skip: form.get("skip")?,
     };
-    let (list, overview) = (cx.call(request.clone()).await?, cx.call(GetOverview {}).await?);
+    let (list, overview) = (
+        cx.call(request.clone()).await?,
+        cx.call(GetOverview { recent: false }).await?,
+    );
     let filters = ["exam", "sitting", "candidate"]
         .into_iter()
         .filter(|name| form.has(name));

@@ -107,7 +107,10 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             sitting: cx.form.get("sitting")?,
         })
         .await?;
-    let (overview, wanted) = (cx.call(GetOverview {}).await?, cx.form.text("district"));
+    let (overview, wanted) = (
+        cx.call(GetOverview { recent: true }).await?,
+        cx.form.text("district"),
+    );
     let found = progress
         .halls
         .iter()

@@ -86,7 +86,7 @@ impl Today<'_> {
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let overview = &*cx.call(GetOverview {}).await?;
+    let overview = &*cx.call(GetOverview { recent: true }).await?;
     let address_notes = crate::pages::prepare::address_notes::html(&cx, None).await?;
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     let (problems, now, today) = (&problems::all(&cx, overview), overview.at, overview.at.day());

@@ -35,7 +35,7 @@ struct District<'a> {
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let overview = &*cx.call(GetOverview {}).await?;
+    let overview = &*cx.call(GetOverview { recent: true }).await?;
     let (wanted, only) = (cx.form.text("cause"), cx.form.text("district"));
     let id = cx.form.get::<Option<u32>>("sitting")?;
     let (mut districts, mut found, mut all) = (Vec::new(), None, 0);

@@ -65,7 +65,7 @@ fn at_venues(district: &DistrictStatus) -> (usize, usize) {
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let overview = &*cx.call(GetOverview {}).await?;
+    let overview = &*cx.call(GetOverview { recent: true }).await?;
     let nodes = || {
         overview
             .status

@@ -116,11 +116,7 @@ pub(crate) fn opened(all: &[SittingRow], now: i64) -> Vec<SittingRow> {
 /// The sitting that the path names.
 pub(crate) async fn sitting(cx: &Context) -> Result<SittingRow, ServiceError> {
     let id: u32 = cx.form.get("sitting")?;
-    let found = cx
-        .call(ListSittings {})
-        .await?
-        .into_iter()
-        .find(|row| row.id == id);
+    let found = crate::lookup::sitting(cx, id).await?;
     found.ok_or_else(|| ServiceError::not_found(t("scores.there_is_no_sitting").with("sitting", id)))
 }
 
@@ -228,7 +224,7 @@ async fn merit(cx: &Context, sitting: SittingId) -> PageResult {
     let list = merit_list(cx).await?;
     let doubts = doubts(&list);
     let rows = blocking::run(|| first_rows(list)).await??;
-    let mut others = opened(&cx.call(ListSittings {}).await?, cx.now());
+    let mut others = opened(&cx.call(ListSittings { recent: false }).await?, cx.now());
     others
         .retain(|row| row.id != sitting.0 && row.exam.is_none() && row.reserve_of.or(row.resit_of).is_none());
     others.reverse();
@@ -357,7 +353,10 @@ pub(crate) async fn decide(cx: Context) -> PageResult {
 
 /// An exam's result follows a corrected key by itself. A sitting outside any exam is scored again at `to`.
 pub(crate) async fn key_is_corrected(cx: &Context, exam: Option<String>, to: &str) -> Reply {
-    let all = cx.call_if_allowed(ListExams {}).await.unwrap_or_default();
+    let all = cx
+        .call_if_allowed(ListExams { recent: false })
+        .await
+        .unwrap_or_default();
     match exam {
         Some(exam) if all.iter().any(|one| one.name == exam && one.has_slips()) => {
             Reply::done(format!("/exams/{exam}/ranking"), t("class.key_is_corrected"))

@@ -24,7 +24,7 @@ pub(crate) async fn html(cx: &Context, only: Option<&str>) -> Result<String, Ser
     };
     let mut exams = Vec::new();
     if let Some(changed) = lan.changed {
-        exams = cx.call(ListExams {}).await?;
+        exams = cx.call(ListExams { recent: true }).await?;
         exams.retain(|exam| {
             exam.step < ExamStep::Over
                 && exam.slips_since.is_some_and(|since| since < changed)

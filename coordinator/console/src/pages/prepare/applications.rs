@@ -134,7 +134,7 @@ impl Checked {
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let (mut exams, asked) = (cx.call(ListExams {}).await?, cx.form.text("exam"));
+    let (mut exams, asked) = (cx.call(ListExams { recent: true }).await?, cx.form.text("exam"));
     exams.retain(|exam| exam.can(ExamAction::Import) && (exam.step < ExamStep::Over || exam.name == asked));
     // One export is usually for all the exams that wait for theirs.
     let is_first_import = exams

@@ -149,7 +149,7 @@ fn timeline(exam: &CandidateExam) -> Vec<(i64, ExamEventKind, &str)> {
 }
 
 pub(crate) async fn find(cx: Context) -> PageResult {
-    let overview = cx.call(GetOverview {}).await?;
+    let overview = cx.call(GetOverview { recent: true }).await?;
     let found = match cx.form.get("q")? {
         Some(text) => Some(cx.call(FindCandidates { text }).await?),
         None => None,
@@ -185,7 +185,10 @@ pub(crate) async fn page(cx: Context) -> PageResult {
             sitting: cx.form.get("sitting")?,
         })
         .await?;
-    let (overview, exams) = (cx.call(GetOverview {}).await?, &cx.call(ListExams {}).await?);
+    let (overview, exams) = (
+        cx.call(GetOverview { recent: false }).await?,
+        &cx.call(ListExams { recent: false }).await?,
+    );
     for exam in &mut record.exams {
         labels::relabel(&mut exam.title, exam.sitting.0, &overview.sittings);
     }
@@ -284,7 +287,7 @@ async fn new_code(cx: &Context, candidate: CandidateId) -> PageResult {
         .iter()
         .rfind(|row| row.removed.is_none() && row.application.is_empty() && row.card_is_right.is_none())
         && cx
-            .call(ListExams {})
+            .call(ListExams { recent: false })
             .await?
             .iter()
             .any(|one| one.name == newest.exam && one.has_slips())

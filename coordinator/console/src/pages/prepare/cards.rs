@@ -67,7 +67,7 @@ struct Sheets {
 }
 
 async fn coming_exams(cx: &Context) -> Result<Vec<ExamRow>, ServiceError> {
-    let mut exams = cx.call(ListExams {}).await?;
+    let mut exams = cx.call(ListExams { recent: false }).await?;
     exams.retain(|row| row.can(ExamAction::Cards) && row.name != cx.form.text("exam"));
     Ok(exams)
 }
@@ -91,7 +91,7 @@ fn choose_sitting(cx: &Context, sittings: Vec<SittingRow>) -> PageResult {
 /// The cards of sittings by batch. Any other cards are printed under their exam.
 pub(crate) async fn page(cx: Context) -> PageResult {
     let (mut sittings, asked) = (
-        cx.call(ListSittings {}).await?,
+        cx.call(ListSittings { recent: false }).await?,
         cx.form.get::<Option<u32>>("sitting")?,
     );
     if let Some(row) = sittings.iter().find(|row| Some(row.id) == asked)

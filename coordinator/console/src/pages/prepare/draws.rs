@@ -99,7 +99,10 @@ fn blueprint(form: &Form, rows: Vec<BlueprintRow>, papers: u16) -> Result<Bluepr
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let (mut sources, sittings) = (cx.call(ListPapers {}).await?, cx.call(ListSittings {}).await?);
+    let (mut sources, sittings) = (
+        cx.call(ListPapers { recent: true }).await?,
+        cx.call(ListSittings { recent: true }).await?,
+    );
     sources.retain(|one| {
         one.is_in_bank
             || !(one.released

@@ -44,11 +44,7 @@ pub(crate) fn medium(code: &str) -> &str {
 /// The exam that the address names. Unlike [`GetExam`], this reads no registration.
 pub(crate) async fn named(cx: &Context) -> Result<ExamRow, ServiceError> {
     let name = cx.form.text("exam");
-    let found = cx
-        .call(ListExams {})
-        .await?
-        .into_iter()
-        .find(|row| row.name == name);
+    let found = crate::lookup::exam(cx, &name).await?;
     found.ok_or_else(|| ServiceError::not_found(t("exams.there_is_no_exam").with("name", name)))
 }
 
@@ -61,7 +57,11 @@ pub(crate) async fn asked(cx: &Context) -> Result<Option<ExamRow>, ServiceError>
 }
 
 pub(crate) async fn list(cx: Context) -> PageResult {
-    let all = cx.call(ListExams {}).await?;
+    let all = cx
+        .call(ListExams {
+            recent: !cx.form.has("older"),
+        })
+        .await?;
     let is_class = cx.installation().one_pc && all.iter().all(ExamRow::has_slips);
     let (hidden, rows): (_, Vec<_>) = all.into_iter().partition(|row| row.is_hidden);
     let exams = rows

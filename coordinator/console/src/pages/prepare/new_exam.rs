@@ -46,7 +46,10 @@ struct Blank {
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let (mut districts, exams) = (cx.call(ListDistricts {}).await?, cx.call(ListExams {}).await?);
+    let (mut districts, exams) = (
+        cx.call(ListDistricts {}).await?,
+        cx.call(ListExams { recent: true }).await?,
+    );
     districts.retain(|one| one.nodes > 0);
     let entered = Some(cx.call(GetBoard {}).await?.name).filter(|name| !name.is_empty());
     let draws = cx
@@ -79,7 +82,10 @@ pub(crate) async fn create(cx: Context) -> PageResult {
     // A checked test carries its short name, so that sending it twice means the same exam.
     let name = match cx.form.get::<Option<String>>("name")? {
         Some(name) => name.to_ascii_lowercase(),
-        None => free_name(&cx.form.text("title"), &cx.call(ListExams {}).await?)?,
+        None => free_name(
+            &cx.form.text("title"),
+            &cx.call(ListExams { recent: false }).await?,
+        )?,
     };
     if cx.form.text("contents") == "now" {
         return class_test::answer(cx, name).await;

@@ -39,7 +39,8 @@ const OPENS_AHEAD_MS: i64 = 15 * 60_000;
 
 #[derive(Template)]
 #[template(path = "prepare/papers/list.html")]
-struct List {
+struct List<'a> {
+    cx: &'a Context,
     /// The exam that the paper is for, if the officer came from its page.
     exam: Option<ExamRow>,
     papers: Vec<(Gate, PaperRow)>,
@@ -73,10 +74,10 @@ struct Share {
     own: OwnShare,
 }
 
-async fn with_gates(cx: &Context) -> Result<Vec<(Gate, PaperRow)>, ServiceError> {
+async fn with_gates(cx: &Context, request: ListPapers) -> Result<Vec<(Gate, PaperRow)>, ServiceError> {
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     Ok(cx
-        .call(ListPapers {})
+        .call(request)
         .await?
         .into_iter()
         .rev()
@@ -89,7 +90,14 @@ pub(crate) async fn list(cx: Context) -> PageResult {
         t("common.papers"),
         &List {
             exam: super::exams::asked(&cx).await?,
-            papers: with_gates(&cx).await?,
+            cx: &cx,
+            papers: with_gates(
+                &cx,
+                ListPapers {
+                    recent: !cx.form.has("older"),
+                },
+            )
+            .await?,
             may_draw: cx.may(Permission::Officers),
         },
     )
@@ -152,13 +160,13 @@ fn sealed(cx: &Context, paper: &str) -> Reply {
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let paper = cx.form.text("paper");
-    let found = with_gates(&cx)
+    let found = with_gates(&cx, ListPapers { recent: false })
         .await?
         .into_iter()
         .find(|(_, row)| row.paper == paper);
     let (gate, row) =
         found.ok_or_else(|| ServiceError::not_found(t("papers.there_is_no_paper").with("paper", &paper)))?;
-    let mut sittings = cx.call(ListSittings {}).await?;
+    let mut sittings = cx.call(ListSittings { recent: false }).await?;
     sittings.retain(|sitting| sitting.paper == paper);
     let first = sittings
         .iter()

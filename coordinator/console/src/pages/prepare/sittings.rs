@@ -102,7 +102,11 @@ pub(crate) async fn write_off(cx: Context) -> PageResult {
 }
 
 pub(crate) async fn list(cx: Context) -> PageResult {
-    let overview = cx.call(GetOverview {}).await?;
+    let overview = cx
+        .call(GetOverview {
+            recent: !cx.form.has("older"),
+        })
+        .await?;
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     let rows = overview.sittings.iter().filter(|row| row.reserve_of.is_none());
     let mut sittings: Vec<_> = rows.map(|row| Summary::of(row, &overview, &requests)).collect();
@@ -131,7 +135,10 @@ pub(crate) fn chosen_districts(form: &Form) -> Result<Vec<String>, ServiceError>
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let sitting = cx.form.get("sitting")?;
-    let (overview, progress) = tokio::try_join!(cx.call(GetOverview {}), cx.call(GetProgress { sitting }))?;
+    let (overview, progress) = tokio::try_join!(
+        crate::lookup::overview_with(&cx, sitting),
+        cx.call(GetProgress { sitting })
+    )?;
     let (overview, detail) = (&*overview, &progress.detail);
     let requests = cx.call_if_allowed(ListRequests {}).await.unwrap_or_default();
     let mut summary = Summary {

@@ -184,7 +184,7 @@ pub(crate) async fn paper_with_key(cx: Context) -> PageResult {
 }
 
 async fn with_marks(cx: &Context) -> Result<Vec<ExamRow>, ServiceError> {
-    let all = cx.call(ListExams {}).await?.into_iter();
+    let all = cx.call(ListExams { recent: false }).await?.into_iter();
     Ok(all
         .filter(|exam| covers(exam) && !exam.is_hidden)
         .take(TERM_EXAMS_MAX)

@@ -35,7 +35,10 @@ pub(super) async fn of_exams(sittings: &[SittingId], client: &Client, output: &O
         return;
     }
     // If the centre cannot be asked, the command itself fails next.
-    let all = client.call(ListSittings {}).await.unwrap_or_default();
+    let all = client
+        .call(ListSittings { recent: false })
+        .await
+        .unwrap_or_default();
     let named = all
         .into_iter()
         .filter(|row| sittings.contains(&SittingId(row.id)));
@@ -49,7 +52,7 @@ pub(super) async fn of_exams(sittings: &[SittingId], client: &Client, output: &O
 
 /// These sittings with their reserves and resits that have scores, because a merit list takes those in.
 pub(super) async fn with_related(mut sittings: Vec<SittingId>, client: &Client) -> Vec<SittingId> {
-    let all = client.call(ListSittings {}).await;
+    let all = client.call(ListSittings { recent: false }).await;
     // In the order of their numbers, so the reserve of a resit is found too.
     for row in all.unwrap_or_default() {
         let id = SittingId(row.id);

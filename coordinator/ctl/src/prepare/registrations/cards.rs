@@ -131,7 +131,7 @@ impl From<CardsError> for Failure {
 pub(super) async fn run(options: CardsOptions, client: &Client, output: &Output) -> Result<(), Failure> {
     if let Some(sitting) = options.sitting
         && client
-            .call(ListSittings {})
+            .call(ListSittings { recent: false })
             .await?
             .iter()
             .all(|row| row.id != sitting.0)

@@ -12,7 +12,7 @@ pub(super) async fn check(sittings: &[SittingId], client: &Client) -> Result<(),
     if sittings.is_empty() {
         return Ok(());
     }
-    let known = client.call(ListSittings {}).await?;
+    let known = client.call(ListSittings { recent: false }).await?;
     let unknown = sittings.iter().find(|id| known.iter().all(|row| row.id != id.0));
     unknown.map_or(Ok(()), |id| {
         Err(Failure::Usage(format!(

@@ -206,7 +206,7 @@ pub(crate) async fn next_steps(preview: &AmendmentPreview, client: &Client, outp
             ));
         }
     } else if let Some(resit) = client
-        .call(ListSittings {})
+        .call(ListSittings { recent: false })
         .await
         .unwrap_or_default()
         .iter()

@@ -140,6 +140,11 @@ fn storage(service: &Service) -> Vec<Alarm> {
         }
         alarms.extend(
             report
+                .damaged_archive
+                .map(|sittings| alarm(AlarmKind::ArchiveDamaged { sittings })),
+        );
+        alarms.extend(
+            report
                 .missing_evidence
                 .map(|problem| alarm(AlarmKind::EvidenceNotCopied { problem })),
         );

@@ -1,4 +1,4 @@
-//! The metrics of the continuous backups. A coordinator without such a backup has no series.
+//! The metrics of the continuous backups and the archives. A coordinator without such a backup has no series for it.
 
 use daemon::{
     Metrics,
@@ -14,6 +14,7 @@ pub(super) struct BackupGauges {
     lag: ByCoordinator,
     check_age: ByCoordinator,
     failing: ByCoordinator,
+    archive_damaged: ByCoordinator,
 }
 
 impl BackupGauges {
@@ -27,16 +28,24 @@ impl BackupGauges {
                 "backup_check_age_seconds",
                 "How long ago it last passed its check",
             ),
+            archive_damaged: metrics.gauges(
+                "archive_damaged",
+                "1 while a file of a coordinator's archive is damaged or missing",
+            ),
             failing: metrics.gauges("backup_failing", "1 while it is behind or cannot be relied on"),
         }
     }
 
     pub(super) fn set(&self, service: &Service) {
-        for family in [&self.lag, &self.check_age, &self.failing] {
+        for family in [&self.lag, &self.check_age, &self.failing, &self.archive_damaged] {
             family.clear();
         }
         for (id, report) in service.centre.storage_reports() {
-            let (label, Some(backup)) = ([("coordinator", id.0)], report.backup) else {
+            let label = [("coordinator", id.0)];
+            self.archive_damaged
+                .get_or_create(&label)
+                .set(report.damaged_archive.is_some().into());
+            let Some(backup) = report.backup else {
                 continue;
             };
             self.failing

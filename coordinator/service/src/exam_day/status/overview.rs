@@ -34,15 +34,27 @@ impl Handler for GetOverview {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let whole = shared(&service).await?.0.clone();
         let scope = caller.scope(Permission::Status);
-        Ok(if scope.is_whole_state() {
-            whole
+        let adds_older = whole.omits_older && !self.recent;
+        if scope.is_whole_state() && !adds_older {
+            return Ok(whole);
+        }
+        let mut overview = Overview::clone(&whole);
+        service.centre.read(|state| {
+            if adds_older {
+                fill_lists(&mut overview, state, None, |id| scope.sees(id));
+            } else {
+                let listed = whole
+                    .sittings
+                    .iter()
+                    .filter_map(|row| state.sitting(protocol::ids::SittingId(row.id)));
+                overview.sittings = query::sittings(state, listed, |id| scope.sees(id));
+            }
+        });
+        Ok(Arc::new(if scope.is_whole_state() {
+            overview
         } else {
-            Arc::new(
-                service
-                    .centre
-                    .read(|state| narrow(state, Overview::clone(&whole), &scope)),
-            )
-        })
+            narrow(overview, &scope)
+        }))
     }
 }
 
@@ -72,7 +84,9 @@ impl Handler for GetReadiness {
 
 impl Handler for ClaimProblem {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
-        let overview = GetOverview {}.run(service.clone(), caller.clone()).await?;
+        let overview = GetOverview { recent: true }
+            .run(service.clone(), caller.clone())
+            .await?;
         let (problem, scope) = (self.problem, caller.scope(Permission::Respond));
         if !overview
             .problems
@@ -135,13 +149,10 @@ async fn compute(service: &Service) -> Result<Shared, ServiceError> {
             not_known: BTreeMap::new(),
             venues_not_known: BTreeMap::new(),
             old_counts: Vec::new(),
-            accounted_sittings: state
-                .originals()
-                .filter(|one| crate::exam_day::deliveries::is_accounted_for(state, one, now))
-                .map(|one| one.id.0)
-                .collect(),
-            sittings: query::sittings(state, |_| true),
-            papers: query::papers(state),
+            accounted_sittings: [].into(),
+            sittings: Vec::new(),
+            papers: Vec::new(),
+            omits_older: false,
             batches: query::batches(state),
             contacts: on_call.map(|one| accounts::shown(state, &one.profile)).collect(),
             backups: state
@@ -150,10 +161,40 @@ async fn compute(service: &Service) -> Result<Shared, ServiceError> {
                 .collect(),
             cases: cases::open(state, now),
         };
+        fill_lists(
+            &mut overview,
+            state,
+            Some(&query::Recent::new(state, now)),
+            |_| true,
+        );
         fill_not_known(&mut overview, &sites, &attendance);
         problems::fill(&mut overview, state, &sites, &attendance);
         Ok((Arc::new(overview), Arc::new(readiness)))
     })
+}
+
+/// Without `recent`, this lists the sittings and papers of all years.
+fn fill_lists(
+    overview: &mut Overview,
+    state: &State,
+    recent: Option<&query::Recent<'_>>,
+    sees: impl Fn(DistrictId) -> bool,
+) {
+    let (listed, older): (Vec<_>, Vec<_>) = state
+        .sittings()
+        .partition(|one| recent.is_none_or(|recent| recent.has_sitting(one)));
+    let originals = listed.iter().filter(|one| {
+        state
+            .original_of(one.id)
+            .is_ok_and(|original| original.id == one.id)
+    });
+    overview.accounted_sittings = originals
+        .filter(|one| crate::exam_day::deliveries::is_accounted_for(state, one, Instant(overview.at)))
+        .map(|one| one.id.0)
+        .collect();
+    overview.omits_older = !older.is_empty();
+    overview.sittings = query::sittings(state, listed, sees);
+    overview.papers = query::papers(state, |paper| recent.is_none_or(|recent| recent.has_paper(paper)));
 }
 
 /// A district is not known when none of its sites is.
@@ -191,7 +232,7 @@ fn fill_not_known(overview: &mut Overview, sites: &[SiteStatus], attendance: &At
     });
 }
 
-fn narrow(state: &State, mut overview: Overview, scope: &Scope) -> Overview {
+fn narrow(mut overview: Overview, scope: &Scope) -> Overview {
     status::narrow(&mut overview.status, scope);
     let status = &overview.status;
     let names: BTreeSet<&String> = status.districts.iter().map(|row| &row.name).collect();
@@ -207,6 +248,5 @@ fn narrow(state: &State, mut overview: Overview, scope: &Scope) -> Overview {
     overview.cases.retain(|one| names.contains(&one.district));
     overview.batches.clear();
 
-    overview.sittings = query::sittings(state, |id: DistrictId| scope.sees(id));
     overview
 }

@@ -171,7 +171,7 @@ pub(super) fn effects(
     }
     let sittings: Vec<(SittingId, String, LatePolicy)> = service.centre.read(|state| {
         let policy = |id| state.current_scores(id).map(|set| set.policy).unwrap_or_default();
-        let sittings = state.sittings().filter(|sitting| sitting.paper == paper);
+        let sittings = state.sittings_on(paper);
         sittings
             .map(|one| (one.id, one.title.clone(), policy(one.id)))
             .collect()

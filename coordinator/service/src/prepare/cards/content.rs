@@ -59,13 +59,7 @@ impl<'a> Reader<'a> {
                 .exams()
                 .into_iter()
                 .map(state::exam::Exam::id)
-                .filter(|exam| {
-                    state
-                        .originals()
-                        .filter(|one| one.exam() == Some(*exam))
-                        .nth(1)
-                        .is_some()
-                })
+                .filter(|exam| state.originals_in(*exam).nth(1).is_some())
                 .collect(),
             now,
         })

@@ -86,7 +86,10 @@ pub(crate) async fn languages(
 
 impl Handler for ListPapers {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        Ok(service.centre.read(query::papers))
+        Ok(service.centre.read(|state| {
+            let recent = query::Recent::new(state, service.now());
+            query::papers(state, |paper| !self.recent || recent.has_paper(paper))
+        }))
     }
 }
 
@@ -136,8 +139,7 @@ impl Handler for ImportPaper {
         }
         let mut further = service
             .wait_until_applied(|state| {
-                let mut rows = query::papers(state);
-                rows.retain(|row| sealed.contains(&row.paper));
+                let rows = query::papers(state, |paper| sealed.contains(&paper.to_string()));
                 (rows.len() == count).then_some(rows)
             })
             .await?;

@@ -37,9 +37,8 @@ pub(crate) async fn warning(service: &Service, paper: PaperRef) -> Result<Option
 
 /// What officers must know before a paper can leave the centre. Sittings by batch may use questions again, as practice tests do.
 async fn at_release(service: &Service, paper: PaperRef) -> Result<Option<RepeatedQuestions>, ServiceError> {
-    let is_by_batch = |state: &State| {
-        state.exam_of_paper(paper).is_none() && state.sittings().any(|one| one.paper == paper)
-    };
+    let is_by_batch =
+        |state: &State| state.exam_of_paper(paper).is_none() && state.sittings_on(paper).next().is_some();
     if service.centre.read(is_by_batch) {
         return Ok(None);
     }
@@ -87,12 +86,7 @@ pub(crate) fn papers_with_open_keys(state: &State, now: Instant) -> BTreeSet<Pap
 
 /// The papers of open exams whose sittings had all ended before this paper's last one opens. Any earlier, a warning would confirm a guess.
 fn sat_before(state: &State, paper: PaperRef, now: Instant) -> BTreeSet<PaperRef> {
-    let terms_of = |paper| {
-        state
-            .sittings()
-            .filter(move |one| one.paper == paper)
-            .flat_map(|one| state.all_terms(one))
-    };
+    let terms_of = |paper| state.sittings_on(paper).flat_map(|one| state.all_terms(one));
     let until = terms_of(paper)
         .map(|terms| terms.opens())
         .max()

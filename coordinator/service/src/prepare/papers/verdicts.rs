@@ -136,7 +136,7 @@ async fn why_sealed(
 pub(crate) fn may_see_key(service: &Service, caller: &Caller, paper: PaperRef) -> bool {
     let now = service.now();
     let closed = service.centre.read(|state| {
-        let sittings = || state.sittings().filter(|one| one.paper == paper);
+        let sittings = || state.sittings_on(paper);
         let has_closed = |terms: Terms<'_>| {
             !terms.is_cancelled()
                 && terms
@@ -165,13 +165,9 @@ pub(crate) fn is_over(service: &Service, paper: PaperRef) -> bool {
     if let Some(is_open) = service.centre.read(in_exam) {
         return is_open;
     }
-    let sittings: Vec<_> = service.centre.read(|state| {
-        state
-            .sittings()
-            .filter(|sitting| sitting.paper == paper)
-            .cloned()
-            .collect()
-    });
+    let sittings: Vec<_> = service
+        .centre
+        .read(|state| state.sittings_on(paper).cloned().collect());
     // After the close those sit who have extra time, at most as much again; and those who were given more, or whose exam was opened again.
     let has_ended = service.centre.read(|state| {
         // An unused reserve, or the paper of a cancelled sitting, may be wanted for another day.

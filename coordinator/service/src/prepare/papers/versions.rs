@@ -20,8 +20,8 @@ pub(crate) fn older_keys(
 ) -> Result<BTreeMap<PaperRef, KeySet>, ServiceError> {
     let corrected_at: BTreeMap<PaperRef, _> = service.centre.read(|state| {
         let open = state
-            .sittings()
-            .filter(|one| one.exam() == Some(exam) && state.sealed_by_exam(one.paper).is_none());
+            .sittings_in(Some(exam))
+            .filter(|one| state.sealed_by_exam(one.paper).is_none());
         let last_correction = |paper| {
             let version =
                 Some(state.paper(paper)?.key_version).filter(|version| *version != KeyVersion(1))?;

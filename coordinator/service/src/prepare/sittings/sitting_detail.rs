@@ -91,9 +91,7 @@ async fn detail(
     };
     let notices = notices(service, original, amendments).await?;
     service.centre.read(|state| {
-        let row = query::sittings(state, |id| scope.sees(id))
-            .into_iter()
-            .find(|row| row.id == original.id.0);
+        let row = query::sittings(state, state.sitting(original.id), |id| scope.sees(id)).pop();
         let named = state
             .all_terms(original)
             .find_map(|terms| terms.named)
@@ -136,9 +134,7 @@ impl Handler for GetProgress {
             return Ok(whole);
         }
         service.centre.read(|state| {
-            let row = query::sittings(state, |id| scope.sees(id))
-                .into_iter()
-                .find(|row| row.id == original.id.0);
+            let row = query::sittings(state, state.sitting(original.id), |id| scope.sees(id)).pop();
             let mut sitting = row.ok_or_else(|| {
                 ServiceError::forbidden(format!("sitting {} is not in your districts", self.sitting))
             })?;

@@ -168,9 +168,7 @@ async fn analysis(
 
 fn largest_sitting(service: &Service, paper: PaperRef) -> Option<SittingId> {
     service.centre.read(|state| {
-        let own = state
-            .sittings()
-            .filter(|one| one.paper == paper && state.is_closed(one.id));
+        let own = state.sittings_on(paper).filter(|one| state.is_closed(one.id));
         own.max_by_key(|one| (one.districts.len(), Reverse(one.id)))
             .map(|one| one.id)
     })

@@ -78,13 +78,9 @@ impl Handler for ShowMarks {
             return Err(ServiceError::conflict(NO_PORTAL));
         }
         // A node confirms an early end a moment later. Marks that were signed before that would be outdated at once.
-        let own: HashSet<_> = service.centre.read(|state| {
-            state
-                .originals()
-                .filter(|one| one.exam() == Some(exam))
-                .map(|one| one.id)
-                .collect()
-        });
+        let own: HashSet<_> = service
+            .centre
+            .read(|state| state.originals_in(exam).map(|one| one.id).collect());
         deliveries::await_confirmations(&service, |id, _| own.contains(&id)).await;
         let published = on_exam(&service, &self.exam, |service, exam| {
             published_as(service, &View::of(service, exam, None)?)

@@ -16,7 +16,7 @@ use protocol::{
 use crate::{
     model::{
         alarm::AlarmKind,
-        bounds::{FRAMES_PER_COMMAND_MAX, LOGS_PER_NODE_MAX, count_within, size},
+        bounds::{FRAMES_PER_COMMAND_MAX, count_within, size},
         effects::{Changes, Delivery, Outcome},
         rejection::Rejection,
     },
@@ -106,11 +106,12 @@ impl State {
             self.alarm(AlarmKind::UnknownNode, log, detail.clone(), bringer.at, changes);
             return Err(Refusal::NotYours(detail));
         }
-        if self.ledger.watermarks.contains(&log) || self.logs_of(log.node).count() < LOGS_PER_NODE_MAX {
+        let max = self.registry.capacity().logs_per_node;
+        if self.ledger.watermarks.contains(&log) || self.logs_of(log.node).count() < max {
             return Ok(());
         }
         Err(Refusal::NotYours(format!(
-            "node {} has {LOGS_PER_NODE_MAX} logs already; find out why it begins new ones",
+            "node {} has {max} logs already; find out why it begins new ones",
             log.node
         )))
     }

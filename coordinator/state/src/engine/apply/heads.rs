@@ -5,7 +5,6 @@ use protocol::{checkpoint::SignedCheckpoint, ids::LogId, time::Instant};
 use crate::{
     model::{
         alarm::AlarmKind,
-        bounds::LOGS_PER_NODE_MAX,
         effects::{Changes, Outcome},
     },
     state::State,
@@ -56,6 +55,7 @@ impl State {
     fn has_room_for_head(&self, log: LogId) -> bool {
         let heads = self.evidence.heads.iter();
         self.registry.nodes.contains(&log.node)
-            && heads.filter(|(held, _)| held.node == log.node).count() < LOGS_PER_NODE_MAX
+            && heads.filter(|(held, _)| held.node == log.node).count()
+                < self.registry.capacity().logs_per_node
     }
 }

@@ -47,7 +47,7 @@ impl State {
             Hold::Withhold | Hold::Disqualify => {}
         }
         let mut gravest_first = BTreeSet::new();
-        for sitting in self.originals().filter(|one| one.exam() == Some(exam)) {
+        for sitting in self.originals_in(exam) {
             let remedies = Remedies::of(self, sitting);
             for case in self.cases(sitting, now) {
                 let needs_order = |id: &CandidateId| {
@@ -72,7 +72,7 @@ impl State {
     /// The cases of a new order's candidates that it would decide or leave open, the gravest first.
     pub fn cases_after_order(&self, exam: ExamId, new: GivenOrder<'_>) -> Vec<OrderedCase> {
         let (order, mut found) = (&new.order.value, Vec::new());
-        for sitting in self.originals().filter(|one| one.exam() == Some(exam)) {
+        for sitting in self.originals_in(exam) {
             let mut after = Remedies::of(self, sitting);
             after.orders.add(order.kind, &order.candidates, new);
             for case in self.cases(sitting, new.order.at) {
@@ -109,10 +109,13 @@ impl State {
 impl<'a> Remedies<'a> {
     pub(super) fn of(state: &'a State, sitting: &Sitting) -> Self {
         let resits = state
-            .sittings()
-            .filter_map(|one| match state.replacement(one.id)? {
+            .registry
+            .amendments
+            .replacements
+            .range(..)
+            .filter_map(|(id, one)| match one {
                 Replacement::Resit { original, candidates } if *original == sitting.id => {
-                    Some((one, candidates))
+                    Some((state.sitting(*id)?, candidates))
                 }
                 Replacement::Resit { .. } | Replacement::Reserve { .. } => None,
             });

@@ -18,7 +18,7 @@ use super::{Draw, Exam, ExamSettings, RegistrationRow, Removed, meaning_key, pag
 use crate::{
     model::{
         bounds::{
-            CENTRE_BYTES_MAX, DRAWS_MAX, EXAM_NAME_BYTES_MAX, EXAMS_MAX, MEANINGS_MAX, REASON_BYTES_MAX,
+            CENTRE_BYTES_MAX, DRAWS_MAX, EXAM_NAME_BYTES_MAX, MEANINGS_MAX, REASON_BYTES_MAX,
             REGISTRATIONS_MAX, SEATS_PER_COMMAND_MAX, SPARE_PERCENT_MAX, TITLE_BYTES_MAX, count_within,
             optional_text, room, text,
         },
@@ -426,7 +426,11 @@ fn check_name(state: &State, name: &str) -> Result<(), Rejection> {
             "there is an exam {name} already; give the new one another short name"
         )));
     }
-    room("exams", state.subjects.exams.all.len(), EXAMS_MAX)
+    room(
+        "exams",
+        state.subjects.exams.all.len(),
+        state.registry.capacity().exams,
+    )
 }
 
 fn check_settings(settings: &ExamSettings) -> Result<(), Rejection> {

@@ -115,8 +115,8 @@ impl State {
     ) -> Option<(SittingId, Vec<CandidateId>)> {
         let exam = command.registrations_of()?;
         let opened = self
-            .sittings()
-            .find(|one| one.exam() == Some(exam) && one.opens <= at && self.is_released(one.paper))?;
+            .sittings_in(Some(exam))
+            .find(|one| one.opens <= at && self.is_released(one.paper))?;
         let altered = self.altered_by(exam, command).into_iter();
         let changed: Vec<_> = altered
             .filter(|(_, how)| *how == Altered::Person)

@@ -240,13 +240,14 @@ impl State {
 
     /// How many of an exam have a seat.
     pub fn seated_count(&self, exam: ExamId) -> u64 {
+        // Districts count from 1, so any hall of district 0 comes before all of the exam's.
         let halls = self
             .subjects
             .exams
             .index
             .halls
-            .iter()
-            .filter(|((of, ..), _)| *of == exam);
+            .range((exam, DistrictId(0), Hall::default().id())..)
+            .take_while(|((of, ..), _)| *of == exam);
         halls.map(|(_, seats)| seats.len() as u64).sum()
     }
 

@@ -22,7 +22,7 @@ use super::{
 use crate::{
     model::{
         act::{Change, SittingChange},
-        bounds::{NOTICES_MAX, SITTINGS_MAX, count_within, room},
+        bounds::{NOTICES_MAX, count_within, room},
         effects::{Changes, Outcome},
         rejection::Rejection,
     },
@@ -320,7 +320,7 @@ impl Registry {
                     .find(|one| one.paper == *paper && one.id > terms.planned.id)
                     .map(|one| one.id);
                 if more.reserve.is_none() {
-                    room("sittings", self.sittings.len(), SITTINGS_MAX)?;
+                    room("sittings", self.sittings.len(), self.capacity().sittings)?;
                     more.reserve = Some(SittingId(self.counters().sitting.0 + 1));
                     plan.new_reserve = Some(*paper);
                 }

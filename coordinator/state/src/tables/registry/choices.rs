@@ -11,7 +11,7 @@ use protocol::{
 
 use super::{Registry, roster::PageKind};
 use crate::model::{
-    bounds::{PAPERS_MAX, check_choices, count_within, room},
+    bounds::{check_choices, count_within, room},
     effects::{Changes, Outcome},
     rejection::Rejection,
 };
@@ -56,7 +56,11 @@ impl Registry {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         // An import that breaks off leaves a row without a paper.
-        room("papers with electives", self.electives.len(), 2 * PAPERS_MAX)?;
+        room(
+            "papers with electives",
+            self.electives.len(),
+            2 * self.capacity().papers,
+        )?;
         count_within("electives of a paper", electives.0.len(), PAPER_ELECTIVES_MAX)?;
         count_within("items", electives.0.values().map(BTreeSet::len).sum(), ITEMS_MAX)?;
         self.electives.put(changes, blob, electives.clone());

@@ -19,7 +19,7 @@ use super::{
     venue_amendments::{effective, everywhere},
 };
 use crate::model::{
-    bounds::{DISTRICTS_MAX, RESIT_CANDIDATES_MAX, SITTINGS_MAX, TITLE_BYTES_MAX, count_within, text},
+    bounds::{DISTRICTS_MAX, RESIT_CANDIDATES_MAX, TITLE_BYTES_MAX, count_within, text},
     effects::{Changes, Outcome},
     rejection::Rejection,
 };
@@ -37,14 +37,18 @@ impl Registry {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection> {
         // No node can use the numbers up.
-        let furthest = self.counters().sitting.0.saturating_add(SITTINGS_MAX as u32);
+        let furthest = self
+            .counters()
+            .sitting
+            .0
+            .saturating_add(self.capacity().sittings as u32);
         for sitting in sittings {
             text("the sitting's title", &sitting.title, TITLE_BYTES_MAX)?;
             self.check_batch(&sitting.batch)?;
             count_within("districts of a sitting", sitting.districts.len(), DISTRICTS_MAX)?;
         }
         for sitting in sittings.iter().filter(|sitting| sitting.id.0 <= furthest) {
-            if self.has_number(sitting.id) || self.lost.len() >= SITTINGS_MAX {
+            if self.has_number(sitting.id) || self.lost.len() >= self.capacity().sittings {
                 continue;
             }
             self.lost.put(changes, sitting.id, sitting.clone());

@@ -10,9 +10,7 @@ use protocol::{
 
 use super::{AnswerKeyRow, PaperRow, Registry, ReleaseRow};
 use crate::model::{
-    bounds::{
-        KEY_VERSIONS_MAX, PAPERS_MAX, TITLE_BYTES_MAX, WRAPPED_BYTES_MAX, count_within, room, size, text,
-    },
+    bounds::{KEY_VERSIONS_MAX, TITLE_BYTES_MAX, WRAPPED_BYTES_MAX, count_within, room, size, text},
     effects::{Changes, Outcome},
     rejection::Rejection,
 };
@@ -72,7 +70,7 @@ impl Registry {
             new.wrapped_answer_key.len(),
             WRAPPED_BYTES_MAX,
         )?;
-        room("papers", self.papers.len(), PAPERS_MAX)?;
+        room("papers", self.papers.len(), self.capacity().papers)?;
         let expected = self.next_paper(new.paper)?;
         check_outline(new.outline, expected, self.items_max())?;
         let revision = self.bump(changes);

@@ -14,7 +14,7 @@ use protocol::{
 use super::{Clashes, Registry, Terms};
 use crate::model::{
     act::NewResit,
-    bounds::{REASON_BYTES_MAX, RESIT_CANDIDATES_MAX, SITTINGS_MAX, count_within, text},
+    bounds::{REASON_BYTES_MAX, RESIT_CANDIDATES_MAX, count_within, text},
     command::NewSitting,
     effects::{Changes, Outcome},
     rejection::Rejection,
@@ -34,7 +34,7 @@ impl Registry {
                 "paper {reserve} cannot be its own reserve; name another"
             )));
         }
-        count_within("sittings", self.sittings.len() + 2, SITTINGS_MAX)?;
+        count_within("sittings", self.sittings.len() + 2, self.capacity().sittings)?;
         let planned = self.plan_sitting(new, versions, Clashes::NotWithdrawn, changes)?;
         self.place_reserve(self.counters().sitting, reserve, changes)?;
         Ok(planned)

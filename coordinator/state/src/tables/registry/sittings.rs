@@ -11,7 +11,7 @@ use roaring::{MultiOps, RoaringBitmap};
 
 use super::{Registry, SittingRow};
 use crate::model::{
-    bounds::{DURATION_MS, NAME_BYTES_MAX, SITTINGS_MAX, TITLE_BYTES_MAX, optional_text, room, text},
+    bounds::{DURATION_MS, NAME_BYTES_MAX, TITLE_BYTES_MAX, optional_text, room, text},
     command::NewSitting,
     effects::{Changes, Outcome},
     rejection::Rejection,
@@ -50,6 +50,10 @@ impl Registry {
             counters.revision
         });
         let id = sitting.id;
+        if let Some(SittingRow { sitting: old, .. }) = self.sittings.get(&id) {
+            self.sittings_by_exam.remove(&(old.exam(), id));
+            self.sittings_by_paper.remove(&(old.paper.paper, id));
+        }
         self.sittings.put(changes, id, SittingRow { sitting, revision });
         self.index_sitting(id);
     }
@@ -57,7 +61,7 @@ impl Registry {
     pub(crate) fn check_sitting(&self, new: &NewSitting) -> Result<(), Rejection> {
         text("the sitting's title", &new.title, TITLE_BYTES_MAX)?;
         self.check_batch(&new.batch)?;
-        room("sittings", self.sittings.len(), SITTINGS_MAX)?;
+        room("sittings", self.sittings.len(), self.capacity().sittings)?;
         self.known_paper(new.paper)?;
         if new.closes <= new.opens {
             return Err(Rejection::SittingWindow);
@@ -88,7 +92,10 @@ impl Registry {
 
     /// Adds a sitting to the index of its exam's.
     pub(crate) fn index_sitting(&mut self, id: SittingId) {
-        let exam = self.sittings.get(&id).and_then(|row| row.sitting.exam());
+        let Some(row) = self.sittings.get(&id) else { return };
+        let exam = row.sitting.exam();
+        self.sittings_by_exam.insert((exam, id));
+        self.sittings_by_paper.insert((row.sitting.paper.paper, id));
         if let Some(exam) = exam.filter(|_| !self.amendments.replacements.contains(&id)) {
             self.shifts.entry(exam).or_default().insert(id);
         }

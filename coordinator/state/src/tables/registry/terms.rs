@@ -172,15 +172,18 @@ impl Registry {
     /// Everybody whose group has the sitting in this district, whether a resit names them or not.
     pub(crate) fn admitted(&self, terms: &Terms<'_>) -> RoaringBitmap {
         self.cohorts
-            .select(|cohort| cohort.district == terms.district && terms.admits(cohort.group))
+            .of(terms.district, terms.exam)
+            .filter(|one| terms.admits(one.group))
+            .map(|one| one.ids)
+            .union()
     }
 
     /// Those whom the sitting is for under these terms. Each is a member under one of [`Self::all_terms`], by the venue of their seat.
     pub(crate) fn members(&self, terms: &Terms<'_>) -> RoaringBitmap {
         let seated = |venue| self.cohorts.at_venue(venue, terms.exam?);
         let all = if terms.site.venue.is_some() {
-            let cohorts = self.cohorts.iter();
-            let admitted = cohorts.filter(|one| one.district == terms.district && terms.admits(one.group));
+            let cohorts = self.cohorts.of(terms.district, terms.exam);
+            let admitted = cohorts.filter(|one| terms.admits(one.group));
             seated(terms.site).map_or_else(RoaringBitmap::new, |ids| {
                 admitted.map(|one| one.among(ids)).union()
             })

@@ -149,7 +149,7 @@ pub(super) async fn correct(cx: &Context, candidate: CandidateId) -> PageResult 
         corrected.warnings.extend(one.warnings);
     }
     if dry_run {
-        let exams = cx.call(ListExams {}).await?;
+        let exams = cx.call(ListExams { recent: false }).await?;
         for (name, _) in &mut corrected.changes {
             if let Some(exam) = exams.iter().find(|exam| exam.name == *name) {
                 name.clone_from(&exam.title);

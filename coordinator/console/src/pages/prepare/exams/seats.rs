@@ -113,7 +113,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         })
         .await?;
     let plan = format!("/exams/{}/files/seating", detail.exam.name);
-    let mut others = cx.call(ListExams {}).await?;
+    let mut others = cx.call(ListExams { recent: true }).await?;
     others.retain(|other| detail.draw_with.contains(&other.name));
     let seats = Seats {
         others,
@@ -148,7 +148,7 @@ pub(crate) async fn draw(cx: Context) -> PageResult {
         return Ok(Reply::done(format!("/exams/{exam}"), done));
     }
     let all = cx.call(PreviewJointAllotment { body }).await?;
-    let rows = cx.call(ListExams {}).await?;
+    let rows = cx.call(ListExams { recent: true }).await?;
     let exams = all.iter().filter_map(|one| {
         let row = rows.iter().find(|row| row.name == one.exam)?;
         Some((row, one, Fill::of(&one.venues, &row.sittings, None)))

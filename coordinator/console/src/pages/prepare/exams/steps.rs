@@ -61,13 +61,22 @@ pub(crate) async fn page(cx: Context) -> PageResult {
     let name = || cx.form.text("exam");
     let detail = &cx.call(GetExam { exam: name() }).await?;
     let (exam, rules) = (&detail.exam, cx.call(ListRules { exam: name() }).await?);
+    let mut all_sittings = cx.call(ListSittings { recent: true }).await?;
+    let recent = !cx.has_batches()
+        && exam
+            .sittings
+            .iter()
+            .all(|own| all_sittings.iter().any(|row| row.id == own.id));
+    if !recent {
+        all_sittings = cx.call(ListSittings { recent }).await?;
+    }
     let mut steps = Steps {
         cx: &cx,
         detail,
         exam,
         next: Next::of(exam, cx.now()),
-        papers: cx.call(ListPapers {}).await?,
-        all_sittings: cx.call(ListSittings {}).await?,
+        papers: cx.call(ListPapers { recent }).await?,
+        all_sittings,
         requests: cx.call_if_allowed(ListRequests {}).await.unwrap_or_default(),
         has_districts: !cx.call(ListDistricts {}).await?.is_empty(),
         has_venues: !cx.call(ListVenues {}).await?.is_empty(),

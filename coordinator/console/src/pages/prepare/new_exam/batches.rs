@@ -104,7 +104,7 @@ pub(super) async fn check_free(
     batches: &[Batch],
 ) -> Result<(), ServiceError> {
     for exam in cx
-        .call(ListExams {})
+        .call(ListExams { recent: true })
         .await?
         .iter()
         .filter(|one| one.has_slips() && one.name != own_exam)

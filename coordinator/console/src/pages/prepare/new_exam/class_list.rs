@@ -7,7 +7,7 @@ use ops_api::{
     DistrictRow, InputError,
     machines::districts::ListDistricts,
     prepare::{
-        exams::{ExamRow, ListExams},
+        exams::ExamRow,
         slips::{EarlierPeople, ListSlips, RegisterAgain, RegisterNames, Slip},
     },
 };
@@ -35,11 +35,9 @@ impl Source {
     pub(super) async fn take(cx: &mut Context) -> Result<Self, ServiceError> {
         let file = cx.form.take_file("list");
         if let Some(name) = cx.form.get::<Option<String>>("people")? {
-            let found = cx
-                .call(ListExams {})
+            let found = crate::lookup::exam(cx, &name)
                 .await?
-                .into_iter()
-                .find(|one| one.name == name && one.has_slips() && one.registered > 0);
+                .filter(|one| one.has_slips() && one.registered > 0);
             return found
                 .map(|exam| Self::Earlier(exam.into()))
                 .ok_or_else(|| ServiceError::bad_request(t("new_exam.give_names")));

@@ -127,7 +127,7 @@ async fn make(
 ) -> Result<(), ServiceError> {
     let title = cx.form.text("title");
     let _turn = MAKING.lock().await;
-    let mut all = cx.call(ListExams {}).await?.into_iter();
+    let mut all = cx.call(ListExams { recent: true }).await?.into_iter();
     let begun =
         all.find(|one| one.name == name && one.title == title && (one.has_slips() || one.registered == 0));
     // The papers come first, so that a draw which lacks questions leaves no exam behind.
@@ -176,7 +176,10 @@ async fn make(
 
 /// Where two officers decide, this is the first approval.
 async fn release(cx: &Context, sitting: &SittingRow) -> Result<(), ServiceError> {
-    let (papers, requests) = (cx.call(ListPapers {}).await?, cx.call(ListRequests {}).await?);
+    let (papers, requests) = (
+        cx.call(ListPapers { recent: true }).await?,
+        cx.call(ListRequests {}).await?,
+    );
     let (paper, at) = (sitting.paper.clone(), sitting.opens);
     let mut decided = papers
         .iter()

@@ -47,8 +47,12 @@ impl New<'_> {
 }
 
 pub(crate) async fn new(cx: Context) -> PageResult {
-    let overview = &*cx.call(GetOverview {}).await?;
-    let (mut exams, asked) = (cx.call(ListExams {}).await?, cx.form.text("exam"));
+    let overview = &*cx
+        .call(GetOverview {
+            recent: !cx.form.has("paper"),
+        })
+        .await?;
+    let (mut exams, asked) = (cx.call(ListExams { recent: true }).await?, cx.form.text("exam"));
     exams.retain(|exam| exam.can(ExamAction::Plan));
     let title = exams.iter().find(|exam| exam.name == asked).map(|exam| {
         let shifts = exam.sittings.iter().filter(|row| row.reserve_of.is_none());

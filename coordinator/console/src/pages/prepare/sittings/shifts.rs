@@ -41,7 +41,10 @@ struct Row {
 
 pub(crate) async fn page(cx: Context) -> PageResult {
     let (form, exam) = (&cx.form, exams::named(&cx).await?);
-    let (papers, sittings) = (cx.call(ListPapers {}).await?, cx.call(ListSittings {}).await?);
+    let (papers, sittings) = (
+        cx.call(ListPapers { recent: true }).await?,
+        cx.call(ListSittings { recent: true }).await?,
+    );
     let papers: Vec<_> = unused(&papers, &sittings).collect();
     let rows = if form.has("day") {
         propose(form, &exam, &papers)?

@@ -60,7 +60,12 @@ impl Schedule {
     /// Of every closed exam, the newest first.
     pub(crate) async fn all(cx: &Context) -> Result<Vec<Self>, ServiceError> {
         let mut all = Vec::new();
-        for exam in cx.call(ListExams {}).await?.into_iter().filter(has_closing) {
+        for exam in cx
+            .call(ListExams { recent: false })
+            .await?
+            .into_iter()
+            .filter(has_closing)
+        {
             all.push(Self::of(cx, exam).await?);
         }
         Ok(all)

@@ -48,7 +48,7 @@ pub(crate) async fn annul_form(cx: Context) -> PageResult {
             exam: cx.form.text("exam"),
         })
         .await?;
-    let mut sittings = cx.call(ListSittings {}).await?;
+    let mut sittings = cx.call(ListSittings { recent: false }).await?;
     sittings.retain(|one| one.exam.as_ref() == Some(&detail.exam.name) && one.reserve_of.is_none());
     let named = detail.venues.iter().filter(|one| !one.venue.is_empty());
     let venues = named

@@ -26,7 +26,7 @@ impl Checker<'_> {
         {
             return Ok(false);
         }
-        for sitting in state.sittings().filter(|one| one.exam() == Some(self.exam)) {
+        for sitting in state.sittings_in(Some(self.exam)) {
             let is_open = |one: &Registration| {
                 let terms = state::exam::seated_at(one).map(|site| state.terms(sitting, site));
                 terms.is_some_and(|terms| {

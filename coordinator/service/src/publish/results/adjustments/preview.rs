@@ -119,9 +119,7 @@ fn later_resits(
 ) -> Vec<String> {
     let fact = "an attempt in the resit still counts instead of the earlier one";
     service.centre.read(|state| {
-        let later = state
-            .originals()
-            .filter(|one| one.exam() == Some(exam) && one.id > annulled);
+        let later = state.originals_in(exam).filter(|one| one.id > annulled);
         later
             .filter_map(|one| {
                 let (resit, theirs) = (one.id, state.replacement(one.id)?.candidates()?);

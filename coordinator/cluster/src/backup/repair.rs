@@ -1,0 +1,32 @@
+//! Repairs damaged archive files from the backup. The backup has no index, so this reads it from its beginning.
+
+use anyhow::Result;
+use daemon::CancellationToken;
+use protocol::frame::Frame;
+
+use super::{series::Series, target::ContinuousBackup};
+use crate::raft;
+
+/// Tries each full backup with its changes, the newest first. One that cannot be read is left to the backup's own check.
+pub(super) fn run(backup: &ContinuousBackup, series: &Series, stop: &CancellationToken) -> Result<()> {
+    let mut repair = backup.centre.archive_repair();
+    for full in series.fulls.iter().rev() {
+        let pieces = full.pieces(&backup.key).into_iter().flatten();
+        let frames = pieces
+            .map_while(|piece| raft::frames_in(&piece.ok()?).ok()?)
+            .flatten();
+        for bytes in frames.chain(
+            series
+                .changes_after(full, &backup.key)
+                .flat_map(raft::Changes::into_frames),
+        ) {
+            if repair.is_done() || stop.is_cancelled() {
+                return Ok(());
+            }
+            if let Ok(frame) = Frame::parse(bytes) {
+                repair.offer(frame)?;
+            }
+        }
+    }
+    Ok(())
+}

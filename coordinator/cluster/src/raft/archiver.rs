@@ -1,0 +1,84 @@
+//! Decides when evicted frames move from the database to archive files (`docs/decisions/0063-past-frames-lie-in-files.md`).
+
+use std::time::Duration;
+
+use anyhow::Result;
+use protocol::time::Instant;
+use state::State;
+
+use super::{
+    centre::{Centre, MemberRole},
+    state_disk::StateDiskError,
+};
+
+/// An older program would not find archived frames.
+const ARCHIVE_LEVEL: u16 = 11;
+const PAUSE: Duration = Duration::from_mins(1);
+/// A new file must leave this much of the disk to answers.
+const FREE_BYTES_MIN: u64 = 512 << 20;
+
+impl Centre {
+    pub(super) async fn archive_periodically(self) {
+        loop {
+            tokio::time::sleep(self.inner.settings.archive_pause(PAUSE)).await;
+            if self.read(State::level) < ARCHIVE_LEVEL {
+                continue;
+            }
+            let centre = self.clone();
+            let round = daemon::blocking::spawn(move || centre.remove_archived().and(centre.copy_evicted()));
+            if let Ok(Err(error)) = round.await {
+                tracing::warn!(%error, "frames could not be archived");
+            }
+        }
+    }
+
+    /// Only what a stored summary covers is archived, so that a start never needs a file.
+    fn copy_evicted(&self) -> Result<()> {
+        let disk = self.inner.machine.state_disk();
+        for (log, evicted) in disk.evicted()? {
+            while disk.archive.end(log).sequence < evicted.end.sequence
+                && self.may_archive(Instant(0))
+                && self.inner.own.disk.free_bytes() > FREE_BYTES_MIN
+            {
+                disk.copy_to_archive(log, evicted.end.sequence, self.now())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The delay protects a `tar` of the running coordinator, which may read the archive first and the database hours later.
+    fn remove_archived(&self) -> Result<()> {
+        let (disk, due) = (
+            self.inner.machine.state_disk(),
+            self.now().plus_ms(-self.inner.settings.rest_after_ms),
+        );
+        let waiting = disk.archive.entries(|entry| entry.is_in_database);
+        for of_log in waiting.chunk_by(|one, next| one.span.log == next.span.log) {
+            for entry in of_log
+                .iter()
+                .take_while(|entry| entry.written_at <= due && self.may_archive(entry.written_at))
+            {
+                self.inner.machine.has_room()?;
+                match disk.remove_archived(*entry) {
+                    Err(StateDiskError::Archive(_)) => break,
+                    removed => removed?,
+                }
+                tracing::info!(log = %entry.span.log, last = entry.span.end.sequence.0, "frames have moved to the archive");
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether another disk has all that was applied at that time. With two voters or more, any majority includes another coordinator.
+    fn may_archive(&self, applied_at: Instant) -> bool {
+        let has_peer = self
+            .other_members()
+            .iter()
+            .any(|member| member.role == MemberRole::Voter)
+            && self.hears_majority();
+        let has_backup = self.storage_report().backup.is_some_and(|backup| {
+            backup.problem.is_none() && backup.checked_at.is_some() && backup.current_at > Some(applied_at.0)
+        });
+        (has_peer || has_backup) && !self.inner.tasks.shutdown_token().is_cancelled()
+    }
+}

@@ -1,0 +1,156 @@
+//! The folder of archive files, and the catalogue that says which there must be. The database stores the catalogue, so a start opens
+//! none of the files. Calls that touch a file block.
+
+use std::{
+    collections::BTreeMap,
+    fs,
+    path::PathBuf,
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+use anyhow::{Result, ensure};
+use protocol::{
+    frame::Frame,
+    ids::{LogId, Sequence},
+    time::Instant,
+    watermark::{Continuity, Watermark},
+};
+use serde::{Deserialize, Serialize};
+use store::whole_file;
+
+use super::{
+    StateDiskError,
+    archive_file::{self, Reader, Span},
+};
+
+const NOTE: &str = "These are the ANSWERS of past exams. Delete nothing here, also when the disk is full.\n";
+
+/// What the catalogue has of one file.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(in crate::raft) struct ArchiveEntry {
+    pub(in crate::raft) span: Span,
+    pub(in crate::raft) written_at: Instant,
+    /// The frames have not been removed from the database yet.
+    pub(in crate::raft) is_in_database: bool,
+    #[serde(skip)]
+    pub(in crate::raft) is_damaged: bool,
+}
+
+/// The entries by their log and last sequence. A log's files have no gap, and begin with its first frame.
+type Catalogue = BTreeMap<(LogId, Sequence), ArchiveEntry>;
+
+/// Clones share it.
+#[derive(Debug, Clone)]
+pub(in crate::raft) struct Archive {
+    dir: PathBuf,
+    catalogue: Arc<Mutex<Catalogue>>,
+    /// Two repairs of one file would share its temporary name.
+    writing: Arc<Mutex<()>>,
+}
+
+impl Archive {
+    pub(super) fn new(dir: PathBuf) -> Self {
+        Self {
+            dir,
+            catalogue: Arc::default(),
+            writing: Arc::default(),
+        }
+    }
+
+    pub(super) fn insert(&self, entry: ArchiveEntry) {
+        self.catalogue()
+            .insert((entry.span.log, entry.span.end.sequence), entry);
+    }
+
+    pub(in crate::raft) fn entries(&self, is_wanted: impl Fn(&ArchiveEntry) -> bool) -> Vec<ArchiveEntry> {
+        self.catalogue().values().copied().filter(is_wanted).collect()
+    }
+
+    /// Says how far a log is archived.
+    pub(in crate::raft) fn end(&self, log: LogId) -> Watermark {
+        let catalogue = self.catalogue();
+        let last = catalogue
+            .range((log, Sequence(0))..=(log, Sequence(u64::MAX)))
+            .next_back();
+        last.map(|(_, entry)| entry.span.end).unwrap_or_default()
+    }
+
+    pub(in crate::raft) fn holding(&self, log: LogId, sequence: Sequence) -> Option<Span> {
+        self.catalogue()
+            .range((log, sequence)..=(log, Sequence(u64::MAX)))
+            .next()
+            .map(|(_, entry)| entry.span)
+    }
+
+    /// Writes a new file durably, or replaces a damaged one. It refuses any frames but those of the span.
+    pub(in crate::raft) fn write(&self, span: Span, frames: &[Frame]) -> Result<()> {
+        let end = frames.iter().try_fold(span.after, |at, frame| {
+            (at.continuity(frame) == Continuity::Next).then(|| Watermark::after(frame))
+        });
+        ensure!(
+            end == Some(span.end),
+            "the frames of log {} are not those that were agreed on",
+            span.log
+        );
+        let _one = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        if !self.dir.is_dir() {
+            fs::create_dir(&self.dir)?;
+        }
+        whole_file::sync_parent(&self.dir)?;
+        whole_file::note(&self.dir, NOTE);
+        whole_file::replace(&self.path(span), &archive_file::encode(span, frames)?)?;
+        Ok(self.verify(span)?)
+    }
+
+    /// Reads a file's runs, from the one that holds `from` on.
+    pub(super) fn read(
+        &self,
+        span: Span,
+        from: Sequence,
+    ) -> Result<impl Iterator<Item = Result<Vec<Frame>, StateDiskError>> + use<>, StateDiskError> {
+        let archive = self.clone();
+        let runs = Reader::open(&self.path(span), span, from).map_err(|error| self.damage(span, &error))?;
+        Ok(runs.map(move |run| run.map_err(|error| archive.damage(span, &error))))
+    }
+
+    /// Checks a file, and notes the result in its entry.
+    pub(in crate::raft) fn verify(&self, span: Span) -> Result<(), StateDiskError> {
+        archive_file::verify(&self.path(span), span).map_err(|error| self.damage(span, &error))?;
+        if let Some(entry) = self.catalogue().get_mut(&(span.log, span.end.sequence)) {
+            entry.is_damaged = false;
+        }
+        Ok(())
+    }
+
+    /// Notes each missing file as damaged, without reading the others.
+    pub(in crate::raft) fn find_missing(&self) {
+        for entry in self.entries(|entry| !entry.is_damaged) {
+            if let Err(error) = fs::metadata(self.path(entry.span)) {
+                self.damage(entry.span, &error.into());
+            }
+        }
+    }
+
+    fn damage(&self, span: Span, error: &anyhow::Error) -> StateDiskError {
+        let path = self.path(span);
+        if let Some(entry) = self.catalogue().get_mut(&(span.log, span.end.sequence))
+            && !std::mem::replace(&mut entry.is_damaged, true)
+        {
+            tracing::error!(path = %path.display(), %error, "an archive file is damaged or missing");
+        }
+        StateDiskError::Archive(path)
+    }
+
+    fn path(&self, Span { log, after, .. }: Span) -> PathBuf {
+        self.dir.join(format!(
+            "{}-{:016x}-{}.frames",
+            log.node,
+            log.incarnation.0,
+            after.sequence.next()
+        ))
+    }
+
+    fn catalogue(&self) -> MutexGuard<'_, Catalogue> {
+        self.catalogue.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

@@ -1,0 +1,115 @@
+//! Moves frames from the database to the archive in two steps. A crash between any two writes leaves each frame in at least one of them.
+
+use protocol::{
+    codec,
+    ids::{LogId, Sequence},
+    time::Instant,
+    watermark::Watermark,
+};
+use store::durable::Batch;
+
+use super::{
+    ARCHIVED, FRAME, FREED, StateDisk, StateDiskError,
+    archive::ArchiveEntry,
+    archive_file::Span,
+    compaction,
+    frames::{frame_key, log_key},
+    run,
+};
+
+/// A file has about so many bytes of frames before compression. It is written and repaired in memory.
+const FILE_BYTES: usize = if cfg!(test) { 100 << 10 } else { 16 << 20 };
+/// Applying waits for each commit, so removals are committed in small batches.
+const REMOVALS_PER_COMMIT: usize = 1000;
+
+impl StateDisk {
+    pub(super) fn load_catalogue(&self) -> Result<(), StateDiskError> {
+        for stored in self.store.prefix(&[ARCHIVED]) {
+            self.archive.insert(
+                codec::decode(&stored?.1).map_err(|error| StateDiskError::Damaged(error.to_string()))?,
+            );
+        }
+        Ok(())
+    }
+
+    /// Copies a log's next frames, up to `last` at most, into one new file.
+    pub(in crate::raft) fn copy_to_archive(
+        &self,
+        log: LogId,
+        last: Sequence,
+        now: Instant,
+    ) -> anyhow::Result<()> {
+        let after = self.archive.end(log);
+        let (mut span, mut frames, mut bytes) = (
+            Span {
+                log,
+                after,
+                end: after,
+            },
+            Vec::new(),
+            0,
+        );
+        for frame in self.frames_from(log, after.sequence.next())? {
+            let frame = frame?;
+            if frame.last() > last || bytes >= FILE_BYTES {
+                break;
+            }
+            bytes += frame.bytes().len();
+            span.end = Watermark::after(&frame);
+            frames.push(frame);
+        }
+        anyhow::ensure!(
+            !frames.is_empty(),
+            "log {log} has no frames after {}",
+            after.sequence
+        );
+        self.archive.write(span, &frames)?;
+        Ok(self.put_entry(
+            Batch::default(),
+            ArchiveEntry {
+                span,
+                written_at: now,
+                is_in_database: true,
+                is_damaged: false,
+            },
+        )?)
+    }
+
+    /// Removes the rows that end within a file, if the file can be decoded. The log's earlier files must have had their turn.
+    pub(in crate::raft) fn remove_archived(&self, entry: ArchiveEntry) -> Result<(), StateDiskError> {
+        self.archive.verify(entry.span)?;
+        self.archive
+            .read(entry.span, Sequence(0))?
+            .try_for_each(|run| run.map(drop))?;
+        let (mut batch, mut freed) = (Batch::default(), compaction::freed_bytes(&self.store)?);
+        for (count, stored) in (1..).zip(self.store.prefix(&log_key(FRAME, entry.span.log))) {
+            let (key, value) = stored?;
+            if run::last(&value)? > entry.span.end.sequence {
+                break;
+            }
+            freed += (key.len() + value.len()) as u64;
+            batch.remove(&key);
+            if count % REMOVALS_PER_COMMIT == 0 {
+                self.store.commit(std::mem::take(&mut batch))?;
+            }
+        }
+        batch.put(FREED, &codec::encode(&freed)?);
+        self.put_entry(
+            batch,
+            ArchiveEntry {
+                is_in_database: false,
+                is_damaged: false,
+                ..entry
+            },
+        )
+    }
+
+    fn put_entry(&self, mut batch: Batch, entry: ArchiveEntry) -> Result<(), StateDiskError> {
+        let mut key = frame_key(entry.span.log, entry.span.end.sequence);
+        key[0] = ARCHIVED;
+        batch.put(&key, &codec::encode(&entry)?);
+        self.store.commit(batch)?;
+        self.archive.insert(entry);
+        Ok(())
+    }
+}

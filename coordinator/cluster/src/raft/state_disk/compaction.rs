@@ -1,0 +1,99 @@
+//! Shrinks the database at a start, by copying it. sled reuses the room of removed rows, but hardly ever shortens its file.
+//!
+//! The copy is made in `DIR.new`. Then `DIR` becomes `DIR.old`, the copy becomes `DIR`, and the old one is deleted.
+
+use std::{fs, io, path::Path};
+
+use protocol::codec;
+use store::{
+    durable::{Batch, Durable},
+    whole_file,
+};
+use upkeep::drives;
+
+use super::{BULK_BYTES, FRAME, FREED, StateDiskError};
+
+/// A copy is made once the removed rows amount to this fraction of the file. In the file they take about three times their size.
+const FREED_DIVISOR: u64 = if cfg!(test) { 1000 } else { 8 };
+
+/// Opens the database, after shrinking it if that is due. A copy that fails leaves it as it is.
+pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<Durable, StateDiskError> {
+    let (new, old) = (dir.with_extension("new"), dir.with_extension("old"));
+    if !dir.exists() && old.exists() && new.exists() {
+        rename(&new, dir)?;
+    }
+    let store = Durable::open(dir, settings)?;
+    remove(&old)?;
+    remove(&new)?;
+    if dir.is_symlink() || !is_due(&store)? {
+        return Ok(store);
+    }
+    let before = store.bytes_on_disk();
+    tracing::info!(bytes = before, "the database is being copied to shrink it");
+    if let Err(error) = copy(&store, &new, settings).and_then(|()| Ok(fs::rename(dir, &old)?)) {
+        tracing::warn!(%error, "the database cannot be shrunk");
+        remove(&new)?;
+        return Ok(store);
+    }
+    rename(&new, dir)?;
+    drop(store);
+    let store = Durable::open(dir, settings)?;
+    remove(&old)?;
+    tracing::info!(before, after = store.bytes_on_disk(), "the database is shrunk");
+    Ok(store)
+}
+
+/// The bytes of the rows that have moved to the archive since the last copy.
+pub(super) fn freed_bytes(store: &Durable) -> Result<u64, StateDiskError> {
+    Ok(store
+        .get(FREED)?
+        .and_then(|bytes| codec::decode(&bytes).ok())
+        .unwrap_or_default())
+}
+
+/// A start during the next exam is not delayed: its frames use the freed room.
+fn is_due(store: &Durable) -> Result<bool, StateDiskError> {
+    let (freed, mut frame_bytes) = (freed_bytes(store)?, 0);
+    if freed * FREED_DIVISOR <= store.bytes_on_disk() {
+        return Ok(false);
+    }
+    for stored in store.prefix(&[FRAME]) {
+        frame_bytes += stored?.1.len() as u64;
+        if frame_bytes > freed / 100 {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+fn copy(from: &Durable, dir: &Path, settings: &store::Settings) -> anyhow::Result<()> {
+    const FREE_BYTES_MIN: u64 = 256 << 20;
+    let (to, mut batch) = (Durable::open(dir, settings)?, Batch::default());
+    for stored in from.prefix(&[]) {
+        let (key, value) = stored?;
+        if key != FREED {
+            batch.put(&key, &value);
+        }
+        if batch.bytes() >= BULK_BYTES {
+            anyhow::ensure!(
+                drives::free_bytes(dir)? > FREE_BYTES_MIN,
+                "the disk has no room for a copy"
+            );
+            to.commit(std::mem::take(&mut batch))?;
+        }
+    }
+    Ok(to.commit(batch)?)
+}
+
+fn rename(from: &Path, to: &Path) -> Result<(), StateDiskError> {
+    fs::rename(from, to)
+        .and_then(|()| whole_file::sync_parent(to))
+        .map_err(|error| StateDiskError::Io(from.into(), error))
+}
+
+fn remove(dir: &Path) -> Result<(), StateDiskError> {
+    match fs::remove_dir_all(dir) {
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(StateDiskError::Io(dir.into(), error)),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,51 @@
+//! Finds one exam or sitting. Nearly always it is a recent one, which spares listing those of all years.
+
+use ops_api::{
+    SittingRow,
+    exam_day::overview::{GetOverview, Overview},
+    prepare::{
+        exams::{ExamRow, ListExams},
+        sittings::ListSittings,
+    },
+};
+
+use crate::prelude::*;
+
+pub(crate) async fn exam(cx: &Context, name: &str) -> Result<Option<ExamRow>, ServiceError> {
+    for recent in [true, false] {
+        if let Some(row) = cx
+            .call(ListExams { recent })
+            .await?
+            .into_iter()
+            .find(|row| row.name.eq_ignore_ascii_case(name))
+        {
+            return Ok(Some(row));
+        }
+    }
+    Ok(None)
+}
+
+pub(crate) async fn sitting(cx: &Context, id: u32) -> Result<Option<SittingRow>, ServiceError> {
+    for recent in [true, false] {
+        if let Some(row) = cx
+            .call(ListSittings { recent })
+            .await?
+            .into_iter()
+            .find(|row| row.id == id)
+        {
+            return Ok(Some(row));
+        }
+    }
+    Ok(None)
+}
+
+pub(crate) async fn overview_with(
+    cx: &Context,
+    sitting: protocol::ids::SittingId,
+) -> Result<std::sync::Arc<Overview>, ServiceError> {
+    let recent = cx.call(GetOverview { recent: true }).await?;
+    if recent.sittings.iter().any(|row| row.id == sitting.0) {
+        return Ok(recent);
+    }
+    cx.call(GetOverview { recent: false }).await
+}

@@ -1,0 +1,65 @@
+//! A label is a sitting's full title, with its number if another sitting would read alike. A reserve reads like its original.
+
+use std::collections::{BTreeSet, HashMap};
+
+use protocol::{ids::SittingId, sitting::Sitting};
+use state::State;
+
+/// Labels some sittings with one walk over the exams.
+pub(super) struct Labels<'a> {
+    state: &'a State,
+    /// The only original with these titles of exam and sitting, or `None` if there are several.
+    owners: HashMap<(Option<&'a str>, &'a str), Option<SittingId>>,
+}
+
+impl<'a> Labels<'a> {
+    pub(super) fn of(state: &'a State, sittings: &[&Sitting]) -> Self {
+        let wanted: BTreeSet<_> = sittings.iter().map(|one| exam_title(state, one)).collect();
+        let all = state.unsorted_exams().map(Some).chain([None]);
+        let mut owners = HashMap::new();
+        for (exam, title) in all
+            .map(|exam| (exam, exam.map(|exam| exam.settings.title.as_str())))
+            .filter(|(_, title)| wanted.contains(title))
+        {
+            for one in state.sittings_in(exam.map(state::exam::Exam::id)) {
+                let id = original(state, one);
+                owners
+                    .entry((title, one.title.as_str()))
+                    .or_insert(Some(id))
+                    .take_if(|owner| *owner != id);
+            }
+        }
+        Self { state, owners }
+    }
+
+    pub(super) fn get(&self, sitting: &Sitting) -> String {
+        let (title, id) = (full_title(self.state, sitting), original(self.state, sitting));
+        match self
+            .owners
+            .get(&(exam_title(self.state, sitting), sitting.title.as_str()))
+        {
+            Some(owner) if *owner != Some(id) => format!("{title} (sitting {id})"),
+            Some(_) | None => title,
+        }
+    }
+}
+
+/// A sitting's title after that of its exam.
+pub(crate) fn full_title(state: &State, sitting: &Sitting) -> String {
+    exam_title(state, sitting).map_or_else(
+        || sitting.title.clone(),
+        |exam| format!("{exam}: {}", sitting.title),
+    )
+}
+
+pub(crate) fn label(state: &State, sitting: &Sitting) -> String {
+    Labels::of(state, &[sitting]).get(sitting)
+}
+
+fn exam_title<'a>(state: &'a State, sitting: &Sitting) -> Option<&'a str> {
+    Some(&state.exam(sitting.exam()?)?.settings.title)
+}
+
+fn original(state: &State, sitting: &Sitting) -> SittingId {
+    state.original_of(sitting.id).map_or(sitting.id, |one| one.id)
+}

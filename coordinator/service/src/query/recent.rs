@@ -1,0 +1,52 @@
+//! Says what lists, pickers and the overview show unless all years are asked for: whatever is open, and the newest of the rest.
+
+use protocol::{
+    exam::ExamId,
+    ids::{PaperRef, SittingId},
+    sitting::Sitting,
+    time::Instant,
+};
+use state::State;
+
+/// So many sittings are shown even if they are over.
+const NEWEST: u32 = 200;
+/// A sitting is shown for this long after its end, however many were planned since.
+const SHOWN_FOR_MS: i64 = 12 * 3_600_000;
+
+pub(crate) struct Recent<'a> {
+    state: &'a State,
+    first: SittingId,
+    now: Instant,
+}
+
+impl<'a> Recent<'a> {
+    pub(crate) fn new(state: &'a State, now: Instant) -> Self {
+        Self {
+            state,
+            first: state.first_of_newest_sittings(NEWEST),
+            now,
+        }
+    }
+
+    /// A reserve goes with its original.
+    pub(crate) fn has_sitting(&self, sitting: &Sitting) -> bool {
+        let state = self.state;
+        let original = state.original_of(sitting.id).unwrap_or(sitting);
+        original.id >= self.first
+            || (original.exam_name().is_some() && !state.is_closed(original.id))
+            || self.now.since_ms(state.last_close(original)) < SHOWN_FOR_MS
+    }
+
+    pub(crate) fn has_exam(&self, exam: ExamId) -> bool {
+        self.has_any_or_none(self.state.sittings_in(Some(exam)))
+    }
+
+    pub(crate) fn has_paper(&self, paper: PaperRef) -> bool {
+        self.has_any_or_none(self.state.sittings_on(paper))
+    }
+
+    fn has_any_or_none(&self, sittings: impl Iterator<Item = &'a Sitting>) -> bool {
+        let mut sittings = sittings.peekable();
+        sittings.peek().is_none() || sittings.any(|one| self.has_sitting(one))
+    }
+}

@@ -1,0 +1,168 @@
+//! A lone coordinator loses power while frames move to its archive. Then its files are damaged and deleted, and the backup repairs them.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+    time::Duration,
+};
+
+use anyhow::{Result, ensure};
+use rand::Rng;
+use tests::{
+    backup::{self, Drive},
+    cluster::{Cluster, EVICT_EARLY, PATIENCE, until},
+    crowd::{self, Memories},
+    disk::{Keep, Taken},
+    exam::Exam,
+    portal::sample::ctl,
+};
+use tokio::time::{sleep, timeout};
+
+use crate::campaign::{self, Campaign};
+
+const COORDINATOR: &str = "coordinator-1";
+/// The running sitting is evicted, so frames move every second.
+const SETTINGS: [(&str, &str); 2] = [
+    EVICT_EARLY[0],
+    ("PARIKSHA_COORDINATOR_DISK__BALLAST_BYTES", "1048576"),
+];
+const SYNC_MS: u64 = 40;
+
+fn files(data: &Path) -> Vec<PathBuf> {
+    let all = fs::read_dir(data.join("archive")).into_iter().flatten().flatten();
+    all.map(|entry| entry.path())
+        .filter(|path| path.to_string_lossy().contains(".frames"))
+        .collect()
+}
+
+fn moved(cluster: &Cluster) -> Result<usize> {
+    Ok(fs::read_to_string(cluster.plan.log_of(COORDINATOR))?
+        .matches("have moved to the archive")
+        .count())
+}
+
+/// Cuts in turn shortly after a file was begun, and after rows were removed. Returns how many cuts met a write.
+async fn cut_power(campaign: &Campaign, own: &Drive, runs: usize) -> Result<usize> {
+    let (cluster, mut random, mut torn) = (&campaign.cluster, campaign.random(), 0);
+    for run in 0..runs {
+        let progress = || {
+            if run % 2 == 0 {
+                Ok(files(&own.path().join("data")).len())
+            } else {
+                moved(cluster)
+            }
+        };
+        let before = progress()?;
+        own.disk.slow_syncs(Duration::from_millis(SYNC_MS));
+        let moving = async {
+            while progress()? == before {
+                sleep(Duration::from_millis(5)).await;
+            }
+            anyhow::Ok(())
+        };
+        timeout(PATIENCE, moving).await??;
+        sleep(Duration::from_millis(random.random_range(0..3 * SYNC_MS))).await;
+        cluster.kill(COORDINATOR).await?;
+        torn += usize::from(
+            own.disk
+                .cut_power(Keep::Sectors(random.random_range(0..=100)), &mut random)
+                != Taken::default(),
+        );
+        own.disk.slow_syncs(Duration::ZERO);
+        cluster.start_again(COORDINATOR).await?;
+        cluster.takes_commands().await?;
+    }
+    Ok(torn)
+}
+
+async fn receipts_hold(cluster: &Cluster, memories: &Memories) -> Result<()> {
+    for memory in memories.values() {
+        cluster.file("receipt.json", serde_json::to_vec(&memory.receipt)?)?;
+        ensure!(ctl(cluster, "receipt check @receipt.json").await?["held"] == true);
+    }
+    Ok(())
+}
+
+async fn lose_files(cluster: &Cluster, drive: &Drive, memories: &Memories) -> Result<()> {
+    backup::until_current(cluster).await?;
+    drive.disk.pull(Keep::Nothing, &mut rand::rng());
+    cluster.kill(COORDINATOR).await?;
+    for (count, file) in files(&cluster.path(COORDINATOR)).into_iter().enumerate() {
+        if count == 1 {
+            fs::write(file, "damaged")?;
+        } else {
+            fs::remove_file(file)?;
+        }
+    }
+    cluster.start_again(COORDINATOR).await?;
+    cluster.takes_commands().await?;
+    backup::until_alarm(cluster, "files in its archive").await?;
+    let refusal = receipts_hold(cluster, memories)
+        .await
+        .map_err(|error| error.to_string());
+    ensure!(
+        refusal
+            .as_ref()
+            .is_err_and(|why| why.contains("damaged or missing")),
+        "{refusal:?}"
+    );
+
+    drive.disk.plug_in();
+    until("the archive is repaired", async || {
+        receipts_hold(cluster, memories).await?;
+        let alarms = ctl(cluster, "status").await?["alarms"].to_string();
+        ensure!(!alarms.contains("archive"), "{alarms}");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_archive_outlives_power_cuts_and_lost_files() -> Result<()> {
+    let (name, runs, own, drive) = ("archive", campaign::runs(4, 40), Drive::mount()?, Drive::mount()?);
+    let data = own.path().join("data");
+    fs::create_dir(&data)?;
+    fs::File::open(own.path())?.sync_all()?;
+    let builder = Cluster::builder().districts(&["pune"]).settings(&SETTINGS);
+    let cluster = builder
+        .prepare(|all| Ok(std::os::unix::fs::symlink(&data, all.join(COORDINATOR))?))
+        .start()
+        .await?;
+    drive.follow(&data).await?;
+    until("the backup is checked", async || {
+        ensure!(ctl(&cluster, "status").await?["continuous_backups"]["1"]["checked_at"].is_number());
+        Ok(())
+    })
+    .await?;
+    let (exam, sign_ins) = (Arc::new(Exam::made(12)), crowd::enrol(&cluster, 8).await?);
+    let sitting = crowd::open_sitting(&cluster, &exam, "60m").await?;
+    crowd::wait_until_startable(&cluster, &sign_ins, sitting).await?;
+    let campaign = Campaign {
+        name,
+        cluster,
+        exam,
+        sitting,
+        sign_ins,
+        tally: Arc::default(),
+        seed: campaign::seed(name),
+    };
+    let (answering, cluster) = (campaign.sit(), &campaign.cluster);
+    let torn = cut_power(&campaign, &own, runs).await?;
+    let memories = campaign.finish(answering).await?;
+    campaign
+        .judge(
+            &memories,
+            runs,
+            &format!(", cuts that met a write {torn}, files moved {}", moved(cluster)?),
+        )
+        .await?;
+    ensure!(
+        !fs::read_to_string(cluster.plan.log_of(COORDINATOR))?.contains("damaged or missing"),
+        "a repair hides what a power cut took"
+    );
+
+    lose_files(cluster, &drive, &memories).await?;
+    ensure!(ctl(cluster, &format!("result reconcile {sitting}")).await?["balances"] == true);
+    campaign.judge(&memories, runs, ", after the repair").await
+}

@@ -44,7 +44,7 @@ pub(crate) struct LogRow {
 
 impl Centre {
     /// Raft's log is shortened in proportion, so that a newcomer needs a snapshot at every scale. The full size has the defaults.
-    pub(crate) async fn start(model: Model) -> Result<Self> {
+    pub(crate) async fn start(model: Model, further: &[(&'static str, &'static str)]) -> Result<Self> {
         let after = model.scaled(2_000).max(40);
         let (after, kept) = (after.to_string(), (after / 4).to_string());
         let settings = [
@@ -54,10 +54,8 @@ impl Centre {
             ),
             ("PARIKSHA_COORDINATOR_RAFT__ENTRIES_KEPT", kept.as_str()),
         ];
-        let cluster = Cluster::whole()
-            .settings(if model.scale < 1.0 { &settings } else { &[] })
-            .start()
-            .await?;
+        let settings = [if model.scale < 1.0 { &settings[..] } else { &[] }, further].concat();
+        let cluster = Cluster::whole().settings(&settings).start().await?;
         let context: OpsContext = serde_json::from_slice(&std::fs::read(cluster.plan.ops_context())?)?;
         let http = reqwest::Client::builder()
             .tls_certs_only(reqwest::Certificate::from_pem_bundle(context.ca.as_bytes())?)

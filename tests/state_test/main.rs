@@ -3,6 +3,7 @@
 
 mod capacity;
 mod centre;
+mod college;
 mod duckdb;
 mod generator;
 mod meter;
@@ -56,6 +57,12 @@ struct Arguments {
     /// Let the real district sit with and without a continuous backup, in turns. Its figures go to DIR/backup
     #[arg(long, conflicts_with_all = ["tenth", "venues"])]
     backup: bool,
+    /// Close so many exams in a row, and compare a coordinator at rest after the first and the last. Its figures go to DIR/exams
+    #[arg(long, conflicts_with_all = ["tenth", "venues", "backup"], value_parser = clap::value_parser!(u32).range(1..=100))]
+    exams: Option<u32>,
+    /// Hold so many class tests on one PC instead, and print what it costs after ten and after all of them
+    #[arg(long, exclusive = true)]
+    class_tests: Option<u32>,
     /// The mean number of answers in a simulated node's frame
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=500))]
     answers_per_frame: u32,
@@ -88,7 +95,16 @@ async fn run(arguments: &Arguments) -> Result<()> {
         scale: arguments.scale,
         seed: arguments.seed,
         answers_per_frame: arguments.answers_per_frame,
+        earlier_exams: 0,
     };
+    if let Some(count) = arguments.class_tests {
+        return college::run(count).await;
+    }
+    if let Some(count) = arguments.exams {
+        return scenario::run(model, Part::Exams(count), &arguments.out.join("exams"))
+            .await?
+            .verdict();
+    }
     if arguments.backup {
         return scenario::run(model, Part::Backup, &arguments.out.join("backup"))
             .await?

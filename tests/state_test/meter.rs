@@ -89,7 +89,7 @@ pub(crate) fn free_bytes(folder: &Path) -> Result<u64> {
 }
 
 /// As `du` counts. Files may vanish meanwhile.
-fn disk_bytes(folder: &Path) -> u64 {
+pub(crate) fn disk_bytes(folder: &Path) -> u64 {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     entries
         .map(|entry| match entry.metadata() {

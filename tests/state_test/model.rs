@@ -99,12 +99,16 @@ pub(crate) struct Model {
     pub scale: f64,
     pub seed: u64,
     pub answers_per_frame: u32,
+    /// Each further exam on one cluster has its own million of candidate numbers.
+    #[serde(default)]
+    pub earlier_exams: u32,
 }
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Candidate {
     /// The row of the roster, from 0.
     pub index: u32,
+    id: CandidateId,
     /// Random bits, from which all their answers follow.
     pub seed: u64,
 }
@@ -146,6 +150,10 @@ impl Model {
         (f64::from(count) * self.scale).round() as u32
     }
 
+    fn first_number(self) -> u32 {
+        FIRST_NUMBER + self.earlier_exams * 1_000_000
+    }
+
     pub(crate) fn registered(self) -> u32 {
         self.scaled(REGISTERED)
     }
@@ -168,13 +176,14 @@ impl Model {
     pub(crate) fn candidate(self, index: u32) -> Candidate {
         Candidate {
             index,
+            id: CandidateId(self.first_number() + index),
             seed: split_mix(self.seed, index),
         }
     }
 
     /// `None` for a number that does not sit.
     pub(crate) fn find(self, id: CandidateId) -> Option<Candidate> {
-        let index = id.0.checked_sub(FIRST_NUMBER)?;
+        let index = id.0.checked_sub(self.first_number())?;
         self.everybody().contains(&index).then(|| self.candidate(index))
     }
 
@@ -285,7 +294,7 @@ fn draws(bits: u64) -> [u32; 4] {
 
 impl Candidate {
     pub(crate) fn id(self) -> CandidateId {
-        CandidateId(FIRST_NUMBER + self.index)
+        self.id
     }
 
     pub(crate) fn elective(self) -> u32 {
@@ -419,6 +428,7 @@ mod tests {
             scale: 1.0,
             seed: 1,
             answers_per_frame: 2,
+            earlier_exams: 0,
         };
         let districts = (0..DISTRICTS).map(|district| model.district(district));
         assert_eq!(

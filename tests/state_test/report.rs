@@ -415,6 +415,7 @@ mod tests {
                 scale,
                 seed: 1,
                 answers_per_frame: 2,
+                earlier_exams: 0,
             },
             answers: 0,
             steps: vec![step],

@@ -4,6 +4,7 @@
 mod backup;
 mod declaration;
 mod districts;
+mod exams;
 mod venues;
 
 use std::{fs, ops::Range, path::Path};
@@ -37,6 +38,8 @@ pub(crate) enum Part {
     Venues,
     /// The real district alone, with and without a continuous backup.
     Backup,
+    /// So many exams in a row, with simulated nodes in all districts.
+    Exams(u32),
 }
 
 impl Part {
@@ -49,6 +52,10 @@ impl Part {
                 model.answers(model.everybody()),
                 model.district(0).len(),
                 model.answers_per_frame
+            ),
+            Self::Exams(count) => format!(
+                "{count} exams, each with {} answers.",
+                model.answers(model.everybody())
             ),
             Self::Venues => venues::introduction(model),
             Self::Backup => format!("{} sit at two real nodes, in turns.", model.district(0).len()),
@@ -67,7 +74,15 @@ struct Run<'a> {
 pub(crate) async fn run(model: Model, part: Part, out: &Path) -> Result<Report> {
     let report = Report::begin(model, &part.introduction(model));
     report.save(out)?;
-    let centre = Centre::start(model).await?;
+    let centre = Centre::start(
+        model,
+        if matches!(part, Part::Exams(_)) {
+            &exams::SETTINGS
+        } else {
+            &[]
+        },
+    )
+    .await?;
     let mut run = Run {
         centre: &centre,
         model,
@@ -76,6 +91,7 @@ pub(crate) async fn run(model: Model, part: Part, out: &Path) -> Result<Report> 
     };
     let ended = match part {
         Part::Districts => Box::pin(run.whole_test()).await,
+        Part::Exams(count) => Box::pin(run.exams_in_a_row(count)).await,
         Part::Venues => Box::pin(run.day_at_venues()).await,
         Part::Backup => Box::pin(run.turns_with_backup()).await,
     };
@@ -165,11 +181,11 @@ impl Run<'_> {
     }
 }
 
-async fn plan(centre: &Centre) -> Result<Sitting> {
+async fn plan(centre: &Centre, exam: &str) -> Result<Sitting> {
     let paper = crowd::import_paper(&centre.cluster, "paper.csv", &model::paper_csv()?).await?;
     let opens = Timestamp::from_second(Timestamp::now().as_second() - EXAM_MS / 1_000)?;
     let plan = format!(
-        "sitting create --exam {EXAM} --paper {paper} --title Afternoon --opens {opens} --closes +6h --duration 150m"
+        "sitting create --exam {exam} --paper {paper} --title Afternoon --opens {opens} --closes +6h --duration 150m"
     );
     let planned: Value = serde_json::from_str(&centre.ctl(&plan.split(' ').collect::<Vec<_>>()).await?)?;
     let id = SittingId::deserialize(&planned["id"])?;

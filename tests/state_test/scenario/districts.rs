@@ -79,7 +79,7 @@ impl Run<'_> {
         let (uplinks, _stopped_at_the_end) = (Tasks::new(stop.clone()), stop.drop_guard());
         self.step(
             DELIVER,
-            deliver(centre, model, sitting, (&mut nodes, &uplinks)),
+            deliver(centre, model, 1..DISTRICTS, sitting, (&mut nodes, &uplinks)),
             async |figures| Ok(figures.clone()),
         )
         .await?;
@@ -129,7 +129,7 @@ impl Run<'_> {
     }
 
     /// Follows the closing at once, while the attempts are evicted.
-    async fn restart(&mut self) -> Result<()> {
+    pub(super) async fn restart(&mut self) -> Result<()> {
         let centre = self.centre;
         let (cluster, name) = (&centre.cluster, centre.cluster.plan.coordinator(REPLACED).name);
         // It fails only for a process that has ended, which the step before has reported.
@@ -284,7 +284,7 @@ impl Run<'_> {
 /// Imports the paper, plans the sitting, and waits until both real nodes have paper and key.
 pub(super) async fn release(centre: &Centre, sign_ins: &[SignIn]) -> Result<Sitting> {
     let cluster = &centre.cluster;
-    let sitting = plan(centre).await?;
+    let sitting = plan(centre, EXAM).await?;
     centre
         .ctl(&["paper", "release", &sitting.paper.to_string()])
         .await?;
@@ -309,14 +309,15 @@ async fn closing_is_refused(centre: &Centre) -> Result<()> {
 }
 
 /// Starts the simulated nodes, and returns when all three coordinators have applied their logs up to the same last hash.
-async fn deliver(
+pub(super) async fn deliver(
     centre: &Centre,
     model: Model,
+    districts: std::ops::Range<u32>,
     sitting: Sitting,
     (nodes, uplinks): (&mut JoinSet<Refusal>, &Tasks),
 ) -> Result<Metrics> {
     let (progress, mut changes) = watch::channel(Progress::default());
-    for district in 1..DISTRICTS {
+    for district in districts {
         let (data, work) = (
             simulated_node::data_of(&centre.cluster, district),
             (model, model.district(district), sitting),

@@ -57,7 +57,7 @@ impl Run<'_> {
         let invited = invited.await?.context("no node can join without an invitation")?;
         let joined = self.step("join", invited.join(centre), async |_| Ok(Metrics::new()));
         let real = joined.await?.context("nobody can sit without nodes")?;
-        let sitting = plan(centre).await?;
+        let sitting = plan(centre, EXAM).await?;
         let fleet = Fleet::start(centre, layout, &invited, sitting)?;
         self.plain_step("link", fleet.until_linked()).await?;
         self.idle(layout).await?;

@@ -31,6 +31,16 @@ fn digest(folder: &Path) -> Result<String> {
     sh("find . -type f | sort | xargs sha256sum", folder)
 }
 
+async fn until_evidence_is_on(drive: &Drive) -> Result<()> {
+    until("the evidence is on the drive", async || {
+        drive
+            .series()?
+            .iter()
+            .try_for_each(|series| portal::has_evidence(series))
+    })
+    .await
+}
+
 async fn decisions(cluster: &Cluster) -> Result<Vec<Value>> {
     let mut all = Vec::new();
     for part in ["editions", "orders", "publications"] {
@@ -57,13 +67,9 @@ async fn a_portal_and_a_centre_of_three_are_lost_and_nothing_needs_taking_back()
     sample::show(&cluster, "tet", 1, "--objections-until +1h").await?;
     portal::is_lost_during_a_round(&cluster, &mut portal, &sample).await?;
 
-    until("the evidence is on the drive", async || {
-        drive
-            .series()?
-            .iter()
-            .try_for_each(|series| portal::has_evidence(series))
-    })
-    .await?;
+    until_evidence_is_on(&drive).await?;
+    fs::remove_dir_all(drive.series()?[0].join("evidence"))?;
+    until_evidence_is_on(&drive).await?;
     // The restore must pass over the series that ends here.
     backup::coordinator(&format!(
         "backup --stop --data {}",
@@ -102,6 +108,7 @@ async fn a_portal_and_a_centre_of_three_are_lost_and_nothing_needs_taking_back()
     };
     let before = digests()?;
     drive.follow(&cluster.plan.coordinator(1).data).await?;
+    ctl(&cluster, "exam reinstate tet 5 --reason Documents").await?;
     ensure!(sample::publish(&cluster, "tet", "correction --note Again").await? == 3);
     ctl(&cluster, "verify @tet-3 --previous @tet-2 --closing @tet-closing").await?;
     backup::until_current(&cluster).await?;
@@ -129,6 +136,19 @@ async fn register(cluster: &Cluster, number: u32) -> Result<()> {
     )
     .await?;
     backup::until_current(cluster).await
+}
+
+async fn until_checked(drive: &Drive, count: usize) -> Result<std::path::PathBuf> {
+    until("the newest full backup is checked", async || {
+        let full = drive
+            .files("full")?
+            .into_iter()
+            .nth(count - 1)
+            .context("too few")?;
+        ensure!(!fs::read(full.join("checked"))?.is_empty());
+        Ok(full)
+    })
+    .await
 }
 
 fn flip_a_bit(file: &Path) -> Result<()> {
@@ -183,23 +203,11 @@ async fn a_backup_notices_damage_a_gap_and_an_older_data_folder() -> Result<()> 
         sh(script, &cluster.plan.data)?;
         cluster.start_again(&place.name).await
     };
-    let until_checked = async |count: usize| {
-        until("the newest full backup is checked", async || {
-            let full = drive
-                .files("full")?
-                .into_iter()
-                .nth(count - 1)
-                .context("too few")?;
-            ensure!(!fs::read(full.join("checked"))?.is_empty());
-            Ok(full)
-        })
-        .await
-    };
     only_a_second_copy_without_the_key_is_taken(&cluster, &drive).await?;
     register(&cluster, 1).await?;
     restart_after("cp -a coordinator-1 image").await?;
     register(&cluster, 2).await?;
-    let first = until_checked(1).await?;
+    let first = until_checked(&drive, 1).await?;
     ensure!(
         backup::check(&cluster, drive.path()).await? == [2, 0]
             && backup::check(&cluster, &first).await? == [0, 0]
@@ -211,7 +219,7 @@ async fn a_backup_notices_damage_a_gap_and_an_older_data_folder() -> Result<()> 
         "Nothing after that place is restored",
     )?;
     fs::write(first.join("checked"), "0")?;
-    until_checked(2).await?;
+    until_checked(&drive, 2).await?;
     ensure!(backup::check(&cluster, drive.path()).await? == [2, 0]);
 
     drive.disk.pull(tests::disk::Keep::Nothing, &mut rand::rng());
@@ -219,7 +227,7 @@ async fn a_backup_notices_damage_a_gap_and_an_older_data_folder() -> Result<()> 
     restart_after("rm -r coordinator-1/raft").await?;
     drive.disk.plug_in();
     register(&cluster, 3).await?;
-    let part = until_checked(3).await?.join("00000.part");
+    let part = until_checked(&drive, 3).await?.join("00000.part");
     ensure!(backup::check(&cluster, drive.path()).await? == [3, 0]);
     backup::check(&cluster, &part)
         .await
@@ -235,5 +243,13 @@ async fn a_backup_notices_damage_a_gap_and_an_older_data_folder() -> Result<()> 
         backup::check(&cluster, drive.path()).await? == [2, 0],
         "the newest series has persons 1 and 4"
     );
-    Ok(())
+    cluster.kill(&place.name).await?;
+    drive
+        .files("full")?
+        .into_iter()
+        .try_for_each(fs::remove_dir_all)?;
+    staff::refused(
+        backup::check(&cluster, drive.path()).await,
+        "lacks the full backup",
+    )
 }

@@ -51,8 +51,11 @@ pub(super) async fn until_it_shows(portal: &Portal, sample: &Sample, expected: &
 pub(super) async fn evidence_opens(cluster: &Cluster) -> Result<()> {
     for (candidate, content) in [(1, EVIDENCE.to_vec()), (3, large_evidence())] {
         let listed = ctl(cluster, &format!("objection show tet 1 --candidate {candidate}")).await?;
-        let id = listed["rows"][0]["evidence"]["id"]
-            .as_str()
+        let id = listed["rows"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .find_map(|row| row["evidence"]["id"].as_str())
             .context("no evidence")?;
         ctl(
             cluster,

@@ -144,13 +144,12 @@ async fn browser_chooses_a_drive_that_outlives_the_pcs_disk() -> Result<()> {
     }))
     .await?;
     in_browser(&lab, &printed, "lost").await?;
-    let editions = backup::get(&board, "/api/v1/exams/unit/editions")
-        .await?
-        .text()
-        .await?;
+    tests::portal::sample::ctl(&board, "exam close unit --out @closing").await?;
+    let words = [r#""waiting""#.into()];
+    let found = tests::portal::search::found_in(&board.path("closing"), &words)?;
     ensure!(
-        editions.contains("waiting"),
-        "the signed closing must say that answers may be missing: {editions}"
+        !found.is_empty(),
+        "the signed closing must say that answers may be missing"
     );
     ctl(&new, "account add Ravi --roles officer").await?;
     let invited = ctl(&new, "account invitation Ravi").await?;

@@ -26,6 +26,8 @@ const BEFORE_SITTING_MS: i64 = 3_600_000;
 const POSTPONED_MS_MAX: i64 = 30 * DAY_MS;
 /// A new full backup is due when the changes are larger than the last one, and larger than this.
 const CHANGES_BYTES_MIN: u64 = 64 << 20;
+/// Single files that somebody deletes from the drive are copied again after this.
+const RELIST_EVIDENCE_EVERY: Duration = Duration::from_hours(1);
 /// A full backup must leave this much room for changes.
 const SPARE_BYTES: u64 = 32 << 20;
 /// The pause between two rounds. After a failure it is ten times as long as the failed round took, if that is longer.
@@ -38,7 +40,8 @@ struct Maintainer<'a> {
     chain: u32,
     connection: CancellationToken,
     evidence: EvidenceFiles,
-    copied: BTreeMap<ExamId, u64>,
+    /// The version of each exam's evidence that was copied, and when.
+    copied: BTreeMap<ExamId, (u64, tokio::time::Instant)>,
 }
 
 pub(super) fn run(backup: &ContinuousBackup) {
@@ -236,14 +239,19 @@ impl Maintainer<'_> {
 
     fn copy_evidence(&mut self) -> Result<()> {
         let own = self.backup.centre.evidence();
+        let there: Vec<_> = self.evidence.exams()?.collect();
         for (exam, version) in own.versions()? {
-            if self.copied.get(&exam) != Some(&version) {
+            let is_current = self
+                .copied
+                .get(&exam)
+                .is_some_and(|(copied, at)| *copied == version && at.elapsed() < RELIST_EVIDENCE_EVERY);
+            if !is_current || !there.contains(&exam) {
                 for id in own.list(exam)?.difference(&self.evidence.list(exam)?) {
                     self.check_connected()?;
                     self.backup.check_allowed(&self.target)?;
                     self.evidence.write(id, &own.read(id)?)?;
                 }
-                self.copied.insert(exam, version);
+                self.copied.insert(exam, (version, tokio::time::Instant::now()));
             }
         }
         Ok(())

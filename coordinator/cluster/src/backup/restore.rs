@@ -48,6 +48,16 @@ pub fn restore(source: &Path, key: &ClusterKey, data: &Path) -> Result<Restored>
         {
             Ok(mut restored) => {
                 let warnings = &mut restored.warnings;
+                let is_later = |other: &&Series| {
+                    other.fulls.is_empty()
+                        && last_change(&other.segments, key).is_some_and(|(at, _)| at > restored.made)
+                };
+                warnings.extend(all.iter().filter(is_later).map(|other| {
+                    format!(
+                        "{} has later changes, but lacks the full backup that they follow",
+                        other.path.display()
+                    )
+                }));
                 warnings.extend(
                     failures
                         .iter()
@@ -111,15 +121,10 @@ fn newest_first<'a>(all: &'a [Series], key: &ClusterKey) -> Vec<((Instant, u64),
     for series in all {
         let mut reach = (Instant::default(), 0);
         for full in &series.fulls {
-            let last_change = series.segments_after(full).iter().rev().find_map(|segment| {
-                let mut batches = Vec::new();
-                // The restore itself reports any damage.
-                let _ = segment.read(key, &mut batches);
-                batches.pop().map(|batch| (batch.at, batch.last()))
-            });
+            let last = last_change(series.segments_after(full), key);
             reach = reach
                 .max((full.made, full.position.index))
-                .max(last_change.unwrap_or_default());
+                .max(last.unwrap_or_default());
             states.push((reach, series, full));
         }
     }
@@ -141,4 +146,13 @@ fn copy_evidence(series: &Series, data: &Path) -> io::Result<()> {
         }
     }
     outcome
+}
+
+fn last_change(segments: &[super::segment::Segment], key: &ClusterKey) -> Option<(Instant, u64)> {
+    segments.iter().rev().find_map(|segment| {
+        let mut batches = Vec::new();
+        // The restore itself reports any damage.
+        let _ = segment.read(key, &mut batches);
+        batches.pop().map(|batch| (batch.at, batch.last()))
+    })
 }

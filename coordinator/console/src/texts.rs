@@ -166,7 +166,7 @@ mod tests {
 
     /// Placeholders that name something, so that a word in -s after them is no counted noun.
     const NOT_COUNTS: &str =
-        "account district header item name number officer paper place sitting sittings url";
+        "account district folder header item name number officer paper place sitting sittings url";
 
     fn is_among(word: &str, words: &str) -> bool {
         words.split(' ').any(|one| one == word)

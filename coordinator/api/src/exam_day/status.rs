@@ -13,7 +13,7 @@ pub struct Status {
     /// All coordinators that were not removed.
     pub coordinators: Vec<CoordinatorRow>,
     /// The continuous backups of the coordinators that have one, by their ids.
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
     pub continuous_backups: std::collections::BTreeMap<u64, crate::machines::backups::BackupStatus>,
     /// All districts, also those without a node.
     pub districts: Vec<DistrictStatus>,

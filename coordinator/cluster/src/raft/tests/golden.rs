@@ -199,6 +199,8 @@ fn every_question() {
         ("0e", PeerRequest::Health),
         ("0f", PeerRequest::Preparations),
         ("10", PeerRequest::Checkups),
+        ("11", PeerRequest::Storage),
+        (EVIDENCE, PeerRequest::Evidence(evidence(), 3)),
     ];
     check_variants(&table.map(|(bytes, ask)| (bytes, Printed(ask))));
 }
@@ -282,6 +284,31 @@ fn every_answer() {
             PeerResponse::Preparations(vec![preparation()]),
         ),
         ("14 01 050e 01 0000", PeerResponse::Checkups(vec![checkup()])),
+        ("15 01 0178 010e 00 00 010179 010103", storage()),
+        ("16 0178", PeerResponse::Evidence("x".into())),
     ];
     check_variants(&table.map(|(bytes, answer)| (bytes, Printed(answer))));
+}
+
+const EVIDENCE: &str = "12 01 02 0000000000000000000000000000000000000000000000000000000000000000 03";
+
+fn evidence() -> crate::evidence_files::EvidenceId {
+    crate::evidence_files::EvidenceId {
+        exam: protocol::exam::ExamId(1),
+        candidate: protocol::ids::CandidateId(2),
+        hash: protocol::hash::Hash::ZERO,
+    }
+}
+
+fn storage() -> PeerResponse {
+    PeerResponse::Storage(crate::raft::StorageReport {
+        backup: Some(ops_api::machines::backups::BackupStatus {
+            folder: "x".into(),
+            current_at: Some(7),
+            checked_at: None,
+            problem: None,
+        }),
+        missing_evidence: Some("y".into()),
+        damaged_archive: Some(vec![3]),
+    })
 }

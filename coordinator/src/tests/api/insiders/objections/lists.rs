@@ -79,7 +79,7 @@ async fn the_expert_reads_objections_and_evidence_and_never_learns_whose_they_ar
     );
     refused(
         board.bytes("setter", Method::GET, &path, Vec::new()).await,
-        "from the USB drive",
+        "collect the USB drive",
     );
     let audit = board.audit();
     assert!(

@@ -77,10 +77,7 @@ async fn the_expert_reads_objections_and_evidence_and_never_learns_whose_they_ar
         open(key.seal_evidence(b"another").unwrap()).await,
         "not that evidence",
     );
-    refused(
-        board.bytes("setter", Method::GET, &path, Vec::new()).await,
-        "collect the USB drive",
-    );
+    evidence_is_collected_from_a_stick(&board, ID, &path).await;
     let audit = board.audit();
     assert!(
         audit.contains("answer objection") && !audit.contains("PRIVATE"),
@@ -325,4 +322,20 @@ async fn many_objections_are_counted_paged_and_answered_at_once() {
         (people - 149..people - 49).collect::<Value>()
     );
     board.stop().await;
+}
+
+async fn evidence_is_collected_from_a_stick(board: &Board, candidate: u32, path: &str) {
+    let key = board.record_key("tet", candidate);
+    let read = async || board.bytes("setter", Method::GET, path, Vec::new()).await;
+    let target = format!("/api/v1/exams/tet/evidence/{candidate}/{}", key.evidence_id(PDF));
+    let collect = async |who, content: &[u8]| {
+        board
+            .bytes(who, Method::POST, &target, key.seal_evidence(content).unwrap())
+            .await
+    };
+    refused(collect("setter", PDF).await, "403");
+    refused(collect("asha", b"another").await, "not that evidence");
+    refused(read().await, "collect the USB drive");
+    collect("asha", PDF).await.unwrap();
+    assert_eq!(read().await.unwrap(), PDF);
 }

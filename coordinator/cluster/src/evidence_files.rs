@@ -79,7 +79,7 @@ impl EvidenceFiles {
             fs::create_dir(folder)?;
             whole_file::sync_parent(folder)?;
         }
-        whole_file::replace(&path, sealed)?;
+        crate::drive_files::write(&path, sealed)?;
         usage.bytes = Some(bytes + sealed.len() as u64);
         *usage.writes.entry(id.exam).or_default() += 1;
         Ok(())

@@ -8,6 +8,7 @@
 pub mod accept;
 pub mod backup;
 pub mod clock;
+mod drive_files;
 pub mod evidence_files;
 pub mod gateway;
 pub mod keys;

@@ -107,8 +107,7 @@ impl Full {
         }
         file.sync_all()?;
         whole_file::sync_parent(&part_path(&folder, 0))?;
-        fs::rename(&folder, &self.path)?;
-        Ok(whole_file::sync_parent(&self.path)?)
+        Ok(crate::drive_files::rename(&folder, &self.path)?)
     }
 
     pub(super) fn pieces(&self, key: &ClusterKey) -> Result<impl Iterator<Item = Result<Vec<u8>>> + use<>> {
@@ -139,7 +138,7 @@ impl Full {
 
     /// Records the time of a check that passed, or `None` after one that failed.
     pub(super) fn set_checked(&self, at: Option<Instant>) -> io::Result<()> {
-        whole_file::replace(
+        crate::drive_files::write(
             &self.path.join(CHECKED),
             at.map(|at| at.0.to_string()).unwrap_or_default().as_bytes(),
         )

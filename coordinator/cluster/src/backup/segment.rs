@@ -10,7 +10,7 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use protocol::codec;
-use store::{page_cache, whole_file};
+use store::page_cache;
 
 use crate::{
     keys::{
@@ -93,7 +93,7 @@ impl SegmentWriter {
     /// Replaces a segment of the same name, which can only be one without a whole batch.
     pub(super) fn create(series: &Path, after: Position, key: &ClusterKey) -> io::Result<Self> {
         let (path, (sealer, header)) = (series.join(format!("{after}.changes")), Sealer::begin(key));
-        whole_file::replace(&path, &header)?;
+        crate::drive_files::write(&path, &header)?;
         Ok(Self {
             segment: Segment { after, path },
             end: after,

@@ -5,8 +5,6 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use store::whole_file;
-
 use super::{
     full::{Full, UNFINISHED},
     segment::Segment,
@@ -99,8 +97,8 @@ impl Series {
         }
         let oldest = self.fulls.remove(0);
         self.remove_unfinished()?;
-        fs::rename(&oldest.path, self.path.join(UNFINISHED))?;
-        whole_file::sync_parent(&oldest.path)?;
+        crate::drive_files::rename(&oldest.path, &self.path.join(UNFINISHED))?;
+
         self.remove_unfinished()?;
         let unused = self
             .segments

@@ -229,7 +229,7 @@ impl ContinuousBackup {
         let root = folder.join(ROOT);
         let written = fs::create_dir_all(&root)
             .and_then(|()| whole_file::sync_parent(&root))
-            .and_then(|()| whole_file::replace(&root.join("README.txt"), NOTE.as_bytes()));
+            .and_then(|()| crate::drive_files::write(&root.join("README.txt"), NOTE.as_bytes()));
         written.context("the main server's user must be able to write there")
     }
 

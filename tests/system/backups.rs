@@ -98,7 +98,7 @@ async fn a_portal_and_a_centre_of_three_are_lost_and_nothing_needs_taking_back()
     );
     portal::evidence_opens(&cluster).await?;
     portal.join(&cluster, &[]).await?;
-    portal::until_it_shows(&portal, &sample, &shown).await?;
+    portal::until_it_shows(&cluster, &portal, &sample, &shown).await?;
 
     let old = drive.series()?;
     let digests = || {

@@ -39,7 +39,14 @@ pub(super) async fn shown(portal: &Portal, sample: &Sample) -> Result<Value> {
     Ok(json!(all))
 }
 
-pub(super) async fn until_it_shows(portal: &Portal, sample: &Sample, expected: &Value) -> Result<()> {
+pub(super) async fn until_it_shows(
+    cluster: &Cluster,
+    portal: &Portal,
+    sample: &Sample,
+    expected: &Value,
+) -> Result<()> {
+    // Until the portal has the codes, each visit counts as a wrong guess, and soon it asks for proof of work.
+    sample::in_step(cluster).await?;
     until("the objections are back", async || {
         let found = shown(portal, sample).await?;
         ensure!(found == *expected, "{found}");
@@ -97,7 +104,7 @@ pub(super) async fn is_lost_during_a_round(
     .await?;
     evidence_opens(cluster).await?;
     portal.join(cluster, &[]).await?;
-    until_it_shows(portal, sample, &expected).await?;
+    until_it_shows(cluster, portal, sample, &expected).await?;
 
     // She objects before her list is back, and must end up with both objections.
     fs::remove_file(portal.data.join("objections/tet/1"))?;
@@ -110,5 +117,5 @@ pub(super) async fn is_lost_during_a_round(
         .push(json!(further));
     portal.kill();
     portal.start().await?;
-    until_it_shows(portal, sample, &expected).await
+    until_it_shows(cluster, portal, sample, &expected).await
 }

@@ -29,7 +29,7 @@ use crate::{
     report::{Metrics, Report},
 };
 
-/// Which scenario is run.
+/// The scenario that the command line has selected.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Part {
     /// The whole test, with one site for each district.

@@ -295,7 +295,7 @@ impl ContinuousBackup {
     }
 }
 
-/// Who names a backup's folder.
+/// Says who has chosen the backup's folder. A sole officer's backup stops when a second officer is added.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NamedBy {
     /// The officer who approves alone chooses it in the console.

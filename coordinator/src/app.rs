@@ -267,6 +267,7 @@ fn serve(
         backup_watch::run(centre.clone(), data.to_owned(), tasks.child_token()),
     );
     let leader_tasks = LeaderTasks {
+        retire_every: settings.raft.archive_pause(leader_tasks::RETIRE_EVERY),
         centre,
         cluster_key,
         clock,

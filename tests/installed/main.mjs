@@ -22,7 +22,7 @@ const installation = [
 ];
 const college = [
   onePc.onePcIsInstalled, onePc.onePcGetsAnotherAddress, onePc.onePcReboots, onePc.onePcGetsASecond, onePc.onePcGetsASecondOfficer, onePc.onePcIsLost,
-  onePc.aNodeBesideACoordinator,
+  onePc.onePcIsUpgraded, onePc.aNodeBesideACoordinator,
 ];
 const life = [
   install.unitsAreHardened, install.capacity, install.drills,

@@ -1,13 +1,14 @@
 // docs/operating/one-pc.md and beyond-one-pc.md: the package pariksha on a fresh system, a reboot in mid-exam, a second PC, a second officer, and a new PC.
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { createRequire } from "node:module";
 
 import { totp } from "../browser/console/totp.mjs";
 import { Board, Candidate } from "./exams.mjs";
 import { Machine } from "./machine.mjs";
+import { RELEASES, programOf, skip } from "./releases.mjs";
 import { WORK, eventually, sh } from "./shell.mjs";
 
 const { chromium } = createRequire(new URL("../browser/", import.meta.url))("playwright-core");
@@ -173,6 +174,60 @@ export async function onePcIsLost() {
   await college.second.follow("sudo systemctl restart pariksha-node");
   await eventually(async () => assert.equal(JSON.parse(await college.second.do("sudo pariksha-node status --json")).durability, "district"));
   await Promise.all([pc.lose(), college.second.lose()]);
+}
+
+/** Only the release's program is kept, so it takes the place of today's in today's package. That release had no folder for backups. */
+async function packageReleased(program) {
+  const tree = `${WORK}/one-pc/tree`;
+  await sh(`mkdir ${WORK}/one-pc; dpkg-deb --raw-extract ${WORK}/this/pariksha_*.deb ${tree}; zstd -qdc ${program} >${tree}/usr/bin/pariksha
+    rm -r ${tree}/media; sed -i '/^ReadWritePaths=/d' ${tree}/usr/lib/systemd/system/pariksha.service
+    sed -i "s/^Version: .*/Version: $(${tree}/usr/bin/pariksha --version | cut -d' ' -f2)/" ${tree}/DEBIAN/control
+    dpkg-deb --root-owner-group -Znone --build ${tree} ${WORK}/one-pc`);
+}
+
+/** The new package comes in the middle of a test, which the guide advises against. */
+export async function onePcIsUpgraded() {
+  const program = programOf(RELEASES.newest);
+  if (!existsSync(program)) return skip(program);
+  await packageReleased(program);
+  const pc = college.pc = await Machine.fresh("old-pc", process.argv.includes("--one-pc") ? "bookworm" : "trixie", 106);
+  const running = async () => pc.do(`sudo /proc/${await pc.service("pariksha", "MainPID")}/exe --version`);
+  const begin = async (exam, number) => {
+    const { paper, id } = await plan(exam, number);
+    await board.ctl(`paper release ${paper}`);
+    Object.assign(college, { student: new Candidate(number, CODE, `Student ${number}`, [pc.address]), sitting: id });
+    await college.student.begin(id);
+    await college.student.answer(2);
+  };
+  const close = async (exam) => {
+    await college.student.handIn();
+    await eventually(() => board.ctl(`exam close ${exam} --out ${exam}/`));
+    await hasAllAnswers();
+  };
+  await pc.bring("one-pc");
+  await pc.follow("sudo apt install ./pariksha_");
+  await pc.follow("sudo pariksha setup --name");
+  await begin("before", 1);
+
+  const old = await running();
+  await pc.bring("this");
+  assert.match(await pc.follow("sudo apt install ./pariksha_"), /What runs goes on/u);
+  await college.student.answer(2);
+  assert.equal(await running(), old);
+
+  await pc.cutPower();
+  await pc.boot();
+  await eventually(async () => assert.match(await pc.do("sudo journalctl -b -u pariksha"), /Ready\./u), 240);
+  assert.notEqual(await running(), old);
+  if ((await pc.do("sudo pariksha setup")).includes("CONFIRM THE TIME")) await board.ctl("clock confirm");
+  await college.student.answer(2);
+  await close("before");
+  assert.equal((await board.ctl("upgrade show")).finished, false);
+  assert.match(await pc.do("sudo pariksha ctl upgrade finish"), /The upgrade is finished/u);
+  await hasAllAnswers();
+  await begin("after", 2);
+  await close("after");
+  return pc.lose();
 }
 
 /** Without `serve`. The coordinator is the all-in-one program under its service's name, so that this needs no further package. */

@@ -1,16 +1,13 @@
 // docs/operating/upgrade.md: from the programs of released versions to today's packages, on machines of their own.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 
 import { Board } from "./exams.mjs";
-import { fromGuide, skipPage } from "./guide.mjs";
+import { fromGuide } from "./guide.mjs";
 import { Machine } from "./machine.mjs";
 import { enter } from "./outside.mjs";
+import { RELEASES, programOf, skip } from "./releases.mjs";
 import { WORK, eventually, sh } from "./shell.mjs";
-
-const RELEASES = JSON.parse(readFileSync("tests/fixtures/releases.json", "utf8"));
-
-const programOf = (release) => `../shared/released/${release}/pariksha.zst`;
 
 /** This release is from before there were packages. */
 const BY_HAND = programOf(RELEASES.format_1);
@@ -40,12 +37,6 @@ async function raisesTheLevel() {
 }
 
 const unpack = (program, machine) => sh(`zstd -qdc ${program} | install /dev/stdin ${machine.root}/opt/released`);
-
-function skip(program) {
-  assert.equal(process.env.CI, undefined, `CI is set, so ${program} must be there`);
-  skipPage("upgrade.md");
-  return { skipped: `${program} is not there` };
-}
 
 /** Only the program of a released version is kept, so it takes the place of today's programs in today's packages. */
 const packageReleased = () => sh(`rm -rf ${WORK}/released; mkdir ${WORK}/released

@@ -1,5 +1,5 @@
-//! Holds many class tests on `pariksha serve`, with a backup, to show what those that are over cost one PC. All are held today, so
-//! they share a few logs, and none is old enough to leave the node's feed or the lists.
+//! Holds many class tests on `pariksha serve`, with a backup, to show what those that are over cost one PC. The tests are spread
+//! over the years, and the PC is off between its exam days.
 
 use std::{fmt::Write, fs, path::PathBuf, time::Duration};
 
@@ -28,6 +28,8 @@ use tokio::{
 
 /// The classes sit side by side, and each sits one test after the other.
 const CLASSES: u32 = 10;
+const TESTS_A_DAY: u32 = 100;
+const TESTS_A_YEAR: u32 = 1_000;
 const STUDENTS: u32 = 30;
 const QUESTIONS: u16 = 20;
 /// The PC is left alone for this long before it is measured.
@@ -38,7 +40,7 @@ struct Pc {
     log: PathBuf,
     http: reqwest::Client,
     exam_url: String,
-    /// The centre refuses papers when many are imported at one instant.
+    /// The centre takes only a few files at a time.
     importing: tokio::sync::Mutex<()>,
 }
 
@@ -66,9 +68,15 @@ pub(crate) async fn run(count: u32) -> Result<()> {
             held - first,
             began.elapsed()
         );
+        if held.is_multiple_of(TESTS_A_DAY) && held < count {
+            stop(serving).await?;
+            pc.stay_off_until(held * 365 / TESTS_A_YEAR).await?;
+            serving = pc.start(port).await?;
+        }
         if first == 0 || held == count {
             sleep(REST).await;
             stop(serving).await?;
+            pc.stay_off_until(held * 365 / TESTS_A_YEAR).await?;
             let began = Instant::now();
             serving = pc.start(port).await?;
             println!(
@@ -115,6 +123,7 @@ impl Pc {
             ])
             .arg(&self.board.plan.data)
             .env("PARIKSHA_COORDINATOR_RAFT__REST_AFTER_MS", "3000")
+            .env("PARIKSHA_NODE_RETENTION__LOOK_EVERY_MS", "3000")
             .stdout(fs::File::create(&self.log)?)
             .kill_on_drop(true)
             .spawn()?;
@@ -124,6 +133,14 @@ impl Pc {
         })
         .await?;
         Ok(child)
+    }
+
+    /// Both servers trust the machine's uptime more than its clock, so their notes of it are removed.
+    async fn stay_off_until(&self, day: u32) -> Result<()> {
+        for note in ["coordinator/time.json", "node/district-time.same-start"] {
+            fs::remove_file(self.board.path(note)).context(note)?;
+        }
+        crate::calendar::set_day(day).await
     }
 
     async fn import(&self, test: u32) -> Result<()> {
@@ -166,7 +183,7 @@ impl Pc {
 
     async fn sit(&self, (number, code): (u32, String), sitting: SittingId) -> Result<()> {
         let mut client = until("the test can be begun", async || {
-            sleep(Duration::from_secs(1)).await;
+            sleep(Duration::from_millis(300)).await;
             let mut client = Client::new(
                 self.http.clone(),
                 vec![self.exam_url.clone()],
@@ -222,7 +239,7 @@ impl Pc {
                 .await?
                 .error_for_status()?;
             ensure!(
-                page.url().path() == path && page.text().await?.contains("Test-"),
+                page.url().path() == path && page.text().await?.contains("</main>"),
                 "{path} is not shown"
             );
             write!(said, ", {path} {:.0?}", began.elapsed())?;

@@ -1,6 +1,7 @@
 //! The state's teacher test on one cluster, from the roster to the verified final result, with what each step costs.
 //! `tests/run state-test` builds and runs it; docs/developing/testing.md describes it.
 
+mod calendar;
 mod capacity;
 mod centre;
 mod college;
@@ -61,7 +62,7 @@ struct Arguments {
     #[arg(long, conflicts_with_all = ["tenth", "venues", "backup"], value_parser = clap::value_parser!(u32).range(1..=100))]
     exams: Option<u32>,
     /// Hold so many class tests on one PC instead, and print what it costs after ten and after all of them
-    #[arg(long, exclusive = true)]
+    #[arg(long, conflicts_with_all = ["scale", "tenth", "venues", "backup", "exams"])]
     class_tests: Option<u32>,
     /// The mean number of answers in a simulated node's frame
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=500))]
@@ -77,6 +78,9 @@ struct Arguments {
 #[tokio::main]
 async fn main() -> Result<()> {
     let arguments = Arguments::parse();
+    if arguments.exams.or(arguments.class_tests).is_some() {
+        calendar::install(&arguments.out)?;
+    }
     let mut terminate = signal(SignalKind::terminate())?;
     // Dropping the run stops the cluster and deletes its data.
     tokio::select! {

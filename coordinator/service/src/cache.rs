@@ -1,5 +1,7 @@
 //! Shares one computation among all who watch. A value holds for as long as its [`Version`] does.
 
+mod slow_value;
+
 use std::{
     collections::BTreeMap,
     sync::{Arc, Mutex, PoisonError},
@@ -29,9 +31,10 @@ use protocol::{
 };
 use state::{HallRoll, Reconciliation, ScoreSetKey, State};
 
+use self::slow_value::SlowValue;
 use crate::{Service, ServiceError, blocking};
 
-/// With the computation and the way to the browser, a change shows within two seconds.
+/// With the computation and the way to the browser, a change shows within two seconds. A [`SlowValue`] adds up to three.
 const TICK_MS: u64 = 1_500;
 
 /// With more keys, current entries are evicted too.
@@ -58,6 +61,7 @@ pub(crate) struct Caches {
     pub(crate) last_records: Mutex<BTreeMap<NodeId, (Watermark, Instant)>>,
     /// By the hash of a node's host, request and chain: whether the request fits the host, and from when to when the chain answers it.
     pub(crate) web_checks: Mutex<BTreeMap<NodeId, (Hash, WebCheck)>>,
+    pub(crate) slow_overview: SlowValue<(Arc<Overview>, Arc<ReadinessReport>)>,
     pub(crate) versions: Cache<(), ops_api::UpgradeState>,
     pub(crate) progress: Cache<SittingId, Progress>,
     pub(crate) maxima: Cache<SittingId, Option<ops_api::OtherMaximum>>,
@@ -80,6 +84,8 @@ pub(crate) struct Caches {
     pub(crate) reconciliation: Cache<SittingId, Reconciliation>,
     /// Held during a recount from the disk, which goes on when its caller gives up. Repeated requests must not add up in memory.
     pub(crate) recounting: Mutex<()>,
+    /// Held from the choice of a paper's number until it is published, because the number is sealed into the paper.
+    pub(crate) numbering_paper: tokio::sync::Mutex<()>,
     /// With how many candidates have each whole number of marks.
     pub(crate) analysis: Cache<ScoreSetKey, (Analysis, BTreeMap<i64, u32>)>,
     /// Beside the objections. An expert's answer ends `analysis`, and each next question would wait for it.

@@ -119,7 +119,7 @@ pub trait Handler: Operation {
 }
 
 impl Service {
-    /// Builds the service, and starts its tasks: evicting cached results, syncing the portals, confirming deliveries and writing answer sheets.
+    /// Builds the service, and starts its tasks: maintaining caches, syncing the portals, confirming deliveries and writing answer sheets.
     pub fn start(deps: Deps, tasks: &Tasks) -> Self {
         let sheets = Sheets {
             centre: deps.centre.clone(),
@@ -152,6 +152,10 @@ impl Service {
         let portals = PortalSync::new(service.clone());
         tasks.spawn("portal-sync", portals.run(tasks.child_token()));
         tasks.spawn_endless("evidence-copier", publish::portal::copy_evidence(service.clone()));
+        tasks.spawn_endless(
+            "overview-refresher",
+            exam_day::status::overview::refresh(service.clone()),
+        );
         let confirmer = exam_day::deliveries::confirmer::run(service.clone(), tasks.child_token());
         tasks.spawn("delivery-confirmer", confirmer);
         tasks.spawn(

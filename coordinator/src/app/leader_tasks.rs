@@ -32,7 +32,7 @@ const EVERY: Duration = Duration::from_millis(100);
 const TURNS_A_MOVE: u64 = 10;
 
 /// What is long over is retired once an hour, and not in the first: a clock that is wrong at a start must not erase any photos.
-const TURNS_A_RETIREMENT: u64 = 36_000;
+pub(crate) const RETIRE_EVERY: Duration = Duration::from_hours(1);
 
 /// Check values that are made in one look.
 const CHECKS_AT_ONCE: usize = 16;
@@ -51,6 +51,7 @@ pub(crate) struct LeaderTasks {
     pub(crate) centre: Centre,
     pub(crate) cluster_key: ClusterKey,
     pub(crate) clock: CentreClock,
+    pub(crate) retire_every: Duration,
 }
 
 impl LeaderTasks {
@@ -64,6 +65,7 @@ impl LeaderTasks {
 
     async fn care(&self) {
         let mut seen = None;
+        let turns_a_retirement = (self.retire_every.as_millis() / EVERY.as_millis()) as u64;
         for turn in 0u64.. {
             tokio::time::sleep(EVERY).await;
             if !self.centre.is_leader() {
@@ -75,7 +77,7 @@ impl LeaderTasks {
                 self.move_due().await;
                 self.renew_hall_keys().await;
             }
-            if (turn + 1).is_multiple_of(TURNS_A_RETIREMENT) {
+            if (turn + 1).is_multiple_of(turns_a_retirement) {
                 self.review_retirements(State::is_retirement_due).await;
             }
             let revision = Some(self.centre.read(|state| (state.revision(), state.level())));

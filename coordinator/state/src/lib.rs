@@ -84,6 +84,7 @@ pub use tables::{
         CoordinatorRow, DistrictRow, Invitation, JoinRow, NodeContact, NodeRow, OfficerRow, PaperRow,
         ScheduleRow, SittingRevision, Terms, Token, WebRow, WithdrawalRow,
     },
+    remainder::Remainder,
     removals::Removal,
     roster_history::Person,
     scores::{ScoreSet, ScoreSetKey},

@@ -11,6 +11,7 @@ pub(crate) mod ledger;
 pub(crate) mod marks;
 pub(crate) mod milestones;
 pub(crate) mod registry;
+pub(crate) mod remainder;
 pub(crate) mod removals;
 pub(crate) mod roster_history;
 pub(crate) mod scores;

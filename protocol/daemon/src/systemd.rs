@@ -52,7 +52,9 @@ impl Service {
     /// a tokio runtime of several threads.
     pub fn begin() -> Self {
         let (writer, mut feeding) = (Arc::<OnceLock<LivenessProbe>>::default(), JoinSet::new());
-        feeding.spawn(report_progress(Arc::clone(&writer)));
+        feeding.spawn(report_progress(Arc::clone(&writer), bytes_read, || {
+            notify(NotifyState::ExtendTimeoutUsec(EXTENSION_US))
+        }));
         if let Some(limit) = sd_notify::watchdog_enabled() {
             let writer = Arc::clone(&writer);
             feeding.spawn(async move {
@@ -84,12 +86,16 @@ impl Service {
 }
 
 /// Extends systemd's timeout for as long as the start keeps reading from the disk. A start that hangs is still ended.
-async fn report_progress(ready: Arc<OnceLock<LivenessProbe>>) {
+async fn report_progress(
+    ready: Arc<OnceLock<LivenessProbe>>,
+    mut bytes_read: impl FnMut() -> Option<u64>,
+    extend: fn(),
+) {
     let mut before = 0;
     while ready.get().is_none() {
         let read = bytes_read().unwrap_or_default();
         if read >= before + PROGRESS_BYTES_MIN {
-            let _ = crate::blocking::spawn(|| notify(NotifyState::ExtendTimeoutUsec(EXTENSION_US))).await;
+            let _ = crate::blocking::spawn(extend).await;
         }
         before = read;
         tokio::time::sleep(PROGRESS_EVERY).await;
@@ -114,6 +120,25 @@ fn notify(state: NotifyState<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_start_gets_more_time_only_while_it_reads() {
+        static EXTENSIONS: AtomicU64 = AtomicU64::new(0);
+        let ready = Arc::<OnceLock<LivenessProbe>>::default();
+        let mut readings = [1_000_000, 1_000_100, 1_000_200, 2_000_000].into_iter();
+        let next = || {
+            if readings.len() == 1 {
+                ready.get_or_init(LivenessProbe::default);
+            }
+            readings.next()
+        };
+        report_progress(ready.clone(), next, || {
+            EXTENSIONS.fetch_add(1, Ordering::Relaxed);
+        })
+        .await;
+        assert_eq!(EXTENSIONS.load(Ordering::Relaxed), 2);
+        assert!(bytes_read() < bytes_read());
+    }
 
     #[test]
     fn a_writer_is_stuck_only_within_one_and_the_same_write() {

@@ -83,8 +83,9 @@ impl Run<'_> {
             async |figures| Ok(figures.clone()),
         )
         .await?;
+        self.restart("restart open").await?;
         self.close(sitting.id).await?;
-        self.restart().await?;
+        self.restart(RESTART).await?;
         self.oracle(model.answers(model.everybody())).await?;
         Box::pin(self.try_out(sitting)).await?;
         let id = sitting.id.to_string();
@@ -128,8 +129,8 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Follows the closing at once, while the attempts are evicted.
-    pub(super) async fn restart(&mut self) -> Result<()> {
+    /// Kills a coordinator, and measures its start until it has caught up and votes.
+    pub(super) async fn restart(&mut self, step: &str) -> Result<()> {
         let centre = self.centre;
         let (cluster, name) = (&centre.cluster, centre.cluster.plan.coordinator(REPLACED).name);
         // It fails only for a process that has ended, which the step before has reported.
@@ -138,7 +139,7 @@ impl Run<'_> {
             cluster.start_again(&name).await?;
             wait_until_caught_up(centre).await
         };
-        self.step(RESTART, restart, async |()| {
+        self.step(step, restart, async |()| {
             let pids = cluster.process_ids().await?;
             let pid = |name: &str| {
                 pids.get(name)

@@ -1,4 +1,4 @@
-//! Closes several exams in a row, each with other people, to show what those that are over cost a coordinator.
+//! Closes several exams in a row, a week apart and each with other people, to show what those that are over cost a coordinator.
 
 use std::{fs, time::Duration};
 
@@ -26,7 +26,7 @@ pub(super) const SETTINGS: [(&str, &str); 1] = [("PARIKSHA_COORDINATOR_RAFT__RES
 /// A coordinator that has archived nothing for this long is at rest.
 const QUIET: Duration = Duration::from_secs(10);
 /// Today is computed anew after this.
-const TODAY_EXPIRES: Duration = Duration::from_millis(1600);
+const TODAY_EXPIRES: Duration = Duration::from_secs(4);
 
 impl Run<'_> {
     pub(super) async fn exams_in_a_row(&mut self, count: u32) -> Result<()> {
@@ -36,6 +36,7 @@ impl Run<'_> {
         let mut exam = self.import(0).await?;
         for closed in 1..=count {
             self.hold(&exam).await?;
+            crate::calendar::set_day(7 * closed).await?;
             if closed == 1 || closed == count {
                 self.measure_at_rest(closed).await?;
             }
@@ -114,7 +115,7 @@ impl Run<'_> {
         }
         // The first start may shrink the database.
         for _ in 0..3 {
-            self.restart().await?;
+            self.restart(crate::report::RESTART).await?;
         }
         let today = async {
             let mut times = Vec::new();

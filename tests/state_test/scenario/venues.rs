@@ -30,9 +30,11 @@ use crate::{
     },
 };
 
-/// Each page is asked for so often, with this pause: longer than the centre keeps an answer.
+/// Each page is asked for so often, with this pause: a little longer than that of an open page.
 const PAGE_LOOKS: usize = 3;
 const PAGE_PAUSE: Duration = Duration::from_millis(1_600);
+/// After this pause the centre has no overview to give, so a request waits for the whole computation.
+const OVERVIEW_EXPIRES: Duration = Duration::from_secs(4);
 
 /// Answers in a second of the real test, on average.
 const REAL_RATE: u32 = 5_500;
@@ -291,8 +293,8 @@ async fn begin(layout: Layout, fleet: &Fleet) -> Result<Metrics> {
     ]))
 }
 
-/// Three periods at the real test's mean rate. The first is measured. In the second some venues are cut off, and the board looks. In the
-/// third they deliver what they have kept.
+/// Four periods at the real test's mean rate. The first is measured. Then some venues are cut off, and the board looks. In the
+/// last they deliver what they have kept.
 async fn live(
     centre: &Centre,
     layout: Layout,
@@ -302,15 +304,15 @@ async fn live(
     let (period, before) = (layout.period(), fleet.progress().answers);
     let from = answer(
         fleet,
-        3 * period,
+        4 * period,
         f64::from(REAL_RATE) / f64::from(2 * layout::VENUES),
     );
     let mut all = watch(fleet, from, period, "usual_answers_per_second").await;
     let cut = fleet.cut();
     let pages = pages(centre, layout, sitting).await;
-    sleep_until(from + 2 * period).await;
-    fleet.heal();
     sleep_until(from + 3 * period).await;
+    fleet.heal();
+    sleep_until(from + 4 * period).await;
     fleet.until_delivered().await?;
     all.extend(figures([
         ("venues_cut_off", cut),
@@ -355,10 +357,10 @@ async fn pages(centre: &Centre, layout: Layout, sitting: protocol::ids::SittingI
         ("readiness", "/readiness", "not heard"),
         ("sitting", &of_sitting, "not known"),
     ];
-    for (name, address, words) in pages {
+    let median_ms = async |address: &str, words: &str, pause| {
         let mut times = Vec::new();
         for _ in 0..PAGE_LOOKS {
-            sleep(PAGE_PAUSE).await;
+            sleep(pause).await;
             let asked = Instant::now();
             let page = centre.console_page(address).await?;
             times.push(asked.elapsed().as_millis() as u64);
@@ -368,12 +370,20 @@ async fn pages(centre: &Centre, layout: Layout, sitting: protocol::ids::SittingI
             );
         }
         times.sort_unstable();
-        all.insert(format!("{name}_milliseconds"), times[PAGE_LOOKS / 2]);
+        Ok(times[PAGE_LOOKS / 2])
+    };
+    let computed = median_ms("/today", "not heard", OVERVIEW_EXPIRES).await?;
+    for (name, address, words) in pages {
+        all.insert(
+            format!("{name}_milliseconds"),
+            median_ms(address, words, PAGE_PAUSE).await?,
+        );
     }
     all.insert(
         PAGE_MS.to_owned(),
         all.values().copied().max().unwrap_or_default(),
     );
+    all.insert("today_computed_milliseconds".to_owned(), computed);
     Ok(all)
 }
 

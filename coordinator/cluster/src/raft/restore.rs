@@ -54,11 +54,9 @@ pub(super) fn restore(
         let known = known.get(log).filter(fits);
         new.extend(restoring.log(*log, *held, known.unwrap_or(&nothing))?);
     }
-    for tally in state_disk.tallies()? {
-        restoring.state.resume_tally(tally);
-    }
+    restoring.state.resume_tallies(state_disk.tallies()?);
     if !new.is_empty() {
-        state_disk.put_evicted(&new, restoring.state.notes())?;
+        state_disk.put_evicted(&new, &restoring.state.notes())?;
     }
     tracing::info!(
         rows = manifest.checksum.rows,
@@ -95,6 +93,7 @@ impl Restoring<'_> {
             state.refold(frame).map_err(|error| damaged(&error))?;
             *frames += 1;
             if frames.is_multiple_of(PROGRESS_FRAMES) {
+                state.evict_marks();
                 tracing::info!(frames, "the state is being folded from its frames");
             }
             Ok(true)

@@ -67,8 +67,8 @@ impl RaftSettings {
         self.config().map(drop)
     }
 
-    /// Scales a pause of the archive's tasks down with [`Self::rest_after_ms`].
-    pub(super) fn archive_pause(&self, longest: Duration) -> Duration {
+    /// Scales the pause of a task that tidies past exams down with [`Self::rest_after_ms`].
+    pub fn archive_pause(&self, longest: Duration) -> Duration {
         Duration::from_millis(self.rest_after_ms.try_into().unwrap_or_default())
             .clamp(Duration::from_secs(1), longest)
     }

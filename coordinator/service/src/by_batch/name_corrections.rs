@@ -19,7 +19,7 @@ impl Handler for CorrectResultNames {
                 let candidate = wanted.candidate;
                 let has_sat = state
                     .progress(AttemptKey { sitting, candidate })
-                    .is_some_and(|attempt| !has_only_entries(attempt));
+                    .is_some_and(|attempt| !has_only_entries(&attempt));
                 let Some(person) = state.person(sitting, candidate).filter(|_| has_sat) else {
                     done.absent += 1;
                     continue;

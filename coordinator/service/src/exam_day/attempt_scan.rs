@@ -9,7 +9,7 @@ use protocol::{
     site::Site,
     sitting::Sitting,
 };
-use state::{HallRoll, Milestones, Stages, State};
+use state::{HallRoll, Milestones, Remainder, Stages, State};
 
 use crate::{Service, ServiceError, exam_day::attempt_counts::Census, query::CANDIDATES_AT_ONCE};
 
@@ -20,7 +20,7 @@ pub(crate) struct Sitter<'a> {
     /// Whose terms they have: the venue of their place in an exam, whether or not it has nodes, and else the district.
     pub(crate) site: Site,
     /// The original or reserve that they began, and that attempt without its answers.
-    pub(crate) begun: Option<(SittingId, &'a MergedAttempt)>,
+    pub(crate) begun: Option<(SittingId, &'a Remainder)>,
     /// The milestones of the attempt in `begun`.
     pub(crate) milestones: Option<Milestones>,
     /// They have signed in, and not begun.
@@ -127,7 +127,7 @@ pub(crate) fn any(service: &Service, sitting: SittingId, is_so: impl Fn(&MergedA
             piece
                 .iter()
                 .filter_map(|&candidate| state.progress(AttemptKey { sitting, candidate }))
-                .any(&is_so)
+                .any(|attempt| is_so(&attempt))
         })
     })
 }

@@ -11,7 +11,7 @@ mod health;
 mod incidents;
 pub(crate) mod metrics;
 mod outstanding;
-mod overview;
+pub(crate) mod overview;
 mod probes;
 mod problems;
 mod readiness;

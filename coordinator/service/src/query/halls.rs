@@ -1,6 +1,6 @@
 //! Who sits in which hall, and the halls' entries as the board reads them.
 
-use std::collections::BTreeMap;
+use std::{borrow::Cow, collections::BTreeMap};
 
 use ops_api::exam_day::halls::{Door, HallEntry};
 use protocol::{
@@ -94,7 +94,7 @@ fn attempts(
     state: &State,
     sitting: SittingId,
     candidate: CandidateId,
-) -> impl Iterator<Item = &MergedAttempt> {
+) -> impl Iterator<Item = Cow<'_, MergedAttempt>> {
     let original = state
         .original_of(sitting)
         .ok()
@@ -115,7 +115,7 @@ pub(crate) fn entries(state: &State, sitting: SittingId, candidate: CandidateId)
 /// For how long in all their computer was silent there.
 pub(crate) fn silent_ms(state: &State, sitting: SittingId, candidate: CandidateId) -> i64 {
     let mut all: Vec<_> = attempts(state, sitting, candidate)
-        .flat_map(Entry::all_of)
+        .flat_map(|attempt| Entry::all_of(&attempt))
         .collect();
     all.sort_by_key(|(id, entry)| (entry.at, *id));
     hall::silent_ms(&all)

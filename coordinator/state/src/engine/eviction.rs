@@ -96,10 +96,14 @@ impl State {
     /// Evicts the sittings that closed before `before` and that nobody is reading. An attempt's records may lie in several
     /// logs, and a log may hold several sittings: a sitting that shares a log with a loaded one stays loaded.
     pub fn evict(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) -> Eviction {
-        let over = self.sittings().filter(|sitting| self.may_evict(sitting, before));
+        let over = self
+            .attempts
+            .loaded()
+            .filter_map(|id| self.sitting(id))
+            .filter(|sitting| self.may_evict(sitting, before));
         let mut evicting: BTreeSet<SittingId> = over
             .map(|sitting| sitting.id)
-            .filter(|sitting| self.attempts.of(*sitting).is_some() && !is_wanted(*sitting))
+            .filter(|sitting| !is_wanted(*sitting))
             .collect();
         loop {
             let staying = self
@@ -140,7 +144,7 @@ impl State {
             logs,
             _attempts: attempts,
             sittings: evicting.into_iter().collect(),
-            notes: self.notes().clone(),
+            notes: self.notes(),
         }
     }
 
@@ -153,10 +157,20 @@ impl State {
         })
     }
 
-    /// After all logs are restored: takes a stored tally back, unless other frames are evicted now than it has counted.
-    pub fn resume_tally(&mut self, stored: EvictedTally) {
-        if self.attempts.is_evicted(stored.sitting) && self.evicted_logs(stored.sitting) == stored.logs {
-            self.attempts.resume_tally(stored.sitting, stored.tally);
+    /// After all logs are restored: takes each stored tally back, unless other frames are evicted now than it has counted.
+    pub fn resume_tallies(&mut self, tallies: impl IntoIterator<Item = EvictedTally>) {
+        let mut logs = BTreeMap::<SittingId, Vec<_>>::new();
+        for (log, folded) in &self.ledger.folded {
+            for sitting in folded.evicted().answered.keys() {
+                logs.entry(*sitting)
+                    .or_default()
+                    .push((*log, folded.evicted().end.sequence));
+            }
+        }
+        for stored in tallies {
+            if self.attempts.is_evicted(stored.sitting) && logs.get(&stored.sitting) == Some(&stored.logs) {
+                self.attempts.resume_tally(stored.sitting, stored.tally);
+            }
         }
     }
 
@@ -186,10 +200,10 @@ impl State {
     }
 
     /// What nodes noted that belongs to no candidate.
-    pub fn notes(&self) -> &BTreeMap<GrantId, String> {
-        const NONE: &BTreeMap<GrantId, String> = &BTreeMap::new();
-        let noted = self.attempts.get(AttemptKey::OF_NO_CANDIDATE);
-        noted.map_or(NONE, |noted| &noted.remainder().incidents)
+    pub fn notes(&self) -> BTreeMap<GrantId, String> {
+        self.progress(AttemptKey::OF_NO_CANDIDATE)
+            .map(|noted| noted.incidents.clone())
+            .unwrap_or_default()
     }
 
     /// Takes back [`Eviction::notes`], after [`Self::restore`].
@@ -208,7 +222,17 @@ impl State {
         }
     }
 
-    /// Whether the frame that ends at `sequence` is evicted.
+    /// Whether [`Self::evict_marks`] has work.
+    pub fn has_marks_to_evict(&self) -> bool {
+        self.ledger.folded.values().any(Folded::has_marks_to_evict)
+    }
+
+    /// Evicts the marks of all but each log's newest frames, also during an exam. All frames so far must be on the disk.
+    pub fn evict_marks(&mut self) {
+        self.ledger.folded.values_mut().for_each(Folded::evict_marks);
+    }
+
+    /// Whether the mark of the frame that ends at `sequence` is evicted.
     pub fn is_evicted_at(&self, log: &LogId, sequence: Sequence) -> bool {
         let folded = self.ledger.folded.get(log);
         folded.is_some_and(|folded| folded.is_evicted_at(sequence))

@@ -39,7 +39,7 @@ pub(super) struct AnswerDigests {
 impl Participation {
     pub(super) fn of(packed: &PackedAttempt) -> Self {
         Self {
-            has_started: packed.remainder().started.is_some(),
+            has_started: packed.milestones().started.is_some(),
             has_items: packed.has_items(),
             answers: packed.answers().collect(),
         }
@@ -48,7 +48,7 @@ impl Participation {
 
 impl AttemptSummary {
     pub(super) fn of(packed: &PackedAttempt) -> Self {
-        let remainder = packed.remainder();
+        let remainder = &*packed.remainder().get();
         let has_started = remainder.started.is_some();
         let mut differences = Vec::new();
         let recorded = if let Some(responses) = packed.ordinary_responses() {

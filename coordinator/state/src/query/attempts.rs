@@ -1,6 +1,6 @@
 //! The merged attempts, sitting by sitting: all of them or none.
 
-use std::collections::BTreeMap;
+use std::{borrow::Cow, collections::BTreeMap};
 
 use protocol::{
     hall::{HallId, hall_key},
@@ -12,6 +12,7 @@ use protocol::{
 
 use crate::{
     state::State,
+    tables::remainder::Remainder,
     tables::{
         attempt::{OfSitting, PackedAttempt},
         decisions::{Decisions, ReviewDecision},
@@ -92,8 +93,8 @@ impl State {
     }
 
     /// How far an attempt is: everything but its answers. Where the sitting is evicted, only what came since.
-    pub fn progress(&self, key: AttemptKey) -> Option<&MergedAttempt> {
-        self.attempts.get(key).map(PackedAttempt::remainder)
+    pub fn progress(&self, key: AttemptKey) -> Option<Cow<'_, MergedAttempt>> {
+        Some(self.attempts.get(key)?.remainder().get())
     }
 
     /// Grows with each record of a sitting, its original or their reserves. It differs between coordinators: only for caches.
@@ -144,7 +145,7 @@ impl State {
         &'a self,
         sitting: SittingId,
         first: CandidateId,
-    ) -> impl FnMut(CandidateId) -> Option<(Milestones, &'a MergedAttempt)> + use<'a> {
+    ) -> impl FnMut(CandidateId) -> Option<(Milestones, &'a Remainder)> + use<'a> {
         let mut attempts = self
             .attempts
             .of(sitting)

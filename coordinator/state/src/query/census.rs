@@ -105,7 +105,14 @@ impl State {
         let seated = exam.into_iter().flat_map(|exam| cohorts.venues_of(exam));
         rolls.extend(seated.map(|(venue, ids)| (venue, ids & &everybody)));
         let mut rest = everybody - rolls.values().union();
-        for cohort in cohorts.iter().filter(|cohort| cohort.group.exam() == exam) {
+        let own: Vec<_> = match exam {
+            Some(exam) => cohorts.of_exam(exam).collect(),
+            None => cohorts
+                .iter()
+                .filter(|cohort| cohort.group.exam().is_none())
+                .collect(),
+        };
+        for cohort in own {
             let here = cohort.among(&rest);
             rest -= &here;
             *rolls.entry(cohort.district.into()).or_default() |= here;

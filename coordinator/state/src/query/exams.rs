@@ -1,5 +1,7 @@
 //! Which exams candidates have begun, and who must therefore stay in their district for now.
 
+use std::borrow::Cow;
+
 use protocol::{
     choices::{Choices, ElectiveItems},
     deadline,
@@ -27,13 +29,13 @@ impl State {
         &self,
         candidate: CandidateId,
         now: Instant,
-    ) -> impl Iterator<Item = (&Sitting, &MergedAttempt)> {
+    ) -> impl Iterator<Item = (&Sitting, Cow<'_, MergedAttempt>)> {
         let begun = self.begun(candidate);
         begun.filter(move |(_, attempt)| !is_over(attempt, now))
     }
 
     /// The exams that a candidate has begun, as far as the centre has heard.
-    pub fn begun(&self, candidate: CandidateId) -> impl Iterator<Item = (&Sitting, &MergedAttempt)> {
+    pub fn begun(&self, candidate: CandidateId) -> impl Iterator<Item = (&Sitting, Cow<'_, MergedAttempt>)> {
         self.attempts.loaded().filter_map(move |id| {
             let sitting = self.sitting(id)?;
             let key = AttemptKey {

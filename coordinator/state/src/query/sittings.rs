@@ -1,6 +1,6 @@
 //! Sittings as they stand after the board's changes.
 
-use std::collections::BTreeSet;
+use std::{borrow::Cow, collections::BTreeSet};
 
 use protocol::{
     amendment::{Amendment, LostChange, Replacement},
@@ -145,7 +145,7 @@ impl State {
         &self,
         original: SittingId,
         candidate: CandidateId,
-    ) -> Option<(SittingId, &MergedAttempt)> {
+    ) -> Option<(SittingId, Cow<'_, MergedAttempt>)> {
         let sittings = std::iter::once(original).chain(self.reserves_of(original).map(|reserve| reserve.id));
         let attempts =
             sittings.filter_map(|sitting| Some((sitting, self.progress(AttemptKey { sitting, candidate })?)));

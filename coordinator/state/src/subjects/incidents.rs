@@ -75,7 +75,8 @@ impl State {
             (id, IncidentSource::Log(alarm.clone()))
         });
         // A note begins with its date. Those of earlier nodes begin with a letter.
-        let mut notes: Vec<_> = self.notes().iter().collect();
+        let notes = self.notes();
+        let mut notes: Vec<_> = notes.iter().collect();
         notes.sort_by_key(|(_, note)| (note.starts_with(|first: char| first.is_ascii_digit()), *note));
         let notes = notes.into_iter().rev();
         let irregular = self

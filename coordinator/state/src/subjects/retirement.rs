@@ -212,7 +212,9 @@ impl State {
         }
         for terms in &live {
             now.listed.papers.remove(&terms.planned.paper);
-            now.exams.retain(|exam| Some(*exam) != terms.exam);
+            if let Some(exam) = terms.exam {
+                now.exams.remove(&exam);
+            }
         }
         let rostered = |terms: &Terms<'_>| terms.exam.is_none().then(|| self.registry.admitted(terms));
         // Who joins a batch after its sitting was retired waits for another, and stays.

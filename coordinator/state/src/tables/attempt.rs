@@ -17,6 +17,7 @@ use protocol::{
 
 use super::{
     milestones::Milestones,
+    remainder::Remainder,
     tally::{ReadyHalls, Tally},
 };
 
@@ -53,8 +54,7 @@ pub(crate) type OfSitting = BTreeMap<CandidateId, PackedAttempt>;
 pub(crate) struct PackedAttempt {
     items: PackedItems,
     answers: Answers,
-    /// Everything but the items.
-    remainder: Box<MergedAttempt>,
+    remainder: Remainder,
     summary: Box<Summary>,
 }
 
@@ -102,7 +102,8 @@ impl Answers {
 
 impl PackedAttempt {
     pub(crate) fn apply(&mut self, node: NodeId, record: &Record) {
-        self.items.apply(&mut self.remainder, record);
+        self.remainder
+            .change(|remainder| self.items.apply(remainder, record));
         match &record.event {
             Event::Answered { .. } => return self.answers.add(node, 1),
             Event::Started { .. } => self.summary.milestones.note_start(record.when.at, node),
@@ -122,7 +123,7 @@ impl PackedAttempt {
 
     /// Entries are JSON, so they are read when one arrives and not when attempts are counted.
     fn read_attendance(&mut self) {
-        self.summary.milestones.is_present = hall::is_present(&hall::Entry::all_of(&self.remainder));
+        self.summary.milestones.is_present = hall::is_present(&hall::Entry::all_of(&self.remainder.get()));
     }
 
     fn note_ready(&mut self, key: (NodeId, HallId), report: (Instant, String)) {
@@ -141,12 +142,12 @@ impl PackedAttempt {
         let mut whole = self.unpack();
         whole.join(other.unpack());
         self.items = PackedItems::take_from(&mut whole);
-        *self.remainder = whole;
+        self.remainder.change(|remainder| *remainder = whole);
         if let Some((at, node)) = other.milestones().started.zip(other.milestones().started_at_node) {
             self.summary.milestones.note_start(at, node);
         }
-        self.summarise();
         self.read_attendance();
+        self.summarise();
         for (key, report) in other.ready() {
             self.note_ready(*key, report.clone());
         }
@@ -156,26 +157,26 @@ impl PackedAttempt {
     }
 
     fn summarise(&mut self) {
-        self.summary.milestones.update(&self.remainder);
+        self.summary.milestones.update(&self.remainder.get());
+        self.remainder.shrink();
     }
 
     /// The attempt as the merge knows it.
     pub(crate) fn unpack(&self) -> MergedAttempt {
-        self.items.unpack(&self.remainder)
+        self.items.unpack(&self.remainder.get())
     }
 
     /// The same with what counts under a policy alone: of each item the one register. For scoring, which asks for no more.
     pub(crate) fn unpack_under(&self, policy: LatePolicy) -> MergedAttempt {
-        self.items.unpack_under(&self.remainder, policy)
+        self.items.unpack_under(&self.remainder.get(), policy)
     }
 
     /// See [`PackedItems::ordinary_responses`].
     pub(crate) fn ordinary_responses(&self) -> Option<Vec<(ItemNo, Response)>> {
-        self.items.ordinary_responses(&self.remainder)
+        self.items.ordinary_responses(&self.remainder.get())
     }
 
-    /// Everything but the items; cheap.
-    pub(crate) fn remainder(&self) -> &MergedAttempt {
+    pub(crate) fn remainder(&self) -> &Remainder {
         &self.remainder
     }
 
@@ -186,7 +187,11 @@ impl PackedAttempt {
     /// The register of one item that counts under a policy, without unpacking the others.
     pub(crate) fn register(&self, item: ItemNo, policy: LatePolicy) -> Option<Register> {
         let state = self.items.get(item)?;
-        self.remainder.counting(policy).register_in(item, &state).cloned()
+        self.remainder
+            .get()
+            .counting(policy)
+            .register_in(item, &state)
+            .cloned()
     }
 
     pub(crate) fn has_items(&self) -> bool {
@@ -414,6 +419,6 @@ mod tests {
     #[test]
     fn an_attempt_in_the_map_stays_small() {
         let bytes = size_of::<PackedAttempt>();
-        assert!(bytes <= 96, "{bytes} bytes");
+        assert!(bytes <= 104, "{bytes} bytes");
     }
 }

@@ -89,6 +89,25 @@ fn what_is_evicted_is_loaded_whole_with_what_came_since() {
 }
 
 #[test]
+fn a_running_exam_tells_duplicates_from_forks_without_old_marks() {
+    let (mut world, frames) = sat();
+    let (mut trimmed, before) = (world.state.clone(), world.history.len());
+    let mut whole = trimmed.clone();
+    trimmed.evict_marks();
+    assert!(trimmed.is_evicted_at(&log(1), frames[1].last()) && !trimmed.has_marks_to_evict());
+    world.deliver(&[&frames[0], &frames[1], &frames[2], &frames[3]]);
+    world.deliver(&[&chain(log(1), &[vec![started(1), answered(1, 1, 1, 3)]])[0]]);
+    for stamped in &world.history[before..] {
+        assert_eq!(apply(&mut trimmed, stamped, &frames), whole.apply(stamped));
+    }
+    assert_eq!(trimmed.log_counts(&log(1)), whole.log_counts(&log(1)));
+    assert_eq!(
+        trimmed.evict(LATER, |_| false).logs,
+        whole.evict(LATER, |_| false).logs
+    );
+}
+
+#[test]
 fn a_start_goes_on_after_what_is_evicted() {
     let (mut world, frames) = sat();
     let Eviction { logs, notes, .. } = world.state.evict(LATER, |_| false);
@@ -137,7 +156,7 @@ fn notes_of_no_candidate_stay() {
     let eviction = world.state.evict(LATER, |_| false);
     assert_eq!(eviction.logs.len(), 2);
     assert_eq!(eviction.notes.len(), 1);
-    assert_eq!(world.state.notes(), &eviction.notes);
+    assert_eq!(world.state.notes(), eviction.notes);
 }
 
 #[test]

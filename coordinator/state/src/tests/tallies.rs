@@ -136,7 +136,7 @@ impl Coordinator {
         }
         if let Some(tally) = &self.tally {
             let stored = protocol::codec::encode_large(tally).unwrap();
-            state.resume_tally(protocol::codec::decode_large(&stored).unwrap());
+            state.resume_tallies([protocol::codec::decode_large(&stored).unwrap()]);
         }
         self.world.state = state;
     }

@@ -123,21 +123,18 @@ impl Machine {
         Ok(())
     }
 
-    /// Evicts the pages that were not used during so many calls, and those beyond their table's bound. Blocks.
+    /// Evicts the pages that were not used during so many calls, those beyond their table's bound, and old frames' marks. Blocks.
     pub(in crate::raft) fn evict_pages(&self, idle_ticks: u32) {
-        if !self.read(|state| state.tick_pages(idle_ticks)) {
+        if !self.read(|state| state.tick_pages(idle_ticks) || state.has_marks_to_evict()) {
             return;
         }
         // With this held, all that is in memory is on the disk too, unless a write has failed.
         let manifest = self.manifest();
         if !self.failed().is_cancelled() {
-            let evicted = self
-                .core
-                .state
-                .write()
-                .unwrap_or_else(PoisonError::into_inner)
-                .evict_pages(idle_ticks);
-            drop((manifest, evicted));
+            let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
+            state.evict_marks();
+            let evicted = state.evict_pages(idle_ticks);
+            drop((state, manifest, evicted));
         }
     }
 
@@ -228,8 +225,12 @@ impl Machine {
 
     /// Whether a log is held up to this mark and no frame of it ends as the mark says.
     pub(in crate::raft) fn contradicts(&self, log: LogId, said: Watermark) -> Result<bool, StateDiskError> {
-        if !self.read(|state| state.is_evicted_at(&log, said.sequence)) {
-            return Ok(self.read(|state| state.contradicts(&log, said)));
+        // Both are asked under one lock, because the mark can be evicted at any time.
+        let in_memory = |state: &State| {
+            (!state.is_evicted_at(&log, said.sequence)).then(|| state.contradicts(&log, said))
+        };
+        if let Some(contradicts) = self.read(in_memory) {
+            return Ok(contradicts);
         }
         let mut frames = self.core.state_disk.frames_from(log, said.sequence)?;
         let held = frames.next().transpose()?;

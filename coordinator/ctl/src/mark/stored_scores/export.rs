@@ -47,9 +47,8 @@ pub(super) async fn folder(
     prepare(folder)?;
     let set = chosen(options, &sets::list(options.sitting, client).await?)?;
     let cluster = client.call(GetCluster {}).await?;
-    let mut files = Vec::new();
-    for table in tables::EXPORTED {
-        let what = format!("writing {}", table.name);
+    // The coordinator writes each table on one thread, so all are fetched at once.
+    let files = tables::EXPORTED.iter().map(|table| {
         let request = ExportTable {
             sitting: options.sitting,
             table: table.name.to_owned(),
@@ -57,9 +56,11 @@ pub(super) async fn folder(
             count_late: Some(set.policy == warnings::COUNT_LATE),
             all_columns: true,
         };
-        let file = write_table(request, &table, (folder, format), client);
-        files.push(output.spin(&what, file).await?);
-    }
+        write_table(request, table, (folder, format), client)
+    });
+    let files = output
+        .spin("writing the tables", futures::future::try_join_all(files))
+        .await?;
     let all = sets::list(options.sitting, client).await?;
     let now = chosen(options, &all)?;
     if (now.key_version, &now.policy, now.finished) != (set.key_version, &set.policy, set.finished) {

@@ -95,7 +95,7 @@ pub(super) fn concerned(state: &State, wanted: &[(CandidateId, Choices)], now: I
             .open_exams(*id, now)
             .filter(|(sitting, _)| sitting.exam_name().is_none() && state.electives(sitting.paper).is_some())
         {
-            let kept = listed(&fixed(attempt));
+            let kept = listed(&fixed(&attempt));
             all.push(Concerned {
                 candidate: id.0,
                 name: state

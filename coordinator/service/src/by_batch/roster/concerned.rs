@@ -66,7 +66,7 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
             let amendment = state.terms(sitting, held.district).amendment;
             let window = amendment.time.without_late_start(&amendment.apply(sitting));
             // Thousandths of an hour are seldom whole minutes.
-            let minutes = more_time(&window, attempt, wanted.extra_permille, now)
+            let minutes = more_time(&window, &attempt, wanted.extra_permille, now)
                 .map(|more_ms| (more_ms + MS_PER_MINUTE / 2).div_euclid(MS_PER_MINUTE));
             match minutes {
                 Some(minutes) if minutes > 0 => {

@@ -88,8 +88,8 @@ fn order_for(
     };
     let begun = state
         .progress(attempt)
-        .and_then(|held| Some((held, held.deadline()?)));
-    let (held, ends) = begun
+        .and_then(|held| Some((held.deadline()?, held)));
+    let (ends, held) = begun
         .ok_or_else(|| refused("they did not begin this sitting, as far as the main server has heard"))?;
     let submitted = held.submission().ok_or_else(|| {
         refused("it is open, as far as the main server has heard. If the line is down, telephone the hall")

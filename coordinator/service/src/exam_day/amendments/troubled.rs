@@ -22,7 +22,8 @@ impl Handler for ListTroubled {
             .read(|state| state.original_of(self.sitting).cloned())?;
         let (scope, now, mut found) = (caller.scope(Permission::Candidates), service.now(), Vec::new());
         attempt_scan::visit(&service, &original, |state, sitter| {
-            let attempt = sitter.begun.map(|(_, attempt)| attempt);
+            let attempt = sitter.begun.map(|(_, attempt)| attempt.get());
+            let attempt = attempt.as_deref();
             let is_turned_away = sitter.is_waiting && state.terms(&original, sitter.site).closes() <= now;
             if !scope.sees(sitter.district) || (attempt.is_none() && !is_turned_away) {
                 return;

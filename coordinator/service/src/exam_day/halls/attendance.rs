@@ -139,7 +139,7 @@ async fn attendees(
             let extra_permille = state
                 .entrant(original.exam(), sitter.id)
                 .map_or(0, |one| one.extra_permille);
-            TimeParts::of(amended, *board, extra_permille, Some(attempt))
+            TimeParts::of(amended, *board, extra_permille, Some(&attempt.get()))
         });
         let progress = match (time, *is_closed) {
             (Some(_), _) => Progress::Begun,

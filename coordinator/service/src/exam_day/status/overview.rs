@@ -5,6 +5,7 @@ use std::{
     sync::Arc,
 };
 
+use daemon::Clock;
 use ops_api::{
     Permission,
     exam_day::{
@@ -115,10 +116,39 @@ impl Handler for ClaimProblem {
 
 type Shared = (Arc<Overview>, Arc<ReadinessReport>);
 
-/// For the whole state, and at most one tick old.
+/// Returns the values for the whole state. They are at most one tick old, or a few seconds where they are slow to compute.
 pub(super) async fn shared(service: &Service) -> Result<Arc<Shared>, ServiceError> {
-    let cache = &service.caches.overview;
-    cache.get((), service.tick_version(), compute(service)).await
+    match service
+        .caches
+        .slow_overview
+        .get(service.tick_version(), service.clock.monotonic_ms())
+    {
+        Some(recent) => Ok(recent),
+        None => current(service).await,
+    }
+}
+
+/// Computes the next overview whenever a reader was given the last one.
+pub(crate) async fn refresh(service: Service) {
+    loop {
+        service.caches.slow_overview.refresh_wanted().await;
+        // A reader meets the same error once the last value has expired.
+        let _ = current(&service).await;
+    }
+}
+
+async fn current(service: &Service) -> Result<Arc<Shared>, ServiceError> {
+    let version = service.tick_version();
+    let timed = async {
+        let began_ms = service.clock.monotonic_ms();
+        let value = compute(service).await?;
+        service
+            .caches
+            .slow_overview
+            .put(version, began_ms..service.clock.monotonic_ms(), value.clone());
+        Ok(value)
+    };
+    service.caches.overview.get((), version, timed).await
 }
 
 async fn compute(service: &Service) -> Result<Shared, ServiceError> {

@@ -43,7 +43,7 @@ use state::{
 use super::tags;
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, query};
 
-/// Somebody else may publish between our look at the next number and our proposal; then it is sealed anew.
+/// Another coordinator may publish between our look at the next number and our proposal; then it is sealed anew.
 const NUMBER_TRIES_MAX: usize = 5;
 
 /// How a paper is published.
@@ -217,6 +217,7 @@ pub(crate) async fn publish(
         let why = "electives, and more than 500 questions, are possible once the upgrade of the main server is finished";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
     }
+    let _turn = service.caches.numbering_paper.lock().await;
     let mut number = service
         .centre
         .read(|state| state.next_paper(sealing.version_of))?;

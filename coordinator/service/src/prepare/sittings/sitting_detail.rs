@@ -328,10 +328,10 @@ fn deadline(
     (time, amended): (BoardTime, &Sitting),
     now: protocol::time::Instant,
 ) -> Option<i64> {
-    let (_, attempt) = sitter.begun?;
     let ends = if time == BoardTime::default() {
         sitter.milestones?.deadline.filter(|ends| now < *ends)?
     } else {
+        let attempt = &*sitter.begun?.1.get();
         let extra_permille = state.extra_permille_of(exam, sitter.id);
         time.due(amended, attempt, attempt.started, extra_permille, now)?
             .1
@@ -380,6 +380,7 @@ async fn notices(
         ) else {
             return;
         };
+        let attempt = &*attempt.get();
         let electives = attempt.started.and_then(|start| state.electives(start.paper));
         for notice in amendment
             .notices

@@ -1,4 +1,4 @@
-//! What is known of the frames of one log: a summary of its evicted prefix, and a mark for each later frame. The marks tell a
+//! What is known of the frames of one log: a summary of its evicted prefix, and a mark for each recent frame. The marks tell a
 //! duplicate from a fork.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,6 +14,9 @@ use serde::{Deserialize, Serialize};
 
 /// The first half of a frame's hash: 128 bits tell histories apart.
 pub(crate) type Mark = [u8; 16];
+
+/// A log keeps the marks of so many frames, and at most twice as many. A node seldom repeats older ones, and then they are read from the disk.
+const MARKS_KEPT: usize = if cfg!(test) { 1 } else { 256 };
 
 /// A summary of the beginning of a log whose exams are over and whose frames are only on disk. It is derived from the frames
 /// and stored; fields are added at the end only.
@@ -31,9 +34,11 @@ pub struct EvictedPrefix {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Folded {
     evicted: EvictedPrefix,
-    /// The last sequence of each further frame, and its mark.
+    /// The number of further frames whose marks are evicted, though their attempts are in memory.
+    unmarked: u64,
+    /// The last sequence of each frame after those, and its mark.
     marks: Vec<(u64, Mark)>,
-    /// The same of these frames as [`EvictedPrefix::answered`].
+    /// The same of all frames after the prefix as [`EvictedPrefix::answered`].
     answered: BTreeMap<SittingId, u64>,
     /// Records that this program cannot read. A log that has any is not evicted: a newer program may read them.
     unreadable: u64,
@@ -109,15 +114,30 @@ impl Folded {
         }
     }
 
-    /// Whether the frame that ends there is evicted: then [`Self::mark_at`] knows it only if it was prefetched.
+    /// Whether the mark of a frame that ends there is evicted: then [`Self::mark_at`] knows it only if it was prefetched.
     pub(crate) fn is_evicted_at(&self, sequence: Sequence) -> bool {
-        sequence < self.evicted.end.sequence
+        match self.marks.first() {
+            Some((first, _)) if self.unmarked > 0 => sequence.0 < *first,
+            _ => sequence < self.evicted.end.sequence,
+        }
+    }
+
+    pub(crate) fn has_marks_to_evict(&self) -> bool {
+        self.marks.len() > 2 * MARKS_KEPT
+    }
+
+    pub(crate) fn evict_marks(&mut self) {
+        if self.has_marks_to_evict() {
+            let surplus = self.marks.len() - MARKS_KEPT;
+            self.marks = self.marks.split_off(surplus);
+            self.unmarked += surplus as u64;
+        }
     }
 
     /// The mark of the frame that ends there, if one does. `prefetched` are marks of evicted frames.
     pub(crate) fn mark_at(&self, sequence: Sequence, prefetched: &BTreeMap<Sequence, Mark>) -> Option<Mark> {
         let end = self.evicted.end;
-        if sequence < end.sequence {
+        if self.is_evicted_at(sequence) {
             return prefetched.get(&sequence).copied();
         }
         if sequence == end.sequence {
@@ -129,7 +149,7 @@ impl Folded {
 
     /// How many frames there are.
     pub(crate) fn frames(&self) -> u64 {
-        self.evicted.frames + self.marks.len() as u64
+        self.evicted.frames + self.unmarked + self.marks.len() as u64
     }
 
     /// Answers in all, and those of one sitting: what the log's node acknowledged.
@@ -177,7 +197,8 @@ impl Folded {
     /// Adds all loaded frames to the evicted prefix. `end` is the log's watermark.
     pub(crate) fn evict(&mut self, end: Watermark) {
         self.evicted.end = end;
-        self.evicted.frames += std::mem::take(&mut self.marks).len() as u64;
+        self.evicted.frames +=
+            std::mem::take(&mut self.unmarked) + std::mem::take(&mut self.marks).len() as u64;
         for (sitting, answers) in std::mem::take(&mut self.answered) {
             *self.evicted.answered.entry(sitting).or_default() += answers;
         }

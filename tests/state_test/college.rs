@@ -100,8 +100,10 @@ async fn stop(mut serving: Child) -> Result<()> {
     Ok(serving.wait().await.map(drop)?)
 }
 
+/// Each year has new students.
 fn students(test: u32) -> impl Iterator<Item = (u32, String)> {
-    let numbers = (1..=STUDENTS).map(move |place| test % CLASSES * STUDENTS + place);
+    let numbers =
+        (1..=STUDENTS).map(move |place| (test / TESTS_A_YEAR * CLASSES + test % CLASSES) * STUDENTS + place);
     numbers.map(|number| {
         (
             number,
@@ -229,7 +231,7 @@ impl Pc {
             context["token"].as_str().context("no token")?
         );
         let mut said = format!("coordinator {megabytes} MB");
-        for path in ["/today", "/exams"] {
+        for path in ["/today", "/exams", "/papers", "/papers/1v1"] {
             let began = Instant::now();
             let page = self
                 .http

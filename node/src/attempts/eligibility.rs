@@ -53,14 +53,14 @@ pub fn is_theirs(
         .and_then(Replacement::candidates);
     // Who began on one paper does not get the reserve as well.
     let mut other_papers = catalogue.sittings.range(original..sitting.id).map(|(id, _)| *id);
-    let may_begin = !catalogue.lapsed.contains(&original)
-        && catalogue.admits(sitting, candidate.id)
-        && named.is_none_or(|named| named.contains(&candidate.id))
-        && catalogue.is_selected(sitting.id)
-        && !other_papers.any(|other| {
-            catalogue.original_of(other) == original && table.has_begun(key(other, candidate.id))
-        });
-    may_begin || table.has_begun(key(sitting.id, candidate.id))
+    table.has_begun(key(sitting.id, candidate.id))
+        || (!catalogue.lapsed.contains(&original)
+            && catalogue.admits(sitting, candidate.id)
+            && named.is_none_or(|named| named.contains(&candidate.id))
+            && catalogue.is_selected(sitting.id)
+            && !other_papers.any(|other| {
+                catalogue.original_of(other) == original && table.has_begun(key(other, candidate.id))
+            }))
 }
 
 /// Whether this node may still have to serve somebody who left its roster. While their sitting runs, they may have begun it at another

@@ -33,8 +33,12 @@ impl Catalogue {
             )
         });
         let earlier = before.former_seats.iter().map(|(key, seat)| (*key, seat.clone()));
-        let is_gone = |&(exam, id): &(Option<ExamId>, CandidateId)| {
-            !self.is_listed(exam, id) && (self.knows(id) || self.former_candidates.contains_key(&id))
+        // Each question goes through the lists of all years, and one student leaves many lists.
+        let mut is_known = HashMap::new();
+        let mut is_gone = |&(exam, id): &(Option<ExamId>, CandidateId)| {
+            !self.is_listed(exam, id)
+                && (self.former_candidates.contains_key(&id)
+                    || *is_known.entry(id).or_insert_with(|| self.knows(id)))
         };
         self.former_seats = Arc::new(earlier.chain(left).filter(|(key, _)| is_gone(key)).collect());
         if before.hall_index.get().is_some() {

@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 /// The watchdog is fed so often within its time.
 const FEEDS: u32 = 6;
 /// How often a start checks its own progress.
-const PROGRESS_EVERY: Duration = Duration::from_secs(10);
+const PROGRESS_EVERY: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 10_000 });
 /// A start that reads less than this between two checks makes no progress. The check itself reads a few bytes.
 const PROGRESS_BYTES_MIN: u64 = 64 << 10;
 /// Each report of progress gives the start at least ten more minutes.
@@ -121,7 +121,7 @@ fn notify(state: NotifyState<'_>) {
 mod tests {
     use super::*;
 
-    #[tokio::test(start_paused = true)]
+    #[tokio::test]
     async fn a_start_gets_more_time_only_while_it_reads() {
         static EXTENSIONS: AtomicU64 = AtomicU64::new(0);
         let ready = Arc::<OnceLock<LivenessProbe>>::default();

@@ -138,12 +138,19 @@ pub struct ApplicationFile {
 }
 
 impl Known {
-    /// Fetches the centre's districts, exams and remembered meanings.
-    pub async fn fetch<E, C>(centre: &C) -> Result<Self, E>
+    /// Fetches the centre's districts, remembered meanings and recent exams. The exams of all years come only if `wanted` names another.
+    pub async fn fetch<E, C>(centre: &C, wanted: &[String]) -> Result<Self, E>
     where
         C: Call<ListExams, E> + Call<ListDistricts, E> + Call<ListMeanings, E>,
     {
-        let exams = centre.run(ListExams { recent: false }).await?;
+        let mut exams = centre.run(ListExams { recent: true }).await?;
+        if !wanted.iter().all(|name| {
+            exams
+                .iter()
+                .any(|exam| exam.name.eq_ignore_ascii_case(name.trim()))
+        }) {
+            exams = centre.run(ListExams { recent: false }).await?;
+        }
         let districts = centre.run(ListDistricts {}).await?;
         let meanings = centre.run(ListMeanings { all: true }).await?;
         Ok(Self {
@@ -155,6 +162,7 @@ impl Known {
 
     /// The exam of this name, whatever its case.
     pub fn exam(&self, name: &str) -> Result<&ExamRow, InvalidOptions> {
+        const NAMED_MAX: usize = 20;
         let found = self
             .exams
             .iter()
@@ -163,6 +171,10 @@ impl Known {
             let names: Vec<&str> = self.exams.iter().map(|exam| exam.name.as_str()).collect();
             InvalidOptions(match names[..] {
                 [] => format!("there is no exam `{name}`; create it first"),
+                _ if names.len() > NAMED_MAX => format!(
+                    "there is no exam `{name}`; the newest are: {}",
+                    names[..NAMED_MAX].join(", ")
+                ),
                 _ => format!("there is no exam `{name}`; the exams are: {}", names.join(", ")),
             })
         })

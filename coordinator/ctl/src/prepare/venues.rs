@@ -121,7 +121,7 @@ async fn read(
 ) -> Result<VenueFile, Failure> {
     let (bytes, known, mapping) = (
         files::read_input(path)?,
-        Known::fetch(client).await?,
+        Known::fetch(client, &[]).await?,
         columns.mapping(),
     );
     let mut file = VenueFile::read(&bytes, &known, &mapping, district, &answers)?;

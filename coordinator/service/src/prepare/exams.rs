@@ -46,8 +46,8 @@ impl Handler for ListExams {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (scope, now) = (caller.scope(Permission::Overview), service.now());
         Ok(service.centre.read(|state| {
-            let (mut exams, recent) = (state.exams(), query::Recent::new(state, now));
-            exams.retain(|exam| !self.recent || recent.has_exam(exam.id()));
+            let recent = query::Recent::new(state, now);
+            let exams = state.exams_where(|exam| !self.recent || recent.has_exam(exam));
             let mut seen = std::collections::BTreeMap::<_, Vec<_>>::new();
             for row in query::sittings(
                 state,

@@ -9,7 +9,7 @@ use protocol::{
     amendment::SittingAmendment,
     exam::{EditionNotice, SignedEdition},
     feed::{
-        Directory, District, Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, PaperNotice,
+        Directory, District, Document, DocumentKey, FeedEntry, HeldDocument, NodeEntry, PaperNotice, Retired,
         RosterPage, Withdrawal,
     },
     ids::{CandidateId, DistrictId, NodeId, PaperRef, Revision},
@@ -96,7 +96,12 @@ impl State {
 
     /// Which documents a site has, and since when. Building them comes after, only for those that are asked for.
     pub fn feed_index(&self, site: impl Into<Site>) -> Vec<(Revision, DocumentKey)> {
-        let (registry, site) = (&self.registry, site.into());
+        self.feed_index_without(site.into(), &Retired::default())
+    }
+
+    /// The same without the documents that `retired` covers.
+    pub(crate) fn feed_index_without(&self, site: Site, retired: &Retired) -> Vec<(Revision, DocumentKey)> {
+        let registry = &self.registry;
         let (district, own) = (site.district, registry.site_revisions(site));
         let Some(row) = registry.districts.get(&district) else {
             return Vec::new();
@@ -139,7 +144,7 @@ impl State {
         index.extend(self.exam_documents(site));
         index.extend(self.lock_documents());
         index.extend(self.edition_documents());
-        index.extend(self.sitting_documents(site));
+        index.extend(self.sitting_documents(site, retired));
         index
     }
 
@@ -161,12 +166,19 @@ impl State {
     }
 
     /// A site's sittings with their changes and gates, and each paper with the earliest sitting that needs it.
-    fn sitting_documents(&self, site: Site) -> Vec<(Revision, DocumentKey)> {
+    fn sitting_documents(&self, site: Site, retired: &Retired) -> Vec<(Revision, DocumentKey)> {
         let (registry, mut index, mut papers) = (&self.registry, Vec::new(), BTreeSet::new());
         for (row, since) in self.sittings_at(site) {
             let (id, paper) = (row.sitting.id, row.sitting.paper);
+            if retired.sittings.contains(&id) && retired.papers.contains(&paper) {
+                continue;
+            }
             let mut add = |key, revision: Option<Revision>, earliest: Revision| {
-                index.extend(revision.map(|revision| (revision.max(earliest).max(since), key)));
+                index.extend(
+                    revision
+                        .filter(|_| !retired.covers(key))
+                        .map(|revision| (revision.max(earliest).max(since), key)),
+                );
             };
             let amendment = registry.amendment_row(id, site);
             add(DocumentKey::Sitting(id), Some(row.revision), since);

@@ -121,7 +121,7 @@ impl State {
         let added = tables.last.get(&()).map_or(0, |last| *last as usize);
         let lifted = added - tables.entries.len();
         let orders = self
-            .exams()
+            .exams_where(|id| self.orders_of(id).next().is_some())
             .into_iter()
             .flat_map(|exam| self.orders_of(exam.id()));
         added + lifted + orders.count()

@@ -202,7 +202,18 @@ impl State {
 
     /// All exams, the newest first.
     pub fn exams(&self) -> Vec<&Exam> {
-        let mut all: Vec<_> = self.subjects.exams.all.values().collect();
+        self.exams_where(|_| true)
+    }
+
+    /// Those of [`Self::exams`] that are wanted. It spares sorting the others, and hashing their names for [`Exam::id`].
+    pub fn exams_where(&self, is_wanted: impl Fn(ExamId) -> bool) -> Vec<&Exam> {
+        let mut all: Vec<_> = self
+            .subjects
+            .exams
+            .all
+            .iter()
+            .filter_map(|(id, exam)| is_wanted(*id).then_some(exam))
+            .collect();
         all.sort_by_key(|exam| std::cmp::Reverse(exam.serial));
         all
     }

@@ -120,16 +120,16 @@ impl RetirementRow {
 impl State {
     /// [`Self::feed_index`] without what is retired for this audience.
     pub fn feed_index_for(&self, audience: Audience) -> Vec<(Revision, DocumentKey)> {
-        let mut index = self.feed_index(audience.site);
-        if let Some(row) = self.retirement(audience) {
-            index.retain(|(_, key)| !row.past.listed.covers(*key));
-            for (revision, key) in &mut index {
-                *revision = row
-                    .changed_at(*key)
-                    .map_or(*revision, |changed| *changed.max(revision));
-            }
-            index.push((row.revision, DocumentKey::Retired));
+        let Some(row) = self.retirement(audience) else {
+            return self.feed_index(audience.site);
+        };
+        let mut index = self.feed_index_without(audience.site, &row.past.listed);
+        for (revision, key) in &mut index {
+            *revision = row
+                .changed_at(*key)
+                .map_or(*revision, |changed| *changed.max(revision));
         }
+        index.push((row.revision, DocumentKey::Retired));
         index
     }
 

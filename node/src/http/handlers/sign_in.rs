@@ -139,7 +139,9 @@ fn current_attempts(
                 .candidate
                 .extra_permille
         };
-        eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate)
+        // A record of a closed exam would make the centre load all its attempts again.
+        !catalogue.is_closed(sitting.id)
+            && eligibility::is_theirs(catalogue, backend.attempts().table(), sitting, candidate)
             && now <= deadline::at_start(sitting, sitting.closes, extra_permille()).max(sitting.closes)
             && now >= sitting.opens.plus_ms(-AHEAD_MS)
     };

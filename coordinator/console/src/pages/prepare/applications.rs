@@ -169,7 +169,8 @@ fn options(form: &Form) -> Result<Options, ServiceError> {
 
 pub(crate) async fn check(cx: Context) -> PageResult {
     let (form, (_, bytes)) = (&cx.form, cx.form.file()?);
-    let (mut known, options) = (Known::fetch::<ServiceError, _>(&cx).await?, options(form)?);
+    let options = options(form)?;
+    let mut known = Known::fetch::<ServiceError, _>(&cx, &options.exams).await?;
     if form.has("forget") {
         known.meanings.clear();
     }

@@ -101,7 +101,7 @@ pub(crate) async fn template(_: Context) -> PageResult {
 
 pub(crate) async fn import(cx: Context) -> PageResult {
     let (form, (_, bytes)) = (&cx.form, cx.form.file()?);
-    let known = Known::fetch::<ServiceError, _>(&cx).await?;
+    let known = Known::fetch::<ServiceError, _>(&cx, &[]).await?;
     let (mapping, answers) = (columns::mapping(form)?, meanings::answers(form)?);
     let district: Option<String> = form.get("district")?;
     let wants_columns = form.text("again") == "columns";

@@ -91,7 +91,7 @@ impl List {
     pub(super) async fn check(self, client: &Client, output: &Output) -> Result<Checked, Failure> {
         let mut file = ApplicationFile::read(
             &input::read(&self.path)?,
-            Known::fetch(client).await?,
+            Known::fetch(client, &self.options.exams).await?,
             self.options,
         )?;
         loop {

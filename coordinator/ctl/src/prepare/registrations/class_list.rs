@@ -101,7 +101,7 @@ async fn read<'a>(
             "a class list is for one exam; give --exam once".into(),
         ));
     };
-    let known = Known::fetch::<Failure, _>(client).await?;
+    let known = Known::fetch::<Failure, _>(client, &list.options.exams).await?;
     let ExamRow { name, electives, .. } = known.exam(name)?;
     let mut file = NamesFile::read_with(&input::read(&list.path)?, &known, &list.options, electives)
         .map_err(|errors| {

@@ -268,31 +268,26 @@ impl<'a> Checker<'a> {
                 .find(|one| one.name != new.name)
                 .map(|one| one.name.to_owned()));
         }
-        let known: Vec<(&str, &str)> = self
-            .state
-            .entrants(id)
-            .map(|one| {
+        // A student may have had hundreds of tests. Nearly always the first decides, and the others are not read.
+        let known = || {
+            self.state.entrants(id).map(|one| {
                 let row = one.group.exam().and_then(|exam| self.state.registered(exam, id));
                 (
                     one.name,
                     row.map_or("", |row| row.registration.details.date_of_birth.as_str()),
                 )
             })
-            .collect();
-        match known.first() {
-            Some((name, _)) if known.iter().all(|(name, born)| new.contradicts(name, born)) => Err((
+        };
+        match known().next() {
+            Some((name, _)) if known().all(|(name, born)| new.contradicts(name, born)) => Err((
                 "name",
                 format!(
                     "this application or number is that of {name}, candidate {id}. If this is somebody else, give them another; \
                      if it is the same person, correct their name first"
                 ),
             )),
-            Some((name, _))
-                if known
-                    .iter()
-                    .all(|(name, _)| exams::fold(name) != exams::fold(&new.name)) =>
-            {
-                Ok(Some((*name).to_owned()))
+            Some((name, _)) if known().all(|(name, _)| exams::fold(name) != exams::fold(&new.name)) => {
+                Ok(Some(name.to_owned()))
             }
             Some(_) | None => Ok(None),
         }

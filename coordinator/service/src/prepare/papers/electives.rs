@@ -10,7 +10,6 @@ use protocol::{
     sitting::Sitting,
 };
 use rust_decimal::Decimal;
-use state::State;
 
 use super::answer_key;
 use crate::{Service, ServiceError};
@@ -22,12 +21,10 @@ const UNKNOWN_NAMED_MAX: usize = 10;
 type Groups = BTreeMap<Electives, Vec<CandidateId>>;
 
 pub(crate) fn plan_warnings(service: &Service, plan: &Sitting) -> Result<Vec<PlanWarning>, ServiceError> {
-    let (groups, offered) = service.centre.read(|state| {
-        (
-            groups(state, plan),
-            state.electives(plan.paper).cloned().unwrap_or_default(),
-        )
-    });
+    let groups = groups(service, plan);
+    let offered = service
+        .centre
+        .read(|state| state.electives(plan.paper).cloned().unwrap_or_default());
     let mut unknown: BTreeMap<&Elective, Vec<CandidateId>> = BTreeMap::new();
     for (chosen, candidates) in &groups {
         for elective in chosen.iter().filter(|elective| !offered.0.contains_key(elective)) {
@@ -68,7 +65,7 @@ pub(crate) async fn alarms(service: &Service) -> Vec<Alarm> {
         let compared = async {
             Ok(other_maximum(
                 &first_key(service, sitting.paper)?,
-                service.centre.read(|state| groups(state, &sitting)),
+                groups(service, &sitting),
             ))
         };
         let place = AlarmPlace::CENTRE.with_sitting(sitting.id.0, &sitting.title);
@@ -93,23 +90,25 @@ fn first_key(service: &Service, paper: PaperRef) -> Result<AnswerKey, ServiceErr
     answer_key::of_version(service, paper, KeyVersion(1))
 }
 
-fn groups(state: &State, sitting: &Sitting) -> Groups {
-    let mut groups: BTreeMap<&Electives, Vec<CandidateId>> = BTreeMap::new();
-    let exam = sitting.exam();
-    for one in state
-        .rostered(sitting)
-        .into_iter()
-        .filter_map(|id| state.entrant(exam, id))
+/// Reads the state in pieces, because each release or change on exam day repeats this.
+fn groups(service: &Service, sitting: &Sitting) -> Groups {
+    let (exam, mut groups) = (sitting.exam(), Groups::new());
+    for piece in service
+        .centre
+        .read(|state| state.rostered(sitting))
+        .chunks(crate::query::CANDIDATES_AT_ONCE)
     {
-        groups
-            .entry(&state.choices_of(&one).electives)
-            .or_default()
-            .push(one.id);
+        service.centre.read(|state| {
+            for one in piece.iter().filter_map(|id| state.entrant(exam, *id)) {
+                let chosen = &state.choices_of(&one).electives;
+                match groups.get_mut(chosen) {
+                    Some(all) => all.push(one.id),
+                    None => groups.extend([(chosen.clone(), vec![one.id])]),
+                }
+            }
+        });
     }
     groups
-        .into_iter()
-        .map(|(chosen, all)| (chosen.clone(), all))
-        .collect()
 }
 
 /// The usual maximum is the most frequent among those who get more than the common sections.

@@ -1,7 +1,7 @@
 //! Finds the questions of a paper that an earlier shift has had, or whose key has been open in another paper. Plans, releases and closings warn of them.
 
 use std::{
-    collections::{BTreeSet, HashSet},
+    collections::{BTreeMap, BTreeSet},
     sync::{Arc, PoisonError},
 };
 
@@ -117,10 +117,20 @@ fn compare(service: &Service, paper: PaperRef) -> Option<RepeatedQuestions> {
     }
     let own = questions(service, paper);
     let (mut repeated, mut sources) = (BTreeSet::new(), Vec::new());
+    let mut places = BTreeMap::<u64, Vec<usize>>::new();
+    for (index, fingerprints) in own.iter().enumerate() {
+        for one in fingerprints {
+            places.entry(*one).or_default().push(index);
+        }
+    }
     for other in others {
-        let known: HashSet<u64> = questions(service, other).iter().flatten().copied().collect();
-        let is_known = |index: &usize| own[*index].iter().any(|one| known.contains(one));
-        let shared: Vec<usize> = (0..own.len()).filter(is_known).collect();
+        let shared: Vec<usize> = questions(service, other)
+            .iter()
+            .flatten()
+            .filter_map(|one| places.get(one))
+            .flatten()
+            .copied()
+            .collect();
         if !shared.is_empty() || other.paper == paper.paper {
             sources.push(other.to_string());
         }

@@ -24,10 +24,9 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     let is_used = || {
         service.centre.is_leader()
             && service.centre.read(|state| {
-                state
-                    .exams()
-                    .iter()
-                    .any(|exam| state.schedule_revision(exam.id()).is_some())
+                !state
+                    .exams_where(|id| state.schedule_revision(id).is_some())
+                    .is_empty()
             })
     };
     let troubled = portals
@@ -102,7 +101,7 @@ fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
             .publications(exam.id())
             .rfind(|one| one.value.stage == Stage::Correction)?
             .value;
-        state.timings(exam.id()).next()?;
+
         // The portals vouch for the old certificates until this very publication is live, whatever else is scheduled.
         let is_live = state
             .timings(exam.id())
@@ -112,5 +111,9 @@ fn unscheduled_corrections(state: &State, now: Instant) -> Vec<AlarmKind> {
             publication: newest.number,
         })
     };
-    state.exams().into_iter().filter_map(of_exam).collect()
+    state
+        .exams_where(|id| state.timings(id).next().is_some())
+        .into_iter()
+        .filter_map(of_exam)
+        .collect()
 }

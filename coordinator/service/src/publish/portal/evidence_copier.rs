@@ -73,7 +73,7 @@ pub(super) fn exams_with_objections(state: &State) -> Vec<(String, protocol::tim
             .max()
     };
     state
-        .exams()
+        .exams_where(|id| until(id).is_some())
         .into_iter()
         .filter_map(|exam| until(exam.id()).map(|until| (exam.name.clone(), until)))
         .collect()

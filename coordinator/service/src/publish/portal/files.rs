@@ -66,7 +66,7 @@ impl Handler for ExportPortalFile {
 /// A publication that is not scheduled does not leave the centre.
 pub(super) fn wanted(state: &State) -> BTreeMap<FileName, Revision> {
     let mut all = BTreeMap::from([(FileName::Board, state.board_revision().0)]);
-    for exam in state.exams() {
+    for exam in state.exams_where(|id| state.schedule_revision(id).is_some()) {
         let (id, name) = (exam.id(), |file| FileName::Exam(exam.name.clone(), file));
         let Some(revision) = state.schedule_revision(id) else {
             continue;

@@ -23,10 +23,8 @@ impl State {
         let has_orders = |exam: &ExamId| {
             self.orders_of(*exam).next().is_some() || self.adjustments_of(*exam).next().is_some()
         };
-        let all = self.exams().into_iter().map(crate::exam::Exam::id);
-        all.filter(|exam| self.editions(*exam).next().is_none())
-            .filter(has_orders)
-            .collect()
+        let found = self.exams_where(|exam| has_orders(&exam) && self.editions(exam).next().is_none());
+        found.into_iter().map(crate::exam::Exam::id).collect()
     }
 
     /// Withdraws each request for an order that names somebody whose personal details the current command has changed.

@@ -114,12 +114,15 @@ pub(super) async fn checked(
     client: &Client,
 ) -> Result<CorrectRegistration, Failure> {
     let (candidate, exam) = (correction.candidate, correction.exam.clone());
-    let patch = application_file::patch_of(fields, &Known::fetch(client).await?, exam.as_deref()).map_err(
-        |errors| Failure::Input {
-            message: format!("candidate {candidate} was not changed"),
-            errors: errors.into_iter().map(flagged).collect(),
-        },
-    )?;
+    let patch = application_file::patch_of(
+        fields,
+        &Known::fetch(client, exam.as_slice()).await?,
+        exam.as_deref(),
+    )
+    .map_err(|errors| Failure::Input {
+        message: format!("candidate {candidate} was not changed"),
+        errors: errors.into_iter().map(flagged).collect(),
+    })?;
     let body = registrations::Correction {
         exam,
         access_code: None,

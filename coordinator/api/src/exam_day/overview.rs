@@ -14,7 +14,7 @@ use crate::{
 };
 
 operations! {
-    /// Shows the exam day with its problems in order. It may be 1.5 seconds old, and is cheap to poll.
+    /// Shows the exam day with its problems in order. It may be a few seconds old, and is cheap to poll.
     Get "/api/v1/overview", Status,
     GetOverview {
         /// Leave out what is over, except what belongs to the newest 200 sittings.
@@ -32,7 +32,7 @@ operations! {
         problem: String,
     } => ();
 
-    /// Shows a sitting with its course over time. It may be 1.5 seconds old, and is cheap to poll.
+    /// Shows a sitting with its course over time. It may be a few seconds old, and is cheap to poll.
     Get "/api/v1/sittings/{sitting}/progress", Status,
     GetProgress { sitting: SittingId } => Arc<Progress>;
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::operation::operations;
 
 operations! {
-    /// Shows what the venues lack for the coming sittings, and whom to call. It may be 1.5 seconds old, and is cheap to poll.
+    /// Shows what the venues lack for the coming sittings, and whom to call. It may be a few seconds old, and is cheap to poll.
     Get "/api/v1/readiness", Status,
     GetReadiness {
         /// Its name or number. Left out: all that the caller sees.

@@ -25,6 +25,18 @@ pub(crate) async fn exam(cx: &Context, name: &str) -> Result<Option<ExamRow>, Se
     Ok(None)
 }
 
+/// The recent exams for a picker. An older one that the address names comes first.
+pub(crate) async fn exams_with(cx: &Context, name: &str) -> Result<Vec<ExamRow>, ServiceError> {
+    let mut rows = cx.call(ListExams { recent: true }).await?;
+    if !name.is_empty()
+        && rows.iter().all(|row| !row.name.eq_ignore_ascii_case(name))
+        && let Some(older) = exam(cx, name).await?
+    {
+        rows.insert(0, older);
+    }
+    Ok(rows)
+}
+
 pub(crate) async fn sitting(cx: &Context, id: u32) -> Result<Option<SittingRow>, ServiceError> {
     for recent in [true, false] {
         if let Some(row) = cx

@@ -147,7 +147,7 @@ impl Client {
         parameters: &Parameters,
         body: Bytes,
     ) -> Result<Response, Failure> {
-        let mut problems = Vec::new();
+        let (mut problems, mut has_answered) = (Vec::new(), false);
         for base in &self.urls {
             let url = address(base, spec, suffix, parameters);
             let (request, upload) = self.request(spec, url, body.clone());
@@ -173,6 +173,7 @@ impl Client {
                         return Err(failure);
                     }
                     problems.push(format!("{base}: {failure}"));
+                    has_answered |= !is_gone;
                 }
                 Err(error) => {
                     let why = error.as_ref().map_or_else(silence, sentence);
@@ -192,6 +193,9 @@ impl Client {
             .any(|problem| problem.contains("invalid peer certificate"))
         {
             problems.push("check this machine's date; if the CA was replaced, take a copy of an ops.json that is in use".into());
+        }
+        if has_answered {
+            return Err(Failure::Unreachable(problems.join("; ")));
         }
         Err(Failure::Unreachable(format!(
             "the main server did not answer: {}. These are the `urls` in {}",
@@ -296,7 +300,11 @@ pub(super) async fn piece(response: &mut Response) -> Result<Option<Bytes>, Fail
     piece
         .map_err(|_| silence())
         .and_then(|piece| piece.map_err(|error| sentence(&error)))
-        .map_err(|why| Failure::Unreachable(format!("the answer broke off: {why}")))
+        .map_err(|why| {
+            Failure::Unreachable(format!(
+                "the answer broke off; try again, or see `parikshactl status` ({why})"
+            ))
+        })
 }
 
 fn silence() -> String {

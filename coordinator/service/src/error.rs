@@ -318,7 +318,8 @@ impl From<SheetError> for ServiceError {
             | SheetError::Differences(_)
             | SheetError::Malformed(..)
             | SheetError::Gone => Self::conflict(error.to_string()),
-            SheetError::Disk(_) | SheetError::Failed(_) => Self::fault(error),
+            SheetError::Disk(error) => error.into(),
+            SheetError::Failed(_) => Self::fault(error),
         }
     }
 }

@@ -53,7 +53,7 @@ impl Service {
     pub fn begin() -> Self {
         let (writer, mut feeding) = (Arc::<OnceLock<LivenessProbe>>::default(), JoinSet::new());
         feeding.spawn(report_progress(Arc::clone(&writer), bytes_read, || {
-            notify(NotifyState::ExtendTimeoutUsec(EXTENSION_US))
+            notify(NotifyState::ExtendTimeoutUsec(EXTENSION_US));
         }));
         if let Some(limit) = sd_notify::watchdog_enabled() {
             let writer = Arc::clone(&writer);

@@ -108,12 +108,28 @@ async fn lose_files(cluster: &Cluster, drive: &Drive, memories: &Memories) -> Re
         "{refusal:?}"
     );
 
+    let backup = tokio::process::Command::new(&cluster.program)
+        .args(["as-coordinator", "backup", "--data"])
+        .args([cluster.path(COORDINATOR), cluster.path("one.backup")])
+        .output()
+        .await?;
+    let export = ctl(cluster, "sitting export 1 --out @records").await;
+    for said in [format!("{backup:?}"), format!("{export:?}")] {
+        ensure!(
+            said.contains("damaged or missing") && !said.contains("not answer"),
+            "{said}"
+        );
+    }
+
     drive.disk.plug_in();
     until("the archive is repaired", async || {
         receipts_hold(cluster, memories).await?;
         let alarms = ctl(cluster, "status").await?["alarms"].to_string();
-        ensure!(!alarms.contains("archive"), "{alarms}");
-        Ok(())
+        ensure!(
+            !alarms.contains("archive") && alarms.contains("has repaired"),
+            "{alarms}"
+        );
+        ctl(cluster, "sitting export 1 --out @records").await.map(drop)
     })
     .await
 }

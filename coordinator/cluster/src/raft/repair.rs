@@ -20,20 +20,20 @@ const PENDING_BYTES_MAX: usize = 256 << 20;
 
 /// Picks the frames of damaged files out of a stream, in which each log's frames come in order.
 pub(crate) struct ArchiveRepair {
-    archive: Archive,
+    centre: Centre,
     /// The files that are still wanted, by their log and last sequence, with their frames so far.
     files: BTreeMap<(LogId, Sequence), (Span, Vec<Frame>)>,
     pending_bytes: usize,
 }
 
 impl ArchiveRepair {
-    fn new(archive: &Archive, spans: impl IntoIterator<Item = Span>) -> Self {
+    fn new(centre: &Centre, spans: impl IntoIterator<Item = Span>) -> Self {
         let files = spans
             .into_iter()
             .map(|span| ((span.log, span.end.sequence), (span, Vec::new())))
             .collect();
         Self {
-            archive: archive.clone(),
+            centre: centre.clone(),
             files,
             pending_bytes: 0,
         }
@@ -62,7 +62,12 @@ impl ArchiveRepair {
         frames.push(frame);
         if is_last && let Some((span, frames)) = self.files.remove(&key) {
             self.pending_bytes -= frames.iter().map(|frame| frame.bytes().len()).sum::<usize>();
-            self.archive.write(span, &frames)?;
+            self.centre.archive().write(span, &frames)?;
+            let text = format!(
+                "the main server's machine {} has repaired files of past answers within the last day, and lost nothing; unless somebody deleted them, check its disk",
+                self.centre.id()
+            );
+            self.centre.inner.others.note(self.centre.now(), text);
             tracing::warn!(log = %span.log, last = span.end.sequence.0, "an archive file is repaired");
         }
         Ok(())
@@ -74,10 +79,15 @@ impl Centre {
         &self.inner.machine.state_disk().archive
     }
 
+    /// Fails if archived frames of these logs are known to be unreadable. A download asks first, because later it can only break off. Blocks.
+    pub fn require_archive(&self, is_wanted: impl Fn(&LogId) -> bool) -> Result<(), super::StateDiskError> {
+        self.archive().require_intact(is_wanted)
+    }
+
     /// Begins a repair of all files that are known to be damaged.
     pub(crate) fn archive_repair(&self) -> ArchiveRepair {
         ArchiveRepair::new(
-            self.archive(),
+            self,
             self.archive()
                 .entries(|entry| entry.is_damaged)
                 .into_iter()
@@ -99,7 +109,7 @@ impl Centre {
             frames.extend(self.frames_from_anybody(span.log, at).await?);
             at = frames.last().map_or(at, Watermark::after);
         }
-        let mut repair = ArchiveRepair::new(self.archive(), [span]);
+        let mut repair = ArchiveRepair::new(self, [span]);
         daemon::blocking::spawn(move || frames.into_iter().try_for_each(|frame| repair.offer(frame))).await?
     }
 

@@ -58,6 +58,7 @@ impl Centre {
                 all.into_iter()
                     .rev()
                     .take(SITTINGS_NAMED_MAX)
+                    .rev()
                     .map(|id| id.0)
                     .collect()
             });

@@ -91,6 +91,7 @@ fn sentences(answer: &ReceiptAnswer) -> String {
     let scored = match (answer.scored_from_it, &answer.total) {
         (None, _) => "not scored yet".to_owned(),
         (Some(yes), Some(total)) => format!("{} (marks: {total})", word(yes)),
+        (Some(yes), None) if answer.policy.is_none() => format!("{} (by the signed answer sheet)", word(yes)),
         (Some(yes), None) => word(yes).to_owned(),
     };
     let besides: Vec<String> = answer.counts_besides.iter().map(u16::to_string).collect();

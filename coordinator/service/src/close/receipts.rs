@@ -62,12 +62,8 @@ fn answer(
     let held_digest = attempt
         .as_ref()
         .map(|attempt| attempt.digest(LatePolicy::InTimeOnly));
-    if held
-        && held_digest != Some(receipt.digest)
-        && attempt
-            .as_ref()
-            .is_some_and(|attempt| !attempt.reopened.is_empty() && !is_handed_in(attempt, receipt))
-    {
+    let is_reopened = |one: &MergedAttempt| !one.reopened.is_empty() && !is_handed_in(one, receipt);
+    if held && held_digest != Some(receipt.digest) && attempt.as_ref().is_some_and(is_reopened) {
         differences.push(
             "the exam was opened again after this receipt: check the candidate's last receipt instead"
                 .to_owned(),
@@ -93,8 +89,12 @@ fn answer(
     if set.is_some() && score.is_none() {
         differences.push("the sitting is scored, but this candidate has no score".to_owned());
     }
-    let scored_digest = score.map(|score| score.digest);
-    let policy = set.map_or(LatePolicy::InTimeOnly, |set| set.policy);
+    let by_sheet = set.is_none() && state.is_closed(receipt.attempt.sitting);
+    let (policy, scored_digest) = match set {
+        Some(set) => (set.policy, score.map(|score| score.digest)),
+        None if by_sheet => on_sheet(state, receipt, &mut differences),
+        None => (LatePolicy::InTimeOnly, None),
+    };
     let what = match policy {
         LatePolicy::CountLate => "the responses that were scored (late ones counted)",
         LatePolicy::InTimeOnly => "the responses that were scored",
@@ -106,7 +106,7 @@ fn answer(
     ReceiptAnswer {
         genuine,
         held,
-        scored_from_it: set.map(|_| scored_digest == Some(expected(policy))),
+        scored_from_it: (by_sheet || set.is_some()).then(|| scored_digest == Some(expected(policy))),
         receipt_digest: receipt.digest.to_string(),
         held_digest: held_digest
             .filter(|_| !is_sealed)
@@ -118,6 +118,24 @@ fn answer(
         warnings: Vec::new(),
         policy: set.map(|set| policy_name(set.policy).to_owned()),
     }
+}
+
+/// An exam has no stored scores: its results are computed from the signed answer sheets. Returns the sheet's policy and digest.
+fn on_sheet(
+    state: &state::State,
+    receipt: &Receipt,
+    differences: &mut Vec<String>,
+) -> (LatePolicy, Option<Hash>) {
+    let Some(attempt) = state.sheet_attempt(receipt.attempt) else {
+        differences.push("the exam is closed, but no signed answer sheet has this attempt".to_owned());
+        return (LatePolicy::InTimeOnly, None);
+    };
+    let policy = if attempt.counts_late {
+        LatePolicy::CountLate
+    } else {
+        LatePolicy::InTimeOnly
+    };
+    (policy, Some(attempt.merged(receipt.paper).digest(policy)))
 }
 
 /// Whether the receipt is for the submission by a person that stands: then all of it counts.

@@ -71,7 +71,8 @@ impl Handler for GetBackup {
         // Under another key nobody could restore it.
         authority::of_cluster(&service.centre, &service.cluster_key).map_err(ServiceError::conflict)?;
         let centre = service.centre.clone();
-        let pieces = blocking::run(move || centre.backup()).await??;
+        let pieces =
+            blocking::run(move || centre.require_archive(|_| true).and_then(|()| centre.backup())).await??;
         Ok(Download::new(
             BINARY,
             backup_file::sealed(&service.cluster_key, pieces),

@@ -340,7 +340,7 @@ impl State {
     }
 
     /// An attempt as the sheet that counts has it.
-    pub(crate) fn sheet_attempt(&self, key: AttemptKey) -> Option<SheetAttempt> {
+    pub fn sheet_attempt(&self, key: AttemptKey) -> Option<SheetAttempt> {
         let exam = self.sitting(key.sitting)?.exam()?;
         let sheet = self.sheet(exam, key.candidate)?.sheet().ok()?;
         sheet.attempts.into_iter().find(|one| one.sitting == key.sitting)

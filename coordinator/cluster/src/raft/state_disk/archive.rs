@@ -131,6 +131,18 @@ impl Archive {
         }
     }
 
+    /// Fails if a file of these logs is missing, or known to be damaged.
+    pub(in crate::raft) fn require_intact(
+        &self,
+        is_wanted: impl Fn(&LogId) -> bool,
+    ) -> Result<(), StateDiskError> {
+        self.find_missing();
+        let damaged = self.entries(|entry| entry.is_damaged && is_wanted(&entry.span.log));
+        damaged.first().map_or(Ok(()), |entry| {
+            Err(StateDiskError::Archive(self.path(entry.span)))
+        })
+    }
+
     fn damage(&self, span: Span, error: &anyhow::Error) -> StateDiskError {
         let path = self.path(span);
         if let Some(entry) = self.catalogue().get_mut(&(span.log, span.end.sequence))

@@ -7,7 +7,7 @@ use ops_api::{
             Attendance, ExportAttendance, GetAttendance, HallReport, HallSheets, MakeHallSheets, NewHallCode,
             ReplaceHallCode,
         },
-        overview::{GetOverview, GetProgress},
+        overview::GetProgress,
     },
     machines::districts::ListDistricts,
 };
@@ -108,7 +108,7 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         })
         .await?;
     let (overview, wanted) = (
-        cx.call(GetOverview { recent: true }).await?,
+        crate::lookup::overview_with(&cx, cx.form.get("sitting")?).await?,
         cx.form.text("district"),
     );
     let found = progress

@@ -12,7 +12,7 @@ use ops_api::{
     Call,
     machines::districts::{DistrictRow, ListDistricts},
     prepare::{
-        exams::{ExamAction, ExamRow, ExamStep, ListExams},
+        exams::{ExamAction, ExamRow, ExamStep},
         registrations::{
             CheckRegistrations, EntryChecked, ImportRegistrations, RegistrationChunk, RegistrationsTaken,
             ReserveNumbers, SaveMeanings,
@@ -134,7 +134,8 @@ impl Checked {
 }
 
 pub(crate) async fn page(cx: Context) -> PageResult {
-    let (mut exams, asked) = (cx.call(ListExams { recent: true }).await?, cx.form.text("exam"));
+    let asked = cx.form.text("exam");
+    let mut exams = crate::lookup::exams_with(&cx, &asked).await?;
     exams.retain(|exam| exam.can(ExamAction::Import) && (exam.step < ExamStep::Over || exam.name == asked));
     // One export is usually for all the exams that wait for theirs.
     let is_first_import = exams

@@ -48,7 +48,7 @@ struct Blank {
 pub(crate) async fn page(cx: Context) -> PageResult {
     let (mut districts, exams) = (
         cx.call(ListDistricts {}).await?,
-        cx.call(ListExams { recent: true }).await?,
+        crate::lookup::exams_with(&cx, &cx.form.text("people")).await?,
     );
     districts.retain(|one| one.nodes > 0);
     let entered = Some(cx.call(GetBoard {}).await?.name).filter(|name| !name.is_empty());
@@ -61,7 +61,8 @@ pub(crate) async fn page(cx: Context) -> PageResult {
         banks: draws
             .map(|one| (one.request.sources.join(","), one.request.blueprint.title))
             .collect(),
-        proposes_test: exams.first().map_or(districts.len() == 1, ExamRow::has_slips),
+        proposes_test: cx.form.has("people")
+            || exams.first().map_or(districts.len() == 1, ExamRow::has_slips),
         districts,
         earlier: exams
             .iter()

@@ -47,20 +47,13 @@ pub(super) async fn folder(
     prepare(folder)?;
     let set = chosen(options, &sets::list(options.sitting, client).await?)?;
     let cluster = client.call(GetCluster {}).await?;
-    // The coordinator writes each table on one thread, so all are fetched at once.
-    let files = tables::EXPORTED.iter().map(|table| {
-        let request = ExportTable {
-            sitting: options.sitting,
-            table: table.name.to_owned(),
-            key_version: Some(set.key_version),
-            count_late: Some(set.policy == warnings::COUNT_LATE),
-            all_columns: true,
-        };
-        write_table(request, table, (folder, format), client)
-    });
-    let files = output
-        .spin("writing the tables", futures::future::try_join_all(files))
-        .await?;
+    let files = write_tables(
+        &tables::EXPORTED,
+        (options.sitting, Some(&set)),
+        (folder, format),
+        client,
+    );
+    let files = output.spin("writing the tables", files).await?;
     let all = sets::list(options.sitting, client).await?;
     let now = chosen(options, &all)?;
     if (now.key_version, &now.policy, now.finished) != (set.key_version, &set.policy, set.finished) {
@@ -103,18 +96,13 @@ pub(crate) async fn records(
         format,
     } = *options;
     prepare(out)?;
-    let mut files = Vec::new();
-    for table in [tables::EVENTS, tables::MARKS] {
-        let request = ExportTable {
-            sitting,
-            table: table.name.to_owned(),
-            key_version: None,
-            count_late: None,
-            all_columns: true,
-        };
-        let file = write_table(request, &table, (out, format), client);
-        files.push(output.spin(&format!("writing {}", table.name), file).await?);
-    }
+    let files = write_tables(
+        &[tables::EVENTS, tables::MARKS],
+        (sitting, None),
+        (out, format),
+        client,
+    );
+    let files = output.spin("writing the tables", files).await?;
     output.show(&files, |files| {
         format!(
             "the records of sitting {sitting} are in {}\n{}",
@@ -149,6 +137,33 @@ fn chosen(options: &ExportOptions, all: &[ScoreSetRow]) -> Result<ScoreSetRow, F
             "sitting {} has no finished scores of that kind; parikshactl result versions {} lists what there is",
             options.sitting, options.sitting
         ))
+    })
+}
+
+/// Fetches all tables at once, because the coordinator writes each on one thread. A failure leaves none, so the folder can be used again.
+async fn write_tables(
+    all: &[Table],
+    (sitting, set): (protocol::ids::SittingId, Option<&ScoreSetRow>),
+    (folder, format): (&Path, ExportFormat),
+    client: &Client,
+) -> Result<Vec<FileEntry>, Failure> {
+    let writing = all.iter().map(|table| {
+        let request = ExportTable {
+            sitting,
+            table: table.name.to_owned(),
+            key_version: set.map(|set| set.key_version),
+            count_late: set.map(|set| set.policy == warnings::COUNT_LATE),
+            all_columns: true,
+        };
+        write_table(request, table, (folder, format), client)
+    });
+    futures::future::try_join_all(writing).await.inspect_err(|_| {
+        for table in all {
+            for suffix in ["", ".part"] {
+                let _ =
+                    std::fs::remove_file(folder.join(format!("{}.{}{suffix}", table.name, format.ending())));
+            }
+        }
     })
 }
 

@@ -13,7 +13,7 @@ use protocol::{
 };
 
 use super::response_cell;
-use crate::{Service, blocking, exam_day::halls::sheets, query::halls::describe};
+use crate::{Service, ServiceError, blocking, exam_day::halls::sheets, query::halls::describe};
 
 /// Bytes of frames that are read at once. Each read verifies the stored run of 64 KiB again in which the last one ended.
 const FRAMES_BYTES: usize = 1024 * 1024;
@@ -24,9 +24,10 @@ static ANSWERED: LazyLock<EscapedCell> = LazyLock::new(|| EscapedCell::new("answ
 type HallNames = BTreeMap<HallId, String>;
 
 /// As CSV. A record that cannot be read here names no sitting; it stands in each sitting's table.
-pub(super) fn csv(service: &Service, sitting: SittingId) -> Download {
+pub(super) fn csv(service: &Service, sitting: SittingId) -> Result<Download, ServiceError> {
     let centre = service.centre.clone();
     let logs: Vec<LogId> = centre.read(|state| state.logs_of_sitting(sitting).collect());
+    centre.require_archive(|log| logs.contains(log))?;
     let halls: HallNames = sheets::halls(
         service,
         &service.centre.read(|state| state.candidates_of([sitting])),
@@ -39,7 +40,7 @@ pub(super) fn csv(service: &Service, sitting: SittingId) -> Download {
         .into_iter()
         .flat_map(move |log| centre.all_frames(log, Sequence(1), FRAMES_BYTES));
     let chunks = frames.map(move |frames| rows(&frames?, sitting, &halls));
-    blocking::csv(EVENTS.header(), chunks)
+    Ok(blocking::csv(EVENTS.header(), chunks))
 }
 
 /// The frames must be of one log.

@@ -40,7 +40,7 @@ impl Handler for ExportTable {
         let download = match table.as_str() {
             name if name == RESULTS.name => rows::respond(service.clone(), set()?, rows::Format::Csv).await,
             name if name == RESPONSES.name => responses::csv(&service, set()?).await,
-            name if name == EVENTS.name => blocking::run(move || events::csv(&service, sitting)).await,
+            name if name == EVENTS.name => blocking::run(move || events::csv(&service, sitting)).await?,
             name if name == MARKS.name => Ok(marks::history(service, sitting, withdrawn)),
             name => Err(ServiceError::not_found(format!(
                 "there is no table {name}; there are results, responses, events and marks"

@@ -211,7 +211,7 @@ impl<'a> Checker<'a> {
     fn check_open(&self, held: Option<&Registration>, new: &Registration) -> Result<(), Fault> {
         let is_closed = self.state.editions(self.exam).next().is_some();
         if is_closed && held.is_none_or(|held| !exams::sheet::is_same_person(held, new)) {
-            let why = "the exam is closed, so its registrations cannot change; two officers can admit another name or category by an exception";
+            let why = "the exam is closed, so its registrations cannot change; add an exception to that exam for another name or category";
             return Err(("", why.into()));
         }
         Ok(())

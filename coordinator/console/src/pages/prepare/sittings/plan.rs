@@ -4,7 +4,7 @@ use ops_api::{
     CreateSitting, PlanWarning, SittingRow,
     exam_day::overview::{GetOverview, Overview},
     prepare::{
-        exams::{ExamAction, ExamRow, ExamStep, ListExams},
+        exams::{ExamAction, ExamRow, ExamStep},
         sittings::{PlanSitting, PreviewSitting, Replan, ReplanSitting},
     },
 };
@@ -52,7 +52,8 @@ pub(crate) async fn new(cx: Context) -> PageResult {
             recent: !cx.form.has("paper"),
         })
         .await?;
-    let (mut exams, asked) = (cx.call(ListExams { recent: true }).await?, cx.form.text("exam"));
+    let asked = cx.form.text("exam");
+    let mut exams = crate::lookup::exams_with(&cx, &asked).await?;
     exams.retain(|exam| exam.can(ExamAction::Plan));
     let title = exams.iter().find(|exam| exam.name == asked).map(|exam| {
         let shifts = exam.sittings.iter().filter(|row| row.reserve_of.is_none());

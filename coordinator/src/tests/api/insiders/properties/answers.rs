@@ -277,3 +277,24 @@ async fn counts_times_genuine_receipts_and_a_closed_sittings_frames_stay_readabl
     assert_eq!(shown, json!([true, true, null, []]));
     board.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn after_the_closing_a_receipt_is_compared_with_the_signed_sheet() {
+    for given in GIVEN {
+        let board = Board::running(Mode::Exam, PAPER, &[1, 2]).await;
+        hand_in(&board, 1, given).await;
+        board.sit(1, 2, given).await;
+        let check = async || {
+            board
+                .post("auditor", "receipts/check", receipt(&board, 1, 0))
+                .await
+                .unwrap()
+        };
+        assert_eq!(check().await["scored_from_it"], Value::Null);
+        board.close().await;
+        let checked = check().await;
+        assert_eq!(checked["scored_from_it"], given == RIGHT, "{checked}");
+        assert_eq!(checked["scored_digest"], digest_of(given).to_string());
+        board.stop().await;
+    }
+}

@@ -232,6 +232,8 @@ impl Pc {
         );
         let mut said = format!("coordinator {megabytes} MB");
         for path in ["/today", "/exams", "/papers", "/papers/1v1"] {
+            // Today names no test, because all are over.
+            let expected = if path == "/exams" { "Test-" } else { "</main>" };
             let began = Instant::now();
             let page = self
                 .http
@@ -241,7 +243,7 @@ impl Pc {
                 .await?
                 .error_for_status()?;
             ensure!(
-                page.url().path() == path && page.text().await?.contains("</main>"),
+                page.url().path() == path && page.text().await?.contains(expected),
                 "{path} is not shown"
             );
             write!(said, ", {path} {:.0?}", began.elapsed())?;

@@ -33,7 +33,7 @@ impl Catalogue {
             )
         });
         let earlier = before.former_seats.iter().map(|(key, seat)| (*key, seat.clone()));
-        // Each question goes through the lists of all years, and one student leaves many lists.
+        // The results of `knows` are cached, because it searches every list and one student can leave many lists.
         let mut is_known = HashMap::new();
         let mut is_gone = |&(exam, id): &(Option<ExamId>, CandidateId)| {
             !self.is_listed(exam, id)

@@ -205,7 +205,7 @@ impl State {
         self.exams_where(|_| true)
     }
 
-    /// Those of [`Self::exams`] that are wanted. It spares sorting the others, and hashing their names for [`Exam::id`].
+    /// Returns the exams whose id passes the filter, the newest first. This is faster than filtering the result of [`Self::exams`].
     pub fn exams_where(&self, is_wanted: impl Fn(ExamId) -> bool) -> Vec<&Exam> {
         let mut all: Vec<_> = self
             .subjects

@@ -1,5 +1,5 @@
 //! An attempt without its items. Its maps have an entry or two each, but their leaves take 3.5 kB. So it is kept encoded once it is
-//! handed in, in a tenth of that.
+//! handed in, in about 0.5 kB.
 
 use std::borrow::Cow;
 
@@ -30,7 +30,7 @@ impl PartialEq for Remainder {
 impl Eq for Remainder {}
 
 impl Remainder {
-    /// Takes a few microseconds for an attempt that is handed in. [`crate::Milestones`] cost nothing.
+    /// Decodes an attempt that is handed in. A scan should use [`crate::Milestones`] where they are enough.
     pub fn get(&self) -> Cow<'_, MergedAttempt> {
         match &self.0 {
             Form::Decoded(attempt) => Cow::Borrowed(attempt),

@@ -46,7 +46,7 @@ const invite = (name, district) => desk().follow("sudo parikshactl node invite m
 export async function theCentre() {
   const names = ["centre-1", "centre-2", "centre-3", "mumbai-1", "mumbai-2", "pune-1", "pune-2"];
   for (const [place, name] of names.entries()) {
-    machines[name] = await Machine.fresh(name, place % 2 ? "trixie" : "bookworm", 11 + place, { disk: DISKS[name] });
+    machines[name] = await Machine.fresh(name, place % 2 ? "trixie" : "bookworm", 11 + place, { disk: DISKS[name], share: name === "centre-2" });
     if (name.startsWith("centre")) await enter(`${name}.example.org`, machines[name].address);
   }
   console.log(await timed(desk(), async () => {

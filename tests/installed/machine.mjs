@@ -10,13 +10,15 @@ import { ROOTS, WORK, eventually, run, serve, sh, succeeded } from "./shell.mjs"
 /** The test's own address: the halls' computers, the name server and the CA. */
 export const OUTSIDE = "10.77.0.1";
 
+export const SHARE = "/srv/share";
+
 const GROUPS = existsSync("/sys/fs/cgroup/unified") ? ["/sys/fs/cgroup/unified", "/sys/fs/cgroup/systemd"] : ["/sys/fs/cgroup"];
 
 let made = 0;
 
 export class Machine {
-  /** `disk` is a folder that gets a disk of its own, of 3 GiB. */
-  static async fresh(name, suite, number, { disk } = {}) {
+  /** `disk` is a folder that gets a disk of its own, of 3 GiB. With `share`, a FUSE mount at `SHARE` stands for another machine's share. */
+  static async fresh(name, suite, number, { disk, share } = {}) {
     const id = `m${++made}`;
     const machine = Object.assign(new Machine(), { name, suite, number, id, address: `10.77.0.${number}`, binds: "" });
     const folder = `${WORK}/${id}`;
@@ -35,6 +37,10 @@ export class Machine {
       machine.disk = `${folder}/disk`;
       machine.binds = `--bind ${machine.disk}:${disk}`;
       await sh(`truncate -s 3G ${folder}/disk.img; mkfs.ext4 -q -m 0 ${folder}/disk.img; mount -o loop ${folder}/disk.img ${machine.disk}`);
+    }
+    if (share) {
+      machine.binds += ` --bind ${folder}/share:${SHARE}`;
+      await sh(`mkdir ${folder}/{exported,share}; bindfs ${folder}/exported ${folder}/share`);
     }
     machine.askForNames(OUTSIDE);
     await machine.bring("this");
@@ -84,6 +90,8 @@ export class Machine {
 
   /** What the service's systemd says of it. */
   service = (unit, property) => this.do(`sudo systemctl show --value -p ${property} ${unit}`);
+
+  mountShare = (folder) => this.do(`sudo mkdir -p ${folder} && sudo mount --bind ${SHARE} ${folder}`);
 
   /** The packages of a version lie in the home folder, and no others. */
   bring = (version) => sh(`rm -f ${this.root}/home/it/*.deb; cp ${WORK}/${version}/*.deb ${this.root}/home/it/`);

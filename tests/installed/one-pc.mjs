@@ -190,7 +190,7 @@ export async function onePcIsUpgraded() {
   const program = programOf(RELEASES.newest);
   if (!existsSync(program)) return skip(program);
   await packageReleased(program);
-  const pc = college.pc = await Machine.fresh("old-pc", process.argv.includes("--one-pc") ? "bookworm" : "trixie", 106);
+  const pc = college.pc = await Machine.fresh("old-pc", process.argv.includes("--one-pc") ? "bookworm" : "trixie", 106, { share: true });
   const running = async () => pc.do(`sudo /proc/${await pc.service("pariksha", "MainPID")}/exe --version`);
   const begin = async (exam, number) => {
     const { paper, id } = await plan(exam, number);
@@ -225,8 +225,12 @@ export async function onePcIsUpgraded() {
   assert.equal((await board.ctl("upgrade show")).finished, false);
   assert.match(await pc.do("sudo pariksha ctl upgrade finish"), /The upgrade is finished/u);
   await hasAllAnswers();
+  await pc.mountShare("/media/pariksha/share");
+  await pc.do("sudo pariksha setup --backup /media/pariksha/share");
   await begin("after", 2);
   await close("after");
+  const check = "sudo pariksha as-coordinator restore --check /media/pariksha/share --cluster-key /var/lib/pariksha/cluster.key";
+  await eventually(async () => assert.match(await pc.do(check), /It is whole.*sittings 2, answers 8\b/su));
   return pc.lose();
 }
 

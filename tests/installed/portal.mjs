@@ -14,7 +14,8 @@ import { WORK, eventually, sh } from "./shell.mjs";
 const UNIT = "pariksha-portal";
 const [FIRST, SECOND] = ["results.example.org", "results-2.example.org"];
 const [NUMBER, CODE] = [700_001, "K7QDM2XAH4TWR9BN"];
-const EVIDENCE = Buffer.concat([Buffer.from("%PDF-1.4\n"), randomBytes((2 << 20) - 9)]);
+const largestPdf = () => Buffer.concat([Buffer.from("%PDF-1.4\n"), randomBytes((2 << 20) - 9)]);
+const EVIDENCE = largestPdf();
 const ACME = { "sudo lego": `sudo LEGO_CA_CERTIFICATES=/etc/acme.crt lego --server https://${OUTSIDE}:14000/dir` };
 const INVITE = `sudo parikshactl portal invite https://${FIRST}`;
 const SETUP = "sudo pariksha-portal setup --certificate";
@@ -176,6 +177,13 @@ export async function portalWithoutALine() {
   await machine.lose();
 }
 
+/** Waits until the first portal shows the objections that each portal took, and returns the older first. */
+const bothObjections = () => eventually(async () => {
+  const objections = (await myExam(FIRST)).objections.toSorted((one, other) => one.at - other.at);
+  assert.deepEqual(objections.map(({ ground }) => ground), ["wrong-key", "details"]);
+  return objections;
+});
+
 export async function portalAlarms() {
   const machine = machines.portal;
   await machine.do("sudo sed -i '/^\\[http\\]/a connections_max = 16' /var/lib/pariksha-portal/portal.toml");
@@ -186,9 +194,12 @@ export async function portalAlarms() {
   await monitorPortals(desk());
   await eventually(async () => assert.equal((await query('pariksha_portal_live_publication{exam="tet-1"}'))[0]?.value[1], "3"));
 
+  // The centre hands on the objection that the second portal took, so the candidate can change it here.
+  const [, { at }] = await bothObjections();
+  const change = { ...objection("marks", largestPdf()), replaces: at };
   await fill(machine, 4);
   try {
-    await eventually(async () => assert.equal((await visit(FIRST, "/api/v1/me/tet-1/objections/3/0", "PUT", objection("marks", EVIDENCE))).status, 507));
+    await eventually(async () => assert.equal((await visit(FIRST, "/api/v1/me/tet-1/objections/3/0", "PUT", change)).status, 507));
     assert.equal((await myExam(FIRST)).result.status, "qualified");
     await fires("ParikshaPortalDiskLow", "ParikshaPortalStorageFails");
   } finally {
@@ -217,8 +228,8 @@ export async function portalIsLost() {
   for (const words of ["sudo apt install ./pariksha-portal", `${INSTALL} -t`]) await machine.follow(words);
   await machine.follow(SETUP, {}, `${invitation}\n`);
   await inStep();
-  await eventually(async () => assert.equal((await myExam(FIRST)).objections.length, 1));
-  const { result, objections: [{ answer, evidence }] } = await myExam(FIRST);
+  const [{ answer, evidence }] = await bothObjections();
+  const { result } = await myExam(FIRST);
   assert.deepEqual([result.certificate, answer.is_accepted], ["stands", true]);
   await board.ctl(`objection evidence tet-1 1 ${evidence.id} --out evidence.pdf`);
   assert.ok(desk().read("evidence.pdf").equals(EVIDENCE));

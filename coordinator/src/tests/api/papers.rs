@@ -84,3 +84,19 @@ async fn questions_that_cannot_be_delivered_are_left_out_only_where_that_is_want
     assert_eq!(answer.await.unwrap().status().as_u16(), 400);
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn papers_that_are_imported_at_once_each_get_a_number() {
+    let cluster = Cluster::start().await;
+    let teacher = async |name: &str| {
+        for number in 0..10 {
+            let request = cluster.http().post(cluster.url("papers?title=T&format=gift"));
+            let request = request.body(format!("{name} {number}? {{=a ~b}}\n"));
+            let reply = request.bearer_auth(&cluster.context.token).send().await.unwrap();
+            assert!(reply.status().is_success(), "{:?}", reply.text().await);
+        }
+    };
+    tokio::join!(teacher("Asha"), teacher("Bala"), teacher("Meera"));
+    assert_eq!(cluster.get::<Vec<PaperRow>>("papers").await.len(), 30);
+    cluster.stop().await;
+}

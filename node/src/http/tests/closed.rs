@@ -189,3 +189,17 @@ async fn a_device_still_saves_its_answers_in_a_closed_exam() {
     assert_eq!(kept, 1);
     node.stop().await;
 }
+
+#[tokio::test]
+async fn a_sign_in_leaves_a_record_only_while_the_exam_is_open() {
+    for is_closed in [false, true] {
+        let directory = tempfile::tempdir().unwrap();
+        let node = Node::open(&directory).await;
+        if is_closed {
+            node.close_exam();
+        }
+        node.signed_in().await;
+        assert_eq!(node.attempts.table().get(KEY).is_none(), is_closed);
+        node.stop().await;
+    }
+}

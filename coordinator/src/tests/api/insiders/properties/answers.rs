@@ -298,3 +298,20 @@ async fn after_the_closing_a_receipt_is_compared_with_the_signed_sheet() {
         board.stop().await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_resits_receipt_waits_for_the_resits_closing_and_is_compared_with_its_own_attempt() {
+    let board = with_a_resit().await;
+    hand_in(&board, 2, RIGHT).await;
+    let check = async || {
+        let checked = board
+            .post("auditor", "receipts/check", receipt(&board, 2, 0))
+            .await
+            .unwrap();
+        json!([checked["scored_from_it"], checked["scored_digest"]])
+    };
+    assert_eq!(check().await, json!([null, null]));
+    board.close().await;
+    assert_eq!(check().await, json!([true, digest_of(RIGHT).to_string()]));
+    board.stop().await;
+}

@@ -66,19 +66,19 @@ parameters! {
         "swarm sign-in-rush, version 0.1.0: 12,000 sign in within 60 s at one exam server, and start within another 60; more was not tried";
     SPARE_NODES = 1.0, "nodes", Assumed, "nodes that may fail in a district" as "exam servers that may fail in a district",
         "no acknowledged answer is lost with any one exam server";
-    HTTPS_ANSWERS = 21_700.0, "1/s a core", Measured, "durable answers over HTTPS",
+    HTTPS_ANSWERS = 25_100.0, "1/s a core", Measured, "durable answers over HTTPS",
         "docs/developing/measurements.md: 64 connections, one answer a request";
     HANDSHAKES = 5_900.0, "1/s a core", Assumed, "full TLS handshakes",
         "the TLS library alone";
     NODE_CORES = 2.0, "cores", Assumed, "cores of a node" as "cores of an exam server",
         "as many as the measurements have";
-    CONNECTION_BYTES = 25_700.0, "B", Measured, "memory of a signed-in connection",
-        "docs/developing/measurements.md: 25.1 KiB for an idle one, over TLS";
+    CONNECTION_BYTES = 26_400.0, "B", Measured, "memory of a signed-in connection",
+        "docs/developing/measurements.md: 25.8 KiB for an idle one, over TLS";
     NODE_ANSWER_BYTES = 65.0, "B", Measured, "memory of an answer at a node" as "memory of an answer at an exam server",
         "tests/bench/start_up/plan_test.rs: with the next figure, a bound for a sitting that was read from the disk; a text takes its length more";
     NODE_ATTEMPT_BYTES = 5_000.0, "B", Measured, "memory of an attempt at a node" as "memory of an attempt at an exam server",
         "tests/bench/start_up/plan_test.rs: the part that does not grow with the answers";
-    NODE_SAVE_BYTES = 114.0, "B", Measured, "memory of a save at a running node" as "memory of a save at a running exam server",
+    NODE_SAVE_BYTES = 97.0, "B", Measured, "memory of a save at a running node" as "memory of a save at a running exam server",
         "docs/developing/measurements.md: its growth in the state's test; for the open sitting this replaces the memory of an answer";
     NODE_CANDIDATE_BYTES = 1_200.0, "B", Assumed, "memory of a candidate of the day at a node" as "memory of a candidate of the day at an exam server",
         "name, seat and three electives, decoded; one of an earlier test takes a fifth of it";
@@ -108,14 +108,14 @@ parameters! {
     // The centre.
     COORDINATORS = 3.0, "coordinators", Assumed, "coordinators of one cluster" as "machines of the main server",
         "one may fail";
-    CENTRE_ANSWERS = 137_800.0, "1/s", Measured, "answers merged and replicated by one cluster" as "answers merged and replicated by one main server",
+    CENTRE_ANSWERS = 80_900.0, "1/s", Measured, "answers merged and replicated by one cluster" as "answers merged and replicated by one main server",
         "docs/developing/measurements.md: the backlog of the state's test, all of the system on two cores";
     CENTRE_ANSWER_BYTES = 35.0, "B", Assumed, "memory of one merged answer",
         "at the main server: 26 B for a choice, and the allocator's slack";
-    CENTRE_ATTEMPT_BYTES = 6_500.0, "B", Measured, "memory of an attempt at a coordinator" as "memory of an attempt at the main server",
+    CENTRE_ATTEMPT_BYTES = 1_000.0, "B", Measured, "memory of an attempt at a coordinator" as "memory of an attempt at the main server",
         "docs/developing/measurements.md: covers the peak of the delivery in the state's test, less the merged answers";
-    CLOSING_BYTES = 1_500.0, "B", Measured, "memory of an answer sheet at a closing",
-        "docs/developing/measurements.md: the peak of the closing in the state's test, less that of the delivery";
+    CLOSING_BYTES = 1_000.0, "B", Measured, "memory of an answer sheet at a closing",
+        "docs/developing/measurements.md: the peak of the closing in the state's test, less the memory just before it";
     REGISTRATION_BYTES = 1_500.0, "B", Measured, "memory of a registration",
         "docs/developing/measurements.md: the peak of the import in the state's test, less the next figure";
     CENTRE_PROGRAM_MB = 500.0, "MB", Assumed, "memory of a coordinator besides" as "memory of the main server's program besides",

@@ -132,12 +132,13 @@ fn one_installation_holds_the_largest_exam_that_the_manual_names() {
     let installations = |candidates| {
         plan(Need {
             candidates,
+            registered: None,
             ..TEACHER_TEST
         })
         .centre
         .clusters
     };
-    assert_eq!([330_000, 340_000].map(installations), [1, 2]);
+    assert_eq!([620_000, 630_000].map(installations), [1, 2]);
 }
 
 #[test]

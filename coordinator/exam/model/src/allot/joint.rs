@@ -17,6 +17,8 @@ use super::{
 struct Paper<'a> {
     /// The index of its request.
     exam: usize,
+    /// The exam's place by name. Unlike the index, it does not depend on the order of the requests.
+    rank: usize,
     applicant: &'a Applicant,
 }
 
@@ -56,15 +58,16 @@ pub fn draw_together(requests: &[Request]) -> Vec<Allotment> {
     key.update(&first.seed.to_be_bytes());
     let mut shifts = vec![Range::default(); requests.len()];
     let mut papers = BTreeMap::<_, Vec<_>>::new();
-    for (exam, request) in by_name {
+    for (rank, (exam, request)) in by_name.into_iter().enumerate() {
         key.update(request.exam.as_bytes()).update(b"\n");
         shifts[exam] = merged.shifts.len()..merged.shifts.len() + request.shifts.len();
         merged.shifts.extend(&request.shifts);
         for applicant in &request.applicants {
-            papers
-                .entry(applicant.id)
-                .or_default()
-                .push(Paper { exam, applicant });
+            papers.entry(applicant.id).or_default().push(Paper {
+                exam,
+                rank,
+                applicant,
+            });
         }
     }
     let lot = Lot(*key.finalize().as_bytes());

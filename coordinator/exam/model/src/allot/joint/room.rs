@@ -16,7 +16,7 @@ use super::{Day, Paper, Person};
 /// All that decides whether a seat suits a paper, apart from its district.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Demand {
-    exam: usize,
+    exam_rank: usize,
     sitting: Option<SittingId>,
     extra_permille: u16,
     needs_access: bool,
@@ -73,7 +73,7 @@ impl Demand {
     fn of(paper: &Paper<'_>) -> Self {
         let one = paper.applicant;
         Self {
-            exam: paper.exam,
+            exam_rank: paper.rank,
             sitting: one.sitting,
             extra_permille: one.extra_permille,
             needs_access: one.needs_access,

@@ -1,4 +1,5 @@
-//! The rows of a blueprint, from a CSV file or a workbook. A column that is not known is refused, because it may be meant to narrow a row.
+//! Reads the rows of a blueprint from a CSV file or a workbook. An unknown column is refused, because its author may
+//! have meant it as a filter for the row.
 
 use exams::blueprint::{BlueprintRow, ROWS_MAX};
 
@@ -8,7 +9,7 @@ use crate::{
 };
 
 const NAMES: &str = "questions, and any of section, tags, unit, topic, difficulty, level, marks and elective";
-/// Each of these columns gives one tag of its own kind.
+/// The columns whose cells become tags of the form `column:value`.
 const KINDS: [&str; 4] = ["unit", "topic", "difficulty", "level"];
 const OTHERS: [&str; 5] = ["questions", "section", "tags", "marks", "elective"];
 
@@ -26,7 +27,7 @@ fn column_of(header: &str) -> String {
     }
 }
 
-/// Reads a file.
+/// Parses a blueprint from a CSV file or a workbook. Skips a row of totals, and rows that ask for no questions.
 pub fn read(bytes: &[u8]) -> Result<Vec<BlueprintRow>, ImportErrors> {
     let place_in = |row: &Row, name: &str| row.cells.iter().position(|cell| column_of(cell) == name);
     let table = table::read(bytes, ROWS_MAX + 1, &|row| place_in(row, "questions").is_some())?;

@@ -1,4 +1,4 @@
-//! Files as offices save them (`clerk-files`), each through the product's own import.
+//! Tests that import the files in `clerk-files`, which are saved the way offices save them.
 
 mod banks;
 mod class_lists;
@@ -44,7 +44,7 @@ fn imported(path: &str) -> Result<Imported, String> {
     read(source).map_err(|errors| errors.to_string())
 }
 
-/// A formatted text with the tags that begin its elements.
+/// Renders `body` as its text with the opening tag of each element. Returns `text` if `body` has no English version.
 fn shown(text: &str, body: &Flow) -> String {
     let Some(nodes) = body.get("en") else {
         return text.to_owned();
@@ -62,7 +62,7 @@ fn shown(text: &str, body: &Flow) -> String {
     shown
 }
 
-/// A paper in words: `Section: Question [option / option] = key`, a line for each item.
+/// Renders a paper as text: one line `Section: Question [option / option] = key` for each item, and then the warnings.
 fn message(imported: &Imported) -> String {
     assert_eq!(imported.key.check(&imported.paper.outline()), Ok(()));
     let mut message = String::new();
@@ -100,7 +100,7 @@ fn message(imported: &Imported) -> String {
     message
 }
 
-/// Whether a message has a line for each piece, and no other.
+/// Asserts that `refused` has exactly one line for each of `pieces`, and that each line contains its piece.
 fn assert_refused(path: &str, refused: &str, pieces: &[&str]) {
     let lines: Vec<&str> = refused.lines().collect();
     assert_eq!(lines.len(), pieces.len(), "{path}: {refused}");

@@ -1,4 +1,5 @@
-//! What people type in Word or as plain text: a file becomes blocks, and blocks become questions. The templates to fill in are here too.
+//! Imports questions typed in Word or as plain text. A file is first parsed into blocks, and the blocks into questions.
+//! The templates for setters to fill in are here too.
 
 mod blocks;
 pub mod decisions;

@@ -1,4 +1,4 @@
-//! Question banks as lecturers keep them, and those of `shared/data/bank-files`.
+//! Tests of question banks as lecturers keep them, including the files in `shared/data/bank-files`.
 
 use papers::answer_key::Key;
 use serde_json::{Value, json};
@@ -219,7 +219,7 @@ fn typed_papers_are_read_as_they_are_meant() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-/// A paper in the form of `expected.json`.
+/// Converts a paper to the JSON format of `expected.json`.
 fn values(Imported { paper, key, .. }: &Imported) -> Value {
     let each =
         |value: &dyn Fn(&protocol::paper::Item) -> Value| paper.items.iter().map(value).collect::<Value>();

@@ -1,8 +1,8 @@
-//! Class lists as colleges keep them.
+//! Tests of class lists as colleges keep them.
 
 use crate::{mapping::ColumnMapping, roster::names};
 
-/// Each person as `name/roll/batch`.
+/// Parses a class list, and returns each person as `name/roll/batch`.
 fn people(bytes: &[u8]) -> Vec<String> {
     let (sheets, _) = names::read(bytes, &ColumnMapping::default()).unwrap();
     sheets

@@ -1,4 +1,4 @@
-//! Rows that contradict their own table, and faults that a whole table has.
+//! Tests of rows that contradict the rest of their table, and of faults that affect a whole table.
 
 use super::variants::{grid, workbook};
 use crate::{

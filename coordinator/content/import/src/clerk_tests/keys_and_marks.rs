@@ -1,4 +1,4 @@
-//! Corrected keys and marks, in whatever file they come back.
+//! Tests that key corrections and marks are read from every file format in which they come back.
 
 use super::{assert_refused, bytes, imported};
 use crate::{key_correction::correct, marks};

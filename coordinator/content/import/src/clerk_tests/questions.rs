@@ -1,4 +1,5 @@
-//! Questions as teachers save them: what a candidate would see and what is right, or why the file is refused.
+//! Tests of question files as teachers save them. They check what a candidate would see and which answer is right, or
+//! why the file is refused.
 
 use super::{assert_refused, imported, message};
 use crate::csv;
@@ -14,7 +15,7 @@ const RIVER_AND_MOUNTAIN: &str = "Which of these is a river? [Tapi / Satpura] = 
 const SECTIONS: &str =
     "Algebra: How much is a and a? [2a / a2] = 2a\nGeometry: How many corners has a square? [4 / 5] = 4\n";
 
-/// What is read of each file.
+/// Files that are accepted, each with the expected output of `message`.
 const PAPERS: [(&str, &str); 51] = [
     (
         "names-with-initials.csv",
@@ -202,7 +203,7 @@ const PAPERS: [(&str, &str); 51] = [
     ),
 ];
 
-/// What is said of each file that is refused: pieces of it, one for each line that is named.
+/// Files that are refused, each with one expected substring for every line of the error message.
 const REFUSED: [(&str, &[&str]); 12] = [
     (
         "formulas-without-results.xlsx",

@@ -1,4 +1,4 @@
-//! Options, formulas and columns as real files had them (`shared/data/real-file-shapes`).
+//! Tests of options, formulas and columns in the shapes that real files had (`shared/data/real-file-shapes`).
 
 use super::message;
 use crate::{

@@ -1,4 +1,4 @@
-//! Rosters as offices save them: who is read, and why a file is refused.
+//! Tests of rosters as offices save them: which candidates are read, or why the file is refused.
 
 use std::{collections::BTreeMap, fmt::Write};
 
@@ -7,7 +7,7 @@ use protocol::ids::DistrictId;
 use super::{assert_refused, bytes};
 use crate::roster::{self, candidates};
 
-/// Candidates in words, a line for each; then the errors.
+/// Imports a roster file, and renders one line for each candidate and then one for each error.
 fn roster_message(name: &str) -> String {
     let districts = BTreeMap::from([("pune".to_owned(), DistrictId(1))]);
     let (rows, errors) = candidates(&bytes(&format!("rosters/{name}")), &districts);

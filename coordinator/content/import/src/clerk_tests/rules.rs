@@ -1,4 +1,4 @@
-//! QTI with rules that say something else than their author meant.
+//! Tests of QTI items whose processing rules do not do what their author meant.
 
 use qti::conformance::Verdict;
 

@@ -1,5 +1,5 @@
-//! Files as paper setters write them (`shared/data/setter-files`): each is read as it is meant or refused by name, and the check
-//! agrees with the import.
+//! Tests of files as paper setters write them (`shared/data/setter-files`). Each file is either read as intended or
+//! refused with its specific fault, and `check` must agree with the import.
 
 use std::{collections::BTreeMap, path::Path};
 
@@ -16,7 +16,7 @@ const RIVERS: &str = "Which river passes Nashik? [Tapi / Godavari / Mula / Bhima
 const TWO_RIVERS: &str = "Which river passes Nashik? [Tapi / Godavari] = Godavari\n";
 const ROSTER: &str = "13-roster-of-teachers.csv";
 
-/// The paper in words, or a piece of its refusal.
+/// Each file with the expected output of `message`, or with a substring of the expected error.
 const PAPERS: [(&str, Result<&str, &str>); 23] = [
     (
         "01a-answer-is-the-text.csv",

@@ -1,4 +1,5 @@
-//! Tables of questions as teachers type them: passages, languages, numbers, pictures beside the file.
+//! Tests of question tables as teachers type them: passages, languages, numbering, and pictures stored next to the
+//! file.
 
 use protocol::paper::PaperOrder;
 
@@ -9,7 +10,7 @@ use crate::{
     report,
 };
 
-/// Imports a table; the warnings too.
+/// Imports a CSV table as a paper, and returns any errors as text.
 fn table(rows: &str) -> Result<Imported, String> {
     csv::paper(rows.as_bytes(), "T").map_err(|errors| errors.to_string())
 }
@@ -144,7 +145,7 @@ fn numbers_before_questions_are_no_part_of_them() {
 
 #[test]
 fn a_picture_that_many_questions_show_counts_once() {
-    // Bytes that do not pack well, as a picture's do not.
+    // Noise, which compresses as badly as a real picture.
     let noise = (0..1024 * 1024_u32).map(|place| (place.wrapping_mul(2_654_435_761) >> 13) as u8);
     let picture: Vec<u8> = b"\x89PNG\r\n\x1a\n".iter().copied().chain(noise).collect();
     let rows = (1..=40).map(|number| format!("A,[map.png: a map] Which town has the number {number}?,x,y\n"));

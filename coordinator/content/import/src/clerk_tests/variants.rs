@@ -1,4 +1,5 @@
-//! A clean table of each kind, written again as people and spreadsheets save it. Every variant must give what the clean table gives.
+//! Rewrites a clean table of each kind in the layouts and formats in which people and spreadsheets save it. Every
+//! variant must import to the same result as the clean table.
 
 use rust_xlsxwriter::Workbook;
 
@@ -36,7 +37,8 @@ pub(super) fn workbook(sheets: &[(&str, Grid)]) -> Vec<u8> {
     book.save_to_buffer().unwrap()
 }
 
-/// The table as people arrange it, each with the mapping that it needs. `last` is the importer's name for the last column.
+/// Returns different layouts of the table `clean`, each with the column mapping that it needs. `last` is the importer's
+/// name for the last column.
 fn arrangements(clean: &str, last: &str) -> Vec<(Grid, String)> {
     let (header, rows) = clean.split_once('\n').unwrap();
     let with = |names: &str, cells: &str| {

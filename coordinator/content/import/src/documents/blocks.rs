@@ -1,5 +1,6 @@
-//! A document as its author sees it, whatever its file format: lines and tables. `word` and plain text produce blocks, and
-//! `document` finds the questions in them. Of questions, blocks know only what the setter said.
+//! A model of a document that is independent of its file format: lines and tables. `word` and the plain text parser
+//! produce blocks, and `document` finds the questions in them. Blocks know nothing about questions, apart from the
+//! setter's decisions.
 
 pub(crate) mod html;
 
@@ -8,11 +9,11 @@ use std::{ops::Range, rc::Rc};
 use super::decisions::Decision;
 use crate::{draft::AttachedFile, fault::excerpt};
 
-/// Lines of one document: fifty for each question of the longest paper.
+/// The maximum number of lines in a document: fifty for each question of the longest paper.
 pub(crate) const LINES_MAX: usize = 50_000;
-/// Bytes of one line. No longer text could be shown.
+/// The maximum size of a line. A longer text could not be shown to candidates.
 pub(crate) const LINE_BYTES_MAX: usize = 64 * 1024;
-/// Stands in a line's text for a picture or a formula.
+/// The placeholder for a picture or a formula in a line's text.
 pub(crate) const OBJECT: char = '\u{fffc}';
 
 #[derive(Debug, Clone)]
@@ -30,24 +31,25 @@ pub(crate) struct Cell {
     pub(crate) rowspan: usize,
 }
 
-/// A paragraph, or its part up to a line break. Automatic numbers are part of the text, as if they were typed.
+/// A paragraph, or the part of a paragraph between line breaks. Automatic numbers are part of the text, as if they were
+/// typed.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Line {
     pub(crate) text: String,
-    /// They cover the text, in order.
+    /// The spans cover all of `text`, in order.
     pub(crate) spans: Vec<Span>,
     pub(crate) role: Role,
     /// The line's number in a text file; 0 in Word.
     pub(crate) number: u64,
-    /// Something in the line that candidates could not be shown, and what to do.
+    /// If the line contains something that cannot be shown to candidates, a message that names it and says what to do.
     pub(crate) loss: Option<Rc<str>>,
-    /// How far it is indented, in spaces.
+    /// The indentation, in spaces.
     pub(crate) indent: usize,
-    /// Its index among the lines that the setter is shown.
+    /// The line's index in the list of lines that the setter is shown.
     pub(crate) at: usize,
-    /// What the setter said that it is.
+    /// The setter's decision on what this line is, if they made one.
     pub(crate) said: Option<Decision>,
-    /// Whether the setter said that its option is right.
+    /// Whether the setter marked the option on this line as right.
     pub(crate) is_right: bool,
 }
 
@@ -55,10 +57,10 @@ pub(crate) struct Line {
 pub(crate) enum Role {
     #[default]
     Body,
-    /// A line of plain text below a blank one.
+    /// A line of plain text that follows a blank line.
     AfterBlank,
     Title,
-    /// With its outline level, from 0.
+    /// A heading with its outline level, counted from 0.
     Heading(u8),
 }
 
@@ -71,7 +73,7 @@ pub(crate) struct Span {
 
 #[derive(Debug)]
 pub(crate) enum Object {
-    /// MathML.
+    /// A formula in MathML.
     Formula(String),
     Picture(Picture),
 }
@@ -82,7 +84,7 @@ pub(crate) struct Picture {
     pub(crate) alt: String,
     /// Width and height in CSS pixels.
     pub(crate) size: Option<(u16, u16)>,
-    /// Whether the text flows around it, so that it may lie far from its line.
+    /// Whether text wraps around the picture. A floating picture may appear far from the line that it is anchored to.
     pub(crate) is_floating: bool,
 }
 
@@ -98,10 +100,10 @@ impl Style {
     pub(crate) const SUBSCRIPT: Self = Self(16);
     pub(crate) const COLOUR: Self = Self(32);
     pub(crate) const HIGHLIGHT: Self = Self(64);
-    /// No format of a text: an option had a tick.
+    /// Not a real character format: it records that an option had a tick mark.
     pub(crate) const TICK: Self = Self(128);
 
-    /// Whether any of these formats is set.
+    /// Returns whether any of the formats in `other` is set.
     pub(crate) fn has(self, other: Self) -> bool {
         self.0 & other.0 != 0
     }
@@ -115,7 +117,8 @@ impl Style {
     }
 }
 
-/// White space, and the invisible marks that right-to-left text has around numbers and brackets.
+/// Returns whether `character` is white space, or one of the invisible marks that right-to-left text has around numbers
+/// and brackets.
 pub(crate) fn is_blank(character: char) -> bool {
     character.is_whitespace()
         || matches!(
@@ -159,12 +162,12 @@ impl Line {
         self.at = self.at.max(other.at);
     }
 
-    /// Records a loss; the first one is reported.
+    /// Records that the line contains something that cannot be shown. Only the first reason is kept.
     pub(crate) fn lose(&mut self, why: &str) {
         self.loss.get_or_insert_with(|| why.into());
     }
 
-    /// A part of the line, without the blanks around it.
+    /// Returns the part of the line in the byte range `range`, trimmed of blanks.
     pub(crate) fn slice(&self, range: Range<usize>) -> Self {
         let rest = self.text[range.clone()].trim_start_matches(is_blank);
         let start = range.end - rest.len();
@@ -187,7 +190,7 @@ impl Line {
         part
     }
 
-    /// The line from this byte on.
+    /// Returns the rest of the line from byte offset `start`, trimmed of blanks.
     pub(crate) fn after(&self, start: usize) -> Self {
         self.slice(start..self.text.len())
     }
@@ -196,7 +199,8 @@ impl Line {
         self.text.is_empty() && self.loss.is_none()
     }
 
-    /// The styles of its spans. Spaces and stops do not count, because people select them or not by chance.
+    /// Returns the styles of the line's spans. Spans of only spaces and punctuation are ignored, because people include
+    /// those in a selection by chance.
     pub(crate) fn styles(&self) -> impl Iterator<Item = Style> {
         let counts = |character| !is_blank(character) && !".,;:।۔".contains(character);
         let spans = self
@@ -220,7 +224,7 @@ impl Line {
     }
 }
 
-/// The width of the blanks that a text begins with, in spaces.
+/// Returns the width of the leading white space in `text`, in spaces. A tab counts as four.
 pub(crate) fn indent_of(text: &str) -> usize {
     let blanks = text.chars().take_while(|character| character.is_whitespace());
     blanks.map(|blank| if blank == '\t' { 4 } else { 1 }).sum()
@@ -261,7 +265,8 @@ impl Block {
     }
 }
 
-/// Every line, those in tables too. The XML reader bounds how deeply tables nest.
+/// Returns every line, including those in tables. The recursion is bounded, because the XML reader limits how deeply
+/// tables nest.
 pub(crate) fn lines(blocks: &[Block]) -> Vec<&Line> {
     let mut all = Vec::new();
     for block in blocks {
@@ -277,7 +282,7 @@ pub(crate) fn styles(blocks: &[Block]) -> Vec<Style> {
     lines(blocks).iter().flat_map(|line| line.styles()).collect()
 }
 
-/// All text, with single spaces.
+/// Returns the text of all lines, with its words separated by single spaces.
 pub(crate) fn text_of(blocks: &[Block]) -> String {
     let words = lines(blocks)
         .into_iter()
@@ -285,7 +290,7 @@ pub(crate) fn text_of(blocks: &[Block]) -> String {
     words.collect::<Vec<_>>().join(" ")
 }
 
-/// The beginning of the text for a message, with what candidates could not be shown of it.
+/// Quotes the beginning of the text for an error message, and appends the first [`Line::loss`] if there is one.
 pub(crate) fn quoted(blocks: &[Block]) -> String {
     let text = excerpt(&text_of(blocks)).replace(OBJECT, "[picture or formula]");
     match lines(blocks).iter().find_map(|line| line.loss.as_deref()) {
@@ -294,7 +299,7 @@ pub(crate) fn quoted(blocks: &[Block]) -> String {
     }
 }
 
-/// Checks a document's next line against the bounds.
+/// Checks a document's next line against [`LINES_MAX`] and [`LINE_BYTES_MAX`].
 pub(crate) fn check_room(lines_before: usize, text: &str) -> Result<(), String> {
     if lines_before >= LINES_MAX {
         Err(format!("the document has more than {LINES_MAX} lines; split it"))
@@ -308,7 +313,7 @@ pub(crate) fn check_room(lines_before: usize, text: &str) -> Result<(), String> 
     }
 }
 
-/// The blocks of plain text. `# Name` is a heading.
+/// Parses plain text into blocks. A line such as `# Name` is a heading.
 pub(crate) fn of_text(text: &str) -> Result<Vec<Block>, String> {
     let mut blocks = Vec::new();
     let mut role = Role::AfterBlank;

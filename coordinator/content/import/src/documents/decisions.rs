@@ -1,5 +1,5 @@
-//! What a setter says of the lines of a paper in Word or plain text, and the file that keeps it. The file holds no text of the
-//! paper, but it can give keys away.
+//! A setter's decisions on how to read the lines of a Word or plain text paper, and the JSON file that stores them. The
+//! file contains no text of the paper, but it can reveal answer keys.
 
 use std::{collections::BTreeMap, fmt, str::FromStr};
 
@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::fault::excerpt;
 
-/// Decisions for one paper.
+/// The maximum number of decisions for one paper.
 pub const DECISIONS_MAX: usize = 2_000;
-/// Bytes of a file of decisions.
+/// The maximum size of a decisions file.
 pub const DECISIONS_BYTES_MAX: usize = 256 * 1024;
-/// Bytes of the number in [`Decision::Answer`].
+/// The maximum length of the number in [`Decision::Answer`].
 const ANSWER_BYTES_MAX: usize = 32;
 const VERSION: u32 = 1;
 const WORDS: [(&str, Decision); 12] = [
@@ -30,12 +30,14 @@ const WORDS: [(&str, Decision); 12] = [
     ("leave-out-question", Decision::LeaveOutQuestion),
 ];
 
-/// Names a line by a hash of its whole question. An edit of that question changes the name; an edit of another does not.
+/// Identifies a line by a hash that covers its whole question. Editing that question changes the id, but editing
+/// another question does not.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct LineId(u64);
 
-/// What a line is, whatever it looks like; or what holds for the question that begins with it.
+/// A setter's override of the importer. It either fixes a line's role regardless of how the line looks, or applies to
+/// the question that begins on the line.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 #[non_exhaustive]
@@ -44,7 +46,7 @@ pub enum Decision {
     Question,
     /// An option begins here, with or without a label.
     Option,
-    /// The option on this line is the right one; any other line states the key.
+    /// If the line is an option, that option is the right one. Otherwise the line states the key.
     Key,
     /// The line names a section.
     Heading,
@@ -54,34 +56,35 @@ pub enum Decision {
     Explanation,
     /// A list of keys begins here.
     KeyList,
-    /// Plain text that belongs to the line above.
+    /// The line is plain text that continues the line above.
     Continues,
-    /// The line is no part of the paper.
+    /// The line is left out of the paper.
     LeaveOut,
-    /// The same, and neither are the lines of its file that begin alike.
+    /// Leaves out this line, and the other lines of its file that begin in the same way.
     LeaveOutAlike,
-    /// The line's question and those below it do not show the passage above.
+    /// The line's question and the questions after it do not show the preceding passage.
     NoPassage,
-    /// The line's question is no part of the paper, in any language.
+    /// The line's question is left out of the paper, in every language.
     LeaveOutQuestion,
-    /// Of the line's question this option is right, counted from 1, whatever its file says.
+    /// The right option of the line's question, counted from 1. It overrides any key in the file.
     Right(u8),
     /// The line's question has no options, and this is its key: a number, `true` or `false`.
     Answer(String),
-    /// The line's question is an essay, which people mark out of these marks. It has neither options nor a key.
+    /// The line's question is an essay with these maximum marks, to be marked by people. It has neither options nor a
+    /// key.
     Essay(Marks),
 }
 
-/// What a line was read as.
+/// The role that the importer gave to a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Role {
     /// The first line of a question.
     Question,
-    /// More of a question's text.
+    /// A continuation of a question's text.
     Text,
-    /// One or more options, or more of one.
+    /// One or more options, or the continuation of an option.
     Option,
     /// The key of the question above.
     Key,
@@ -91,23 +94,23 @@ pub enum Role {
     Heading,
     /// Text that is shown with the questions below.
     Passage,
-    /// Part of an explanation, which nobody sees.
+    /// Part of an explanation, which is not shown to candidates.
     Explanation,
     /// Part of a list of keys.
     KeyList,
-    /// No part of the paper.
+    /// A line that is left out of the paper.
     LeftOut,
-    /// It could be several things, so its question is refused.
+    /// An ambiguous line, which causes its question to be refused.
     Unclear,
 }
 
-/// The decisions for all files of one paper. It is parsed from and displayed as its JSON file.
+/// The decisions for all files of one paper. `FromStr` and `Display` use the JSON format of the decisions file.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Decisions {
     by_line: BTreeMap<(LineId, Subject), Decision>,
 }
 
-/// A line has at most one decision on each of these.
+/// What a decision is about. A line has at most one decision for each subject.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Subject {
     Line,
@@ -116,27 +119,27 @@ enum Subject {
     Question,
 }
 
-/// Why a decision or a file of them is not taken.
+/// Why a decision or a decisions file is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum DecisionsError {
-    /// More than [`DECISIONS_MAX`] or [`DECISIONS_BYTES_MAX`].
+    /// [`DECISIONS_MAX`] or [`DECISIONS_BYTES_MAX`] is exceeded.
     #[error(
         "a paper takes at most {DECISIONS_MAX} decisions in {DECISIONS_BYTES_MAX} bytes; correct the document instead"
     )]
     TooMany,
-    /// The text is not JSON of the expected shape.
+    /// The text is not JSON of the expected shape. Carries the line number of the error.
     #[error("this is no file of decisions (line {0}); save the decisions from the console again")]
     Unreadable(usize),
-    /// The file is of a later version.
+    /// The file has a format version that this build cannot read.
     #[error(
         "the decisions have the format {0}, and this version reads {VERSION}; use the version that saved them"
     )]
     Version(u32),
-    /// Not a [`LineId`].
+    /// The text is not a valid [`LineId`].
     #[error("`{0}` names no line; a line is named by 16 hexadecimal digits")]
     Line(String),
-    /// Not a [`Decision`].
+    /// The text is not a valid [`Decision`].
     #[error(
         "`{0}` is no decision; the key of a question without options is a number such as -3.5, true or false"
     )]
@@ -171,7 +174,7 @@ impl LineId {
 }
 
 impl Role {
-    /// Its name in JSON.
+    /// Returns the role's name as it appears in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Self::Question => "question",
@@ -205,34 +208,35 @@ impl Decision {
 }
 
 impl Decisions {
-    /// Adds a decision, in place of an earlier one of its kind on that line.
+    /// Adds a decision, replacing any earlier one on the same subject for that line.
     pub fn set(&mut self, line: LineId, decision: Decision) -> Result<(), DecisionsError> {
         let place = (line, decision.subject());
         if self.len() == DECISIONS_MAX && !self.by_line.contains_key(&place) {
             return Err(DecisionsError::TooMany);
         }
-        // What is kept must be read back, and must hold no text.
+        // Round-trip through the text form, so that a stored decision can always be parsed again and contains no text
+        // of the paper.
         self.by_line.insert(place, String::from(decision).parse()?);
         Ok(())
     }
 
-    /// Takes back all that was said of a line.
+    /// Removes all decisions for `line`.
     pub fn forget(&mut self, line: LineId) {
         self.by_line.retain(|(own, _), _| *own != line);
     }
 
-    /// What was said of a line: first of itself, then of its question.
+    /// Returns the decisions for `line`: first the one about the line itself, then those about its question.
     pub fn on(&self, line: LineId) -> impl Iterator<Item = &Decision> {
         let all = (line, Subject::Line)..=(line, Subject::Question);
         self.by_line.range(all).map(|(_, decision)| decision)
     }
 
-    /// How many decisions there are; a line may have several.
+    /// Returns the number of decisions. One line may have several.
     pub fn len(&self) -> usize {
         self.by_line.len()
     }
 
-    /// Whether nothing was decided.
+    /// Returns whether there are no decisions.
     pub fn is_empty(&self) -> bool {
         self.by_line.is_empty()
     }

@@ -1,10 +1,12 @@
-//! Question papers as teachers type them, in Word or as plain text; docs/guides/word.md lists the layouts. A file becomes
-//! [`blocks`], `source` applies the setter's decisions to them, `outline` and `sections` give each line a role, `options`, `key` and
-//! `question` read each question from its own lines, and `join` makes drafts of the files of all languages. Three rules hold:
+//! Parses question papers as teachers type them, in Word or as plain text. docs/guides/word.md lists the layouts.
 //!
-//! 1. What could be read in two ways is refused, and costs only the question that has it.
-//! 2. Lines around a key that belong to no question are left out and named (`strays`).
-//! 3. What the setter decided of a line holds, whatever the line looks like.
+//! A file is first converted to [`blocks`], and `source` applies the setter's decisions to them. `outline` and
+//! `sections` give each line a role. `options`, `key` and `question` parse each question from its own lines. Finally
+//! `join` merges the files of all languages into drafts. There are three rules:
+//!
+//! 1. Anything ambiguous is refused, but only the question that contains it is lost.
+//! 2. Lines around a key that belong to no question are left out and reported (`strays`).
+//! 3. The setter's decision on a line applies, whatever the line looks like.
 
 mod file_name;
 mod join;
@@ -53,13 +55,13 @@ use crate::{
     tables::table,
 };
 
-/// Files of one paper: the questions and the keys of each language.
+/// The maximum number of files in one paper: a file of questions and a file of keys for each language.
 pub(crate) const FILES_MAX: usize = 2 * LANGUAGES_MAX;
-/// Text of all files together: no sealed paper is larger.
+/// The maximum size of the text of all files together. No sealed paper is larger.
 const ALL_TEXT_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// Lines of all files together.
+/// The maximum number of lines in all files together.
 const ALL_LINES_MAX: usize = 4 * blocks::LINES_MAX;
-/// Why a file of keys is refused by itself.
+/// The error message for a file of keys that is imported without its questions.
 pub(crate) const ONLY_KEYS: &str =
     "it holds keys and no questions; put it into one folder with the paper, and give that folder";
 
@@ -75,7 +77,7 @@ pub(crate) struct File<'a> {
 pub(crate) enum Container {
     Word,
     Text,
-    /// A CSV file or workbook, which can only hold keys.
+    /// A CSV file or a workbook, which may contain only keys.
     Table,
 }
 
@@ -84,11 +86,12 @@ enum Content {
     Keys(KeyList),
 }
 
-/// What the files of a paper share: the decisions, and what they may still take.
+/// The state shared while a paper's files are read: the setter's decisions, and the remaining budgets of bytes and
+/// lines.
 pub(crate) struct Reading<'a> {
-    /// `None` where nobody decides or reviews, so that lines need no ids.
+    /// `None` if nobody makes decisions or reviews the result, in which case lines need no ids.
     decisions: Option<&'a Decisions>,
-    /// One for each file that was read, even if the paper was then refused as a whole.
+    /// One entry for each file that was read, even if the paper was then refused as a whole.
     pub(crate) sources: Vec<Source>,
     met: Met,
     unpacked_bytes: usize,
@@ -97,7 +100,7 @@ pub(crate) struct Reading<'a> {
 }
 
 impl<'a> Reading<'a> {
-    /// The files may unpack to so many bytes together.
+    /// `unpacked_bytes` is the maximum total size of the files after decompression.
     pub(crate) fn new(unpacked_bytes: usize, decisions: Option<&'a Decisions>) -> Self {
         Self {
             decisions,
@@ -109,7 +112,8 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// The lines whose decisions were not applied: they are not in the files, or begin no question.
+    /// Returns the lines whose decisions were not applied, because the line is not in the files or does not begin a
+    /// question.
     pub(crate) fn stale(&self) -> BTreeSet<LineId> {
         let mut stale: BTreeSet<LineId> = self
             .decisions
@@ -180,7 +184,7 @@ impl File<'_> {
         .ok()
     }
 
-    /// Whether it holds keys and no questions.
+    /// Returns whether the file contains keys and no questions.
     pub(crate) fn is_key(self) -> bool {
         matches!(self.read_alone(), Some(Content::Keys(_)))
     }
@@ -210,7 +214,8 @@ fn read_text(bytes: &[u8]) -> Option<Content> {
     .read_alone()
 }
 
-/// Whether the beginning of a text file is a paper or its key. Braces may be TeX, but not where they hold answers of GIFT.
+/// Guesses whether `head`, the beginning of a text file, belongs to a typed paper or its list of keys. Braces may be
+/// TeX, so they count against a paper only if they look like GIFT answers.
 pub(crate) fn is_paper(head: &str) -> bool {
     let is_gift = head.split('{').skip(1).any(|rest| {
         rest.trim_start().starts_with(['=', '~', '#', '}'])
@@ -235,7 +240,8 @@ pub(crate) fn is_paper(head: &str) -> bool {
     }
 }
 
-/// Whether a file with lines like Aiken's is a typed paper instead. Valid Aiken stays Aiken, unless a heading has a marker.
+/// Returns whether a file that resembles the Aiken format should be read as a typed paper instead. Valid Aiken is read
+/// as Aiken, unless a heading has an `[elective…]` or `[only]` marker.
 pub(crate) fn is_beyond_aiken(bytes: &[u8]) -> bool {
     let Ok(strict) = aiken::read(bytes, "en") else {
         return false;
@@ -263,8 +269,8 @@ pub(crate) fn is_beyond_aiken(bytes: &[u8]) -> bool {
         }
 }
 
-/// Reads and joins a paper's files. `language` is that of a file whose name says none,
-/// and the paper's main language if a file has it.
+/// Reads a paper's files and joins them. `language` is assumed for a file whose name gives no language. It is also the
+/// paper's main language, if any file is in it.
 pub(crate) fn read(
     files: &[File<'_>],
     reading: &mut Reading<'_>,
@@ -306,7 +312,7 @@ pub(crate) fn read(
                 });
             }
         }
-        // The warnings for many lines at once come last.
+        // Keep the end of the list, because the warnings that cover many lines at once come last.
         let own = own
             .drain(own.len().saturating_sub(FINDINGS_MAX)..)
             .map(|note| note.in_file(index));
@@ -346,7 +352,8 @@ fn check_language(earlier: &[Version], language: &str) -> Result<(), String> {
     }
 }
 
-/// Warns where a file's letters do not fit its language.
+/// Returns a warning if the script of the question stems does not match `language`, or looks like text for a legacy
+/// font.
 fn check_script(document: &Document, language: &str) -> Option<String> {
     let stems: Vec<String> = document
         .questions()

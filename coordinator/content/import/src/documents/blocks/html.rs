@@ -1,4 +1,5 @@
-//! Blocks as the text of a question: plain where they have no formatting, else HTML, which is sanitised like any other.
+//! Converts blocks to the text of a question: plain text if they have no formatting, and otherwise HTML, which is
+//! sanitised like all imported HTML.
 
 use quick_xml::escape::{escape, partial_escape};
 
@@ -13,7 +14,8 @@ const TAGS: [(Style, &str); 5] = [
     (Style::SUBSCRIPT, "sub"),
 ];
 
-/// The passage without the `hidden` formats; `Err` says what candidates could not be shown.
+/// Converts `blocks` to a passage, leaving out the formats in `hidden`. The error describes what cannot be shown to
+/// candidates.
 pub(crate) fn passage(blocks: &[Block], hidden: Style) -> Result<Passage, String> {
     let all = lines(blocks);
     if let Some(loss) = all.iter().find_map(|line| line.loss.as_deref()) {
@@ -41,7 +43,8 @@ fn tags(style: Style) -> impl DoubleEndedIterator<Item = &'static str> {
         .map(|(_, tag)| tag)
 }
 
-/// The line ends keep the numbers of neighbouring paragraphs and cells apart when languages are compared.
+/// Appends `blocks` to `html`. Each paragraph and cell gets a newline, so that numbers in neighbouring ones do not run
+/// together when translations are compared.
 fn write_blocks(blocks: &[Block], hidden: Style, html: &mut String) {
     for block in blocks {
         match block {

@@ -1,13 +1,14 @@
-//! The language that a file's name says.
+//! Detects a file's language from its name.
 
 use protocol::language::Language;
 
 use super::words::is_letter;
 
-/// Codes that are words or usual abbreviations too: `true-or-false`, `SA-1`.
+/// Language codes that are also words or common abbreviations, as in `true-or-false` and `SA-1`.
 const AMBIGUOUS: [&str; 6] = ["as", "or", "sa", "pa", "ta", "ml"];
 
-/// The last language in a path's file name (`paper-mr.docx`, `Urdu final.docx`), else the one that its folder is called.
+/// Returns the code of the last language named in the file name (`paper-mr.docx`, `Urdu final.docx`). Falls back to the
+/// name of the parent folder.
 pub(crate) fn language_of(path: &str) -> Option<&'static str> {
     let mut parts = path.rsplit('/');
     let name = parts.next()?;
@@ -22,7 +23,7 @@ pub(crate) fn language_of(path: &str) -> Option<&'static str> {
         } else if AMBIGUOUS.contains(&language.code) {
             stem.ends_with(language.code)
         } else {
-            // `Mr Patil`
+            // `Mr` in `Mr Patil` is a title, not the code of Marathi.
             from_end == 0 || word != "Mr"
         };
         is_meant.then_some(language)

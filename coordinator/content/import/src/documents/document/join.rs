@@ -1,4 +1,5 @@
-//! Joins the documents of a paper's languages: sections by position, because headings are translated, and questions by number.
+//! Joins the documents of a paper's languages. Sections are matched by position, because their headings are translated,
+//! and questions by number.
 
 mod row;
 
@@ -21,10 +22,11 @@ use crate::{
     drafts::{DRAFTS_MAX, Reason},
 };
 
-/// Bytes of all texts, in which a passage counts for each of its questions.
+/// The maximum total size of all texts. A passage is counted once for each of its questions.
 const TEXT_BYTES_MAX: usize = 32 * 1024 * 1024;
 
-/// The questions of all files. A draft's `line` counts the questions from 1, refused ones too, and so indexes `origins`.
+/// The questions of all files. A draft's `line` is the position of its question, counted from 1 and including refused
+/// questions. [`Self::origin`] looks it up in `origins`.
 #[derive(Default)]
 pub(crate) struct Joined {
     pub(crate) drafts: Vec<Draft>,
@@ -35,26 +37,27 @@ pub(crate) struct Joined {
     pub(crate) warnings: Vec<Note>,
 }
 
-/// Where a question comes from.
+/// Where a question is in the source files, and what was read there.
 pub(crate) struct Origin {
     pub(crate) place: SourceLocation,
     pub(crate) number: u16,
-    /// The headings above it in the main language, from the outermost.
+    /// The headings above the question in the main language, outermost first.
     pub(crate) headings: Vec<String>,
-    /// The name of its section in the other languages.
+    /// The name of the question's section in the other languages.
     pub(crate) section_names: Text,
-    /// In each language its file, and the index of its first line there.
+    /// For each language, the index of the file and the index of the question's first line in it.
     pub(crate) starts: Vec<(usize, usize)>,
-    /// As they were read in the main language.
+    /// The texts of the options, as read in the main language.
     pub(crate) options: Vec<String>,
     pub(crate) key: Option<String>,
-    /// The marks that its file states.
+    /// The marks as written in the file, if it states any.
     pub(crate) marks: Option<String>,
     pub(crate) is_left_out: bool,
 }
 
 impl Joined {
-    /// Keys without a question may be a sign that one was lost, so they block unless the setter has looked at their list.
+    /// Records `note`, which reports keys that have no question. They may mean that a question was lost, so the note is
+    /// an error unless the setter has confirmed the list.
     pub(super) fn surplus(&mut self, note: Option<Note>, file: usize, list: &KeyList) {
         let notes = if list.is_confirmed {
             &mut self.warnings
@@ -69,7 +72,8 @@ impl Joined {
     }
 }
 
-/// The first version is the paper's main language. `key_files` apply to the joined paper. `joined` holds the notes on the files.
+/// Joins `versions` into drafts, and adds them to `joined`, which already contains the errors and warnings of the
+/// single files. The first version is the paper's main language. `key_files` apply to all languages.
 pub(super) fn join(
     versions: &[Version],
     key_files: &[(usize, KeyList)],
@@ -178,8 +182,9 @@ fn origin(row: &Row<'_>, group: &Group<'_>, options: &Options) -> Origin {
     }
 }
 
-/// The paper's sections. One of a single language follows the common section that it follows in its file. Every file's first such
-/// section comes before any second, so that Language I precedes Language II whichever a candidate chose.
+/// Groups the sections of all languages into the paper's sections, in order. A section marked `[only]` comes after the
+/// common section that precedes it in its file. There, every file's first `[only]` section comes before any file's
+/// second, so that Language I precedes Language II whichever a candidate chose.
 fn groups(versions: &[Version]) -> Result<Vec<Group<'_>>, Note> {
     fn common(version: &Version) -> impl Iterator<Item = &Heading> {
         version
@@ -228,10 +233,12 @@ fn groups(versions: &[Version]) -> Result<Vec<Group<'_>>, Note> {
     Ok(groups.into_values().collect())
 }
 
-/// In the order of the first file that has them.
+/// Matches a section's questions across languages by number. The rows are in the order in which the questions first
+/// appear.
 fn rows<'a>(index: usize, group: &Group<'a>) -> Vec<Row<'a>> {
     let mut rows: Vec<Row<'_>> = Vec::new();
-    // By how often the numbers began again, by number and by its occurrence, so that a number that stands twice loses no question.
+    // Maps (restarts of the numbering so far, number, occurrence of that number) to a row, so that a duplicate number
+    // loses no question.
     let mut places: BTreeMap<(usize, u16, usize), usize> = BTreeMap::new();
     for (version, section) in group {
         let mut seen: BTreeMap<(usize, u16), usize> = BTreeMap::new();

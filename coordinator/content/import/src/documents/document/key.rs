@@ -1,4 +1,5 @@
-//! What a key means: an option by its label, its text or its emphasis; or, without options, a number, true or false, or what fills a blank.
+//! Interprets a question's key. A key identifies an option by its label, its text or its emphasis. For a question
+//! without options it is a number, true or false, or the text that fills a blank.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -31,32 +32,33 @@ pub(super) const EMPHASES: [Style; 5] = [
 ];
 const CROSSES: [char; 3] = ['❌', '✗', '✘'];
 const TICK_WORDS: [&str; 3] = ["(correct)", "(Correct)", "(ans)"];
-/// No question has more numbered options, so a greater key is a number.
+/// The highest number that is taken for an option's label. No question has more numbered options, so a greater key is a
+/// numeric answer.
 const LABEL_MAX: u16 = 6;
-/// Words that fill a blank. A longer key is a model answer.
+/// The maximum number of words that fill a blank. A longer key is a model answer.
 const BLANK_WORDS_MAX: usize = 5;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Answer {
-    /// By its place, from 0.
+    /// The index of the right option, from 0.
     Option(usize),
-    /// Exactly these options must be chosen.
+    /// The indices of the options that must all be chosen, with no others.
     Options(Vec<usize>),
-    /// What fills a blank, with `|` between the accepted texts.
+    /// The text that fills a blank, with `|` between accepted alternatives.
     Text(String),
     Truth(bool),
     Number(Number),
-    /// People mark it out of these marks. Only a decision makes an essay.
+    /// An essay with its maximum marks. Only a setter's decision makes a question an essay.
     Essay(Marks),
 }
 
 impl Answer {
-    /// Whether it is a number that might have meant an option.
+    /// Returns whether the answer is a number small enough to have been meant as an option's label.
     pub(super) fn is_small_number(&self) -> bool {
         matches!(self, Self::Number(number) if number.to_string().parse().is_ok_and(|number: u16| (1..=LABEL_MAX).contains(&number)))
     }
 
-    /// The places of the right options.
+    /// Returns the indices of the right options.
     pub(super) fn places(&self) -> &[usize] {
         match self {
             Self::Option(place) => std::slice::from_ref(place),
@@ -65,7 +67,7 @@ impl Answer {
         }
     }
 
-    /// The key of a question without options.
+    /// Parses the key of a question without options as true, false or a number.
     pub(super) fn typed(key: &str) -> Option<Self> {
         let number = || {
             digits::plain(key.trim_end_matches(['.', '।', '۔']))
@@ -104,7 +106,8 @@ fn comparable(text: &str) -> String {
     digits::plain(&words.join(" ")).to_lowercase()
 }
 
-/// Takes these signs off both ends of an option's lines, unless nothing else is there. Says whether there were any.
+/// Strips `signs` from both ends of the option's lines, and one suffix in `ends`, unless that would leave a line
+/// without content. Returns whether anything was stripped.
 fn take_signs(option: &mut Choice, signs: &[char], ends: &[&str]) -> bool {
     let is_sign = |one| signs.contains(&one) || is_blank(one) || one == '\u{fe0f}';
     let mut is_found = false;
@@ -125,7 +128,8 @@ fn take_signs(option: &mut Choice, signs: &[char], ends: &[&str]) -> bool {
     is_found
 }
 
-/// Whether a document stars one option of each question. One question in ten may have a slip, which then costs only that question.
+/// Returns whether a document stars one option of each question. Up to one question in ten may lack the star, and then
+/// only that question is affected.
 pub(super) fn are_starred(splits: &[&mut Split]) -> bool {
     let with_options = splits.iter().filter(|split| !split.options.is_empty()).count();
     let starred = splits.iter().filter_map(|split| split.starred()).count();
@@ -133,13 +137,14 @@ pub(super) fn are_starred(splits: &[&mut Split]) -> bool {
 }
 
 impl Split {
-    /// The place of the one option that is so.
+    /// Returns the index of the option that satisfies `is_so`, if there is exactly one.
     pub(super) fn only(&self, is_so: impl Fn(&Choice) -> bool) -> Option<usize> {
         let mut found = (0..self.options.len()).filter(|place| is_so(&self.options[*place]));
         found.next().filter(|_| found.next().is_none())
     }
 
-    /// Takes ticks off the options, and the crosses beside them. Where all options have one, they are part of the text.
+    /// Strips ticks from the options and sets `is_ticked`. If any option was ticked, strips crosses too. Ticks are kept
+    /// as part of the text if every option has one.
     pub(super) fn take_ticks(&mut self) {
         if let Some(place) = self.starred().filter(|place| self.options[*place].label.is_right) {
             take_signs(&mut self.options[place], &[], &["*", "√"]);
@@ -161,7 +166,8 @@ impl Split {
         }
     }
 
-    /// Takes the star of [`Self::starred`] for a tick, unless the setter said that it belongs to the option.
+    /// Treats the star found by [`Self::starred`] as a tick, unless the setter decided that the line is an ordinary
+    /// option.
     pub(super) fn take_star(&mut self) {
         if let Some(place) = self.starred()
             && let option = &mut self.options[place]
@@ -172,7 +178,8 @@ impl Split {
         }
     }
 
-    /// The one option that ends with a sign that may be a tick. In `notes.*` it is none, unless the other options end with a stop too.
+    /// Returns the index of the only option that ends with `*` or `√`, which may be a tick. A star after punctuation,
+    /// as in `notes.*`, counts only if another option ends with that punctuation.
     pub(super) fn starred(&self) -> Option<usize> {
         let is_usual_end = |end| {
             self.options
@@ -190,7 +197,8 @@ impl Split {
         })
     }
 
-    /// Each emphasis that sets options apart, with their places: they have it in all of their text or in their label, and the others nowhere.
+    /// Returns each emphasis that sets some options apart, with the indices of those options. They must have it in all
+    /// of their text or in their label, and the other options must not have it at all.
     pub(super) fn marked(&self) -> Vec<(Style, Vec<usize>)> {
         let places = |is_so: &dyn Fn(&Choice) -> bool| -> Vec<usize> {
             (0..self.options.len())
@@ -218,7 +226,7 @@ impl Split {
         EMPHASES.into_iter().filter_map(of_style).collect()
     }
 
-    /// For each emphasis, the one option that has it.
+    /// Returns the option's index and the emphasis, for each emphasis that marks exactly one option.
     pub(super) fn emphasised(&self) -> impl Iterator<Item = (usize, Style)> {
         let marked = self.marked().into_iter().filter(|(_, places)| places.len() == 1);
         marked.map(|(style, places)| (places[0], style))
@@ -245,7 +253,7 @@ impl Split {
         Ok(answer)
     }
 
-    /// Whether a key goes on to a second option with its text, as in `b) blue, c) green`.
+    /// Returns whether `text` ends with another option's label and text, as in the key `b) blue, c) green`.
     fn ends_with_option(&self, text: &str) -> bool {
         labels::within(text).any(|(at, label)| {
             let option = self
@@ -258,7 +266,8 @@ impl Split {
         })
     }
 
-    /// The options in `a, b` or `(a) and (c)`, unless an option itself lists such labels. `a or b` is no such list.
+    /// Parses a key that lists several options, such as `a, b` or `(a) and (c)`, into their indices. Returns `None` for
+    /// `a or b`, or if an option is itself such a list of labels.
     fn places_of(&self, key: &str) -> Option<Vec<usize>> {
         let places = |text: &str| -> Vec<Option<usize>> {
             let names = text
@@ -281,7 +290,7 @@ impl Split {
                     * 2
                     > own.len()
         };
-        // Labels that only stand side by side may be the keys of several sets of a paper.
+        // Labels with no comma or conjunction between them may be the keys for several sets of a paper.
         let is_joined = !key.contains('\t')
             && (key.contains([',', ';', '&', '،']) || words::mentions(key, words::AND_OR));
         let is_clear = is_joined
@@ -295,7 +304,8 @@ impl Split {
         is_clear.then_some(named)
     }
 
-    /// Whether the key is the words for a blank in the question's last line, and names no option that was lost.
+    /// Returns whether `key` is the text for a blank in the stem's last line, and cannot be the label of an option that
+    /// was lost.
     pub(super) fn fills_blank(&self, key: &str) -> bool {
         let is_text = |text: &str| {
             text.contains(char::is_alphabetic) && text.split_whitespace().nth(BLANK_WORDS_MAX).is_none()
@@ -313,7 +323,8 @@ impl Split {
             && key.split('|').all(is_text)
     }
 
-    /// Whether a key of a question without options could mean an option, or a text.
+    /// Returns whether `key`, for a question without options, could refer to an option that was lost or left unlabelled
+    /// in the stem.
     fn may_have_lost_options(&self, key: &str) -> bool {
         let stem = text_of(&self.stem);
         let repeats = |line: &Line| {
@@ -324,7 +335,7 @@ impl Split {
         let has_more = self.stem.len() > 1 || stem.contains(OBJECT) || labels::within(&stem).next().is_some();
         let is_label = match lone_name(key) {
             Some(Name::Number(1..=LABEL_MAX)) => has_more || self.sequence == Sequence::Numbers,
-            // The symbol of fluorine is F.
+            // A letter such as `F` may mean false, but it may also be a label or an answer like the symbol of fluorine.
             Some(Name::Letter(_)) => {
                 (stem.contains(['?', '؟']) || stem.contains("__")) && !words::mentions(&stem, "true|false")
             }
@@ -333,7 +344,8 @@ impl Split {
         is_label || self.stem.iter().skip(1).filter_map(Block::as_line).any(repeats)
     }
 
-    /// Whether another option has the label of this place, or the option here has another. Only decisions let that through.
+    /// Returns whether the label that belongs to index `place` is on another option, or the option at `place` has a
+    /// different label. Only a setter's decisions let such options through.
     fn is_mislabelled(&self, place: usize) -> bool {
         self.options.iter().enumerate().any(|(own, option)| {
             let written = Label::at(&option.label.text).and_then(|label| self.sequence.place(label.name));
@@ -341,7 +353,7 @@ impl Split {
         })
     }
 
-    /// The option that a written key means: by its label, its text, or both.
+    /// Returns the index of the option that `key` identifies by its label, its text, or both.
     fn place_of(&self, key: &str) -> Result<usize, String> {
         let by_text = |text: &str| {
             let text = comparable(text);
@@ -375,7 +387,8 @@ impl Split {
         };
         let exists = |place: &usize| *place < self.options.len();
         let own = self.sequence.place(name);
-        // `2` or `ब` for the option (b). With numbers as options, a number that is none of them may be a slip.
+        // Accept a label of another sequence, such as `2` or `ब` for option (b). But if the options are numbers, a
+        // numeric key that matches none of them may be a typing error.
         let foreign = || {
             let is_numeric = |option: &Choice| {
                 text_of(&option.blocks).starts_with(|first| first == OBJECT || digits::digit(first).is_some())
@@ -412,7 +425,7 @@ impl Split {
     }
 }
 
-/// `(b) Godavari`, `b - Godavari` or `b (Godavari)`.
+/// Splits a key such as `(b) Godavari`, `b - Godavari` or `b (Godavari)` into its label and its text.
 fn labelled_text(key: &str) -> Option<(Name, &str)> {
     let key = after_word(key, words::OPTION).unwrap_or(key);
     if let Some(label) = Label::at(key) {
@@ -425,7 +438,7 @@ fn labelled_text(key: &str) -> Option<(Name, &str)> {
     Some((name, text.trim_end_matches(')').trim()))
 }
 
-/// Whether what follows a key's label is a second one: `(a) and (c)`.
+/// Returns whether `text`, which follows a key's label, names a second option, as in `(a) and (c)`.
 fn names_another(text: &str) -> bool {
     let text = text.trim_start_matches([',', ';', '/', '&', '،', ' ']);
     after_word(text, words::AND_OR).is_some()
@@ -433,7 +446,8 @@ fn names_another(text: &str) -> bool {
         || text.split(['\t', ',']).next().and_then(lone_name).is_some()
 }
 
-/// The key in a line of which the setter said that it states one: the only label in it, else what follows its colon.
+/// Extracts the key from a line that the setter marked as a key. Takes the text after the last colon, and narrows it to
+/// a label, number or truth value if it contains exactly one.
 pub(super) fn stated(text: &str) -> &str {
     let text = text.rsplit(words::is_colon).next().unwrap_or(text).trim();
     let mut short = text

@@ -1,4 +1,4 @@
-//! Keys that stand apart from their questions: `1. b  2. c`, or a table that runs down or across.
+//! Parses lists of keys that are separate from their questions: `1. b  2. c`, or a table that runs down or across.
 
 use std::collections::BTreeMap;
 
@@ -19,27 +19,27 @@ use crate::{
     fault::excerpt,
 };
 
-/// Bytes of a list of keys with its explanations.
+/// The maximum size of a list of keys, including its explanations.
 const LIST_BYTES_MAX: usize = 1024 * 1024;
 
 #[derive(Clone)]
 pub(super) struct Entry {
-    /// The line above it, as an index of [`KeyList::headings`].
+    /// The heading above the entry, as an index into [`KeyList::headings`].
     heading: Option<usize>,
     number: u16,
     key: Written,
-    /// The index of its line.
+    /// The index of the entry's line.
     at: usize,
 }
 
-/// A key as it is written, or why it cannot be taken.
+/// A key as it is written, or the reason why it is unusable.
 pub(super) type Written = Result<String, String>;
 
 /// A line, or a row of a table with tabs between its cells.
 struct Row<'a> {
     text: String,
     lines: Vec<&'a Line>,
-    /// Whether it is the rest of a line such as `Answer key`.
+    /// Whether `text` is the remainder of a title line, after words such as `Answer key`.
     is_title: bool,
 }
 
@@ -47,12 +47,14 @@ struct Row<'a> {
 pub(super) struct KeyList {
     headings: Vec<Heading>,
     bytes: usize,
-    /// Whether the setter said that this is the list, so that keys without a question do not block.
+    /// Whether the setter confirmed that this is the list of keys. Keys without a question are then warnings instead of
+    /// errors.
     pub(super) is_confirmed: bool,
     pub(super) entries: Vec<Entry>,
 }
 
-/// The names in a line that has nothing else but punctuation and words such as `Q.` and `Ans`.
+/// Splits a line into its numbers and labels, each with its text. Returns `None` if it contains anything else, apart
+/// from punctuation and words such as `Q.` and `Ans`.
 fn names(mut text: &str) -> Option<Vec<(Name, &str)>> {
     let mut found = Vec::new();
     loop {
@@ -89,7 +91,8 @@ fn names(mut text: &str) -> Option<Vec<(Name, &str)>> {
     }
 }
 
-/// A key that stands in these lines. Without its format, 10² would be 102.
+/// Checks that `key`, which was found in `lines`, is usable as plain text. For example, 10² would become 102 without
+/// its formatting.
 pub(super) fn written(key: &str, lines: &[&Line]) -> Written {
     let is_raised = |line: &&Line| {
         line.styles()
@@ -107,7 +110,7 @@ pub(super) fn written(key: &str, lines: &[&Line]) -> Written {
     }
 }
 
-/// A row of numbers above a row of keys.
+/// Parses a row of question numbers above a row of keys into (number, key) pairs.
 fn across<'a>(upper: &str, lower: &'a str) -> Option<Vec<(u16, &'a str)>> {
     let numbers: Vec<u16> = names(upper)?
         .iter()
@@ -116,7 +119,7 @@ fn across<'a>(upper: &str, lower: &'a str) -> Option<Vec<(u16, &'a str)>> {
     let keys = names(lower)?;
     let is_marked = after_word(lower, words::ANSWER).is_some() || keys.first()?.0.number().is_none();
     let is_run = numbers.windows(2).all(|pair| pair[0] + 1 == pair[1]);
-    // `1-2, 3-4` is two pairs.
+    // A row such as `1-2, 3-4` is two pairs of number and key, not a run of question numbers.
     let is_bare = numbers.len() > 2 && !upper.contains(['-', '–', '(']);
     let fits = is_run && !keys.is_empty() && keys.len() == numbers.len() && (is_marked || is_bare);
     fits.then(|| {
@@ -136,7 +139,7 @@ fn pairs(text: &str) -> Option<Vec<(u16, &str)>> {
     pairs.is_sorted_by(|one, next| one.0 < next.0).then_some(pairs)
 }
 
-/// One number with whatever follows it: `1. (b) Godavari`.
+/// Parses a line with one question number and its key, such as `1. (b) Godavari`.
 fn single(text: &str) -> Option<(u16, &str)> {
     let labelled = Label::of_line(text).map(|label| (label.name, &text[label.length..]));
     let (name, rest) = labelled.or_else(|| name_at(text).filter(|(_, rest)| rest.starts_with('\t')))?;
@@ -148,8 +151,9 @@ fn keys_of(text: &str) -> Option<Vec<(u16, &str)>> {
     pairs(text).or_else(|| Some(vec![single(text)?]))
 }
 
-/// Whether a lone pair in the list's title names its questions or its year, as in `(Questions 1–50)` and `2024-25`. Two numbers there
-/// are a key only if they stand bare, and the list goes on with the next number.
+/// Returns whether a lone pair of numbers in the list's title is a range of questions or a year, as in
+/// `(Questions 1–50)` and `2024-25`. The pair is a key only if the title's text begins with it, and the row `below`, if
+/// any, continues with the next number.
 fn is_range(title: &str, number: u16, key: &str, below: Option<&Row<'_>>) -> bool {
     let goes_on = |row: &Row<'_>| {
         let keys = keys_of(row.text.trim()).unwrap_or_default();
@@ -190,7 +194,7 @@ fn rows(blocks: &[Block]) -> Vec<Row<'_>> {
     all
 }
 
-/// Whether a block holds nothing but numbers and labels.
+/// Returns whether a block contains nothing but numbers, labels and their column headers.
 pub(super) fn is_bare(block: &Block) -> bool {
     let rows = rows(std::slice::from_ref(block));
     rows.iter()
@@ -198,7 +202,8 @@ pub(super) fn is_bare(block: &Block) -> bool {
 }
 
 impl KeyList {
-    /// Whether a file holds keys and no questions: all its numbers are followed by labels, and it has no options.
+    /// Returns whether a file contains keys and no questions: it has no options, and more than nine in ten of its
+    /// numbers are followed by a label or a truth value.
     pub(super) fn is_file(blocks: &[Block]) -> bool {
         let is_of_question = |block: &Block| match Kind::of(block) {
             Kind::Labelled(label) => label.name.number().is_none() && !is_bare(block),
@@ -221,11 +226,12 @@ impl KeyList {
                     || key.split(['\t', ',']).next().and_then(lone_name).is_some()
             })
         };
-        // A few may be mistyped, which their questions will say.
+        // A few keys may be mistyped. Those are reported with their questions.
         list.entries.iter().filter(is_label).count() * 10 > list.entries.len() * 9
     }
 
-    /// Adds the keys in these blocks. Other lines are taken for headings; a key that is missed leaves its question refused.
+    /// Adds the keys in `blocks` to the list. Other lines are taken for headings. If a key is missed, its question is
+    /// refused later.
     pub(super) fn read(&mut self, blocks: &[Block]) -> Result<(), String> {
         self.is_confirmed |= blocks
             .iter()
@@ -259,7 +265,7 @@ impl KeyList {
                 }
             }
             if found.is_none() && !row.split('\t').any(is_number_header) {
-                // `Geography: 1-b, 2-c`
+                // A heading and its keys on one line, as in `Geography: 1-b, 2-c`.
                 if let Some((name, keys)) = row
                     .split_once([':', '\t'])
                     .and_then(|(name, keys)| Some((name, pairs(keys)?)))
@@ -287,9 +293,11 @@ impl KeyList {
         Ok(())
     }
 
-    /// Gives each key to a question, by its index in `questions`: their sections and numbers. A number that several questions have
-    /// is settled by the heading above the key, else by order. `names` has the headings of each section in all languages.
-    /// The note is about keys that have no question.
+    /// Matches the keys to `questions`, which are (section index, number) pairs. `names` has the headings of each
+    /// section in all languages. If several questions have the same number, the heading above the key decides, or else
+    /// the order.
+    ///
+    /// Returns each key with the index of its question, and a note about keys that have no question.
     pub(super) fn assign(
         &self,
         names: &[Vec<&Heading>],
@@ -345,7 +353,8 @@ impl KeyList {
     }
 }
 
-/// The one section that a heading of the key names, wholly or by its first or last words: `Section A`, `Geography`.
+/// Returns the index of the only section that a heading in the list of keys refers to. The heading may be the section's
+/// whole name or one part of it, such as `Section A` or `Geography`.
 fn section_named(heading: &Heading, names: &[Vec<&Heading>]) -> Option<usize> {
     let only = |is_meant: &dyn Fn(&str) -> bool| {
         let fits = |own: &&Heading| {

@@ -1,4 +1,4 @@
-//! What a line looks like by itself. What it is depends on its neighbours, which `outline` decides.
+//! Classifies a line by how it looks in isolation. `outline` decides its actual role, which depends on its neighbours.
 
 use super::{
     labels::{Label, Name, Punctuation, name_at},
@@ -12,9 +12,9 @@ use crate::{
     question::limits::SECTION_CHARS_MAX,
 };
 
-/// The level of headings that have no Heading style: below all that have one.
+/// The level of headings that have no Heading style. They rank below all styled headings.
 pub(super) const UNSTYLED: u8 = 9;
-/// Words of a line that may be a heading because it is bold or stands apart.
+/// The maximum number of words in a line that may be a heading only because it is bold or follows a blank line.
 const HEADING_WORDS_MAX: usize = 10;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,23 +28,23 @@ pub(super) enum Kind {
     Instructions,
     Title,
     Heading(u8),
-    /// A short line that is bold or stands apart.
+    /// A short line that is bold or follows a blank line.
     Prominent,
-    /// `-----` or `* * *`, or a line such as `P.T.O.`
+    /// A separator such as `-----` or `* * *`, or a line that only matters in print, such as `P.T.O.`
     Rule,
     Text,
     Table,
 }
 
-/// A heading without its markers, and what they say.
+/// A parsed heading: its name, and the values of its `[elective: …]` and `[only]` markers.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Heading {
     pub(super) name: String,
-    /// The names of the headings that it stands below.
+    /// The names of the enclosing headings.
     pub(super) above: Vec<String>,
     pub(super) elective: Option<String>,
     pub(super) is_only: bool,
-    /// Why its questions are refused.
+    /// If set, the reason why the questions under this heading are refused.
     pub(super) fault: Option<String>,
 }
 
@@ -88,7 +88,7 @@ impl Kind {
             _ if words::marks(text).is_some() => Self::Marks,
             _ if level.is_none() && has_caption(text, words::REMARK) => Self::Remark,
             _ if is_section(text) => Self::Heading(level.unwrap_or(UNSTYLED)),
-            // `Comprehension` and `कविता` are names of sections too.
+            // Words that introduce a passage, such as `Comprehension` and `कविता`, can also be names of sections.
             _ if level == Some(0)
                 && words::question_range(text).is_none()
                 && after_word(text, "passage|directions|उतारा|गद्यांश|اقتباس").is_none()
@@ -129,7 +129,8 @@ fn is_caption_like(text: &str) -> bool {
         && !text.contains(OBJECT)
 }
 
-/// `Q. 5-8: Read`, but not `Q.1 - 5 men dig`, nor `Q. 10-20` in a list P, Q, R.
+/// Returns whether `text` begins with a range of questions, as in `Q. 5-8: Read`. `Q.1 - 5 men dig` does not, nor does
+/// `Q. 10-20` in a list labelled P, Q, R.
 fn begins_with_range(text: &str, label: Label) -> bool {
     words::question_range(text).is_some_and(|(_, bytes)| {
         let is_spaced_dash = text[bytes.clone()].contains("- ") || text[bytes.clone()].contains("– ");
@@ -176,7 +177,8 @@ fn is_key_heading(line: &Line) -> bool {
             .is_some_and(|start| start.eq_ignore_ascii_case("answer key"))
 }
 
-/// What a line such as `Ans: b` says. Without a colon it must be a label, because `उत्तर` is also the north.
+/// Returns the key in a line such as `Ans: b`. Without a colon or a full stop the key must be a label, because `उत्तर`
+/// means "north" as well as "answer".
 pub(super) fn key_in(text: &str) -> Option<&str> {
     let inner = text
         .strip_prefix(['(', '['])
@@ -195,7 +197,7 @@ pub(super) fn key_in(text: &str) -> Option<&str> {
     (is_key && !key.is_empty()).then_some(key)
 }
 
-/// The name in `b`, `(b)` or `Option B.`, if that is all of the text.
+/// Parses a text that is nothing but a label, such as `b`, `(b)` or `Option B.`
 pub(super) fn lone_name(text: &str) -> Option<Name> {
     let text = after_word(text, words::OPTION)
         .unwrap_or(text)
@@ -203,7 +205,7 @@ pub(super) fn lone_name(text: &str) -> Option<Name> {
     Name::of(text.trim_matches(|character| is_blank(character) || "()[]'‘’".contains(character)))
 }
 
-/// Whether a text has `[elective…]` or `[only…]`, well written or not.
+/// Returns whether `text` contains an `[elective…]` or `[only…]` marker, even a malformed one.
 pub(super) fn has_marker(text: &str) -> bool {
     text.split('[').skip(1).any(|rest| {
         let rest = rest.trim_start_matches(is_blank);

@@ -1,4 +1,4 @@
-//! The labels before questions, statements and options: `Q.1`, `(a)`, `२)`, `الف)`.
+//! Parses the labels before questions, statements and options: `Q.1`, `(a)`, `२)`, `الف)`.
 
 use super::words::{self, after_word};
 use crate::{
@@ -6,7 +6,8 @@ use crate::{
     documents::blocks::is_blank,
 };
 
-/// The sequences that lists are lettered in. Some share letters: `क` is the third in Marathi and the first in Hindi.
+/// The letter sequences that label lists. Some share letters: `क` is the third letter in Marathi lists and the first in
+/// Hindi lists.
 const ALPHABETS: [&str; 22] = [
     "a b c d e f g h i j k l m n o p q r s t u v w x y z",
     "i ii iii iv v vi vii viii ix x",
@@ -31,12 +32,12 @@ const ALPHABETS: [&str; 22] = [
     "ఎ బి సి డి",
     "அ ஆ இ ஈ உ",
 ];
-/// Characters of the longest name: `viii`, `1000`.
+/// The maximum length of a label's [`Name`], as in `viii` and `1000`.
 const NAME_CHARS_MAX: usize = 4;
-/// Labels that are looked at in one line: ten for each of the most options.
+/// The maximum number of labels examined in one line: ten for each option of the longest list.
 const LINE_LABELS_MAX: usize = 260;
 
-/// What a label says, without its punctuation.
+/// The number or letter of a label, without its punctuation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Name {
     Number(u16),
@@ -51,13 +52,13 @@ pub(super) enum Sequence {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Punctuation {
-    /// `1.`
+    /// As in `1.`
     Stop,
-    /// `1)`
+    /// As in `1)`.
     Closing,
-    /// `(1)`
+    /// As in `(1)`.
     Brackets,
-    /// `Q.1`, however it goes on.
+    /// As in `Q.1`, with any punctuation after the number.
     QuestionWord,
 }
 
@@ -66,7 +67,7 @@ pub(super) struct Label {
     pub(super) name: Name,
     pub(super) punctuation: Punctuation,
     pub(super) is_capital: bool,
-    /// Its length in bytes.
+    /// The label's length in bytes, including its punctuation.
     pub(super) length: usize,
 }
 
@@ -99,7 +100,7 @@ impl Name {
         }
     }
 
-    /// Whether it comes right after the other in some sequence.
+    /// Returns whether this name comes directly after `other` in any sequence.
     pub(super) fn follows(self, other: Self) -> bool {
         Sequence::all().any(|sequence| {
             sequence
@@ -108,7 +109,7 @@ impl Name {
         })
     }
 
-    /// The sequences that begin with this name.
+    /// Returns the sequences that begin with this name.
     pub(super) fn begins(self) -> impl Iterator<Item = Sequence> {
         Sequence::all().filter(move |sequence| match (sequence, self) {
             (Sequence::Letters(alphabet), Self::Letter(letter)) => alphabet.split(' ').next() == Some(letter),
@@ -124,7 +125,7 @@ impl Sequence {
         [Self::Numbers].into_iter().chain(ALPHABETS.map(Self::Letters))
     }
 
-    /// The place of a name, from 0.
+    /// Returns the index of `name` in this sequence, from 0.
     pub(super) fn place(self, name: Name) -> Option<usize> {
         match (self, name) {
             (Self::Numbers, Name::Number(number @ 1..=26)) => Some(usize::from(number) - 1),
@@ -136,7 +137,7 @@ impl Sequence {
     }
 }
 
-/// The name at the beginning of a text, and what follows it.
+/// Parses the name at the beginning of `text`, and returns it with the rest of the text.
 pub(super) fn name_at(text: &str) -> Option<(Name, &str)> {
     let is_number = digit(text.chars().next()?).is_some();
     let belongs = |character: &char| {
@@ -156,12 +157,12 @@ pub(super) fn name_at(text: &str) -> Option<(Name, &str)> {
 }
 
 impl Label {
-    /// The label that a line begins with.
+    /// Parses the label at the beginning of a line, which may be a question label such as `Q.1`.
     pub(super) fn of_line(text: &str) -> Option<Self> {
         Self::with_question_word(text).or_else(|| Self::at(text))
     }
 
-    /// The label of an option or a statement at the beginning of a text.
+    /// Parses the label of an option or a statement at the beginning of `text`.
     pub(super) fn at(text: &str) -> Option<Self> {
         let opened = text
             .strip_prefix(['(', '['])
@@ -204,7 +205,7 @@ impl Label {
         let marks = [".)", ":-", ".", ")", ":", "۔", "।", "- ", "– "];
         let rest = match marks.iter().find_map(|mark| spaced.strip_prefix(mark)) {
             Some(rest) => rest,
-            // `Q1 = 5` and `Q1 is` speak of a quartile.
+            // In `Q1 = 5` and `Q1 is`, `Q1` is a quartile and not a label.
             None if spaced.starts_with(|next: char| next.is_lowercase() || "=,-–".contains(next)) => {
                 return None;
             }
@@ -218,25 +219,25 @@ impl Label {
         })
     }
 
-    /// Whether a list of options or statements can begin with it.
+    /// Returns whether a list of options or statements can begin with this label.
     pub(super) fn is_first(self) -> bool {
         self.punctuation != Punctuation::QuestionWord && self.name.begins().next().is_some()
     }
 
-    /// Whether both are written alike, whatever their names.
+    /// Returns whether both labels have the same style: punctuation, case, and number or letter.
     pub(super) fn is_like(self, other: Self) -> bool {
         let shape = |label: Self| (label.punctuation, label.is_capital, label.name.number().is_some());
         shape(self) == shape(other)
     }
 }
 
-/// The labels within a line, each after a blank, with their offsets.
+/// Returns the labels that follow a blank within a line, with their byte offsets.
 pub(super) fn within(text: &str) -> impl Iterator<Item = (usize, Label)> {
     let (mut is_in_brackets, mut is_after_blank) = (false, false);
     text.char_indices()
         .filter_map(move |(at, character)| {
             let label = is_after_blank.then(|| Label::at(&text[at..])).flatten();
-            // `3)` in `(2 + 3)` closes a bracket.
+            // The `3)` in `(2 + 3)` closes a bracket, and is not a label.
             let label = label.filter(|label| !is_in_brackets || label.punctuation != Punctuation::Closing);
             is_after_blank = is_blank(character);
             is_in_brackets = "([".contains(character) || is_in_brackets && !")]\t".contains(character);
@@ -245,7 +246,8 @@ pub(super) fn within(text: &str) -> impl Iterator<Item = (usize, Label)> {
         .take(LINE_LABELS_MAX)
 }
 
-/// A number without a full stop before what reads as a sentence, as in `2 Who`, and that sentence.
+/// Parses a number that lacks its full stop and is followed by a sentence, as in `2 Who`. Returns the number and the
+/// sentence.
 pub(super) fn number_before_sentence(text: &str) -> Option<(u16, &str)> {
     let (name, rest) = name_at(text)?;
     let rest = rest.trim_start_matches(words::is_separator);

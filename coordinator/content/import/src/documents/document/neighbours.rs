@@ -1,5 +1,6 @@
-//! Doubts a question whose options are labelled unlike those of its neighbours, while a list in its text is labelled like them.
-//! The last list may then be the steps of the working, and the real options would become text.
+//! Flags a question whose options are labelled differently from those of its neighbours, while a list in its stem is
+//! labelled like theirs. The last list may then be the steps of a worked solution, and the real options would end up in
+//! the stem.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +14,7 @@ use crate::documents::{
     decisions::Decision,
 };
 
-/// `questions` are all of one document, in order.
+/// Compares each question with its neighbours. `questions` must be all questions of one document, in order.
 pub(super) fn compare(questions: &mut [&mut Question]) {
     // Only a question with a single list shows how the document labels its options.
     let plain: Vec<(usize, Label)> = questions
@@ -61,7 +62,7 @@ pub(super) fn compare(questions: &mut [&mut Question]) {
     }
 }
 
-/// The first label of each list above the options.
+/// Returns the first label of each list in the stem.
 fn lists_in_text(split: &Split) -> Vec<Label> {
     let lines = split.stem.iter().filter_map(Block::as_line);
     lines
@@ -73,7 +74,8 @@ fn lists_in_text(split: &Split) -> Vec<Label> {
         .collect()
 }
 
-/// Whether the options name several labels of the list that begins with `first`, as `Only a and c` does below statements.
+/// Returns whether the options mention several labels of the list that begins with `first`, as `Only a and c` does
+/// below a list of statements.
 fn refers_to(options: &[Choice], first: Label) -> bool {
     let texts: Vec<String> = options.iter().map(|option| text_of(&option.blocks)).collect();
     let words = texts.iter().flat_map(|text| {

@@ -1,17 +1,17 @@
-//! Errors and warnings about documents, with their places.
+//! Errors and warnings about documents, with their locations.
 
-/// Where something is, as its author would look for it.
+/// A location in a document, described so that its author can find it.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SourceLocation {
-    /// The index of the file.
+    /// The index of the file among the paper's files.
     pub(crate) file: usize,
-    /// The line of a text file, or 0.
+    /// The line number in a text file, or 0 if there is none.
     pub(crate) line: u64,
-    /// The section and the question; empty for the whole file.
+    /// The section and the question, in words. Empty if the location is the whole file.
     pub(crate) within: String,
     /// The index of the question in the paper.
     pub(crate) question: Option<usize>,
-    /// Where no question is meant: the lines that are, by their indices in the file's source.
+    /// If the location is not a question, the indices of the affected lines in the file's `Source`.
     pub(crate) lines: Vec<usize>,
 }
 

@@ -1,4 +1,5 @@
-//! Splits a question into its text and its options. The options are its last list; lists above that are statements.
+//! Splits a question into its stem and its options. The options are the question's last list, and any lists above that
+//! are statements.
 
 mod decided;
 
@@ -16,28 +17,29 @@ use crate::{
     fault::excerpt,
 };
 
-/// Lists that are tried as the options, from the last. `(क)` and `(i)` begin one list and continue another.
+/// The maximum number of lists that are tried as the options, starting from the last. Several are tried because `(क)`
+/// and `(i)` can begin one list or continue another.
 const TRIES_MAX: usize = 4;
-/// More than a question and its options can show.
+/// The maximum size of a question with its options. It is more than could be shown to candidates.
 const QUESTION_BYTES_MAX: usize = 256 * 1024;
 
 pub(super) struct Split {
     pub(super) stem: Vec<Block>,
-    /// None if the question asks for a number, or whether it is true.
+    /// Empty if the question has no options, for example because it asks for a number or for true or false.
     pub(super) options: Vec<Choice>,
     pub(super) sequence: Sequence,
-    /// What stands below the last option.
+    /// The blocks below the last option.
     pub(super) rest: Vec<Block>,
 }
 
 pub(super) struct Choice {
     pub(super) label: Line,
     pub(super) blocks: Vec<Block>,
-    /// Whether a tick was taken off it.
+    /// Whether a tick was stripped from the option.
     pub(super) is_ticked: bool,
 }
 
-/// Where a label stands: the block, and its bytes there.
+/// The position of a label: the index of its block, and its byte range in that block's line.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Position {
     block: usize,
@@ -64,7 +66,8 @@ impl Split {
         }
     }
 
-    /// The positions count from `start`.
+    /// Splits `body` at the block `start`, where the options begin. The block indices in `positions` are relative to
+    /// `start`.
     fn at(
         mut body: Vec<Block>,
         start: usize,
@@ -81,7 +84,8 @@ impl Split {
     }
 }
 
-/// The first block is the rest of the line with the question's number.
+/// Splits a question's blocks into stem and options. The first block of `body` is the rest of the line that has the
+/// question's number.
 pub(super) fn split(mut body: Vec<Block>) -> Result<Split, String> {
     if lines(&body).iter().map(|line| line.text.len() + 1).sum::<usize>() > QUESTION_BYTES_MAX {
         return Err("it is too long; shorten it, or number the questions below it".to_owned());
@@ -117,7 +121,8 @@ pub(super) fn split(mut body: Vec<Block>) -> Result<Split, String> {
             ));
             continue;
         }
-        // Statements and options are often both numbered `1.`; with other labels, a question has lost its number.
+        // Statements and options are often both numbered `1.`. With any other label, two such lists mean that a
+        // question has lost its number.
         let is_usual = sequence == Sequence::Numbers && first.punctuation == Punctuation::Stop;
         if !is_usual
             && firsts
@@ -140,7 +145,8 @@ pub(super) fn split(mut body: Vec<Block>) -> Result<Split, String> {
         .map_or_else(|| Ok(Split::without_options(body)), Err)
 }
 
-/// Opens tables from the end until one holds the first option, unless a list begins below them.
+/// Replaces tables of options with their lines. Works backwards from the end of `body`, and stops at the first block
+/// that begins a list.
 fn open_last_tables(body: &mut Vec<Block>) {
     let begins_list = |block: &Block| label_of(block).is_some_and(Label::is_first);
     let mut tail = Vec::new();
@@ -159,7 +165,8 @@ fn open_last_tables(body: &mut Vec<Block>) {
     body.extend(tail.into_iter().rev().flatten());
 }
 
-/// Where options begin within a line: after the end of a sentence or a gap, as in `Which? (a) Tapi (b) Mula`.
+/// Returns the byte offset at which options begin within a line. They must follow the end of a sentence or a gap, as in
+/// `Which? (a) Tapi (b) Mula`.
 pub(super) fn inline_start(text: &str) -> Option<usize> {
     let is_start = |(at, label): &(usize, Label)| {
         let before = &text[..*at];
@@ -202,11 +209,12 @@ fn is_gap(before: &str) -> bool {
             == 2
 }
 
-/// What may be a label of the list.
+/// A possible label of the list of options.
 struct Candidate {
     place: usize,
     position: Position,
-    /// Whether it begins a line or follows a gap. Others may be words of an option: `Both (a) and (b)`.
+    /// Whether the label begins a line or follows a gap. If not, it may be part of an option's text, as in
+    /// `Both (a) and (b)`.
     is_set_apart: bool,
 }
 
@@ -226,7 +234,7 @@ fn candidates(blocks: &[Block], first: Label, sequence: Sequence) -> Vec<Candida
             let Some(place) = sequence.place(label.name) else {
                 continue;
             };
-            // A label directly after another begins that option's text: `A. B. R. Ambedkar`.
+            // A label directly after another label is the beginning of that option's text, as in `A. B. R. Ambedkar`.
             if last_end.is_some_and(|end| start < end || line.text[end..start].chars().all(is_blank)) {
                 continue;
             }
@@ -243,7 +251,8 @@ fn candidates(blocks: &[Block], first: Label, sequence: Sequence) -> Vec<Candida
     found
 }
 
-/// The labels in the order of their sequence, which need not be the page's: options may run down two columns.
+/// Returns the positions of the option labels in the order of their sequence. That may differ from the order on the
+/// page, because options can run down two columns.
 fn positions(blocks: &[Block], first: Label, sequence: Sequence) -> Result<Vec<Position>, String> {
     let text = |at: Position| {
         blocks[at.block]
@@ -265,7 +274,7 @@ fn positions(blocks: &[Block], first: Label, sequence: Sequence) -> Result<Vec<P
             return Err(unclear(one.position));
         }
     }
-    // Where the options are set apart, `E.` in `D. John E. Smith` is an initial.
+    // If the options are set apart by lines or gaps, the `E.` in `D. John E. Smith` is an initial.
     let is_label = |one: &Candidate| {
         let has_text = text(one.position).len() > one.position.end - one.position.start;
         has_text && (first.punctuation != Punctuation::Stop || !found.contains_key(&1))

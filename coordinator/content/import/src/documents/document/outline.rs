@@ -1,5 +1,5 @@
-//! Cuts a document into questions, lists of keys, and what stands between them. The hard part is a number: `2.` may begin a
-//! question, an option, a statement, an instruction, or a step of an explanation.
+//! Splits a document into questions, lists of keys, and the blocks between them. Numbers are the hard part: `2.` may
+//! begin a question, an option, a statement, an instruction, or a step of an explanation.
 
 mod headings;
 mod key_lists;
@@ -15,11 +15,12 @@ use super::{
 };
 use crate::documents::{blocks::Block, decisions::Decision};
 
-/// Blocks that are looked ahead to tell what a line is.
+/// The maximum number of neighbouring blocks examined to classify a line.
 const LOOKAHEAD: usize = 100;
 
 pub(super) enum Piece {
-    /// From its number up to, not including, its key. The label is that number, if it has one.
+    /// The blocks from a question's number up to, but not including, its key. The label is the question's number, if it
+    /// has one.
     Question(Option<Label>, Range<usize>),
     Keys(Range<usize>),
     /// One block outside of any question.
@@ -31,7 +32,7 @@ pub(super) struct Outline<'a> {
     pub(super) kinds: Vec<Kind>,
     /// For each block, whether it is a table of options, or has options after its text.
     holds_options: Vec<bool>,
-    /// For each block, its last label once that was asked for: many lines look ahead to the same one.
+    /// A cache of the last label on each block's line, because many lines look ahead to the same block.
     last_labels: Vec<OnceCell<Label>>,
 }
 
@@ -72,7 +73,7 @@ impl<'a> Outline<'a> {
         self.blocks[at].said() == Some(decision)
     }
 
-    /// Whether the setter said that something new begins here.
+    /// Returns whether the setter decided that something new begins at block `at`.
     fn is_boundary(&self, at: usize) -> bool {
         self.blocks[at]
             .said()
@@ -86,7 +87,7 @@ impl<'a> Outline<'a> {
             .filter(|piece| matches!(piece, Piece::Question(Some(_), _)))
             .count();
         let keys = self.kinds.iter().filter(|kind| **kind == Kind::Key).count();
-        // Numbered options look like questions, but a question's key does not stand right below its number.
+        // Numbered options look like questions, but a real question's key is not directly below its number.
         let is_real = |piece: &Piece| {
             let Piece::Question(Some(_), range) = piece else {
                 return false;
@@ -105,9 +106,11 @@ impl<'a> Outline<'a> {
 
     fn numbered(&self) -> Vec<Piece> {
         let mut pieces = Vec::new();
-        // The last question's label, and the last number since then that began no question.
+        // `last` is the label of the latest question. `passed` is the latest number since then that did not begin a
+        // question.
         let (mut last, mut passed): (Option<Label>, Option<Label>) = (None, None);
-        // Where the passed numbers began, as indices of a block and a piece; and the block that turned out to be a question.
+        // `run` is the block index and piece index at which the current run of passed numbers began. `missed` is a
+        // passed block that turned out to be a question.
         let (mut run, mut missed) = ((0, 0), None);
         let (mut at, mut awaits_key) = (0, false);
         let end = self.trailing_keys().unwrap_or(self.kinds.len());
@@ -127,7 +130,8 @@ impl<'a> Outline<'a> {
                         passed = Some(label);
                         pieces.push(Piece::Between(at));
                     } else if is_in_list && !is_next && !is_said && missed < Some(run.0) {
-                        // The numbers that lead up to this one are questions without options.
+                        // The numbers that lead up to this one are questions without options, so go back and parse them
+                        // again.
                         pieces.truncate(run.1);
                         (next, missed, passed) = (run.0, Some(run.0), None);
                     } else {
@@ -188,7 +192,7 @@ impl<'a> Outline<'a> {
             .take_while(|(next, _)| !self.is_said(*next, &Decision::Question))
     }
 
-    /// The next label, unless a key or a heading comes first.
+    /// Returns the next label after block `at` with its block index, unless a key or a styled heading comes first.
     fn next_label(&self, at: usize) -> Option<(usize, Label)> {
         match self.ahead(at).find(|(_, kind)| {
             matches!(
@@ -201,7 +205,7 @@ impl<'a> Outline<'a> {
         }
     }
 
-    /// The last label of a line such as `1) Tapi  2) Mula`.
+    /// Returns the last label of a line such as `1) Tapi  2) Mula`.
     fn last_on_line(&self, at: usize, label: Label) -> Label {
         *self.last_labels[at].get_or_init(|| {
             labels::within(self.text(at)).fold(
@@ -211,7 +215,8 @@ impl<'a> Outline<'a> {
         })
     }
 
-    /// Whether this `1.` is directly followed by its `2.`, as a question's number is not.
+    /// Returns whether `label` begins a list: it is a `1.` whose `2.` follows with no options in between. A question's
+    /// number would have options in between.
     fn begins_list(&self, at: usize, label: Label) -> bool {
         let is_second =
             |(second, next)| continues(next, label) && !self.holds_options[at..second].contains(&true);
@@ -219,12 +224,13 @@ impl<'a> Outline<'a> {
             && (self.last_on_line(at, label) != label || self.next_label(at).is_some_and(is_second))
     }
 
-    /// Whether options follow a number before the next number does.
+    /// Returns whether the number at block `at` is followed by options before the next number.
     fn has_options(&self, at: usize, label: Label, passed: Option<Label>) -> bool {
         let is_in_list = passed.is_some_and(|passed| continues(label, passed));
         let verdict = |(next, kind)| match kind {
             Kind::Labelled(other) if other.name.number().is_none() => Some(true),
-            // The last of several instructions is followed by question 1, and that perhaps by its own list.
+            // The last of several instructions is followed by question 1, which may in turn be followed by its own
+            // list.
             Kind::Labelled(other) => Some(
                 self.begins_list(next, other)
                     && !(is_in_list && other.is_like(label) && self.is_asking(next)),
@@ -236,7 +242,8 @@ impl<'a> Outline<'a> {
         self.holds_options[at] || self.ahead(at).find_map(verdict).unwrap_or(false)
     }
 
-    /// Whether a number below `Instructions` opens a list of its own, as `3. Do not bring:` does, and question 1 is still to come.
+    /// Returns whether the numbered line at `at` is an instruction with a list of its own, such as `3. Do not bring:`.
+    /// It must be below an `Instructions` line, with question 1 still to come.
     fn is_instruction(&self, at: usize) -> bool {
         let verdict = |(next, kind)| match kind {
             Kind::Labelled(label) if label.name == Name::Number(1) => {
@@ -254,7 +261,7 @@ impl<'a> Outline<'a> {
         self.text(at).ends_with(['?', '؟'])
     }
 
-    /// Whether the next label begins a question rather than options.
+    /// Returns whether the next label after block `at` begins a question rather than options.
     fn is_above_question(&self, at: usize) -> bool {
         self.next_label(at).is_some_and(|(next, label)| {
             label.punctuation == Punctuation::QuestionWord
@@ -266,7 +273,7 @@ impl<'a> Outline<'a> {
 
     fn question_end(&self, start: usize, own: Label, end: usize) -> usize {
         let mut has_list = self.holds_options[start];
-        // The last label within the question, and the first of its last list.
+        // `inner` is the latest label within the question, and `first` is the first label of its latest list.
         let (mut inner, mut first): (Option<Label>, Option<Label>) = (None, None);
         for at in start + 1..end {
             let is_below_options = || match self.next_label(at) {
@@ -321,15 +328,17 @@ impl<'a> Outline<'a> {
         end
     }
 
-    /// Whether a line is the text of an option or a question whose label stands alone above it.
+    /// Returns whether the line above `at` is nothing but a label, so that line `at` is the text of that option or
+    /// question.
     fn is_below_bare_label(&self, at: usize) -> bool {
         matches!(self.kinds[at - 1], Kind::Labelled(label) if label.length == self.text(at - 1).len())
     }
 
-    /// Whether a label within the question `own` begins the next one. `inner` is the label before it.
+    /// Returns whether `label`, found within the question labelled `own`, begins the next question. `inner` is the
+    /// previous label within the question.
     fn is_next_question(&self, at: usize, label: Label, own: Label, inner: Option<Label>) -> bool {
         if label.punctuation == Punctuation::QuestionWord {
-            // In a list P, Q, R, the line `Q. 1857` is no question.
+            // In a list labelled P, Q, R, the line `Q. 1857` is not a question.
             return inner.is_none_or(|inner| inner.name != Name::Letter("p"));
         }
         if matches!(label.name, Name::Letter(_) | Name::Number(1)) {
@@ -344,7 +353,7 @@ impl<'a> Outline<'a> {
                 });
         }
         if inner.is_some_and(|inner| label.is_like(inner)) && !label.is_like(own) {
-            // An option is missing or stands twice.
+            // This is still the inner list, with an option missing or duplicated.
             return false;
         }
         continues(label, own)
@@ -352,7 +361,7 @@ impl<'a> Outline<'a> {
                 && self.has_options(at, label, None)
     }
 
-    /// Whether a line begins a question rather than an entry of a list of keys.
+    /// Returns whether line `at` begins a question rather than an entry in a list of keys.
     fn is_question(&self, at: usize) -> bool {
         match self.kinds[at] {
             _ if self.is_said(at, &Decision::Question) => true,

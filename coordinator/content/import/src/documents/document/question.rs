@@ -1,4 +1,4 @@
-//! One question in one language, and what candidates see of it.
+//! One question in one language, and its conversion to the texts that candidates see.
 
 use std::rc::Rc;
 
@@ -24,27 +24,27 @@ use crate::{
 };
 
 pub(super) const FLOATING: &str = "a picture floats beside its options or key, so its place is not known; set it `In Line with Text` (Wrap Text) where it belongs";
-/// Spaces of indentation that are kept.
+/// The maximum indentation that is kept, in spaces.
 const INDENT_MAX: usize = 40;
 
 #[derive(Default)]
 pub(super) struct Question {
     pub(super) number: u16,
-    /// Its line in a text file; 0 in Word.
+    /// The question's line number in a text file; 0 in Word.
     pub(super) line: u64,
-    /// The index of its first line in the source.
+    /// The index of the question's first line in its `Source`.
     pub(super) at: usize,
     pub(super) split: Option<Split>,
     pub(super) passage: Option<Rc<Stimulus>>,
-    /// As they are written, below it and in lists. All must agree.
+    /// The keys as written below the question and in lists of keys. They must all agree.
     pub(super) keys: Vec<Written>,
-    /// How many lines below it state a key.
+    /// The number of lines below the question that state a key.
     pub(super) key_lines: usize,
-    /// The key that the setter gave, which overrides all others.
+    /// The key that the setter decided, which overrides all others.
     pub(super) decided: Option<Result<Answer, String>>,
-    /// What stands between its key and the next question, heading, passage or explanation.
+    /// The blocks between the question's key and the next question, heading, passage or explanation.
     pub(super) below_key: Vec<Block>,
-    /// Whether it lacks the number that others have.
+    /// Whether the question has no number although other questions do.
     pub(super) is_unnumbered: bool,
     pub(super) is_left_out: bool,
     pub(super) marks: Option<String>,
@@ -58,7 +58,7 @@ pub(super) struct Stimulus {
     files: Vec<AttachedFile>,
 }
 
-/// What candidates see of a question.
+/// The parts of a question that candidates see.
 pub(super) struct Texts {
     pub(super) about: Option<Passage>,
     pub(super) stem: Passage,
@@ -81,7 +81,8 @@ fn floats(blocks: &[Block]) -> bool {
         .any(|picture| picture.is_floating)
 }
 
-/// Keeps the indentation of code. Lines with a label are indented for the look only, and the first line follows one.
+/// Preserves the indentation of code with non-breaking spaces. Labelled lines are skipped, because they are indented
+/// only for appearance. So is the first line, which follows a label.
 fn indented(blocks: &[Block]) -> Vec<Block> {
     let is_free = |line: &&Line| Label::at(&line.text).is_none();
     let below = || blocks.iter().skip(1).filter_map(Block::as_line).filter(is_free);
@@ -125,7 +126,7 @@ impl Question {
         self.fault.get_or_insert(why);
     }
 
-    /// Its text and options, unless it is refused.
+    /// Returns the stem and options, or the reason why the question is refused.
     pub(super) fn parts(&self) -> Result<&Split, String> {
         self.split
             .as_ref()
@@ -133,7 +134,7 @@ impl Question {
             .ok_or_else(|| self.fault.clone().unwrap_or_default())
     }
 
-    /// Whether it has options, or a key that needs none.
+    /// Returns whether the question has options, or a key that needs no options.
     pub(super) fn is_complete(&self) -> bool {
         self.split.as_ref().is_some_and(|split| {
             !split.options.is_empty()
@@ -152,7 +153,7 @@ impl Question {
             .map_err(|why| why.to_string())
     }
 
-    /// The key, if this file says it.
+    /// Returns the key that this file gives for the question, if any. Fails if its keys disagree.
     pub(super) fn key(&self, options: &Options) -> Result<Option<Answer>, String> {
         let split = self.parts()?;
         if self.key_lines > 1 {
@@ -181,7 +182,7 @@ impl Question {
 
     fn doubts_about_text(&self, split: &Split, key: &Answer) -> impl Iterator<Item = String> {
         let own = || split.stem.iter().filter_map(Block::as_line);
-        // Neither options nor a key show where such a question ends.
+        // With neither options nor a key line, nothing shows where the question ends.
         let is_open_ended = split.options.is_empty() && self.key_lines == 0 && split.stem.len() > 1;
         let last = own()
             .next_back()
@@ -205,7 +206,8 @@ impl Question {
             .flatten()
     }
 
-    /// The texts without any emphasis that would give the key away.
+    /// Builds the texts for candidates, without any emphasis that would give the key away. Appends any doubts to
+    /// `warnings`.
     pub(super) fn texts(
         &self,
         key: &Answer,
@@ -297,18 +299,19 @@ fn solution_warning(stem: &[Block]) -> Option<String> {
     ))
 }
 
-/// The end of a line, if it looks like marks in a form that is not read: `(2M)`, `[1/2 mark]`, `(3)`.
+/// Returns the bracketed end of `line` if it looks like marks in an unsupported form, such as `(2M)`, `[1/2 mark]` or
+/// `(3)`.
 fn unread_marks(line: &str) -> Option<&str> {
     let bracketed = &line[line.rfind(" (").max(line.rfind(" ["))? + 1..];
     let inner = bracketed[1..].strip_suffix([')', ']'])?;
     let unit = inner.trim_start_matches(|sign: char| sign.is_numeric() || "./ ".contains(sign));
-    // A longer number is a year.
+    // A bare number of several digits is taken for a year.
     let is_amount = inner.starts_with(char::is_numeric) && (!unit.is_empty() || inner.chars().count() == 1);
     (is_amount && (["", "M"].contains(&unit) || after_word(unit, words::MARKS) == Some("")))
         .then_some(bracketed)
 }
 
-/// Takes `[2 marks]` off the end of a line of the question.
+/// Removes marks such as `[2 marks]` from the end of a line of the stem, and returns their value.
 fn take_marks(stem: &mut Vec<Block>) -> Option<String> {
     let marks = stem.iter_mut().find_map(|block| {
         let Block::Line(line) = block else { return None };
@@ -325,7 +328,7 @@ fn take_marks(stem: &mut Vec<Block>) -> Option<String> {
 }
 
 impl Split {
-    /// Refuses what would show a key or markup to candidates.
+    /// Refuses a question that would show a key or raw markup to candidates.
     fn check(&self) -> Result<(), String> {
         let stem = text_of(&self.stem);
         let topic = Topic::of([&stem]);

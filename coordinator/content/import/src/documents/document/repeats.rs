@@ -1,4 +1,5 @@
-//! Words that follow the options of nearly every question, as a web page's button does. They belong to no question, and are left out.
+//! Removes text that follows the options of nearly every question, such as a button copied from a web page. It belongs
+//! to no question.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,23 +13,25 @@ use crate::{
     text::order::may_refer_to_others,
 };
 
-/// These are buttons however few questions have them.
+/// Button texts that are always removed, however few questions have them.
 const BUTTONS: [&str; 4] = ["View Answer", "Show Answer", "View answer", "Show answer"];
-/// Questions that must have any other words. Four in five must have them, too.
+/// The minimum number of different last options that a text must follow to be removed, unless it is in [`BUTTONS`]. It
+/// must also occur in four of five questions.
 const REPEATS_MIN: usize = 3;
-/// Words at the end of an option that are compared.
+/// The maximum number of words at the end of an option that are compared.
 const SUFFIX_WORDS_MAX: usize = 8;
-/// Different texts that are left out of one document.
+/// The maximum number of different texts that are removed from one document.
 const TEXTS_MAX: usize = 20;
 
-/// A line of plain words about which the setter decided nothing.
+/// Returns the block's line, unless the setter made a decision on it or it contains something that cannot be shown.
 fn undecided(block: &Block) -> Option<&Line> {
     block
         .as_line()
         .filter(|line| line.said.is_none() && line.loss.is_none())
 }
 
-/// The lines below the options, and the ends of the last option that no other option has.
+/// Returns the texts that may be repeats: the lines below the options, and the suffixes of the last option. Texts that
+/// also end another option are excluded.
 fn trailers(split: &Split) -> BTreeSet<&str> {
     let Some((last, others)) = split.options.split_last() else {
         return BTreeSet::new();
@@ -57,7 +60,8 @@ fn trailers(split: &Split) -> BTreeSet<&str> {
         .collect()
 }
 
-/// The repeated texts, the longest first. They follow different options, which the end of a usual last option does not.
+/// Returns the repeated texts, longest first. A text must follow several different options, which distinguishes it from
+/// the end of a common last option.
 fn repeated(questions: &[&mut Question]) -> Vec<String> {
     let splits = questions.iter().filter_map(|question| question.split.as_ref());
     let (mut found, mut count) = (BTreeMap::<&str, Vec<String>>::new(), 0);
@@ -83,7 +87,7 @@ fn repeated(questions: &[&mut Question]) -> Vec<String> {
     texts
 }
 
-/// Takes the text off one question, and gives the lines that had it.
+/// Removes `text` from one question, and returns the indices of the lines that had it.
 fn remove(text: &str, split: &mut Split, source: &mut Source) -> Vec<usize> {
     let is_it = |block: &mut Block| undecided(block).is_some_and(|line| line.text == text);
     let mut removed: Vec<Block> = split.rest.extract_if(.., is_it).collect();
@@ -109,7 +113,7 @@ fn remove(text: &str, split: &mut Split, source: &mut Source) -> Vec<usize> {
     places
 }
 
-/// Leaves the repeated texts out, with one warning for each.
+/// Removes the repeated texts from all questions, and returns one warning for each text.
 pub(super) fn leave_out(questions: &mut [&mut Question], source: &mut Source) -> Vec<Note> {
     let mut notes = Vec::new();
     for text in repeated(questions).into_iter().take(TEXTS_MAX) {

@@ -1,4 +1,5 @@
-//! Rewrites unusual numbers, options and keys in the usual way, where the lines around them leave no doubt about what they are.
+//! Normalises unusually written question numbers, options and keys, where the surrounding lines leave no doubt about
+//! what they are.
 
 use super::{
     kinds::{key_in, lone_name},
@@ -7,9 +8,9 @@ use super::{
 };
 use crate::documents::blocks::{Block, Line, Role, Style};
 
-/// Lines between a question's number and its first option.
+/// The maximum number of lines searched between a question's number and its first option.
 const STEM_LINES_MAX: usize = 20;
-/// Options that must follow a question on its line where no punctuation ends the question.
+/// The minimum number of options on a question's own line, if no punctuation separates them from the stem.
 const INLINE_OPTIONS_MIN: usize = 3;
 
 pub(super) fn all(mut blocks: Vec<Block>) -> Vec<Block> {
@@ -36,7 +37,7 @@ fn number(text: &str) -> Option<u16> {
     Label::of_line(text)?.name.number()
 }
 
-/// Replaces the first bytes of a line.
+/// Replaces the first `replaced_bytes` of the block's line with `start`.
 fn begin_with(block: &mut Block, start: &str, replaced_bytes: usize) {
     if let Block::Line(line) = block {
         let mut new = line.slice(0..0);
@@ -46,16 +47,17 @@ fn begin_with(block: &mut Block, start: &str, replaced_bytes: usize) {
     }
 }
 
-/// The number in `1-Which` or `24 . Which`, and what follows it.
+/// Parses a number with unusual punctuation, as in `1-Which` or `24 . Which`. Returns it with the rest of the line.
 fn loose_number(text: &str) -> Option<(u16, &str)> {
     let (name, rest) = labels::name_at(text).filter(|_| Label::at(text).is_none())?;
     let rest = rest.trim_start().strip_prefix(['-', '–', '.', ':'])?.trim_start();
     Some((name.number()?, rest)).filter(|_| !rest.starts_with(char::is_numeric))
 }
 
-/// Such a number begins a question if the question above has ended, and options or a key follow before any other number.
+/// Rewrites a [`loose_number`] as `1. ` if it begins a question. It does if the previous question has ended, and
+/// options or a key follow before any other number.
 fn numbers(blocks: &mut [Block]) {
-    // The number that is due; any will do below a key.
+    // `due` is the next expected question number. It is `None` below a key, where any number is accepted.
     let (mut due, mut is_in_stem) = (None, false);
     for at in 0..blocks.len() {
         let own = text(blocks, at);
@@ -89,7 +91,8 @@ fn numbers(blocks: &mut [Block]) {
     }
 }
 
-/// A bold letter alone between the options and the next question is the key, unless the document heads its sections with such letters.
+/// Prefixes `Ans: ` to a lone bold letter between the options and the next question. Does nothing if the document uses
+/// such letters as section headings.
 fn bold_keys(blocks: &mut [Block]) {
     let letter = |line: &Line| {
         Sequence::LATIN
@@ -129,7 +132,8 @@ fn bold_keys(blocks: &mut [Block]) {
     }
 }
 
-/// Where the options begin in `1. The longest river is (A) Tapi (B) Mula (C) Godavari`, if the question has no other line.
+/// Returns the byte offset of the options in a line such as `1. The longest river is (A) Tapi (B) Mula (C) Godavari`,
+/// if the question has no other line.
 fn unannounced_options(blocks: &[Block], at: usize) -> Option<usize> {
     let (own, below) = (text(blocks, at), text(blocks, at + 1));
     let label = Label::of_line(own)?;
@@ -148,7 +152,7 @@ fn unannounced_options(blocks: &[Block], at: usize) -> Option<usize> {
         .iter()
         .map(|(_, one)| Sequence::LATIN.place(one.name))
         .eq((0..INLINE_OPTIONS_MIN).map(Some));
-    // Neither `Match (a), (b) and (c)` nor a sentence whose parts end with their labels has options.
+    // The labels in `Match (a), (b) and (c)` are not options, nor are labels that follow the parts of a sentence.
     let has_text = |(at, one): &(usize, Label)| {
         let rest = own[at + one.length..].trim_start();
         !rest.is_empty() && !rest.starts_with([',', '/']) && Label::at(rest).is_none()

@@ -1,4 +1,4 @@
-//! One question in all languages: they are compared, their key is found, and they become a draft.
+//! Compares the versions of one question in all languages, finds its key, and builds its draft.
 
 use papers::plural;
 
@@ -22,24 +22,24 @@ use crate::{
 
 /// The document of one language.
 pub(crate) struct Version {
-    /// Its index among the paper's files.
+    /// The document's index among the paper's files.
     pub(crate) file: usize,
     pub(crate) name: String,
     pub(crate) language: String,
     pub(in crate::documents::document) document: Document,
-    /// How most of its questions mark one option.
+    /// The emphasis with which most of the document's questions mark a single option.
     pub(crate) emphasis: Option<Style>,
 }
 
-/// A section in each language that has it; never empty.
+/// One section, in each language that has it. Never empty.
 pub(super) type Group<'a> = Vec<(&'a Version, &'a Section)>;
 
-/// A question in each language that has it; never empty.
+/// One question, in each language that has it. `members` is never empty.
 pub(super) struct Row<'a> {
     pub(super) group: usize,
     pub(super) number: u16,
     pub(super) members: Vec<Member<'a>>,
-    /// From the files of keys.
+    /// The keys that separate key files give for this question.
     pub(super) keys: Vec<Written>,
 }
 
@@ -47,7 +47,7 @@ pub(super) struct Member<'a> {
     pub(super) version: &'a Version,
     pub(super) heading: &'a Heading,
     pub(super) question: &'a Question,
-    /// That of its row in the paper.
+    /// The index of the member's [`Row`] in the paper.
     pub(super) index: usize,
 }
 
@@ -84,7 +84,8 @@ impl Member<'_> {
 }
 
 impl Row<'_> {
-    /// Refuses a question that is not the same in all files. Numbers and pictures within its texts are left to `check`.
+    /// Refuses a question that is missing from a file, or whose number of options, marks or use of a passage differs
+    /// between files. Numbers and pictures within the texts are compared later, by `check`.
     pub(super) fn compare(&self, group: &Group<'_>) -> Result<(), Note> {
         let shape = |member: &Member<'_>| {
             let question = member.question;
@@ -126,7 +127,7 @@ impl Row<'_> {
         }
     }
 
-    /// The key that the setter gave in any language.
+    /// Returns the key that the setter decided in any language. Fails if the decisions disagree.
     fn decided(&self) -> Result<Option<Answer>, Note> {
         let mut found = None;
         for member in &self.members {
@@ -192,7 +193,8 @@ impl Row<'_> {
         })
     }
 
-    /// What to look at in one language, beside what its texts give away.
+    /// Returns the warnings about the key and layout of `member`. Warnings about its texts are added by
+    /// `Question::texts`.
     fn warnings(&self, member: &Member<'_>, key: &Answer, options: &Options) -> Vec<String> {
         let question = member.question;
         let mut warnings = question.warnings.clone();
@@ -272,7 +274,7 @@ impl Row<'_> {
             }
             warnings.dedup();
             notes.extend(warnings.into_iter().map(|text| member.note(text)));
-            // As in tables, what everybody reads in one language stands in each.
+            // As in table imports, a section that everybody reads in one language has its text copied to all languages.
             let languages = if member.heading.is_only {
                 all_languages
             } else {

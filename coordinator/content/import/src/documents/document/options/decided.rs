@@ -1,5 +1,5 @@
-//! The options of a question of which the setter said that a line is one: those lines and the labelled ones around them, in the
-//! order of the page, whatever their labels say.
+//! Finds the options of a question in which the setter marked a line as an option. The options are the marked lines and
+//! the labelled lines around them, in page order, regardless of their labels.
 
 use super::{Position, is_gap, label_of};
 use crate::documents::{
@@ -13,7 +13,8 @@ fn is_said(block: &Block) -> bool {
     block.said() == Some(&Decision::Option)
 }
 
-/// The block of the first option, the sequence that most labels fit, and the positions from that block on.
+/// Returns the index of the first option's block, the sequence that fits most labels, and the label positions relative
+/// to that block. Returns `None` if no line is marked as an option.
 pub(super) fn options(body: &[Block]) -> Option<(usize, Sequence, Vec<Position>)> {
     let start = start(body)?;
     let blocks = &body[start..];
@@ -54,12 +55,13 @@ pub(super) fn options(body: &[Block]) -> Option<(usize, Sequence, Vec<Position>)
             }
         }
     }
-    // Far more than a question can have, so it is refused all the same.
+    // This limit is far above what a question may have, so a truncated question is still refused.
     positions.truncate(ANSWERS_MAX);
     Some((start, sequence, positions))
 }
 
-/// The list above the first decided line holds options too, unless the options below it are labelled otherwise, or not at all.
+/// Returns the index of the block where the options begin. A list that starts above the first marked line is included,
+/// unless the options below that line are labelled differently or not at all.
 fn start(body: &[Block]) -> Option<usize> {
     let said = (1..body.len()).find(|at| is_said(&body[*at]))?;
     let begins = |at: usize| {
@@ -80,7 +82,8 @@ fn start(body: &[Block]) -> Option<usize> {
     Some(list.map_or(said, |(at, _)| at))
 }
 
-/// The length of a bullet, or of a label that is written amiss: `c- Mula`, `(c Mula`, and `c Mula` among labelled options.
+/// Returns the length in bytes of a leading bullet or malformed label, or 0. Malformed labels are `c- Mula`, `(c Mula`,
+/// and `c Mula` among labelled options.
 fn slip(text: &str, other: Option<&Label>, is_expected: impl Fn(labels::Name) -> bool) -> usize {
     let opened = text.trim_start_matches('(');
     let rest = name_at(opened)

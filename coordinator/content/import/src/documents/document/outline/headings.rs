@@ -1,4 +1,4 @@
-//! Lines that look like headings, and are none where they stand.
+//! Reclassifies lines that look like headings in isolation, but are not headings in their context.
 
 use std::collections::BTreeMap;
 
@@ -35,11 +35,11 @@ impl Outline<'_> {
                     .is_some_and(|(next, _)| next == at + 1 && self.is_question(next))
             };
             self.kinds[at] = match (self.kinds[at], blocks[at].as_line().map(|line| line.role)) {
-                // No heading stands above a key, or below most keys.
+                // A line is not a heading if it is directly above a key, or if a line of its shape follows most keys.
                 (Kind::Prominent, _) if self.kinds.get(at + 1) == Some(&Kind::Key) || is_usual() => {
                     Kind::Text
                 }
-                // `Solutions` may be a chapter of chemistry.
+                // `Solutions` above a question may be the title of a chemistry section.
                 (Kind::KeyHeading, Some(Role::Heading(level))) if is_above_question() => Kind::Heading(level),
                 (kind @ Kind::Heading(..UNSTYLED), _) if !has_marker(self.text(at)) => {
                     self.question_in_style(at).unwrap_or(kind)
@@ -49,7 +49,8 @@ impl Outline<'_> {
         }
     }
 
-    /// Some people set their questions in a Heading style.
+    /// Returns the real kind of a styled heading that is actually part of a question. Some people format their
+    /// questions with a Heading style.
     fn question_in_style(&self, at: usize) -> Option<Kind> {
         if at > 0 && self.is_below_bare_label(at) {
             return Some(Kind::Text);
@@ -66,7 +67,8 @@ impl Outline<'_> {
         }
     }
 
-    /// Whether a prominent line below the last option may be its second line: it goes on in small letters, or in that option's bold.
+    /// Returns whether a prominent line below the last option may be that option's second line, because it begins in
+    /// lower case or continues the option's bold text.
     pub(super) fn may_end_option(&self, at: usize) -> bool {
         let is_bold = |line: &Line| line.styles().last().is_some_and(|style| style.has(Style::BOLD));
         let ends_bold = |at: usize| self.blocks[at].as_line().is_some_and(is_bold);

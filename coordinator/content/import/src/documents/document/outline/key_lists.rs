@@ -1,4 +1,4 @@
-//! Where lists of keys begin and end.
+//! Finds where lists of keys begin and end.
 
 use super::Outline;
 use crate::documents::document::{
@@ -8,7 +8,8 @@ use crate::documents::document::{
 };
 
 impl Outline<'_> {
-    /// Where a list of keys without a heading begins: a bare list from 1 at the end, directly below the last question's options.
+    /// Returns the first block of a list of keys that has no heading. Such a list ends the document, directly follows
+    /// the last question's options, starts from 1, and has only numbers and labels.
     pub(super) fn trailing_keys(&self) -> Option<usize> {
         if self
             .kinds
@@ -36,7 +37,8 @@ impl Outline<'_> {
         };
         let mut list = KeyList::default();
         list.read(&self.blocks[start..]).ok()?;
-        // Options `1) A  2) B` below statements look the same, so the list must end with the last question's number.
+        // Options such as `1) A  2) B` below statements look the same, so the number of entries must equal the last
+        // question's number.
         let last = self.kinds[..above].iter().rev().find_map(|kind| match kind {
             Kind::Labelled(label) if label.punctuation != Punctuation::Brackets => label.name.number(),
             _ => None,
@@ -44,7 +46,8 @@ impl Outline<'_> {
         (is_option && list.entries.len() == usize::from(last?)).then_some(start)
     }
 
-    /// A list of keys lasts until the next question, or the headings and passage above that.
+    /// Returns the exclusive end of the list of keys that begins at `start`. The list ends before the next question,
+    /// and before any headings or passage above that question.
     pub(super) fn keys_end(&self, start: usize) -> usize {
         let Some(question) = (start + 1..self.kinds.len()).find(|at| self.is_question(*at)) else {
             return self.kinds.len();

@@ -1,4 +1,5 @@
-//! Questions without a number: in a document that has none, and among numbered ones, where each must cost no other question.
+//! Finds questions that have no number, both in documents without any numbers and among numbered questions. A missing
+//! number must not cause another question to be lost.
 
 use super::{Outline, Piece, continues, follows};
 use crate::documents::{
@@ -11,7 +12,7 @@ use crate::documents::{
     },
 };
 
-/// The label that the next question would have.
+/// Returns the label that the question after `last` would have.
 pub(super) fn after(last: Option<Label>) -> Label {
     let before = last.and_then(|last| last.name.number()).unwrap_or(0);
     Label {
@@ -23,7 +24,7 @@ pub(super) fn after(last: Option<Label>) -> Label {
 }
 
 impl Outline<'_> {
-    /// Without numbers, each question ends at its key.
+    /// Splits a document whose questions have no numbers. Each question ends at its key.
     pub(super) fn unnumbered(&self) -> Vec<Piece> {
         let mut pieces = Vec::new();
         let mut at = 0;
@@ -62,7 +63,7 @@ impl Outline<'_> {
             || self.holds_options.get(at + 1) == Some(&true) && self.kinds[at + 1] == Kind::Table
     }
 
-    /// Whether the key below a line is one that needs no options.
+    /// Returns whether the line below `at` is a key that needs no options: true, false, or a number above 9.
     pub(super) fn is_above_typed_key(&self, at: usize) -> bool {
         let key = (self.kinds.get(at + 1) == Some(&Kind::Key)).then(|| key_in(self.text(at + 1)));
         key.flatten().is_some_and(|key| {
@@ -73,7 +74,7 @@ impl Outline<'_> {
         })
     }
 
-    /// Whether the next numbered question skips a number.
+    /// Returns whether the next numbered question after block `at` skips one number after `last`.
     pub(super) fn is_before_gap(&self, at: usize, last: Option<Label>) -> bool {
         let is_question = |(next, kind)| match kind {
             Kind::Labelled(label)
@@ -88,14 +89,16 @@ impl Outline<'_> {
             .is_some_and(|next| follows(next, after(last)))
     }
 
-    /// Whether the numbers say that a question is due here: `2 Who` lacks only its full stop, or the next question skips one.
+    /// Returns whether the numbering suggests a question at block `at`: either its number lacks only the full stop, as
+    /// in `2 Who`, or the next question skips a number.
     fn is_due(&self, at: usize, last: Option<Label>) -> bool {
         number_before_sentence(self.text(at))
             .is_some_and(|(number, _)| Name::Number(number) == after(last).name)
             || self.is_before_gap(at, last)
     }
 
-    /// Where a numbered list right below a line ends, if a key or a number of another look follows it.
+    /// Returns the exclusive end of a numbered list directly below line `at`, if the list is followed by a key or by a
+    /// number in a different style.
     pub(super) fn numbered_options(&self, at: usize) -> Option<usize> {
         let mut before: Option<Label> = None;
         for (next, kind) in self.ahead(at) {
@@ -113,7 +116,8 @@ impl Outline<'_> {
         None
     }
 
-    /// Whether a line outside of any question begins one all the same. A key that no question awaits says so too.
+    /// Returns whether line `at` begins a question although it has no number. One sign is a key below it while no
+    /// earlier question awaits a key.
     pub(super) fn has_lost_its_number(&self, at: usize, last: Option<Label>, awaits_key: bool) -> bool {
         if !matches!(self.kinds[at], Kind::Text | Kind::Prominent) || self.blocks[at].said().is_some() {
             return false;
@@ -128,7 +132,7 @@ impl Outline<'_> {
         {
             return self.kinds[end] != Kind::Key || !awaits_key;
         }
-        // Otherwise numbers in the list must not be those of questions.
+        // Otherwise the labels of the list must not look like question numbers.
         let is_listed = |label: Label| match last {
             Some(last) => !label.is_like(last) && label.punctuation != Punctuation::QuestionWord,
             None => label.name.number().is_none() || label.punctuation == Punctuation::Brackets,
@@ -142,7 +146,8 @@ impl Outline<'_> {
             && (!awaits_key && end.is_some_and(|(_, kind)| kind == Kind::Key) || self.is_due(at, last))
     }
 
-    /// Whether a line within the question `own` begins the next, whose options are labelled from `first` again.
+    /// Returns whether line `at`, within the question labelled `own`, begins an unnumbered question whose options start
+    /// again at `first`.
     pub(super) fn begins_again(&self, at: usize, own: Label, first: Label) -> bool {
         let is_again = matches!(self.kinds.get(at + 1), Some(Kind::Labelled(next)) if next.name == first.name && next.is_like(first));
         is_again && self.has_lost_its_number(at, Some(own), true)

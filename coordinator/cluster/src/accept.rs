@@ -1,6 +1,6 @@
-//! The coordinator's one front door: every link that is dialled to us is let in here and handed on by who dials.
-//! Coordinators go to `raft`, nodes and guests to the [`Visitors`] that the gateway provides. Nothing is decided here
-//! but who is who; what a peer may do is its handler's.
+//! Accepts every incoming connection and dispatches it by the kind of peer. Coordinators go to `raft`. Nodes and guests
+//! (machines that want to join) go to the [`Visitors`] that the gateway provides. This module only identifies the peer:
+//! each handler does its own authorisation.
 
 use std::sync::Arc;
 
@@ -14,13 +14,13 @@ use crate::{
     sessions::visitors::Visitors,
 };
 
-/// Handshakes under way at once; further peers wait in the socket.
+/// The maximum number of concurrent handshakes. Further peers wait in the socket.
 const HANDSHAKES_MAX: usize = 64;
 
-/// Guests served at once: joining is rare, and a stranger may try it.
+/// The maximum number of guests served at once. It is low because joining is rare, and anybody may attempt it.
 const GUESTS_MAX: usize = 16;
 
-/// Starts the loop that answers the endpoint. It ends with the tasks' shutdown token, or with the endpoint.
+/// Spawns the accept loop. It ends on shutdown, or when the endpoint closes.
 pub fn spawn(tasks: &Tasks, endpoint: Endpoint, centre: Centre, visitors: Arc<dyn Visitors>) {
     let door = Acceptor {
         tasks: tasks.clone(),
@@ -76,7 +76,7 @@ impl Acceptor {
         }
     }
 
-    /// Serves until the peer or the coordinator ends it.
+    /// Serves the connection until the peer closes it or this coordinator shuts down.
     async fn serve(self, accepted: Accepted) {
         let stop = self.tasks.shutdown_token();
         let served = async {

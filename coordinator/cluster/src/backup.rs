@@ -1,15 +1,16 @@
 //! The continuous backup: full backups, and the applied Raft entries after them, in a folder on another disk
 //! (`docs/decisions/0062-a-backup-follows-the-log.md`).
 //!
-//! Only two threads of its own touch the drive, and they hold no lock of Raft's meanwhile. So a drive that hangs delays nothing else.
+//! Only the backup's own two threads access the drive, and they hold no Raft lock while they do. So a drive that hangs
+//! delays nothing else.
 //!
 //! | module | what it does |
 //! |---|---|
-//! | `target`, `drive` | checks and remembers the folder that was named, and gives its status |
+//! | `target`, `drive` | validates and stores the configured folder, and reports its status |
 //! | `series`, `full`, `segment` | the files on the drive |
 //! | `writer` | the thread that appends changes |
 //! | `maintainer`, `check` | the thread that makes full backups, checks them, deletes old ones and copies evidence |
-//! | `repair` | gives the archive its damaged files back |
+//! | `repair` | replaces the archive's damaged files from the backup |
 //! | `restore` | finds the newest state in a folder, and restores it |
 
 mod check;
@@ -41,7 +42,7 @@ use crate::{keys::cluster_key::ClusterKey, raft::Centre};
 
 const REPORT_EVERY: Duration = Duration::from_millis(500);
 
-/// Starts the backup's threads. They idle until a folder is named.
+/// Starts the backup's threads. They idle until a folder is configured.
 pub fn start(
     centre: Centre,
     key: ClusterKey,

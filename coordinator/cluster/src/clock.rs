@@ -1,6 +1,6 @@
-//! The time of this coordinator: what nodes are told, proposals are stamped with and pages show. It follows the machine's
-//! clock while that one runs on; a jump of it is not followed but alarmed, unless a majority of the coordinators'
-//! machines shows the same (`docs/decisions/0010`). Everything here asks this clock, nothing asks the machine's.
+//! This coordinator's time, which is sent to nodes, stamped on proposals and shown on pages. It follows the machine's
+//! clock while that runs steadily. A jump raises an alarm and is not followed, unless a majority of the coordinators'
+//! machines agree with it (`docs/decisions/0010`). All other code must use this clock instead of the machine's.
 
 mod rules;
 
@@ -13,30 +13,30 @@ use serde::{Deserialize, Serialize};
 
 use rules::Rules;
 
-/// How far a time may be off that a person has read from a watch and typed.
+/// The tolerance for a time that a person has read from a watch and typed in.
 pub const WATCH_ERROR_MS: i64 = 120_000;
 
-/// Whether anybody vouches for the time. It is always confirmed, except after a boot of an installation on one PC.
+/// How far the time can be trusted. It is always `Confirmed`, except after an installation on one PC has booted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Confidence {
-    /// A person, the network or the operators vouch for it.
+    /// A person, the network or the operators vouch for the time.
     Confirmed,
-    /// It is the machine's clock, because nothing is planned that a wrong time could harm.
+    /// The machine's clock is used unconfirmed, because nothing is planned that a wrong time could harm.
     Assumed,
-    /// A person must confirm it. Until then nodes are told no time, and no paper is released by its schedule.
+    /// A person must confirm the time. Until then no time is sent to nodes, and no paper is released on schedule.
     Unconfirmed,
 }
 
-/// What one coordinator says of its clocks. Sent between coordinators.
+/// A reading of one coordinator's two clocks, which it sends to the other coordinators.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClockReading {
-    /// What its machine's clock shows: one witness.
+    /// The machine's wall clock. It counts as one vote in the majority.
     pub wall: Instant,
-    /// What it takes for the time, and tells nodes.
+    /// The time that the coordinator uses and sends to nodes.
     pub time: Instant,
 }
 
-/// This coordinator's clock. Clones are the same.
+/// This coordinator's clock. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct CentreClock {
     inner: Arc<Inner>,
@@ -51,16 +51,15 @@ struct Inner {
 /// A coordinator whose machine's clock contradicts the coordinators' time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClockDoubt {
-    /// The coordinator whose clock is off.
     pub coordinator: CoordinatorId,
-    /// By how many milliseconds it is ahead; negative: behind.
+    /// How far its machine's clock is ahead. Negative if it is behind.
     pub ahead_ms: i64,
-    /// Whether it takes that for the time itself.
+    /// Whether the time that it uses and sends to nodes is off too.
     pub is_told: bool,
 }
 
 impl CentreClock {
-    /// The clock of a coordinator over its machine's. It begins with what that one shows.
+    /// Creates the clock of coordinator `own`, starting from the machine's wall clock.
     pub fn new(own: CoordinatorId, machine: Arc<dyn Clock>) -> Self {
         let rules = Rules::new(own, machine.monotonic_ms(), Instant(machine.wall_ms()));
         Self {
@@ -71,24 +70,23 @@ impl CentreClock {
         }
     }
 
-    /// Whether anybody vouches for the time.
     pub fn confidence(&self) -> Confidence {
         self.lock().confidence
     }
 
-    /// Goes on from a time that was saved before this start.
+    /// Sets the clock to a time that was saved before this process started.
     pub fn resume(&self, at: Instant, confidence: Confidence) {
         self.lock().set(self.monotonic_ms(), at, confidence);
     }
 
-    /// Confirms that the time is this far ahead of the machine's clock.
+    /// Sets the time to the machine's clock plus `offset_ms`, and marks it as confirmed.
     pub fn confirm(&self, offset_ms: i64) {
         let (now_ms, wall) = self.machine();
         self.lock()
             .set(now_ms, wall.plus_ms(offset_ms), Confidence::Confirmed);
     }
 
-    /// Takes the machine's clock, unless the time was confirmed meanwhile.
+    /// Adopts the machine's clock as an assumed time, unless the time is already confirmed.
     pub fn assume_machine(&self) {
         let mut rules = self.lock();
         if rules.confidence != Confidence::Confirmed {
@@ -97,7 +95,7 @@ impl CentreClock {
         }
     }
 
-    /// Stops relying on an assumed time.
+    /// Downgrades an assumed time to unconfirmed.
     pub fn require_confirmation(&self) {
         let mut rules = self.lock();
         if rules.confidence == Confidence::Assumed {
@@ -105,7 +103,8 @@ impl CentreClock {
         }
     }
 
-    /// The time for sessions and authenticator codes. An unconfirmed time may be days behind, and nobody could sign in to confirm it.
+    /// Returns the time for sessions and authenticator codes. While the time is unconfirmed, this is the machine's
+    /// clock: the unconfirmed time may be days behind, and nobody could sign in to confirm it.
     pub fn for_sign_in(&self) -> Instant {
         match self.confidence() {
             Confidence::Unconfirmed => self.reading().wall,
@@ -113,7 +112,7 @@ impl CentreClock {
         }
     }
 
-    /// Both clocks now.
+    /// Reads both the machine's wall clock and the coordinator's time.
     pub fn reading(&self) -> ClockReading {
         let (now_ms, wall) = self.machine();
         ClockReading {
@@ -122,13 +121,13 @@ impl CentreClock {
         }
     }
 
-    /// Milliseconds by which the machine's clock is ahead of the time.
+    /// Returns how far the machine's clock is ahead of the coordinator's time.
     pub fn machine_ahead_ms(&self) -> i64 {
         let reading = self.reading();
         reading.wall.since_ms(reading.time)
     }
 
-    /// Whose machines' clocks contradict the time, this one's among them.
+    /// Returns the coordinators, including this one, whose machines' clocks contradict this coordinator's time.
     pub fn doubts(&self) -> Vec<ClockDoubt> {
         let (now_ms, wall) = self.machine();
         let mut rules = self.lock();
@@ -136,8 +135,8 @@ impl CentreClock {
         rules.doubts(now_ms)
     }
 
-    /// Another coordinator's reading came, asked for at `sent_ms` of the monotonic clock; `known` coordinators there are.
-    /// Gives by how many milliseconds the time was moved, when a majority demanded it.
+    /// Records the reading of coordinator `who`, which was requested at `sent_ms` on the monotonic clock. `known` is
+    /// the number of coordinators. If a majority forced a correction of the time, returns its size in milliseconds.
     pub fn record_reading(
         &self,
         who: CoordinatorId,
@@ -176,7 +175,6 @@ impl Clock for CentreClock {
 }
 
 impl ClockDoubt {
-    /// The alarm that names this coordinator and its skew.
     pub fn alarm(&self) -> Alarm {
         let kind = AlarmKind::ClockSkew {
             ahead_ms: self.ahead_ms,

@@ -1,5 +1,6 @@
-//! Writes that are durable on FAT32 too. There, a name holds its file's place and size. After a rename, Linux writes those only when the
-//! file itself is synced, and until then a replaced name points to freed clusters.
+//! File operations that are durable on FAT32 too. On FAT32, the directory entry stores a file's location and size.
+//! After a rename, Linux writes those only when the file itself is synced, and until then a replaced entry points to
+//! freed clusters.
 
 use std::{
     fs::{self, File},
@@ -9,7 +10,7 @@ use std::{
 
 use store::whole_file;
 
-/// Gives a file or folder a name that is not in use.
+/// Renames a file or folder durably. `to` must not exist.
 pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
     File::open(to)?.sync_all()?;

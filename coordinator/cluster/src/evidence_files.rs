@@ -18,22 +18,22 @@ use upkeep::drives;
 
 use crate::listing::names_in;
 
-/// Evidence must leave so many times its own size free, and at least this many bytes.
+/// A write is refused unless the free space is at least this multiple of the evidence's total size, and at least
+/// `FREE_BYTES_MIN`.
 const FREE_PER_BYTE: u64 = 4;
 const FREE_BYTES_MIN: u64 = 512 << 20;
 
-/// Identifies one file.
+/// Identifies one evidence file.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct EvidenceId {
-    /// The exam that the objection belongs to.
     pub exam: ExamId,
-    /// The candidate whose record key opens the file.
+    /// The candidate whose record key decrypts the file.
     pub candidate: CandidateId,
-    /// The keyed hash of the content, which the objection names.
+    /// The keyed hash of the content, by which the objection refers to the file.
     pub hash: Hash,
 }
 
-/// The folder. Clones share it.
+/// A handle to the evidence folder. Clones share their usage counts.
 #[derive(Debug, Clone)]
 pub struct EvidenceFiles {
     parent: PathBuf,
@@ -42,9 +42,9 @@ pub struct EvidenceFiles {
 
 #[derive(Debug, Default)]
 struct Usage {
-    /// The size of all files is measured at the first write.
+    /// The total size of all files. `None` until the first write measures it.
     bytes: Option<u64>,
-    /// Counts each exam's writes since the start.
+    /// The number of writes for each exam since this process started.
     writes: BTreeMap<ExamId, u64>,
 }
 
@@ -61,7 +61,7 @@ impl EvidenceFiles {
         fs::read(self.path(id))
     }
 
-    /// Stores a file durably. Beyond the quota it fails as a full disk does.
+    /// Stores a file durably. Fails with `StorageFull` if that would exceed the quota.
     pub fn write(&self, id: &EvidenceId, sealed: &[u8]) -> io::Result<()> {
         let mut usage = self.usage();
         let bytes = usage.bytes.map_or_else(|| self.measure(), Ok)?;
@@ -70,7 +70,7 @@ impl EvidenceFiles {
             return Err(io::ErrorKind::StorageFull.into());
         }
         let path = self.path(id);
-        // The parent is never created: it is missing when a drive is not mounted.
+        // Create only the folders below `self.parent`, which is itself missing when a drive is not mounted.
         for folder in (1..=3)
             .rev()
             .filter_map(|up| path.ancestors().nth(up))
@@ -85,7 +85,7 @@ impl EvidenceFiles {
         Ok(())
     }
 
-    /// Deletes a file unless it was written after this time.
+    /// Deletes a file if it was last modified before `time`.
     pub fn remove_if_older(&self, id: &EvidenceId, time: SystemTime) -> io::Result<()> {
         let (mut usage, file) = (self.usage(), fs::metadata(self.path(id))?);
         if file.modified()? < time {
@@ -95,7 +95,6 @@ impl EvidenceFiles {
         Ok(())
     }
 
-    /// Lists one exam's files.
     pub fn list(&self, exam: ExamId) -> io::Result<BTreeSet<EvidenceId>> {
         let parse = |name: String| {
             let (candidate, hash) = name.split_once('-')?;
@@ -112,7 +111,7 @@ impl EvidenceFiles {
         Ok(all)
     }
 
-    /// Lists the exams that have files, each with a number that changes when it gains one.
+    /// Lists the exams that have files, each with a version that changes whenever a file is written for it.
     pub(crate) fn versions(&self) -> io::Result<Vec<(ExamId, u64)>> {
         let writes = self.usage().writes.clone();
         Ok(self

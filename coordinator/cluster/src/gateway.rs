@@ -1,7 +1,8 @@
-//! Where nodes meet the centre: frames in; feed, blobs and frames out; joining. Nodes dial, nothing here dials out.
+//! The centre's endpoint for nodes. It receives frames, serves the feed, blobs and frames, and lets new machines join.
+//! Nodes always dial the centre, never the reverse.
 //!
-//! Each stream of a node's link is served by its own file and its own task; what a node may ask for follows from the name
-//! in its certificate and its site in the state, never from what it says.
+//! Each kind of stream has its own module, and each stream its own task. A node is authorised by the name in its
+//! certificate and by its site in the state, never by what it claims.
 
 pub mod access;
 mod blob;
@@ -56,28 +57,30 @@ use crate::{
 use metrics::{Counted, GatewayMetrics};
 pub use ship::entries;
 
-/// How often it is looked whether a linked node is still a member.
+/// How often the gateway checks that a connected node is still a member.
 const STILL_MEMBER_EVERY: Duration = Duration::from_secs(1);
 
-/// A node opens its first stream as soon as it has read that it is admitted.
+/// How long to wait for a node's first stream, which it opens as soon as it has read that it is admitted.
 const ADMITTED_WITHIN: Duration = Duration::from_secs(2);
 
-/// What a node is told that was removed.
+/// The close reason for a node that has been removed.
 const REMOVED: &str = "this exam server was removed; join the machine with a new token";
 
-/// What nodes may do.
+/// The limits and timeouts for nodes' connections.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct GatewaySettings {
-    /// Streams of one link that are served at once; a node uses a handful. Default 32.
+    /// The maximum number of concurrent streams on one link. A node uses a handful. Default 32.
     pub streams_max: usize,
-    /// How long a node's link may be silent while a stream's first message is due, or one waits to be taken. Default 10 s.
+    /// How long a link may make no progress while the gateway waits for a stream's first message, or for the node to
+    /// accept a message. Default 10 s.
     pub stream_timeout_ms: u64,
-    /// How often an idle feed says that nothing is new. Default 2 s.
+    /// The interval between heartbeats on an idle feed. Default 2 s.
     pub feed_idle_ms: u64,
-    /// Batches of frames of one stream that wait for Raft; further ones are refused as "busy". Default 16.
+    /// The maximum number of one stream's batches of frames that may wait for Raft. Further batches are refused as
+    /// "busy". Default 16.
     pub batches_max: usize,
-    /// The most that this coordinator sends of sealed papers, to all nodes together; 0 is no limit. Default 50.
+    /// The bandwidth limit for sealed papers from this coordinator to all nodes together. 0 means no limit. Default 50.
     pub paper_mbit_per_second: u32,
 }
 
@@ -93,7 +96,7 @@ impl Default for GatewaySettings {
     }
 }
 
-/// Serves nodes and newcomers. Clones share everything.
+/// Serves nodes and machines that want to join. Clones share their state.
 #[derive(Clone)]
 pub struct Gateway {
     inner: Arc<Inner>,
@@ -104,7 +107,7 @@ struct Inner {
     sessions: Sessions,
     delivered_until: log_ends::DeliveredUntil,
     cluster_key: ClusterKey,
-    /// The certificates that nodes had at former addresses are kept here.
+    /// The directory that stores the certificates which nodes had at their former addresses.
     identity_directory: PathBuf,
     clock: CentreClock,
     settings: GatewaySettings,
@@ -113,18 +116,18 @@ struct Inner {
     pieces: blob::Pieces,
     throttle: throttle::Throttle,
     ticks: ticks::Ticks,
-    /// Counts each node's questions for [`whereabouts`].
+    /// Rate-limits each node's [`whereabouts`] queries.
     questions: RateLimiter<NodeId>,
-    /// Counts each node's requests for a [`bundle`].
+    /// Rate-limits each node's requests for a [`bundle`].
     bundle_requests: RateLimiter<NodeId>,
     bundle_places: Semaphore,
     /// The state's revision. Feeds wait for this, and not for each entry: most entries are frames, which concern no feed.
     revision: watch::Sender<Revision>,
-    /// When it was proved last that this coordinator is up to date, or not.
+    /// When this coordinator last checked that it is up to date, and the result.
     proved: Mutex<Option<(tokio::time::Instant, bool)>>,
 }
 
-/// Why a stream of a node ended. The link goes on; the node opens another stream.
+/// Why a node's stream ended. The link stays open, and the node opens another stream.
 #[derive(Debug, thiserror::Error)]
 enum ServeError {
     #[error(transparent)]
@@ -136,7 +139,6 @@ enum ServeError {
 }
 
 impl Gateway {
-    /// A gateway in front of the centre.
     pub fn new(
         centre: Centre,
         cluster_key: ClusterKey,
@@ -170,7 +172,7 @@ impl Gateway {
         }
     }
 
-    /// Does what all links share, until the token is cancelled. Without it, no frames are taken.
+    /// Runs the work that all links share until `stop` is cancelled. No frames are accepted unless this is running.
     pub async fn run(self, stop: CancellationToken) {
         let inner = &self.inner;
         let follow_revision = async {
@@ -189,7 +191,7 @@ impl Gateway {
         .await;
     }
 
-    /// Where it notes what nodes say.
+    /// Returns the table in which the gateway records nodes' sessions and reports.
     pub fn book(&self) -> Sessions {
         self.inner.sessions.clone()
     }
@@ -205,7 +207,8 @@ impl Gateway {
     async fn serve_node(self, node: NodeId, connection: Connection) {
         if self.inner.centre.read(|state| state.has_left(node)) {
             tracing::warn!(%node, remote = %connection.remote_address(), "a node that was removed is sent away");
-            // A close that overtakes the word of admission looks like a failed dial, and the node would never learn of its removal.
+            // Wait until the node has read its admission. If the close overtook it, the node would see a failed dial
+            // and never learn of its removal.
             let _ = tokio::time::timeout(ADMITTED_WITHIN, connection.accept_stream()).await;
             return connection.dismiss(REMOVED);
         }
@@ -247,7 +250,8 @@ impl Gateway {
                         tracing::warn!(%node, "a node was removed");
                         return connection.dismiss(REMOVED);
                     }
-                    // On a slow line the node's reports wait behind its frames.
+                    // Count a running transfer as a sign of life, because on a slow line the node's reports queue
+                    // behind its frames.
                     let before = std::mem::replace(&mut traffic, connection.progress().traffic());
                     if traffic.since(before).is_transfer() {
                         self.inner.sessions.transferred(node, self.now());
@@ -269,7 +273,8 @@ impl Gateway {
         }
     }
 
-    /// A node may have gone back to an earlier program, which does not keep true what the later one said.
+    /// Drops the stored reports that protocol `version` does not have. The node may have been downgraded, and then
+    /// would never update them.
     fn forget_later_reports(&self, node: NodeId, version: u16) {
         let (sessions, now) = (&self.inner.sessions, self.now());
         if version < HEALTH_SINCE {
@@ -283,7 +288,7 @@ impl Gateway {
         }
     }
 
-    /// `version` is that of the protocol on the node's link.
+    /// Reads a stream's first message and serves the stream. `version` is the link's protocol version.
     async fn serve_stream(self, node: NodeId, version: u16, remote: SocketAddr, mut stream: FramedStream) {
         match self.first_message(&mut stream).await {
             Ok(open) => self.serve_opened(node, version, remote, open, stream).await,
@@ -307,7 +312,7 @@ impl Gateway {
             Open::Frames { log, from } => self.frames(node, log, from, stream).await,
             Open::Logs => self.logs(node, stream).await,
             Open::Bundle => self.bundle(node, stream).await,
-            // It is known.
+            // The node is already registered, so an introduction needs no action.
             Open::Introduce(_) | Open::IntroduceAt(_) => Ok(()),
             Open::Whereabouts { candidate, code_hash } => {
                 self.whereabouts(node, (candidate, code_hash), stream).await
@@ -335,7 +340,8 @@ impl Gateway {
         first.ok_or(ServeError::Nothing)
     }
 
-    /// Sends a message to a node. A node that stands still holds nothing; one on a slow line has all the time that it needs.
+    /// Sends a message to a node. The timeout runs only while the link makes no progress, so a stalled node ties up
+    /// nothing, and a node on a slow line gets all the time it needs.
     async fn send(&self, stream: &mut FramedStream, message: &impl Serialize) -> Result<(), ServeError> {
         Ok(stream
             .progress()

@@ -1,4 +1,5 @@
-//! The cluster's secrets in use: the cluster key, and the CA, paper keys, signing keys and backups that are encrypted under it.
+//! The cluster's secrets: the cluster key, and the CA, paper keys, signing keys and backups that are encrypted under
+//! it.
 
 pub mod account_secrets;
 pub mod authority;

@@ -1,5 +1,6 @@
-//! Checks the backup by restoring it into a folder within the data directory. The restored data is not encrypted, so it must not lie on
-//! the backup's drive. Where the coordinator's disk has no room for it, the backup is only read and authenticated.
+//! Checks the backup with a trial restore into a folder within the data directory. The restored data is not encrypted,
+//! so it must not be written to the backup's drive. If the coordinator's disk has no room for it, the backup is only
+//! read and authenticated.
 
 use std::fs;
 
@@ -11,13 +12,14 @@ use super::{full::Full, series::Series, target::ContinuousBackup};
 use crate::raft::{self, RaftSettings};
 
 const TRIAL: &str = "backup-check";
-/// A restored state takes up to three times its backup's size. The trial must leave as much again, and this reserve.
+/// The free space that a trial restore needs for each byte of backup. A restored state takes up to three times its
+/// backup's size, and the trial must leave as much again free, plus `RESERVE_BYTES`.
 const FREE_PER_BYTE: u64 = 6;
 const RESERVE_BYTES: u64 = 1 << 30;
 /// The trial evicts sittings a year before their end, so that it does not hold a second copy of the open attempts in memory.
 const EVICT_AFTER_MS: i64 = -365 * 86_400_000;
 
-/// Fails unless the full backup and its changes give every entry up to the index `written`.
+/// Checks that `full` and the changes after it restore every entry up to the index `written`.
 pub(super) fn run(
     backup: &ContinuousBackup,
     series: &Series,

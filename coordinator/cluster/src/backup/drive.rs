@@ -1,4 +1,4 @@
-//! Decides which drives may take a backup, and words their failures.
+//! Decides which drives may store a backup, and describes their failures for the alarm.
 
 use std::{fs, io, path::Path};
 
@@ -8,11 +8,12 @@ use upkeep::drives;
 use super::series::ROOT;
 use crate::keys::cluster_key::ClusterKey;
 
-/// The search for the key looks at this many names in a folder, and at files of up to this size.
+/// The search for the cluster key reads at most this many entries of each folder, and only files of up to
+/// `KEY_FILE_BYTES_MAX`.
 const NAMES_SEARCHED_MAX: usize = 2_000;
 const KEY_FILE_BYTES_MAX: u64 = 80;
 
-/// Refuses a folder that is no second copy of `data`, or that has the key beside it. Blocks.
+/// Checks that `folder` exists, is not on the same disk as `data`, and does not have the cluster key beside it. Blocks.
 pub fn check_folder(folder: &Path, data: &Path, key: &ClusterKey) -> Result<()> {
     ensure!(
         folder.is_absolute() && folder.is_dir(),
@@ -22,7 +23,8 @@ pub fn check_folder(folder: &Path, data: &Path, key: &ClusterKey) -> Result<()> 
     check_key_is_absent(folder, key)
 }
 
-/// Looks for the key under any name, from the backup's folder up to the top of its drive.
+/// Fails if a file of any name contains the cluster key, in the backup's folder or any parent up to the drive's mount
+/// point.
 pub(super) fn check_key_is_absent(folder: &Path, key: &ClusterKey) -> Result<()> {
     let (root, top) = (
         folder.join(ROOT),
@@ -50,7 +52,7 @@ pub(super) fn check_key_is_absent(folder: &Path, key: &ClusterKey) -> Result<()>
     Ok(())
 }
 
-/// Words a failure for the alarm.
+/// Describes a failure, and what to do about it, for the backup's alarm.
 pub(super) fn problem(error: &anyhow::Error) -> String {
     match error.downcast_ref::<io::Error>() {
         _ if is_full(error) => "the drive is too full; make room on it, or use a larger one".into(),

@@ -1,4 +1,5 @@
-//! A full backup on the drive: a folder with an ordinary backup file, cut into numbered parts because FAT32 takes no file of 4 GiB.
+//! A full backup on the drive: a folder with an ordinary backup file, split into numbered parts because a file on FAT32
+//! must be smaller than 4 GiB.
 
 use std::{
     fs::{self, File},
@@ -20,12 +21,13 @@ use crate::{
     listing::names_in,
 };
 
-/// A full backup has this name while it is written or deleted.
+/// The name of a full backup's folder while it is being written or deleted.
 pub(super) const UNFINISHED: &str = "unfinished";
-/// This file in a full backup's folder has the time of the last check that it passed.
+/// The file in a full backup's folder that stores when it last passed a check.
 const CHECKED: &str = "checked";
 const PART_BYTES: usize = if cfg!(test) { 4096 } else { 1 << 30 };
-/// Frequent syncs keep the drive's queue short, so that changes are not written behind a whole full backup.
+/// The number of bytes written between syncs. Frequent syncs keep the drive's queue short, so that the writer's changes
+/// do not wait behind a whole full backup.
 const SYNC_BYTES: usize = 4 << 20;
 const TIME_FORMAT: &str = "%Y-%m-%d-%H%M%S";
 
@@ -45,7 +47,7 @@ struct PartReader {
     file: File,
 }
 
-/// Formats a time in India for a file's name.
+/// Formats `at` as Indian time, for use in a file name.
 pub(super) fn time_in_name(at: Instant) -> String {
     Timestamp::from_millisecond(at.0 + india::OFFSET_MS)
         .unwrap_or_default()
@@ -81,7 +83,7 @@ impl Full {
         })
     }
 
-    /// The folder gets its name only when all of it is on the drive.
+    /// Encrypts and writes `pieces`. The folder gets its final name only after all parts are synced.
     pub(super) fn write(
         &self,
         key: &ClusterKey,
@@ -136,7 +138,7 @@ impl Full {
             .map(Instant)
     }
 
-    /// Records the time of a check that passed, or `None` after one that failed.
+    /// Records the time of a successful check. Pass `None` after a failed check.
     pub(super) fn set_checked(&self, at: Option<Instant>) -> io::Result<()> {
         crate::drive_files::write(
             &self.path.join(CHECKED),

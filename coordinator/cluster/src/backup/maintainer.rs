@@ -20,20 +20,20 @@ use crate::evidence_files::EvidenceFiles;
 
 const DAY_MS: i64 = 86_400_000;
 const CHECK_EVERY_MS: i64 = 7 * DAY_MS;
-/// No long work begins this shortly before a sitting.
+/// No full backup or check begins within this time before a sitting.
 const BEFORE_SITTING_MS: i64 = 3_600_000;
-/// Work that is overdue by this much waits no longer, because a practice sitting may be open all year.
+/// Work that is overdue by this much begins even during a sitting, because a practice sitting may be open all year.
 const POSTPONED_MS_MAX: i64 = 30 * DAY_MS;
-/// A new full backup is due when the changes are larger than the last one, and larger than this.
+/// A new full backup is due when the changes exceed both this size and the size of the last full backup.
 const CHANGES_BYTES_MIN: u64 = 64 << 20;
-/// Single files that somebody deletes from the drive are copied again after this.
+/// How often the evidence on the drive is listed again, so that files deleted from it are copied anew.
 const RELIST_EVIDENCE_EVERY: Duration = Duration::from_hours(1);
 /// A full backup must leave this much room for changes.
 const SPARE_BYTES: u64 = 32 << 20;
 /// The pause between two rounds. After a failure it is ten times as long as the failed round took, if that is longer.
 const PAUSE: Duration = Duration::from_secs(2);
 
-/// Works for as long as the writer keeps one connection to the drive.
+/// The maintainer's state. It lives as long as one connection of the writer to the drive.
 struct Maintainer<'a> {
     backup: &'a ContinuousBackup,
     target: Arc<Target>,
@@ -58,7 +58,7 @@ pub(super) fn run(backup: &ContinuousBackup) {
             )
         };
         if needs_room {
-            // The writer's alarm stays if this fails.
+            // The error can be ignored: the writer's alarm remains if no room was freed.
             let _ = Series::list(&series)
                 .and_then(|mut series| series.remove_unfinished().and_then(|()| series.remove_oldest()));
         }
@@ -105,7 +105,8 @@ impl Maintainer<'_> {
         }
     }
 
-    /// No full backup can be made while the archive is damaged, so that is a problem of the backup too.
+    /// Repairs damaged archive files from the backup. A failure counts as a backup problem, because no full backup can
+    /// be made while the archive is damaged.
     fn repair_archive(&self) -> Result<()> {
         let is_whole = || self.backup.centre.archive_repair().is_done();
         if !is_whole() {
@@ -211,7 +212,7 @@ impl Maintainer<'_> {
                 &self.connection,
             )
         };
-        // A drive that is pulled fails the check too. The writer notices that during the pause.
+        // Unplugging the drive also fails the check. Pause before the retry, so that the writer can notice that.
         let outcome = attempt().or_else(|_| {
             thread::sleep(PAUSE);
             attempt()

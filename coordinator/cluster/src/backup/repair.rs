@@ -7,7 +7,8 @@ use protocol::frame::Frame;
 use super::{series::Series, target::ContinuousBackup};
 use crate::raft;
 
-/// Searches each full backup with its changes, the newest first. One that cannot be read is left to the backup's own check.
+/// Searches each full backup and its changes for the damaged frames, newest backup first. An unreadable backup is
+/// skipped, and left for the backup's own check to report.
 pub(super) fn run(backup: &ContinuousBackup, series: &Series, stop: &CancellationToken) -> Result<()> {
     let mut repair = backup.centre.archive_repair();
     for full in series.fulls.iter().rev() {

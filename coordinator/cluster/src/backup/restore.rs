@@ -21,10 +21,11 @@ use crate::{
     raft::{self, RaftSettings, Restored},
 };
 
-/// Writes a backup's state into a data directory that has none. Blocks.
+/// Restores a backup into a data directory that has no state yet. Blocks.
 ///
-/// `source` is a backup file, the folder that was named, or one series in it. One full backup's folder gives that older state, without
-/// the changes after it. If the newest state is damaged, the next is taken, with a warning.
+/// `source` is a backup file, a continuous backup's folder, or one series in that folder. If it is the folder of a
+/// single full backup, that older state is restored without the changes after it. If the newest state is damaged, the
+/// next newest is restored, with a warning.
 pub fn restore(source: &Path, key: &ClusterKey, data: &Path) -> Result<Restored> {
     let settings = RaftSettings::default();
     anyhow::ensure!(
@@ -114,8 +115,8 @@ fn find_series(source: &Path) -> io::Result<Vec<Series>> {
         .collect()
 }
 
-/// Orders the full backups by the time and index that they reach with their changes. Within a series, a later one always comes first,
-/// even if the clock was set back.
+/// Sorts the full backups, newest first, by the time and index that they reach with their changes. Within a series, a
+/// later backup always comes first, even if the clock was set back.
 fn newest_first<'a>(all: &'a [Series], key: &ClusterKey) -> Vec<((Instant, u64), &'a Series, &'a Full)> {
     let mut states = Vec::new();
     for series in all {
@@ -133,7 +134,7 @@ fn newest_first<'a>(all: &'a [Series], key: &ClusterKey) -> Vec<((Instant, u64),
     states
 }
 
-/// One unreadable file keeps no other back.
+/// Copies the series' evidence files into `data`. It continues after a file fails, and returns the first error.
 fn copy_evidence(series: &Series, data: &Path) -> io::Result<()> {
     let (from, to, mut outcome) = (
         EvidenceFiles::within(&series.path),

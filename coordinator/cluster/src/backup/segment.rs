@@ -20,14 +20,14 @@ use crate::{
     raft::Changes,
 };
 
-/// A place in a series. A chain is a stretch of the log without a gap, and chains are numbered from 1.
+/// A position in a series. A chain is a run of Raft entries without a gap. Chains are numbered from 1.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Position {
     pub(super) chain: u32,
     pub(super) index: u64,
 }
 
-/// The file `CHAIN_INDEX.changes`, which has the entries after that index.
+/// The file `CHAIN_INDEX.changes`, which contains the entries after that index.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Segment {
     pub(super) after: Position,
@@ -66,7 +66,8 @@ impl Segment {
         })
     }
 
-    /// Adds the segment's batches to `batches`. A torn end is no error. After an error, the batches before it are still good.
+    /// Appends the segment's batches to `batches`. A torn tail is not an error. After an error, the batches read so far
+    /// are still valid.
     pub(super) fn read(&self, key: &ClusterKey, batches: &mut Vec<Changes>) -> Result<()> {
         let file = File::open(&self.path)?;
         page_cache::forget(&file)?;
@@ -90,7 +91,8 @@ impl Segment {
 }
 
 impl SegmentWriter {
-    /// Replaces a segment of the same name, which can only be one without a whole batch.
+    /// Creates the segment for the entries that follow `after`. It overwrites any segment of the same name, which
+    /// cannot contain a complete batch.
     pub(super) fn create(series: &Path, after: Position, key: &ClusterKey) -> io::Result<Self> {
         let (path, (sealer, header)) = (series.join(format!("{after}.changes")), Sealer::begin(key));
         crate::drive_files::write(&path, &header)?;
@@ -102,7 +104,7 @@ impl SegmentWriter {
         })
     }
 
-    /// Fails if the drive was pulled or exchanged, or has lost what it had confirmed.
+    /// Checks the file's length, to detect a drive that was unplugged or exchanged, or has lost synced data.
     pub(super) fn probe(&self) -> Result<()> {
         ensure!(
             fs::metadata(&self.segment.path)?.len() == self.bytes,

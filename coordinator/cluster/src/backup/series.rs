@@ -11,10 +11,11 @@ use super::{
 };
 use crate::{keys::cluster_key::ClusterKey, listing::names_in, raft::Changes};
 
-/// All series lie in a folder of this name. Only naming a folder creates it, so it is missing at an empty mount point.
+/// The name of the folder that contains all series. It is created only when a backup folder is configured, so it is
+/// missing at an empty mount point.
 pub const ROOT: &str = "pariksha-backup";
 
-/// A listing of a series. Both lists begin with the oldest.
+/// The full backups and segments of a series, each sorted oldest first.
 #[derive(Debug)]
 pub(super) struct Series {
     pub(super) path: PathBuf,
@@ -22,14 +23,14 @@ pub(super) struct Series {
     pub(super) segments: Vec<Segment>,
 }
 
-/// Reads the changes after a full backup, as far as they have no gap.
+/// Reads the changes after a full backup, up to the first gap.
 pub(super) struct ChangeReader<'a> {
     key: &'a ClusterKey,
     segments: &'a [Segment],
     batches: std::vec::IntoIter<Changes>,
     /// The index of the last entry that was read.
     pub(super) reached: u64,
-    /// Once all is read, this says why later changes cannot be used.
+    /// After the iterator has ended: why later changes are unusable, if they are.
     pub(super) damage: Option<String>,
 }
 
@@ -51,7 +52,7 @@ impl Series {
         self.fulls.iter().rfind(|full| full.position.chain == chain)
     }
 
-    /// The segments that may have entries after this full backup.
+    /// Returns the segments that may contain entries after `full`.
     pub(super) fn segments_after(&self, full: &Full) -> &[Segment] {
         let mut chains = self
             .segments
@@ -64,7 +65,8 @@ impl Series {
             .saturating_sub(1)..]
     }
 
-    /// Leaves out the segment that was being written while the full backup was made.
+    /// Returns the total size of the segments after `full`, excluding the segment that was being written when `full`
+    /// was made.
     pub(super) fn bytes_after(&self, full: &Full) -> io::Result<u64> {
         let later = self
             .segments
@@ -90,7 +92,8 @@ impl Series {
         }
     }
 
-    /// Deletes the oldest full backup with its changes, but only if a later one has passed its check. Says whether it did.
+    /// Deletes the oldest full backup and its changes, but only if a later full backup has passed its check. Returns
+    /// whether it deleted one.
     pub(super) fn remove_oldest(&mut self) -> io::Result<bool> {
         if !self.fulls.iter().skip(1).any(|full| full.checked_at().is_some()) {
             return Ok(false);

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct BackupSettings {
-    /// So many full backups are kept, the newest included. Default 3.
+    /// The number of full backups to keep, including the newest. Default 3.
     pub fulls_kept: NonZeroU16,
     /// A new full backup is made after this time, if anything has changed. Default 30 days.
     pub full_every_seconds: u32,

@@ -1,4 +1,4 @@
-//! The folder that was named for the backup, what the two threads share about it, and its status.
+//! The folder that is configured for the backup, the state that the two backup threads share about it, and its status.
 
 use std::{
     fs,
@@ -28,7 +28,7 @@ use crate::{
     raft::{BACKUP_RECORD, Centre},
 };
 
-/// A backup that has not been current for this long is an alarm.
+/// A backup that has not been up to date for this long raises an alarm.
 const BEHIND_AFTER: Duration = Duration::from_mins(1);
 const NOTE: &str = "This is the encrypted backup of a Pariksha installation. Change nothing here.\r\n\
 To restore it, you need this folder and the file cluster.key. Never keep that file on this drive.\r\n\
@@ -44,7 +44,7 @@ pub struct ContinuousBackup {
     pub(super) settings: BackupSettings,
     pub(super) stop: CancellationToken,
     target: Mutex<Option<Arc<Target>>>,
-    /// Held while the record is written, so that a replaced target cannot overwrite its successor's.
+    /// Locked while `backup.json` is written, so that a replaced target cannot overwrite its successor's record.
     saving: Mutex<()>,
 }
 
@@ -53,14 +53,17 @@ pub struct ContinuousBackup {
 pub(super) struct Record {
     pub(super) folder: PathBuf,
     pub(super) series: String,
-    /// An officer who approved alone has the key, so their backup ends with that mode.
+    /// Whether the folder was set while a single officer approved alone. That officer has the cluster key, so this
+    /// backup stops when a second officer is added.
     pub(super) is_sole_officers: bool,
-    /// This is saved before entries are written. A series that goes further was written by another copy of this data directory.
+    /// The highest Raft index that may have been written to the series. It is saved before the entries are written, so
+    /// a series that goes further was written by another copy of this data directory.
     pub(super) written_max: u64,
     pub(super) current_at: Option<Instant>,
 }
 
-/// One naming of a folder. Its lock is never held while the drive is used.
+/// The configured backup folder. Setting a folder, even the same one, creates a new `Target`. Its lock is never held
+/// during I/O on the drive.
 #[derive(Debug)]
 pub(super) struct Target {
     pub(super) replaced: CancellationToken,
@@ -70,12 +73,12 @@ pub(super) struct Target {
 #[derive(Debug)]
 pub(super) struct Progress {
     pub(super) record: Record,
-    /// The backup was last current then, or this target was opened then.
+    /// When the backup was last up to date, or else when this target was created.
     pub(super) current_since: tokio::time::Instant,
-    /// How far the writer has come, and a token that is cancelled when it loses the drive or leaves this chain.
+    /// The writer's position, and a token that is cancelled when the writer loses the drive or leaves this chain.
     pub(super) connection: Option<(Position, CancellationToken)>,
     pub(super) newest_full: Position,
-    /// This chain has failed its check, and no check has passed since.
+    /// The chain that failed its check, if no check has passed since.
     pub(super) damaged_chain: Option<u32>,
     pub(super) checked_at: Option<Instant>,
     /// The writer has found the drive full, and asks the maintainer to delete an old backup.
@@ -155,7 +158,7 @@ impl ContinuousBackup {
         stop: CancellationToken,
     ) -> Self {
         let file = data.join(BACKUP_RECORD);
-        // A record that cannot be read names no folder, and so raises the alarm of a missing drive.
+        // An unreadable record becomes the default, whose empty folder raises the alarm for a missing drive.
         let read = || {
             fs::read(&file)
                 .ok()
@@ -174,7 +177,7 @@ impl ContinuousBackup {
         }
     }
 
-    /// Lists the drives that could take the backup. Blocks.
+    /// Lists the drives that could store the backup. Blocks.
     pub fn drives(&self) -> Vec<BackupDrive> {
         let usable = drives::writable(&self.data)
             .into_iter()
@@ -189,7 +192,8 @@ impl ContinuousBackup {
             .collect()
     }
 
-    /// Keeps the backup in this folder from now on, or stops it. The error says what to do. Blocks.
+    /// Sets the folder that the backup is written to. `None` stops the backup. An error's message says what to do.
+    /// Blocks.
     pub fn set_folder(&self, folder: Option<&Path>, named_by: NamedBy) -> Result<()> {
         let is_sole_officers = named_by == NamedBy::SoleOfficer || self.centre.read(State::approves_alone);
         if let Some(folder) = folder {
@@ -246,7 +250,7 @@ impl ContinuousBackup {
         lock(&self.target).clone()
     }
 
-    /// Changes a target's record durably.
+    /// Applies `change` to the target's record and saves it durably. Fails if the target has been replaced.
     pub(super) fn save(&self, target: &Target, change: impl FnOnce(&mut Record)) -> Result<()> {
         let _saving = lock(&self.saving);
         ensure!(!target.replaced.is_cancelled(), "another folder was named");
@@ -261,7 +265,7 @@ impl ContinuousBackup {
             None if file.exists() => fs::remove_file(&file).and_then(|()| whole_file::sync_parent(&file)),
             None => Ok(()),
         };
-        // The error loses its type, so that `problem` does not blame the drive.
+        // Convert the `io::Error` to text, so that `drive::problem` does not blame the backup's drive.
         written.map_err(|error| {
             anyhow::anyhow!(
                 "{} cannot be written ({error}); check this machine's own disk",
@@ -270,7 +274,8 @@ impl ContinuousBackup {
         })
     }
 
-    /// Call it after reading what is to be written. Then nothing that follows the second officer can reach the first one's drive.
+    /// Fails if the folder was set under a sole officer and a second officer has since been added. Call it after
+    /// reading the data to write, so that nothing from after that addition can reach the first officer's drive.
     pub(super) fn check_allowed(&self, target: &Target) -> Result<()> {
         ensure!(
             !target.record().is_sole_officers || self.centre.read(State::approves_alone),
@@ -295,12 +300,12 @@ impl ContinuousBackup {
     }
 }
 
-/// Says who has chosen the backup's folder. A sole officer's backup stops when a second officer is added.
+/// Who chose the backup's folder. A sole officer's backup stops when a second officer is added.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NamedBy {
-    /// The officer who approves alone chooses it in the console.
+    /// The only officer, in the console.
     SoleOfficer,
-    /// Somebody who can read the data directory names it on the machine.
+    /// Somebody on the machine itself who can read the data directory.
     Root,
 }
 

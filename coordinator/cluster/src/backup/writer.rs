@@ -1,4 +1,5 @@
-//! The thread that appends applied entries to the backup. After any failure it reads from the drive where to go on.
+//! The thread that appends applied Raft entries to the backup. After any failure it reads the drive to find where to
+//! resume.
 
 use std::{fs, io, thread, time::Duration};
 
@@ -16,13 +17,13 @@ use super::{
 };
 use crate::{keys::authority, raft::NextChanges};
 
-/// What staff do is written at the next tick.
+/// The polling interval of the backup's threads. Changes made by staff are written at the next tick.
 pub(super) const TICK: Duration = Duration::from_millis(200);
-/// Answers are collected for this long, which spares a USB drive's flash memory.
+/// Answers are batched for this long, to reduce wear on a USB drive's flash memory.
 const WRITE_EVERY: Duration = Duration::from_secs(5);
-/// This often the writer looks whether the drive is there.
+/// How often the writer checks that the drive is still there.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
-/// A reader has one segment in memory.
+/// The size at which a new segment begins. A reader loads a whole segment into memory.
 const SEGMENT_BYTES: u64 = 32 << 20;
 
 struct Writer<'a> {
@@ -52,7 +53,7 @@ pub(super) fn run(backup: &ContinuousBackup) {
 impl<'a> Writer<'a> {
     fn connect(backup: &'a ContinuousBackup, target: &'a Target) -> Result<Self> {
         backup.check_allowed(target)?;
-        // Under another key nobody could restore it.
+        // Check that the key is this cluster's. Nobody could restore a backup encrypted with another key.
         authority::of_cluster(&backup.centre, &backup.key).map_err(anyhow::Error::msg)?;
         let (record, applied) = (target.record(), *backup.centre.applied().borrow());
         fs::metadata(record.folder.join(ROOT))?;
@@ -101,7 +102,8 @@ impl<'a> Writer<'a> {
         Ok(writer)
     }
 
-    /// Returns without an error at shutdown, when another folder is named, and when a new chain must begin.
+    /// Appends entries as they are applied. Returns `Ok` at shutdown, when another folder is set, or when a new chain
+    /// must begin.
     fn follow(mut self) -> Result<()> {
         let (mut written, mut probed_at) = (None::<(_, Instant)>, Instant::now());
         while !self.target.replaced.is_cancelled() {
@@ -122,7 +124,7 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
-    /// Writes all that is applied. Returns false at a gap, or if it was told to stop before it had caught up.
+    /// Writes all applied entries. Returns `false` at a gap in the log, or if it was cancelled before catching up.
     fn catch_up(&mut self) -> Result<bool> {
         let centre = &self.backup.centre;
         self.file.probe()?;
@@ -154,7 +156,8 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// A full backup ends the segment too, so that the earlier changes can be deleted with the earlier backup.
+    /// Starts a new segment if the current one is full. A new full backup also ends the segment, so that the earlier
+    /// changes can be deleted with the earlier full backup.
     fn rotate_if_due(&mut self) -> io::Result<()> {
         let full = self.target.progress().newest_full;
         if self.file.bytes >= SEGMENT_BYTES || (self.file.segment.after < full && full <= self.file.end) {
@@ -180,7 +183,8 @@ impl Drop for Writer<'_> {
     }
 }
 
-/// Finds the last entry that the series has whole. Damage only moves that back, but a drive that cannot be read is an error.
+/// Returns the position of the last intact entry in the series, or `None` if it has no segment. Damaged data only
+/// yields an earlier position, but an I/O error is returned.
 fn end_of(backup: &ContinuousBackup, series: &Series) -> Result<Option<Position>> {
     let Some(last) = series.segments.last() else {
         return Ok(None);

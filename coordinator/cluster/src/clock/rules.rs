@@ -1,4 +1,4 @@
-//! The rules of a coordinator's time, without a clock: readings come in, the time comes out.
+//! The rules for a coordinator's time. They read no clock: all readings are passed in.
 
 use protocol::{
     ids::CoordinatorId,
@@ -8,10 +8,11 @@ use protocol::{
 
 use super::{ClockDoubt, ClockReading, Confidence};
 
-/// A correction back by more than this is set; a smaller one lets time stand still until it is caught up.
+/// A backward correction of more than this steps the time back. After a smaller one, the time stands still until the
+/// corrected clock catches up.
 const STEP_MS: i64 = 5_000;
 
-/// The time, and what all machines' clocks show.
+/// The coordinator's time, and the latest readings of all coordinators' clocks.
 #[derive(Debug)]
 pub(super) struct Rules {
     own: CoordinatorId,
@@ -34,13 +35,13 @@ impl Rules {
         }
     }
 
-    /// Sets the time, also backwards.
+    /// Sets the time, even backwards.
     pub(super) fn set(&mut self, monotonic_ms: u64, at: Instant, confidence: Confidence) {
         (self.held, self.last, self.confidence) = (exact(monotonic_ms, at), at, confidence);
     }
 
-    /// The time now. It follows what the machine's clock shows as long as that agrees with what was carried on, and never
-    /// runs back.
+    /// Returns the current time, which never decreases. It follows `wall` as long as that agrees with the time
+    /// extrapolated from the monotonic clock.
     pub(super) fn now(&mut self, monotonic_ms: u64, wall: Instant) -> Instant {
         let word = exact(monotonic_ms, wall);
         self.walls.record(self.own, word);
@@ -51,8 +52,9 @@ impl Rules {
         self.last
     }
 
-    /// Another coordinator's reading, asked for and come at these monotonic times. Gives the step, when a majority of the
-    /// machines' clocks contradicts the time: then theirs is taken.
+    /// Records another coordinator's reading, requested at `sent_ms` and received at `heard_ms` on the monotonic clock.
+    /// If a majority of the machines' clocks contradicts the time, adopts the majority's time and returns the step in
+    /// milliseconds.
     pub(super) fn record_reading(
         &mut self,
         who: CoordinatorId,
@@ -97,7 +99,7 @@ impl Rules {
     }
 }
 
-/// What this machine's own clock shows.
+/// Returns the estimate for a local clock reading, which has no network error.
 fn exact(monotonic_ms: u64, wall: Instant) -> ClockEstimate {
     ClockEstimate {
         origin: wall.plus_ms(-(monotonic_ms as i64)),

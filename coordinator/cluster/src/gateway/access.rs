@@ -1,4 +1,5 @@
-//! What a node may touch: its own logs and those of its site, by the registry. The only place that decides it.
+//! Decides which logs a node may access: its own and those of its site, according to the registry. No other module
+//! decides this.
 
 use std::collections::BTreeSet;
 
@@ -11,17 +12,17 @@ use protocol::{
 
 use crate::raft::Centre;
 
-/// The district of a node that is a member. One that was removed is nobody's any more.
+/// Returns the node's district, or `None` if the node is unknown or has been removed.
 pub fn district_of(centre: &Centre, node: NodeId) -> Option<DistrictId> {
     centre.read(|state| state.member(node).map(|row| row.district))
 }
 
-/// The site of a node that is a member.
+/// Returns the node's site, or `None` if the node is not a member.
 pub fn site_of(centre: &Centre, node: NodeId) -> Option<Site> {
     centre.read(|state| state.member(node).and(state.site_of_node(node)))
 }
 
-/// The key a node's checkpoints are signed with.
+/// Returns the public key that verifies the node's checkpoints.
 pub fn signing_key_of(centre: &Centre, node: NodeId) -> Option<PublicKey> {
     centre.read(|state| {
         state
@@ -32,13 +33,14 @@ pub fn signing_key_of(centre: &Centre, node: NodeId) -> Option<PublicKey> {
     })
 }
 
-/// Whether a node may ship and fetch another's logs: its own, and those of its site, also of nodes that were removed.
+/// Returns whether `node` may ship and fetch the logs of `owner`. Both must be at the same site, but `owner` may have
+/// been removed.
 pub(super) fn may_touch(centre: &Centre, node: NodeId, owner: NodeId) -> bool {
     let site = site_of(centre, node);
     site.is_some() && site == centre.read(|state| state.site_of_node(owner))
 }
 
-/// All logs that a node may touch.
+/// Returns all logs that `node` may access, with their watermarks.
 pub(super) fn logs_of_site(centre: &Centre, node: NodeId) -> Vec<(LogId, Watermark)> {
     let Some(site) = site_of(centre, node) else {
         return Vec::new();

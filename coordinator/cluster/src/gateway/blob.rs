@@ -1,4 +1,4 @@
-//! A blob stream: sealed papers by hash, from any offset, so that a fetch that broke off goes on.
+//! Serves blob streams: sealed papers by hash, from any offset, so that an interrupted fetch can resume.
 
 use std::{
     collections::HashMap,
@@ -12,22 +12,23 @@ use tokio::time::{Instant, sleep_until};
 
 use super::{Gateway, ServeError};
 
-/// Bytes that are sent at a time: on a line that breaks off again and again, what had come of a piece is lost each time.
+/// The size of one chunk. It is small because each disconnection loses the partly received chunk.
 pub(super) const PIECE_BYTES: usize = 4 * 1024;
 
-/// Below documents, acknowledgements and the time: the key of a paper must not wait for the next paper.
+/// The stream's priority, below that of documents, acknowledgements and the time. A paper's key must not wait behind
+/// the next paper.
 const PRIORITY: i32 = -1;
 
 const _: () = assert!(PIECE_BYTES <= BLOB_CHUNK_BYTES);
 
-/// The messages of each blob that is being fetched. All its streams send the same bytes without copying them, so a paper takes its
-/// memory once, however many slow lines hold a window of it.
+/// A cache of the encoded messages of each blob that is being fetched. All streams share these bytes, so a paper is in
+/// memory only once, however many slow lines are buffering part of it.
 #[derive(Default)]
 pub(super) struct Pieces(Mutex<HashMap<Hash, Weak<Blob>>>);
 
 struct Blob {
     bytes: Bytes,
-    /// One for each [`PIECE_BYTES`].
+    /// One encoded message for each [`PIECE_BYTES`] of the blob.
     messages: Vec<Bytes>,
 }
 
@@ -55,7 +56,7 @@ impl Pieces {
 }
 
 impl Blob {
-    /// The messages that hold its bytes from an offset on.
+    /// Returns the messages that carry the blob from `offset` to its end.
     fn messages_from(&self, offset: u64) -> impl Iterator<Item = Bytes> {
         let offset = usize::try_from(offset)
             .unwrap_or(usize::MAX)

@@ -1,5 +1,6 @@
-//! What goes into a site's bundle, and the stream on which a new node fetches one without the papers. It passes that on to a peer
-//! that has no line, and so has not heard of it (`docs/decisions/0052`). The ops API makes the bundles that people carry.
+//! Selects the contents of a site's bundle, and serves the stream on which a new node fetches a bundle without the
+//! papers. The new node passes that bundle to a peer that has no line to the centre, and so does not know the new node
+//! yet (`docs/decisions/0052`). The bundles that people carry are made by the ops API.
 
 use std::time::Duration;
 
@@ -18,17 +19,18 @@ use state::{State, retirement::Audience};
 use super::{Gateway, ServeError, access, blob::PIECE_BYTES};
 use crate::{keys::evidence, sessions::latest_preparations};
 
-/// The most bundles that are made or sent at once. A node that is refused asks again.
+/// The maximum number of bundles being built or sent at once. A node that is refused retries.
 pub(super) const BUNDLES_MAX: usize = 16;
 
-/// How often one node may ask in a minute.
+/// The maximum number of bundle requests per node per minute.
 const REQUESTS_MAX: usize = 12;
 
-/// How long it may take to learn that this coordinator has all that was decided.
+/// The timeout for confirming that this coordinator has applied all committed entries.
 const CURRENT_WITHIN: Duration = Duration::from_secs(5);
 
 impl Gateway {
-    /// One file serves all nodes of a site, so it has the past too while any of them may be too old to do without it. A venue's never are.
+    /// Returns the audience of a site's bundle. One file serves all of the site's nodes, so it includes retired
+    /// sittings while any node may be too old to understand retirement. A venue's nodes are never that old.
     pub fn bundle_audience(&self, site: Site) -> Audience {
         let said = latest_preparations(self.inner.sessions.preparations());
         let are_all_new = self.inner.centre.read(|state| {
@@ -60,10 +62,10 @@ impl Gateway {
         self.send(&mut stream, &BlobAnswer::End).await
     }
 
-    /// `None` where none can be made just now.
+    /// Builds the bundle of the node's site. Returns `None` if that is not possible right now.
     async fn bundle_without_papers(&self, node: NodeId) -> Option<Bytes> {
         let (centre, cluster_key) = (self.inner.centre.clone(), &self.inner.cluster_key);
-        // The bundle's time says that it has all that was decided until then.
+        // The bundle's timestamp promises that it contains everything committed before that time.
         if !centre.is_up_to_date(CURRENT_WITHIN).await {
             return None;
         }
@@ -85,8 +87,9 @@ impl Gateway {
     }
 }
 
-/// A site's feed at one revision, without its papers. `None` until the leader has added the gates and check values that follow a change
-/// within a second: without them the nodes would not be ready, or could not check officers' shares.
+/// Returns a snapshot of a site's feed at one revision, without its papers. Returns `None` until the leader has added
+/// the gates and check values that follow within a second of a change. Without those, the nodes would not be ready, or
+/// could not check officers' shares.
 pub fn settled_feed(state: &State, audience: Audience, now: Instant) -> Option<Snapshot> {
     is_settled(state, audience.site, now).then(|| Snapshot {
         district: audience.site.district,

@@ -1,9 +1,9 @@
-//! A feed stream: what the node's site must know and the node does not hold, then every change as it is applied here, and a
-//! sign of life while nothing changes.
+//! Serves feed streams. A stream first sends the site's documents that the node lacks, then every change as it is
+//! applied here, and heartbeats while nothing changes.
 //!
-//! A node may hold what the centre has not: the centre was put back from an older copy, and its revisions say something else
-//! now. So the node's documents are compared with those here, once this coordinator is known to be up to date; until then the
-//! node gets what is newer and keeps what it has.
+//! A node may have documents that the centre lacks: after a restore from an older backup, the centre's revision numbers
+//! mean something else. So the node's documents are compared with the centre's, once this coordinator is known to be up
+//! to date. Until then the node only receives newer revisions, and keeps what it has.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -19,19 +19,21 @@ use tokio::time::{Instant, timeout};
 
 use super::{Gateway, ServeError, access};
 
-/// Documents that are read from the state at once. A page of the roster is the largest, under 300 KB.
+/// The maximum number of documents read from the state at once. The largest, a page of the roster, is under 300 KB.
 const DOCUMENTS_MAX: usize = 16;
 
-/// Changes that follow each other quickly are sent together. Far below the second in which a change must be on its way.
+/// The delay after a change, so that changes in quick succession are sent together. It is far below the one second
+/// within which a change must be sent.
 const GATHER: Duration = Duration::from_millis(50);
 
-/// How long it may take to know whether this coordinator is up to date.
+/// The timeout for finding out whether this coordinator is up to date.
 const CERTAIN_WITHIN: Duration = Duration::from_secs(2);
 
-/// How long a proof that this coordinator is up to date is good.
+/// How long the result of `Gateway::is_current` is cached.
 const PROVED_FOR: Duration = Duration::from_secs(1);
 
-/// So long after an exam, its nodes have delivered it and had their documents compared.
+/// The time after an exam by which its nodes have delivered it and had their documents compared. Its pages are then
+/// compared by revision only.
 const SETTLED_AFTER_MS: i64 = 30 * 86_400_000;
 
 impl Gateway {
@@ -47,7 +49,7 @@ impl Gateway {
             let uncertain = self.clone().feed(node, after, version, stream);
             return tokio::select! {
                 ended = uncertain => ended,
-                // The node asks again, and then its documents are compared.
+                // End the stream. The node opens a new one, and then its documents are compared.
                 () = self.is_certain() => Ok(()),
             };
         }
@@ -59,7 +61,7 @@ impl Gateway {
             let after = self.send_differences(site, held, version, &mut stream).await?;
             self.clone().feed(node, after, version, stream).await
         };
-        // The feed does not wait for the note, which may have to wait for the end of an upgrade.
+        // Record the lost editions concurrently, because that may have to wait until an upgrade is finished.
         tokio::select! {
             ended = serving => ended,
             never = self.note_lost_editions(node, lost) => match never {},
@@ -72,8 +74,8 @@ impl Gateway {
         }
     }
 
-    /// Sends what the node lacks or holds otherwise, and names what it holds beside that. Gives the revision up to which the
-    /// node has all then.
+    /// Sends the documents that the node lacks or has in a different version, and then the keys of those that it has
+    /// but the centre does not. Returns the revision up to which the node is then complete.
     async fn send_differences(
         &self,
         site: Site,
@@ -86,7 +88,8 @@ impl Gateway {
             held.into_iter().map(|one| (one.key, one)).collect();
         let audience = Audience::on_link(site, version);
         let (mut index, current) = centre.read(|state| {
-            // The node keeps these until its logs of them are gone, and must not take them for lost.
+            // The node keeps retired sittings' documents until it has erased their logs, and must not conclude that the
+            // centre has lost them.
             if let Some(Document::Retired(retired)) = state.document_for(audience, DocumentKey::Retired) {
                 held.retain(|key, _| !retired.covers(*key));
             }
@@ -101,7 +104,7 @@ impl Gateway {
                 continue;
             }
             tokio::task::yield_now().await;
-            // One at a time: applying waits while the state is read.
+            // Read one document at a time, because reading the state blocks the applying of entries.
             let Some(document) = centre.read(|state| state.document_for(audience, key)) else {
                 continue;
             };
@@ -121,7 +124,8 @@ impl Gateway {
         Ok(current)
     }
 
-    /// Whether a majority of the coordinators stood for what is read here a moment ago. Asked once for all feeds.
+    /// Returns whether a majority of the coordinators recently confirmed that this coordinator's state is current. The
+    /// result is cached for all feeds.
     pub async fn is_current(&self) -> bool {
         let mut proved = self.inner.proved.lock().await;
         match *proved {
@@ -143,7 +147,7 @@ impl Gateway {
     ) -> Result<(), ServeError> {
         let idle = Duration::from_millis(self.inner.settings.feed_idle_ms);
         let mut revision = self.inner.revision.subscribe();
-        // When the node was last told that it has all; `None` while it has documents that came since.
+        // When the node was last sent `UpToDate`. `None` if it has received documents since.
         let mut said: Option<Instant> = None;
         loop {
             revision.borrow_and_update();
@@ -161,7 +165,7 @@ impl Gateway {
             for entry in entries {
                 after = after.max(entry.revision);
                 if entry.document.since() > version {
-                    // It could not be read there; a node that was updated asks for it.
+                    // The node's version cannot parse this document. It will request it after an upgrade.
                     continue;
                 }
                 self.send(&mut stream, &FeedMessage::Entry(Box::new(entry)))
@@ -171,11 +175,11 @@ impl Gateway {
                 said = None;
                 continue;
             }
-            // A node that knows more than this coordinator (which lags) keeps what it knows.
+            // If this coordinator lags behind the node, do not move the node's revision back.
             let up_to = after.max(current);
-            // Most changes concern other sites, and this node hears nothing of those.
+            // Most changes concern other sites, so send `UpToDate` only after new documents or as a heartbeat.
             let is_due = said.is_none_or(|at| at.elapsed() >= idle);
-            // One that is cut off from the others is silent, so that its nodes go to another.
+            // A coordinator that is cut off from the others stays silent, so that its nodes fail over to another.
             if is_due && self.is_current().await {
                 if version >= BUNDLES_SINCE {
                     self.send(&mut stream, &FeedMessage::AsOf(as_of)).await?;

@@ -1,4 +1,4 @@
-//! A frames stream: a log as the centre has it, for a node that lost its disk or a district that lost a node.
+//! Serves frames streams: the centre's copy of a log, for a node that lost its disk or a site that lost a node.
 
 use daemon::blocking::blocking_stream;
 use futures::TryStreamExt as _;
@@ -11,10 +11,12 @@ use protocol::{
 
 use super::{Gateway, ServeError, access};
 
-/// Bytes of frames in one message. A node keeps whole messages only, so a slow line that breaks loses at most this.
+/// The size of the frames in one message. A node keeps only whole messages, so a slow line that breaks loses at most
+/// this much.
 const FRAMES_BYTES: usize = 64 * 1024;
 
-/// Logs that are named in one answer: some 400 KiB. A district has a few nodes with a few lives each.
+/// The maximum number of logs listed in one answer, which is then about 400 KiB. A site normally has a few nodes with a
+/// few incarnations each.
 const LOGS_MAX: usize = 8_000;
 
 impl Gateway {
@@ -28,7 +30,7 @@ impl Gateway {
         let mut end = Watermark::default();
         if !access::may_touch(&self.inner.centre, node, log.node) {
             tracing::warn!(%node, %log, "a node asked for a log that is not of its site");
-            // To it, the log looks like one that is not there.
+            // Answer as if the log did not exist.
             return self.end_frames(&mut stream, end).await;
         }
         let frames = blocking_stream(self.inner.centre.all_frames(log, from, FRAMES_BYTES));
@@ -38,7 +40,7 @@ impl Gateway {
                 Ok(Some(frames)) => frames,
                 Ok(None) => return self.end_frames(&mut stream, end).await,
                 Err(error) => {
-                    // The stream breaks off without its end, so the node asks elsewhere.
+                    // The stream ends without an `End` message, so the node tries elsewhere.
                     tracing::error!(%log, error, "the frames of a log cannot be read");
                     return Ok(());
                 }
@@ -49,11 +51,11 @@ impl Gateway {
         }
     }
 
-    /// Which logs of the node's district there are.
+    /// Sends the list of logs of the node's site.
     pub(super) async fn logs(self, node: NodeId, mut stream: FramedStream) -> Result<(), ServeError> {
         let mut logs = access::logs_of_site(&self.inner.centre, node);
         if logs.len() > LOGS_MAX {
-            // The oldest are left out. A log without a signed head may be the newest.
+            // Drop the oldest. Logs without a signed head sort first, because they may be the newest.
             self.inner.centre.read(|state| {
                 logs.sort_by_cached_key(|(log, _)| {
                     state

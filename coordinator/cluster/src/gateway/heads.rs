@@ -1,6 +1,6 @@
-//! Heads that nodes sign, on their way into the state: the latest of each log is kept there, so that what a node once
-//! said of its log outlives every process. Noted when the head moved, at most every [`NOTED_EVERY_MS`]; status pages show
-//! the fresher one of the sessions.
+//! Verifies the log heads that nodes sign, and proposes them to Raft. The state keeps the latest head of each log, so
+//! that a node's statement about its log survives any restart. A head is proposed when it has moved, at most every
+//! [`NOTED_EVERY_MS`]. Status pages show the fresher head from the node's session.
 
 use std::time::Duration;
 
@@ -15,33 +15,36 @@ use tokio::{sync::mpsc, time::sleep_until};
 
 use super::Gateway;
 
-/// One Raft entry a node in this time, however busy it is.
+/// The minimum interval between Raft entries for one node's head, however busy the node is.
 const NOTED_EVERY_MS: i64 = 2_000;
 
-/// With many links, each waits longer, so that one coordinator notes about one head in this time.
+/// The interval grows to this much for each open link, so that a coordinator with many links proposes about one head in
+/// this time.
 const MS_PER_LINK: i64 = 50;
 
-/// With many links, heads are proposed at ticks this far apart, so that they share their replication and their commit to the state.
+/// With many links, heads are proposed on ticks this far apart, so that they are replicated and committed to the state
+/// together.
 const GATHERED_FOR: Duration = Duration::from_secs(1);
 
-/// What one ship stream has verified and noted.
+/// The head that one ship stream last verified, and when it last proposed a head.
 #[derive(Debug, Default)]
 pub(super) struct Heads {
     noted_at: Option<Instant>,
     verified: Option<(LogId, Watermark)>,
 }
 
-/// What a reported head needs.
+/// The work that a reported head requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Need {
-    /// An idle node repeats its head each second. A signature of that head was verified before, and the link proves who repeats it.
+    /// No work. An idle node repeats its head each second. A signature of that head was verified before, and the link
+    /// authenticates the sender.
     Nothing,
     Verify,
     VerifyAndNote,
 }
 
 impl Heads {
-    /// Says whether the node has signed this head, and hands it over to be noted when that is due.
+    /// Returns whether the node has signed this head. If the head is due to be proposed, also sends it to `notes`.
     pub(super) fn accept(
         &mut self,
         gateway: &Gateway,
@@ -56,7 +59,7 @@ impl Heads {
             return false;
         }
         self.verified = Some((said.log, said.head));
-        // A full channel means that a head is on its way already.
+        // A full channel means that another head is already waiting to be proposed.
         if need == Need::VerifyAndNote && notes.try_send(signed.clone()).is_ok() {
             self.noted_at = Some(now);
         }
@@ -69,7 +72,8 @@ impl Heads {
             return Need::Nothing;
         }
         let is_back = held.is_some_and(|held| said.head.sequence < held.sequence);
-        // After a restart, and when an exam begins, all heads are new at once. So each waits for a random part of what the crowd adds.
+        // After a restart, and when an exam begins, all heads change at once. So jitter each stream's first proposal,
+        // by up to the time that the number of links adds to the interval.
         let first = || now.plus_ms(-rand::random_range(NOTED_EVERY_MS..=every_ms));
         if is_back || now.since_ms(*self.noted_at.get_or_insert_with(first)) >= every_ms {
             Need::VerifyAndNote
@@ -86,14 +90,14 @@ impl Gateway {
         NOTED_EVERY_MS.max(self.inner.metrics.links.get() * MS_PER_LINK)
     }
 
-    /// The latest head of a log whose signature the state holds.
+    /// Returns the latest signed head of `log` that is stored in the state.
     fn noted_head(&self, log: LogId) -> Option<Watermark> {
         self.inner
             .centre
             .read(|state| state.signed_head(&log).map(|held| held.checkpoint.head))
     }
 
-    /// Proposes what is handed over. One that fails is not tried again: the next head says more.
+    /// Proposes the heads received on `notes`. A failed proposal is not retried, because the next head supersedes it.
     pub(super) async fn note_heads(&self, node: NodeId, mut notes: mpsc::Receiver<SignedCheckpoint>) {
         while let Some(signed) = notes.recv().await {
             if self.noted_every_ms() > NOTED_EVERY_MS {
@@ -131,7 +135,7 @@ mod tests {
         }
     }
 
-    /// A stream that noted a head at time 0, and has verified head 5.
+    /// Returns the state of a stream that proposed a head at time 0, and has verified head 5.
     fn stream() -> Heads {
         Heads {
             noted_at: Some(Instant(0)),

@@ -1,5 +1,6 @@
-//! A node that this cluster gave its word for and does not know: the centre was put back from a copy that was made before the node
-//! joined. It shows that word and is taken back under its own number, before another machine gets it; what it holds is delivered.
+//! Re-registers a node that this cluster endorsed but no longer knows, because the centre was restored from a backup
+//! made before the node joined. The node presents its endorsement and gets its old number back before another machine
+//! can take it. It can then deliver its logs.
 
 use std::time::Duration;
 
@@ -17,15 +18,16 @@ use tokio::time::{Instant, timeout_at};
 use super::{Gateway, access};
 use crate::keys::evidence;
 
-/// A node introduces itself first; another stream may overtake that, and at 16 kbit/s that one takes some seconds.
+/// The timeout for the node's introduction. The node sends it first, but another stream may overtake it and take
+/// several seconds at 16 kbit/s.
 const INTRODUCED_WITHIN: Duration = Duration::from_secs(15);
 
-/// How long this coordinator may take to learn what the leader has written.
+/// The timeout for this coordinator to catch up with the leader.
 const KNOWN_WITHIN: Duration = Duration::from_secs(5);
 
 impl Gateway {
-    /// Takes a node back that is not registered, unless this coordinator had only to learn that it has joined. Gives the streams that
-    /// it opened meanwhile; `None` where it stays unknown.
+    /// Re-registers an unknown node, unless it turns out to be registered once this coordinator has caught up. Returns
+    /// the streams that the node opened meanwhile, or `None` if it remains unknown.
     pub async fn take_back(
         &self,
         node: NodeId,
@@ -99,15 +101,17 @@ impl Gateway {
     }
 }
 
-/// The cluster's word names only the district. The site's own key proves the rest, so that a venue's node never gets the candidates of
-/// another site.
-/// If a restored centre knows of no venue with its own nodes in the district, it believes a node that claims to be the district's own.
+/// Builds the command that re-registers a node, or says why it is refused.
+///
+/// The cluster's endorsement names only the district. The site's own key proves the site, so that a venue's node never
+/// gets another site's candidates. If the restored centre knows of no venue with its own nodes in the district, it
+/// believes a node that claims to serve the district itself.
 fn taking_back(state: &State, entry: NodeEntry, shown: Option<SiteInfo>) -> Result<Command, String> {
     let district = entry.district;
     let is_proved = shown.as_ref().is_some_and(|info| {
         info.site == Venue::site_named(district, &info.venue) && state.is_code_key(info.site, &info.code_key)
     });
-    // Nodes of 0.4 have no such key.
+    // Nodes of version 0.4 have no site key, so require proof only if a venue in the district has its own nodes.
     let needs_proof = state.sites_in(district).any(|site| site.venue.is_some());
     match shown.filter(|info| info.site.venue.is_some()) {
         Some(info) if is_proved => Ok(Command::Subject(SubjectCommand::Sites(SiteCommand::TakeBack(

@@ -1,8 +1,8 @@
-//! Guests: a member that wants its certificates renewed is answered by [`super::renewal`]. Joining: a newcomer shows its
-//! one-time token and gets its certificates and the cluster's addresses.
+//! Serves guests, and implements joining: a newcomer presents its one-time token, and receives its certificates and the
+//! coordinators' addresses. A member that wants its certificates renewed is handled by [`super::renewal`].
 //!
-//! The certificates are made before the token is used up, so that a request with a bad name does not cost the token;
-//! they are handed out only after the state has accepted it.
+//! The certificates are issued before the token is consumed, so that a request with a bad name does not waste the
+//! token. They are sent only after the state machine has accepted the token.
 
 use std::{net::SocketAddr, time::Duration};
 
@@ -22,7 +22,8 @@ use state::{Command, Outcome, State};
 use super::{Gateway, ServeError, place};
 use crate::keys::{authority, evidence};
 
-/// How long a join waits for coordinators that have not said their host names: they look once a second.
+/// How long a join waits for coordinators that have not registered their host names yet. They check for that once a
+/// second.
 const HOSTS_WITHIN: Duration = Duration::from_secs(3);
 
 impl Gateway {
@@ -41,11 +42,11 @@ impl Gateway {
             Ok(Some(refused)) => tracing::warn!(%remote, refused, "a machine got no certificate"),
             Err(error) => tracing::debug!(%remote, %error, "a machine that wanted a certificate went away"),
         }
-        // The guest closes when it has read its answer; the door's time bounds the wait.
+        // The guest closes the connection after reading its answer. The timeout in `accept` bounds this wait.
         guest.closed().await;
     }
 
-    /// Answers one request; gives back why it was refused, if it was.
+    /// Answers one join request. Returns the reason if it was refused.
     async fn answer_newcomer(
         &self,
         remote: SocketAddr,
@@ -65,7 +66,7 @@ impl Gateway {
         Ok(refused)
     }
 
-    /// The same for who has joined.
+    /// Answers one member's renewal request. Returns the reason if it was refused.
     async fn answer_member(&self, mut stream: FramedStream) -> Result<Option<String>, ServeError> {
         let request: RenewalRequest = stream.recv_message().await?.ok_or(ServeError::Nothing)?;
         let answer = self.renewal_for(&request);
@@ -113,7 +114,8 @@ impl Gateway {
         }
     }
 
-    /// Each coordinator says its own names, once all know how to. One that is down cannot hold up a join for long.
+    /// Waits until every coordinator has registered its host names, which none does at level 0. The wait is bounded, so
+    /// that a coordinator that is down cannot block a join.
     async fn learn_coordinators_hosts(&self) {
         let centre = &self.inner.centre;
         if centre.read(State::level) == 0 {
@@ -135,7 +137,8 @@ impl Gateway {
         }
     }
 
-    /// The cluster's word for a node. A node that did not get it may show its token again.
+    /// Issues the cluster's endorsement of a joining node. Returns `None` for a coordinator. A node that did not
+    /// receive it may present its token again.
     async fn credentials(
         &self,
         newcomer: Newcomer,
@@ -190,7 +193,7 @@ struct Certificates {
     ca: String,
 }
 
-/// A signing request as PEM, whichever of its two usual forms it came in.
+/// Converts a certificate signing request, in PEM or DER, to PEM.
 fn request_pem(request: &[u8]) -> String {
     match std::str::from_utf8(request) {
         Ok(text) if text.starts_with("-----BEGIN") => text.to_owned(),

@@ -1,7 +1,9 @@
-//! Up to which time the centre has every record of a node, as far as the node or a peer has said on a ship stream.
+//! Tracks the time up to which the centre has every record of each node, from what the node or a peer has sent on a
+//! ship stream.
 //!
-//! No released node says that in one message, so it is read from two. A report has the signed head of the present log. And before each
-//! report, a node asks for the watermarks of the earlier logs that it has not delivered whole.
+//! No released node states that in a single message, so it is inferred from two. A report contains the signed head of
+//! the current log. And before each report, a node requests the watermarks of the earlier logs that it has not fully
+//! delivered.
 
 use std::{
     collections::BTreeMap,
@@ -16,26 +18,30 @@ use protocol::{
 };
 use state::State;
 
-/// A node of link version 3 or older asks for all its logs each time. Those count as delivered when so many reports came without a frame
-/// of them.
+/// A node of link version 3 or older requests the watermarks of all its logs each time. Its earlier logs count as
+/// delivered after this many reports without a new frame in them.
 const QUIET_REPORTS: u32 = 5;
 
-/// What all streams of this coordinator have found. It has at most one entry for each registered node.
+/// For each node, the time up to which the centre has all its records. All streams of this coordinator share it. It has
+/// at most one entry for each registered node.
 #[derive(Debug, Default)]
 pub(super) struct DeliveredUntil(Mutex<BTreeMap<NodeId, Instant>>);
 
-/// Follows one ship stream.
+/// Watches one ship stream's messages to advance [`DeliveredUntil`].
 #[derive(Debug)]
 pub(super) struct LogEndsWatch {
     node: NodeId,
     version: u16,
-    /// A stream that only measures the clock never asks for logs, and so says nothing of the earlier ones.
+    /// Whether the node has requested watermarks on this stream. A stream that only measures the clock never does, and
+    /// so proves nothing about earlier logs.
     is_shipping: bool,
-    /// The node's own logs that it has asked for since its last report.
+    /// The node's own logs whose watermarks it has requested since its last report.
     asked: Vec<LogId>,
-    /// How far those logs were held at the last report, and for how many reports that has been so.
+    /// The sum of the requested logs' watermarks at the last report, and the number of reports for which that sum has
+    /// not changed.
     quiet: (u64, u32),
-    /// The oldest statement of each node whose records have not all arrived. A newer one might never be reached under load.
+    /// For each node, the oldest claimed log ends that the centre has not reached yet. Under load, it might never catch
+    /// up with the newest claim.
     pending: BTreeMap<NodeId, LogEnds>,
 }
 
@@ -63,7 +69,7 @@ impl LogEndsWatch {
         }
     }
 
-    /// The node has asked for the watermarks of these logs.
+    /// Records that the node has requested the watermarks of `logs`.
     pub(super) fn asked_for(&mut self, logs: &[LogId]) {
         self.is_shipping = true;
         let room = state::bounds::Capacity::at_level(state::LEVEL)
@@ -73,7 +79,8 @@ impl LogEndsWatch {
             .extend(logs.iter().filter(|log| log.node == self.node).take(room));
     }
 
-    /// The node has passed on what a peer of its site said. Its next report shows whether those logs have arrived.
+    /// Records the log ends of a peer at the same site, which the node has relayed. They are compared with the state at
+    /// the node's next report.
     pub(super) fn relayed(&mut self, mut ends: LogEnds, now: Instant) {
         ends.at = ends.at.min(now);
         if ends.node != self.node && !ends.logs.is_empty() {
@@ -81,7 +88,7 @@ impl LogEndsWatch {
         }
     }
 
-    /// The node has reported this head of its present log. A time that is ahead of `now` counts as `now`.
+    /// Records the head that the node has reported for its current log. A time later than `now` counts as `now`.
     pub(super) fn reported(
         &mut self,
         state: &State,
@@ -118,7 +125,7 @@ impl LogEndsWatch {
 
     fn has_delivered_earlier_logs(&mut self, state: &State, present: LogId) -> bool {
         let mut asked = std::mem::take(&mut self.asked);
-        // The node has copied the answers of a forked log into a later one.
+        // Ignore forked logs, because the node has copied their answers into a later log.
         asked.retain(|log| *log != present && state.forks(*log).next().is_none());
         if self.version >= HELD_SINCE || asked.is_empty() {
             return self.is_shipping && asked.is_empty();

@@ -1,5 +1,6 @@
-//! Sittings and changes that a node holds and the centre lacks: it was put back from an older copy. They are noted, so that nobody else gets their
-//! numbers, and an operator can have them taken back. Signed editions of answer sheets are noted too, so that the centre signs no second one.
+//! Records sittings and changes that a node has but the centre lost by being restored from an older backup. That keeps
+//! their numbers from being reused, and lets an operator recover them. Lost signed editions of answer sheets are
+//! recorded too, so that the centre does not sign a second one.
 
 use std::{collections::BTreeMap, convert::Infallible, time::Duration};
 
@@ -22,18 +23,19 @@ use state::{
 use super::{Gateway, ServeError, access};
 use crate::raft::ProposeError;
 
-/// Between tries to note a lost edition.
+/// The delay between attempts to record a lost edition.
 const NOTE_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 impl Gateway {
-    /// For each exam, the highest edition that the node proves by its MAC, and that is not signed here.
+    /// Returns, for each exam, the highest edition that the node proves with a MAC and that the centre has neither
+    /// signed nor recorded as lost.
     pub(super) fn lost_editions(&self, node: NodeId, held: &[HeldDocument]) -> BTreeMap<ExamId, u32> {
         let named = held.iter().filter_map(|one| match one.key {
             DocumentKey::Edition(edition) => Some(edition),
             _ => None,
         });
         let is_genuine = |one: &SignedEdition| {
-            // This type compares in constant time.
+            // `blake3::Hash` compares in constant time.
             blake3::Hash::from(one.mac.0) == self.inner.cluster_key.edition_mac(one.exam, one.number).0
         };
         let (mut genuine, forged): (Vec<_>, Vec<_>) = named.partition(is_genuine);
@@ -46,7 +48,8 @@ impl Gateway {
         genuine.into_iter().map(|one| (one.exam, one.number)).collect()
     }
 
-    /// Tries until each is noted, and then waits for ever. If the stream ends first, the node names them again on the next.
+    /// Records each lost edition, retrying until it is accepted or rejected, and then never returns. If the stream ends
+    /// first, the node lists the editions again on its next stream.
     pub(super) async fn note_lost_editions(&self, node: NodeId, lost: BTreeMap<ExamId, u32>) -> Infallible {
         let centre = &self.inner.centre;
         for (exam, number) in lost {
@@ -67,7 +70,8 @@ impl Gateway {
         std::future::pending().await
     }
 
-    /// The node shows the change again until the answer is `true`.
+    /// Records a change that the node has and the centre lacks, and answers whether the matter is settled. The node
+    /// resends the change until the answer is `true`.
     pub(super) async fn note_lost_change(
         &self,
         node: NodeId,
@@ -79,7 +83,7 @@ impl Gateway {
             return Ok(());
         };
         let is_settled = match &change {
-            // Its sitting was lost too, and comes on another stream.
+            // The amendment's sitting was lost too, and arrives on another stream.
             LostChange::Amendment(shown) if !centre.read(|state| state.has_number(shown.sitting)) => false,
             _ if !centre.read(|state| state.lacks(site, &change)) => true,
             _ => match centre.propose("node", note(site, change)).await {
@@ -103,7 +107,7 @@ impl Gateway {
             return;
         };
         sittings.truncate(LOST_MAX);
-        // A node speaks for its own district alone.
+        // A node may only report sittings of its own district.
         sittings.retain(|sitting| sitting.districts.contains(&district));
         centre.read(|state| sittings.retain(|sitting| !state.has_number(sitting.id)));
         if sittings.is_empty() {
@@ -123,7 +127,8 @@ impl Gateway {
     }
 }
 
-/// A reserve or a resit is the whole district's. A venue's amendment never is.
+/// Builds the command that records a lost change. A reserve or a resit always applies to the whole district, but an
+/// amendment from a venue's node applies only to that site.
 fn note(site: Site, change: LostChange) -> Command {
     match change {
         LostChange::Amendment(shown) if site.venue.is_some() => {

@@ -1,26 +1,22 @@
-//! What the gateway counts for `/metrics`.
+//! The gateway's metrics for `/metrics`.
 
 use daemon::{
     Metrics,
     metrics::{Counter, Gauge},
 };
 
-/// The gateway's metrics.
 #[derive(Debug, Clone)]
 pub(super) struct GatewayMetrics {
-    /// Links of nodes that are open here.
     pub(super) links: Gauge,
-    /// Batches of frames that wait to be proposed.
     batches_waiting: Gauge,
-    /// Frames that were proposed and are held.
+    /// Frames that were proposed here and committed, including duplicates.
     pub(super) frames_taken: Counter,
-    /// Batches of frames that were refused.
     pub(super) batches_refused: Counter,
-    /// Of these, because too many waited or nobody leads.
+    /// Batches that were refused as busy, for example because too many were waiting or there was no leader.
     pub(super) batches_busy: Counter,
 }
 
-/// Counts one thing that waits, for as long as it lives.
+/// A guard that adds one to a gauge until it is dropped.
 #[derive(Debug)]
 pub(super) struct Counted(Gauge);
 
@@ -50,7 +46,7 @@ impl GatewayMetrics {
         }
     }
 
-    /// One more batch waits, until the returned value is dropped.
+    /// Counts one batch as waiting until the returned guard is dropped.
     pub(super) fn one_waits(&self) -> Counted {
         Counted::one(&self.batches_waiting)
     }

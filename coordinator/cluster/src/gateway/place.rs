@@ -1,5 +1,6 @@
-//! A node is reached elsewhere: its office moved, or its network got other numbers. It says so itself, and gets an HTTPS certificate for
-//! its new names. Whether they may be its own is decided in the registry, as when it joined.
+//! Handles a change of a node's address, for example after its office moved or its network was renumbered. The node
+//! reports the change itself, and receives an HTTPS certificate for its new names. The registry decides whether it may
+//! use those names, as it does for a join.
 
 use std::net::SocketAddr;
 
@@ -16,8 +17,8 @@ use state::{Command, Outcome, Rejection, SubjectCommand, lan::LanCommand};
 use super::{Gateway, ServeError};
 use crate::{keys::authority, raft::ProposeError};
 
-/// What a machine is told whose join or move failed. The stored rejection is that of earlier versions, so the remedy that only this
-/// version has is added here.
+/// Returns the error message for a machine whose join or move failed. A `Rejection` keeps the wording of earlier
+/// versions, so remedies that only this version has are added here.
 pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
     match (machine, error) {
         (Newcomer::Node(_), ProposeError::Rejected(why @ Rejection::HostOfNode { host, node, district }))
@@ -36,8 +37,8 @@ pub(super) fn refusal(machine: Newcomer, error: &ProposeError) -> String {
     }
 }
 
-/// The node, if it runs on this machine: it dials from the address that it claims, and that address is this machine's. Loopback proves
-/// nothing, because relays and tunnels arrive from there.
+/// Returns the node's id if it runs on this machine: it dials from the address that it claims, and that address is this
+/// machine's. Loopback proves nothing, because relays and tunnels connect from there.
 pub(super) fn local_node(machine: Newcomer, remote: SocketAddr, link_address: &str) -> Option<NodeId> {
     let Newcomer::Node(node) = machine else {
         return None;
@@ -51,8 +52,9 @@ pub(super) fn local_node(machine: Newcomer, remote: SocketAddr, link_address: &s
 }
 
 impl Gateway {
-    /// Proposes a join or a move. A `local` node that is refused for this coordinator's own host is allowed to share it. The state checks
-    /// the invitation before the hosts, so a stranger never gets that far.
+    /// Proposes a join or a move. If a `local` node is rejected for claiming this coordinator's own host, it is allowed
+    /// to share that host and the claim is proposed again. The state machine checks the invitation before the hosts, so
+    /// a stranger never gets that far.
     pub(super) async fn propose_claim(
         &self,
         by: &str,
@@ -91,7 +93,7 @@ impl Gateway {
         let inner = &self.inner;
         let ca = authority::of_cluster(&inner.centre, &inner.cluster_key)?;
         let validity = Validity::leaf(authority::system_time(self.now()));
-        // Made before anything is changed: a bad name costs nothing.
+        // Issue the certificate first, so that a bad name fails before anything is changed.
         let issued = place
             .https_csr
             .map(|request| ca.issue_https(&place.https_names, &request, validity));

@@ -14,25 +14,28 @@ use tokio::{
 
 use crate::raft::Centre;
 
-/// A longer delivery is a backlog, and gets entries of its own.
+/// The maximum size of a pooled delivery. A larger delivery is a backlog, and gets its own Raft entries.
 pub(super) const POOLED_BYTES_MAX: usize = 64 * 1024;
 
-/// Deliveries that wait for the next round. A stream has at most one, and further streams wait their turn.
+/// The maximum number of deliveries queued for the next round. Each stream has at most one. When the queue is full,
+/// further streams wait.
 const WAITING_MAX: usize = 4096;
 
-/// The most entries that one round proposes at once. With a single one, Raft's latency would limit the rate.
+/// The maximum number of entries that one round proposes at once. With a single entry, Raft's latency would limit the
+/// throughput.
 const ENTRIES_MAX: usize = 8;
 
-/// The least time between two rounds while several nodes deliver. Nodes let their answers linger for 100 ms anyway.
+/// The minimum interval between two rounds while several nodes deliver. Nodes delay their answers by 100 ms anyway.
 const PACE: Duration = Duration::from_millis(40);
 
-/// Each delivery of a round adds this to the pace. A node holds its next batch until the last is acknowledged, so a crowd sends fewer.
+/// The time that each delivery in a round adds to [`PACE`]. A node sends its next batch only after the last is
+/// acknowledged, so many nodes then send fewer, larger batches.
 const PACE_PER_DELIVERY: Duration = Duration::from_millis(4);
 
-/// The pace of the largest crowd.
+/// The maximum interval between two rounds.
 const PACE_MAX: Duration = Duration::from_millis(400);
 
-/// Who brought the frames of a shared entry, should one be kept as a fork.
+/// The proposer named in a shared entry. It is recorded if one of the entry's frames is kept as a fork.
 const BY: &str = "its own node";
 
 pub(super) struct Pool {
@@ -64,17 +67,18 @@ impl Pool {
         }
     }
 
-    /// Proposes frames that a log's own node has brought, and says how far the centre has that log then.
+    /// Proposes frames that the log's own node has delivered, and returns the centre's resulting watermark for that
+    /// log.
     pub(super) async fn propose(&self, log: LogId, frames: Vec<Bytes>) -> Result<Watermark, Refusal> {
         let (answer, answered) = oneshot::channel();
-        // An error drops the delivery, which ends the wait below.
+        // If sending fails, the delivery is dropped, which ends the wait below.
         drop(self.sender.send(Delivery { log, frames, answer }).await);
         answered
             .await
             .unwrap_or_else(|_| Err(Refusal::Busy("this coordinator stops".into())))
     }
 
-    /// Proposes one round after the other. It never returns.
+    /// Proposes the queued deliveries in rounds. Never returns.
     pub(super) async fn run(&self, centre: &Centre) {
         let mut receiver = self.receiver.lock().await;
         let mut held = None;
@@ -95,14 +99,15 @@ impl Pool {
     }
 }
 
-/// Packs deliveries into the entries of one round. Also gives the delivery that must begin the next round, if there is one.
+/// Packs deliveries into the entries of one round. Also returns the delivery, if any, that must begin the next round.
 fn round(first: Delivery, waiting: impl Iterator<Item = Delivery>) -> (Vec<Entry>, Option<Delivery>) {
     let mut bytes = first.bytes();
     let mut entries = vec![Entry::from([(first.log, first)])];
     for next in waiting {
         bytes += next.bytes();
         let is_full = bytes > ENTRY_BYTES_MAX;
-        // An entry has one result for each log, and two machines with a copied disk must each get their own.
+        // An entry has one result for each log, but two machines with a cloned disk ship the same log, and each needs
+        // its own result.
         let is_repeated = entries.iter().any(|entry| entry.contains_key(&next.log));
         if is_repeated || (is_full && entries.len() == ENTRIES_MAX) {
             return (entries, Some(next));
@@ -131,7 +136,7 @@ async fn propose_together(centre: &Centre, mut together: Entry) {
     let why = match centre.propose(&by, command).await {
         Ok(Outcome::Delivered { logs, .. }) => {
             for delivered in logs {
-                // Its stream may have ended meanwhile.
+                // The delivery's stream may have ended meanwhile.
                 drop(
                     together
                         .remove(&delivered.log)

@@ -1,4 +1,5 @@
-//! A probe: anybody is told the time and the version, and who has a token is told whether it can be used. Nothing is changed.
+//! Answers probes. Anybody may learn the time and the version, and the holder of a join token also learns whether it is
+//! still usable. A probe changes nothing.
 
 use link::FramedStream;
 use protocol::{

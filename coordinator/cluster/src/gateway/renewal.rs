@@ -1,5 +1,5 @@
-//! Renewing: a member gets new certificates for the keys and names that it has, also where those it has have expired. It says itself
-//! when it has taken them into use.
+//! Renews certificates: a member gets new ones for its existing keys and names, even if the old ones have expired. The
+//! member itself reports when it has started using them.
 
 use link::{CertificateAuthority, CertificateError, FramedStream, PeerName, PkiError, Validity};
 use protocol::{
@@ -25,7 +25,8 @@ impl Gateway {
         Ok(stream.finish()?)
     }
 
-    /// For a request that an operator brings. They vouch for it, so it may be of the CA before: a disk from a cupboard knows no other.
+    /// Renews certificates for a request that an operator has carried here. The operator vouches for it, so the
+    /// previous CA is trusted too: a disk that was in storage knows no other.
     pub fn renew_carried(&self, request: &RenewalRequest) -> Result<(PeerName, Renewed), String> {
         let before = self
             .inner

@@ -1,5 +1,6 @@
-//! A ship stream: frames come up, are proposed in batches, and are acknowledged only once a majority has them. Reports
-//! are answered at once, whatever waits for Raft: they are the node's heartbeat and its clock.
+//! Serves ship streams. Frames from the node are proposed in batches, and acknowledged only once Raft has committed
+//! them. Reports are answered at once, without waiting for Raft, because the node uses them as its heartbeat and to set
+//! its clock.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -26,14 +27,15 @@ use super::{
 };
 use crate::clock::Confidence;
 
-/// Answers a report while the time is unconfirmed. A node ignores it; one of 0.5.0 sets it aside, as earlier than the time that it kept.
+/// The time sent in answer to a report while the centre's time is unconfirmed. A node ignores it. Version 0.5.0
+/// discards it too, as earlier than its saved time.
 const NO_TIME: Instant = Instant(-1);
 
-/// Bytes of frames that are proposed at once, in entries of [`ENTRY_BYTES_MAX`]: while one is applied the next is
-/// replicated. They fit one message to the leader.
+/// The maximum size of the frames proposed together. They are split into entries of [`ENTRY_BYTES_MAX`], so that one
+/// entry is replicated while the previous one is applied. The total fits into one message to the leader.
 const TOGETHER_BYTES_MAX: usize = 3 * ENTRY_BYTES_MAX;
 
-/// Logs that a node may ask about at once: its own lives and its peers'.
+/// The maximum number of watermarks that a node may request at once, for its own incarnations and its peers'.
 const LOGS_MAX: usize = 1024;
 
 /// Frames of one log that wait to be proposed.
@@ -62,7 +64,8 @@ impl Replies {
 }
 
 impl Gateway {
-    /// For each node that has reported here, or that a peer has spoken for: up to which time the centre has all its records.
+    /// Returns, for each node, the time up to which the centre has all its records. It covers the nodes that have
+    /// reported to this coordinator, directly or through a peer.
     pub fn delivered_until(&self) -> BTreeMap<NodeId, Instant> {
         self.inner.delivered_until.all()
     }
@@ -82,7 +85,8 @@ impl Gateway {
         };
         let (batches, waiting_batches) = mpsc::channel(self.inner.settings.batches_max);
         let (notes, waiting_notes) = mpsc::channel(1);
-        // All end together: the reader when the node is gone, the others when its channels close or they fail.
+        // When one of the three ends, all do. The reader ends when the node is gone, and the others when they fail or
+        // their channel closes.
         tokio::select! {
             ended = self.read_ups((node, version), recv, &batches, (&answers, &notes)) => ended,
             ended = self.propose_batches(node, waiting_batches, &answers) => ended,
@@ -137,7 +141,8 @@ impl Gateway {
         Ok(())
     }
 
-    /// Hands a batch over to be proposed; what cannot be is refused at once.
+    /// Queues a validated batch to be proposed. Returns the refusal to send if the batch is invalid, or the disks or
+    /// the queue are full.
     fn take(
         &self,
         batches: &mpsc::Sender<Batch>,
@@ -155,7 +160,7 @@ impl Gateway {
         taken.err().map(|reason| self.refused(log, reason))
     }
 
-    /// What the centre has of these logs; an unknown one is at zero, and so is, to this node, another site's.
+    /// Returns the centre's watermarks for `logs`. An unknown log, or one of another site, is reported as zero.
     fn watermarks(&self, node: NodeId, mut logs: Vec<LogId>) -> Down {
         logs.truncate(LOGS_MAX);
         let centre = &self.inner.centre;
@@ -167,7 +172,7 @@ impl Gateway {
         Down::Watermarks(logs.into_iter().map(held).collect())
     }
 
-    /// Takes a report down if it is the node's own word, and tells it the time.
+    /// Records a report if the node signed it for its own log, and returns the answer with the current time.
     fn check_report(
         &self,
         node: NodeId,
@@ -203,7 +208,8 @@ impl Gateway {
         Down::Refused { log, reason }
     }
 
-    /// What can be said of frames before they are proposed: whose they are, and whether they are whole.
+    /// Validates frames before they are proposed: the node must have access to `log`, and each frame must be intact and
+    /// belong to that log.
     fn checked(&self, node: NodeId, log: LogId, frames: Vec<Bytes>) -> Result<Batch, Refusal> {
         self.may_touch(node, log)?;
         for bytes in &frames {
@@ -218,7 +224,7 @@ impl Gateway {
         Ok(self.batch(log, frames))
     }
 
-    /// The same of a chain, whose frames are made whole here.
+    /// Checks the node's access to a chain's log, and rebuilds the chain's full frames.
     fn checked_chain(&self, node: NodeId, chain: &Chain) -> Result<Batch, Refusal> {
         let log = chain.log();
         self.may_touch(node, log)?;
@@ -245,8 +251,8 @@ impl Gateway {
         }
     }
 
-    /// Proposes batch after batch; what waits is proposed together as far as it fits, which is what keeps up when Raft is
-    /// slower than the link.
+    /// Proposes the queued batches in order. Batches that are already waiting are proposed together, up to
+    /// [`TOGETHER_BYTES_MAX`], so that the stream keeps up when Raft is slower than the link.
     async fn propose_batches(
         &self,
         node: NodeId,
@@ -278,7 +284,7 @@ impl Gateway {
         }
     }
 
-    /// Proposes batches and answers for each of their logs once: with where the centre stands now, or why not.
+    /// Proposes `batches`, and returns one answer for each of their logs: the new watermark, or a refusal.
     async fn propose_frames(&self, node: NodeId, batches: Vec<Batch>) -> Vec<Down> {
         let mut logs: Vec<LogId> = batches.iter().map(|batch| batch.log).collect();
         logs.sort_unstable();
@@ -337,7 +343,8 @@ fn damaged(node: NodeId, log: LogId, error: &dyn std::fmt::Display) -> Refusal {
     Refusal::Damaged(error.to_string())
 }
 
-/// The later word on each log stands, but no word after a refusal.
+/// Merges `later` results into `known`. A later result replaces an earlier one for the same log, unless the earlier one
+/// is a refusal.
 fn merged(
     mut known: Vec<(LogId, Result<Watermark, Refusal>)>,
     later: impl Iterator<Item = (LogId, Result<Watermark, Refusal>)>,
@@ -353,7 +360,8 @@ fn merged(
     known
 }
 
-/// Commands of at most [`ENTRY_BYTES_MAX`] each, in order.
+/// Packs `frames`, in order, into commands of at most [`ENTRY_BYTES_MAX`] each. A larger frame gets a command of its
+/// own.
 pub fn entries(frames: Vec<Bytes>) -> Vec<Command> {
     let mut commands = Vec::new();
     let (mut entry, mut bytes) = (Vec::new(), 0);

@@ -1,5 +1,6 @@
-//! A rate limit that all blob streams of a coordinator share. Without it, 850 venues that fetch a paper at once fill every queue between
-//! the centre and them, and releases and acknowledgements wait behind that. Stream priorities order only what one link sends.
+//! A rate limit that all blob streams of a coordinator share. Without it, 850 venues that fetch a paper at once fill
+//! every network queue between the centre and them, which delays releases and acknowledgements. Stream priorities do
+//! not help, because they apply only within one link.
 
 use std::{
     sync::{Mutex, PoisonError},
@@ -8,27 +9,29 @@ use std::{
 
 use tokio::time::Instant;
 
-/// Unused time is made up for this far back, because timers fire late.
+/// How much unused time a turn may make up for, because timers fire late.
 const BURST: Duration = Duration::from_millis(50);
 
-/// A turn costs a wake-up and acknowledgements whatever its length, so long turns save processor time.
+/// The usual size of a turn. Each turn costs a wake-up and acknowledgements whatever its size, so long turns save
+/// processor time.
 const LONG_TURN_BYTES: usize = 32 * 1024;
 
-/// With 5,000 venues at one coordinator, each still gets such a turn within the 10 s after which a node gives a fetch up.
+/// The size of a turn when the queue is long. With 5,000 venues at one coordinator, each still gets a turn within the
+/// 10 s after which a node abandons a fetch.
 const SHORT_TURN_BYTES: usize = 8 * 1024;
 
-/// A turn that begins later than this is a short one.
+/// A turn that begins further in the future than this is a short turn.
 const LONG_TURNS_WITHIN: Duration = Duration::from_secs(2);
 
-/// Serves its callers in turn, so a slow line takes only what it can carry.
+/// Grants its callers turns in order, so that a slow line uses only the bandwidth that it can carry.
 pub(super) struct Throttle {
     bytes_per_second: f64,
-    /// When all that was reserved has had its time.
+    /// When the last reserved turn ends.
     free_at: Mutex<Option<Instant>>,
 }
 
 impl Throttle {
-    /// A rate of 0 is no limit.
+    /// Creates a throttle. A rate of 0 means no limit.
     pub(super) fn new(mbit_per_second: u32) -> Self {
         Self {
             bytes_per_second: match mbit_per_second {
@@ -39,7 +42,7 @@ impl Throttle {
         }
     }
 
-    /// Reserves a turn. Gives its beginning, which can be in the past, and how many bytes may be sent then.
+    /// Reserves a turn. Returns its start, which can be in the past, and how many bytes may be sent then.
     pub(super) fn reserve(&self, now: Instant) -> (Instant, usize) {
         let mut free_at = self.free_at.lock().unwrap_or_else(PoisonError::into_inner);
         let earliest = now.checked_sub(BURST).unwrap_or(now);

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// Instants at equal distances from one origin.
+/// A grid of evenly spaced instants with a common origin.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Ticks {
     origin: Instant,
@@ -15,13 +15,13 @@ impl Ticks {
         Self { origin }
     }
 
-    /// The last tick up to `at`, where ticks are `step` apart.
+    /// Returns the last tick at or before `at`, where ticks are `step` apart.
     fn round_down(self, at: Instant, step: Duration) -> Instant {
         let beyond = (at - self.origin).as_nanos() % step.as_nanos().max(1);
         at - Duration::from_nanos(beyond as u64)
     }
 
-    /// The first tick after now.
+    /// Returns the first tick after now, where ticks are `step` apart.
     pub(super) fn next(self, step: Duration) -> Instant {
         self.round_down(Instant::now() + step, step)
     }

@@ -1,5 +1,6 @@
-//! A node asks for a certificate that browsers trust. Its request is noted only for the name under which it is registered: whoever obtains
-//! the certificate asks for what the request says. A node at a private address gets one of the LAN CA at once, where there is that CA.
+//! Handles a node's request for a certificate that browsers trust. The request is recorded only if it is for the node's
+//! registered name, because whoever obtains the certificate submits the request unchanged. A node at a private address
+//! gets a certificate from the LAN CA at once, if that CA exists.
 
 use link::{FramedStream, web};
 use protocol::ids::NodeId;
@@ -20,7 +21,7 @@ impl Gateway {
     ) -> Result<(), ServeError> {
         let centre = &self.inner.centre;
         if let Err(error) = self.issue_for_address(node, &request).await {
-            // Without an answer the node asks again.
+            // Send no answer, so that the node retries.
             tracing::warn!(%node, %error, "a node got no certificate for its address yet");
             return Ok(());
         }

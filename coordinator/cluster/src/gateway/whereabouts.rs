@@ -1,5 +1,5 @@
-//! Tells a node where somebody is seated who has come to it by mistake. Only the right access code gets an answer, so a node learns
-//! nothing of other sites but what a candidate brings on their own admit card.
+//! Tells a node the right venue and seat of a candidate who has come to it by mistake. Only the correct access code
+//! gets an answer, so a node learns nothing about other sites beyond what is on that candidate's admit card.
 
 use std::time::Duration;
 
@@ -16,10 +16,11 @@ use state::State;
 
 use super::{Gateway, ServeError, access};
 
-/// Every answer takes so long, whether or not the number exists. Looking one up may read the disk.
+/// Every answer is delayed to this time, so that timing does not reveal whether a candidate's number exists. A lookup
+/// may read the disk.
 const ANSWER_AFTER: Duration = Duration::from_millis(50);
 
-/// Questions of one node in a minute. The stream of a further one is dropped.
+/// The maximum number of queries per node per minute. Beyond it, the stream is dropped without an answer.
 const QUESTIONS_MAX: usize = 600;
 
 impl Gateway {
@@ -38,7 +39,7 @@ impl Gateway {
             return Ok(());
         };
         let answer = inner.centre.read(|state| {
-            // This type compares in constant time.
+            // `blake3::Hash` compares in constant time.
             let is_right = state
                 .code_hash(candidate)
                 .is_some_and(|own| blake3::Hash::from(own.0) == code_hash.0);
@@ -52,7 +53,8 @@ impl Gateway {
     }
 }
 
-/// The place of the first sitting that they can still begin, unless `here` serves it.
+/// Returns where the candidate is seated for the earliest sitting that they can still begin. Returns `None` if there is
+/// no such sitting, or if `here` serves it.
 fn seated_elsewhere(state: &State, id: CandidateId, here: Site, now: Instant) -> Option<Whereabouts> {
     let listed = state.entrants(id).filter(|one| !one.is_removed);
     let ahead = listed.filter_map(|one| {

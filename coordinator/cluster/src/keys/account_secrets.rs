@@ -1,7 +1,7 @@
 //! The secrets of an account: its password hash, TOTP secret, invitation and sessions.
 //!
-//! Sessions and invitations are MACs under the cluster key, so every coordinator can check them and none stores them. Each covers the
-//! account's generation, and ends when that is counted up.
+//! Sessions and invitations are MACs under the cluster key, so every coordinator can check them and none stores them.
+//! Each MAC covers the account's generation, so incrementing the generation revokes them.
 
 use argon2::{Argon2, PasswordHasher, PasswordVerifier};
 use protocol::{roster, time::Instant};
@@ -11,21 +11,21 @@ use unicode_normalization::UnicodeNormalization;
 
 use super::cluster_key::ClusterKey;
 
-/// How every session token begins.
+/// The prefix of a session token.
 pub const SESSION_PREFIX: &str = "pks1-";
 
-/// How a session begins that also says when it was last used.
+/// The prefix of a session token that also carries the time of its last use.
 const STAMPED_PREFIX: &str = "pkc1-";
 
 /// The length that RFC 4226 recommends.
 const TOTP_SECRET_BYTES: usize = 20;
 
-/// NFKC, so that the same text from another keyboard is the same password.
+/// Normalises a password to NFKC, so that the same text typed on another keyboard is the same password.
 pub fn normalise(password: &str) -> String {
     password.nfkc().collect()
 }
 
-/// Argon2id with the crate's defaults, which are OWASP's: 19 MiB and two passes. Blocks.
+/// Hashes a password with Argon2id and the crate's defaults, which are OWASP's: 19 MiB and two passes. Blocks.
 pub fn hash_password(password: &str) -> Result<String, argon2::password_hash::Error> {
     let salt: [u8; 16] = rand::random();
     Ok(Argon2::default()
@@ -33,10 +33,11 @@ pub fn hash_password(password: &str) -> Result<String, argon2::password_hash::Er
         .to_string())
 }
 
-/// Takes as long without a hash, so that the time does not tell which accounts exist. Blocks.
+/// Returns whether `typed` matches `hash`. It takes just as long when `hash` is `None`, so that timing does not reveal
+/// which accounts exist. Blocks.
 pub fn is_password(typed: &str, hash: Option<&str>) -> bool {
     let normal = normalise(typed);
-    // Up to level 8, a password was hashed as it was typed.
+    // Up to level 8, passwords were hashed without normalisation.
     has_hash(&normal, hash) || (normal != typed && has_hash(typed, hash))
 }
 
@@ -50,8 +51,8 @@ fn has_hash(password: &str, hash: Option<&str>) -> bool {
         .is_ok()
 }
 
-/// The TOTP secret that an activation proposes. It is the same in both of its steps. It depends on the chosen password, so whoever else
-/// knew the invitation cannot have seen it.
+/// Derives the TOTP secret that an activation proposes, so that both steps of the activation get the same one. It
+/// depends on the chosen password, so others who knew the invitation cannot have seen it.
 pub fn new_totp_secret(key: &ClusterKey, account: &Account, password: &str) -> Vec<u8> {
     key.mac(
         "pariksha totp secret v1",
@@ -61,7 +62,8 @@ pub fn new_totp_secret(key: &ClusterKey, account: &Account, password: &str) -> V
         .to_vec()
 }
 
-/// Six digits every 30 seconds by SHA-1, which every authenticator app knows. A clock may be one step off.
+/// Builds a TOTP generator with six digits, 30-second steps and SHA-1, which every authenticator app supports. A clock
+/// may be one step off.
 pub fn totp(secret: Vec<u8>, name: &str) -> Result<Totp, TotpError> {
     Builder::new()
         .with_secret(secret)
@@ -70,12 +72,13 @@ pub fn totp(secret: Vec<u8>, name: &str) -> Result<Totp, TotpError> {
         .build()
 }
 
-/// The parts of an account's invitation, each with the officer who alone is told it. With two parts, no officer can become a second one.
+/// Returns the parts of an account's invitation, each with the only officer who may see it (`None` if it is not tied to
+/// an officer). With two parts, no officer can activate a second officer's account alone.
 pub fn invitation_parts<'a>(key: &ClusterKey, account: &'a Account) -> Vec<(Option<&'a str>, String)> {
     let Some(invitation) = &account.invitation else {
         return Vec::new();
     };
-    // An officer who approved their own reset has no session left to fetch a part with.
+    // Skip an officer who approved their own reset: they have no session left to fetch a part with.
     let officers = invitation
         .officers
         .iter()
@@ -102,7 +105,7 @@ pub fn invitation_parts<'a>(key: &ClusterKey, account: &'a Account) -> Vec<(Opti
     holders.into_iter().map(part).collect()
 }
 
-/// Whether `typed` is all parts, in either order and with any spaces, dashes and capitals.
+/// Returns whether `typed` consists of all parts of the invitation, in either order, ignoring case, spaces and dashes.
 pub fn is_invitation(key: &ClusterKey, account: &Account, typed: &str) -> bool {
     let hash = |text: &str| {
         blake3::hash(
@@ -122,7 +125,7 @@ pub fn is_invitation(key: &ClusterKey, account: &Account, typed: &str) -> bool {
             .any(|whole| hash(whole) == hash(typed))
 }
 
-/// A bearer token for an activated account.
+/// Returns a session token for an activated account.
 pub fn session(key: &ClusterKey, account: &Account, expires: Instant) -> String {
     format!(
         "{SESSION_PREFIX}{}-{}-{}",
@@ -132,7 +135,7 @@ pub fn session(key: &ClusterKey, account: &Account, expires: Instant) -> String 
     )
 }
 
-/// The account whose session this is, while it lasts.
+/// Returns the account of a session token, or `None` if the token is invalid, revoked or expired.
 pub fn account_of<'a>(key: &ClusterKey, state: &'a State, token: &str, now: Instant) -> Option<&'a Account> {
     let mut parts = token.strip_prefix(SESSION_PREFIX)?.splitn(3, '-');
     let account = state.account_by_number(parts.next()?.parse().ok()?)?;
@@ -141,14 +144,16 @@ pub fn account_of<'a>(key: &ClusterKey, state: &'a State, token: &str, now: Inst
     (now < expires && mac == session_mac(key, account, expires)).then_some(account)
 }
 
-/// A session with the time of its last use. The session itself cannot be taken out of it. `None` for any other token.
+/// Derives a token that carries the session's time of last use. The original session token cannot be extracted from it
+/// without the cluster key. Returns `None` if `session` is not a session token.
 pub fn stamp(key: &ClusterKey, session: &str, used: Instant) -> Option<String> {
     let (account_and_end, _) = session.strip_prefix(SESSION_PREFIX)?.rsplit_once('-')?;
     let mac = stamp_mac(key, session, used);
     Some(format!("{STAMPED_PREFIX}{account_and_end}-{}-{mac}", used.0))
 }
 
-/// The inverse of [`stamp`], while the account's generation lasts.
+/// Reverses [`stamp`], returning the session token and its time of last use. Returns `None` if the token is invalid or
+/// the account's generation has changed.
 pub fn unstamp(key: &ClusterKey, state: &State, token: &str) -> Option<(String, Instant)> {
     let mut parts = token.strip_prefix(STAMPED_PREFIX)?.splitn(4, '-');
     let account = state.account_by_number(parts.next()?.parse().ok()?)?;
@@ -162,7 +167,7 @@ fn stamp_mac(key: &ClusterKey, session: &str, used: Instant) -> blake3::Hash {
     key.mac("pariksha stamped session v1", &format!("{session} {}", used.0))
 }
 
-/// A restored centre counts generations again, so the password's hash is covered too.
+/// Computes a session's MAC. It covers the password's hash too, because a restored centre reuses generation numbers.
 fn session_mac(key: &ClusterKey, account: &Account, expires: Instant) -> blake3::Hash {
     let password = account
         .credentials
@@ -174,7 +179,8 @@ fn session_mac(key: &ClusterKey, account: &Account, expires: Instant) -> blake3:
     )
 }
 
-/// A restored centre may give the number again, but not at the same instant.
+/// Returns the text that identifies an account in MACs. It includes the creation time, because a restored centre may
+/// reuse the account's number.
 fn identity(account: &Account) -> String {
     format!("{} {} {}", account.number, account.since.0, account.generation)
 }

@@ -1,4 +1,4 @@
-//! The cluster's CA, whom certificates are for, and instants as certificates want them.
+//! Loads the cluster's CA, and derives the host names and times that go into certificates.
 
 use std::time::{Duration, SystemTime};
 
@@ -14,18 +14,18 @@ use crate::{
     raft::Centre,
 };
 
-/// The cluster's CA, as the state has it.
+/// Loads the cluster's CA from the state, and decrypts its key.
 pub fn of_cluster(centre: &Centre, cluster_key: &ClusterKey) -> Result<CertificateAuthority, String> {
     opened(&cluster(centre)?, cluster_key)
 }
 
-/// The row in which it stands.
+/// Returns the state's `Cluster` row, which contains the CA. Fails until this coordinator has finished joining.
 pub fn cluster(centre: &Centre) -> Result<Cluster, String> {
     let cluster = centre.read(|state| state.cluster().cloned());
     Ok(cluster.ok_or("this machine has not finished joining the main server; try again")?)
 }
 
-/// The CA of that row, ready to issue.
+/// Decrypts the CA in a `Cluster` row, so that it can issue certificates.
 pub fn opened(cluster: &Cluster, cluster_key: &ClusterKey) -> Result<CertificateAuthority, String> {
     let key = cluster_key
         .unwrap(Secret::Ca, &cluster.wrapped_ca_key)
@@ -34,15 +34,15 @@ pub fn opened(cluster: &Cluster, cluster_key: &ClusterKey) -> Result<Certificate
     CertificateAuthority::from_pem(&cluster.ca_certificate, &key).map_err(|error| error.to_string())
 }
 
-/// Tells the registry which certificates a machine has, where that is news. Whether it stands there now: before the end of an upgrade
-/// it cannot.
+/// Records in the registry which certificates a machine uses, unless it already says so. Returns whether the registry
+/// now has them. That can fail until an upgrade is finished.
 pub async fn note_in_use(centre: &Centre, machine: Newcomer, used: CertificatesInUse) -> bool {
     let command = Command::NoteCertificates { machine, used };
     centre.read(|state| state.certificates(machine)) == Some(used)
         || centre.propose("machine", command).await.is_ok()
 }
 
-/// The same instant as the PKI counts it; before 1970 becomes 1970.
+/// Converts `at` to the `SystemTime` that certificates use. Times before 1970 become 1970.
 pub fn system_time(at: Instant) -> SystemTime {
     SystemTime::UNIX_EPOCH + Duration::from_millis(u64::try_from(at.0).unwrap_or(0))
 }
@@ -58,12 +58,12 @@ pub(crate) fn host_of(address: &str) -> Option<String> {
     (!host.is_empty()).then(|| host.to_owned())
 }
 
-/// Whether an address stands for "every address": it leads nowhere.
+/// Returns whether the address's host is a wildcard (`0.0.0.0` or `::`), which others cannot connect to.
 pub fn is_every_address(address: &str) -> bool {
     matches!(host_of(address).as_deref(), Some("0.0.0.0" | "::"))
 }
 
-/// A URL that others can use: where it names every address, the link's host stands in.
+/// Returns a URL that others can connect to, by replacing a wildcard host in `url` with the host of `link_address`.
 pub fn reachable_url(url: &str, link_address: &str) -> String {
     match (link_address.rsplit_once(':'), url.rsplit_once(':')) {
         (Some((host, _)), Some((_, port))) if is_every_address(url) => format!("https://{host}:{port}"),
@@ -71,8 +71,8 @@ pub fn reachable_url(url: &str, link_address: &str) -> String {
     }
 }
 
-/// The names for an HTTPS certificate: those that were given, the hosts of the addresses, and this machine's own.
-/// Addresses that stand for "all" are left out.
+/// Returns the names for an HTTPS certificate: `given`, the hosts of `addresses`, `localhost` and `127.0.0.1`, without
+/// wildcard addresses or duplicates.
 pub fn https_names(given: &[String], addresses: &[&str]) -> Vec<String> {
     let own = ["localhost", "127.0.0.1"].map(str::to_owned);
     let hosts = addresses.iter().filter_map(|address| host_of(address));

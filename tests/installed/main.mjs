@@ -23,7 +23,7 @@ const installation = [
 ];
 const college = [
   onePc.onePcIsInstalled, onePc.onePcGetsAnotherAddress, onePc.onePcReboots, onePc.onePcGetsASecond, onePc.onePcGetsASecondOfficer, onePc.onePcIsLost,
-  onePc.onePcIsUpgraded, onePc.aNodeBesideACoordinator,
+  onePc.onePcIsUpgradedFromFormat5, onePc.onePcIsUpgradedFromTheNewest, onePc.aNodeBesideACoordinator,
 ];
 const life = [
   install.unitsAreHardened, install.capacity, install.drills,
@@ -32,8 +32,8 @@ const life = [
   recover.aClockAtTheCentre, recover.aSlowLineAtTheCentre, theAutomaticBackup,
   recover.aNodeIsStolen, recover.coordinatorsAreLost, recover.allAreLost, recover.aDiskIsCopied,
   portal.portalWithHttps, portal.portalShowsAResult, portal.portalBehindNginx, portal.portalWithoutALine, portal.portalAlarms, portal.portalIsLost,
-  upgrade.fromTheOldestPackages, upgrade.fromThePackagesOfFormat4, upgrade.fromTheNewestPackages, upgrade.fromAnInstallationByHand,
-  theImage, ...college, allWasTried,
+  upgrade.fromTheOldestPackages, upgrade.fromThePackagesOfFormat4, upgrade.fromThePackagesOfFormat5, upgrade.fromTheNewestPackages,
+  upgrade.fromAnInstallationByHand, theImage, ...college, allWasTried,
 ];
 
 const chosen = new RegExp(process.env.PARIKSHA_STEPS ?? "", "u");

@@ -176,22 +176,25 @@ export async function onePcIsLost() {
   await Promise.all([pc.lose(), college.second.lose()]);
 }
 
-/** Only the release's program is kept, so it takes the place of today's in today's package. That release had no folder for backups. */
-async function packageReleased(program) {
+/** Only the release's program is kept, so it takes the place of today's in today's package. */
+async function packageReleased(release) {
   const tree = `${WORK}/one-pc/tree`;
-  await sh(`mkdir ${WORK}/one-pc; dpkg-deb --raw-extract ${WORK}/this/pariksha_*.deb ${tree}; zstd -qdc ${program} >${tree}/usr/bin/pariksha
-    rm -r ${tree}/media; sed -i '/^ReadWritePaths=/d' ${tree}/usr/lib/systemd/system/pariksha.service
-    sed -i "s/^Version: .*/Version: $(${tree}/usr/bin/pariksha --version | cut -d' ' -f2)/" ${tree}/DEBIAN/control
+  await sh(`rm -rf ${WORK}/one-pc; mkdir ${WORK}/one-pc; dpkg-deb --raw-extract ${WORK}/this/pariksha_*.deb ${tree}
+    zstd -qdc ${programOf(release)} >${tree}/usr/bin/pariksha`);
+  // The package of format 5 had no folder for backups.
+  if (release === RELEASES.format_5) await sh(`rm -r ${tree}/media; sed -i '/^ReadWritePaths=/d' ${tree}/usr/lib/systemd/system/pariksha.service`);
+  await sh(`sed -i "s/^Version: .*/Version: $(${tree}/usr/bin/pariksha --version | cut -d' ' -f2)/" ${tree}/DEBIAN/control
     dpkg-deb --root-owner-group -Znone --build ${tree} ${WORK}/one-pc`);
 }
 
 /** The new package comes in the middle of a test, which the guide advises against. */
-export async function onePcIsUpgraded() {
-  const program = programOf(RELEASES.newest);
+async function onePcIsUpgradedFrom(release) {
+  const program = programOf(release);
   if (!existsSync(program)) return skip(program);
-  await packageReleased(program);
+  await packageReleased(release);
   const pc = college.pc = await Machine.fresh("old-pc", process.argv.includes("--one-pc") ? "bookworm" : "trixie", 106, { share: true });
   const running = async () => pc.do(`sudo /proc/${await pc.service("pariksha", "MainPID")}/exe --version`);
+  const level = async () => Number((await pc.do("sudo pariksha as-coordinator level")).match(/^\d+/u)[0]);
   const begin = async (exam, number) => {
     const { paper, id } = await plan(exam, number);
     await board.ctl(`paper release ${paper}`);
@@ -209,7 +212,7 @@ export async function onePcIsUpgraded() {
   await pc.follow("sudo pariksha setup --name");
   await begin("before", 1);
 
-  const old = await running();
+  const [old, oldLevel] = [await running(), await level()];
   await pc.bring("this");
   assert.match(await pc.follow("sudo apt install ./pariksha_"), /What runs goes on/u);
   await college.student.answer(2);
@@ -222,7 +225,7 @@ export async function onePcIsUpgraded() {
   if ((await pc.do("sudo pariksha setup")).includes("CONFIRM THE TIME")) await board.ctl("clock confirm");
   await college.student.answer(2);
   await close("before");
-  assert.equal((await board.ctl("upgrade show")).finished, false);
+  assert.equal((await board.ctl("upgrade show")).finished, await level() === oldLevel);
   assert.match(await pc.do("sudo pariksha ctl upgrade finish"), /The upgrade is finished/u);
   await hasAllAnswers();
   await pc.mountShare("/media/pariksha/share");
@@ -233,6 +236,10 @@ export async function onePcIsUpgraded() {
   await eventually(async () => assert.match(await pc.do(check), /It is whole.*sittings 2, answers 8\b/su));
   return pc.lose();
 }
+
+export const onePcIsUpgradedFromFormat5 = () => onePcIsUpgradedFrom(RELEASES.format_5);
+
+export const onePcIsUpgradedFromTheNewest = () => onePcIsUpgradedFrom(RELEASES.newest);
 
 /** Without `serve`. The coordinator is the all-in-one program under its service's name, so that this needs no further package. */
 export async function aNodeBesideACoordinator() {

@@ -208,6 +208,8 @@ export const fromTheOldestPackages = () => fromPackagesOf(RELEASES.format_2);
 
 export const fromThePackagesOfFormat4 = () => fromPackagesOf(RELEASES.format_4);
 
+export const fromThePackagesOfFormat5 = () => fromPackagesOf(RELEASES.format_5);
+
 export const fromTheNewestPackages = () => fromPackagesOf(RELEASES.newest);
 
 export async function fromAnInstallationByHand() {

@@ -82,6 +82,8 @@ pub enum Release {
     Format3,
     /// Stores format 4, and knows no awards.
     Format4,
+    /// Stores format 5, and has neither an archive nor a continuous backup.
+    Format5,
     /// The version that users upgrade from.
     Newest,
 }
@@ -94,6 +96,7 @@ impl Release {
             Self::Format2 => "format_2",
             Self::Format3 => "format_3",
             Self::Format4 => "format_4",
+            Self::Format5 => "format_5",
             Self::Newest => "newest",
         }])
     }

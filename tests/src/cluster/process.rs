@@ -19,15 +19,16 @@ use crate::binary::workspace;
 /// How long a cluster may take to come up on a noisy machine.
 pub(super) const START_TIMEOUT: Duration = Duration::from_mins(3);
 
-/// Copies the logs to `target/test-logs/TEST`, over those of its last run. A test that fails by returning an error has dropped its
-/// cluster before anybody knows of it, so this is done for every test.
+/// Copies the logs to `target/test-logs/MODULE.TEST`, replacing those of the test's last run. This is done for every test, because
+/// a test that returns an error drops its cluster before the failure is known.
 pub(crate) fn keep_logs(data: &Path) -> std::io::Result<()> {
     let thread = std::thread::current();
     // The thread of a test has the test's name.
     let Some(test) = thread.name().filter(|name| name.contains("::")) else {
         return Ok(());
     };
-    let kept = workspace().join("target/test-logs").join(test);
+    // GitHub's `upload-artifact` refuses paths with a colon.
+    let kept = workspace().join("target/test-logs").join(test.replace("::", "."));
     std::fs::create_dir_all(&kept)?;
     for entry in std::fs::read_dir(data)? {
         let entry = entry?;

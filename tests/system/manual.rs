@@ -16,13 +16,13 @@ use self::{help::PROGRAMS, page::Files};
 #[rustfmt::skip]
 const PARTS: [(&str, &[&str]); 8] = [
     ("generated, and not counted", &[reference::PATH, "docs/reference/permissions.md", "docs/screens/"]),
-    ("README and index", &["README.md", "docs/README.md"]),
+    ("README, index and changelog", &["README.md", "docs/README.md", "docs/CHANGELOG.md", "docs/SECURITY.md"]),
     ("for candidates, invigilators and setters",
         &["docs/guides/candidate.md", "docs/guides/portal.md", "docs/guides/invigilator.md", "docs/guides/word.md"]),
     ("for the board", &["docs/guides/"]),
     ("operating", &["docs/operating/"]),
     ("reference", &["docs/reference/"]),
-    ("developing", &["docs/developing/"]),
+    ("developing", &["docs/developing/", "docs/CONTRIBUTING.md"]),
     ("decisions", &["docs/decisions/"]),
 ];
 

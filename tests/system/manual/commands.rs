@@ -6,7 +6,8 @@ use super::{
 };
 
 /// The pages that may quote hidden commands and flags.
-const ABOUT_OLDER_WAYS: [&str; 4] = [
+const ABOUT_OLDER_WAYS: [&str; 5] = [
+    "docs/CHANGELOG.md",
     "docs/reference/older-ways.md",
     "docs/operating/upgrade.md",
     "docs/developing/",

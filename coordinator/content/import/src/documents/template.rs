@@ -1,9 +1,9 @@
-//! Templates: a small file of each text format with every column and kind that it can have, to be filled in. They are
-//! imported in a test, so that they never promise what the importers do not take.
+//! Templates for setters to fill in: a small file in each text format, with every column and question kind that the
+//! format supports. A test imports them, so that they never show something that the importers refuse.
 
 use crate::documents::word::writer::{document, paragraph, paragraphs, run};
 
-/// The rows of a spreadsheet: the first names the columns, the others are an example of each kind.
+/// The template for a table of questions, as CSV: a header row, and an example of each kind of question.
 pub const TABLE: &str = "\
 item,section,minimum,kind,marks,penalty,key,also,case,fixed,only,tags,passage,stem,a,b,c,d,passage_mr,stem_mr,a_mr,b_mr,c_mr,d_mr,section_mr,elective
 1,Geography,1,choice,1,0.25,B,,,,,rivers;maps,,Which of these rivers flows through Nashik?,Tapi,Godavari,Krishna,Mula,,यांपैकी कोणती नदी नाशिकमधून वाहते?,तापी,गोदावरी,कृष्णा,मुळा,भूगोल,
@@ -21,10 +21,10 @@ item,section,minimum,kind,marks,penalty,key,also,case,fixed,only,tags,passage,st
 13,Reading,,choice,1,0,D,,,D,en,,,Which of these words is a noun?,run,blue,quickly,none of the three,,,,,,,वाचन,
 ";
 
-/// The columns of a roster, for who begins with an empty sheet.
+/// The header row of a roster, for somebody who starts with an empty sheet.
 pub const ROSTER: &str = "number,name,roll,district,batch,disability,extra_minutes_per_hour,access_code,slot,centre,seat,needs,hall,medium,electives";
 
-/// The rows of a correction of a key.
+/// The template for a key correction, as CSV.
 pub const CORRECTION: &str = "\
 item,key,also,dropped,bonus,marks,penalty,case,section,minimum
 1,B,C,,,,,,,
@@ -33,7 +33,7 @@ item,key,also,dropped,bonus,marks,penalty,case,section,minimum
 ,,,,,,,,Geography,2
 ";
 
-/// A GIFT file.
+/// The template for a GIFT file.
 pub const GIFT: &str = "\
 // A question ends at a blank line. Lines that begin with // are not read.
 
@@ -68,7 +68,7 @@ $CATEGORY: Geography
 ::Letter:: Write a letter to a friend. {}
 ";
 
-/// A paper in Word, with sections, a passage, a formula and two electives.
+/// Builds the template for a paper in Word, with sections, a passage, a formula and two electives.
 pub fn docx() -> std::io::Result<Vec<u8>> {
     let text = |text| run("", text);
     let line = |runs: &[String]| paragraph("Normal", &runs.concat());
@@ -105,7 +105,8 @@ pub fn docx() -> std::io::Result<Vec<u8>> {
     document(&body.concat())
 }
 
-/// A Word document with a paragraph for each line, for tests of other crates. A line that begins with `# ` is a heading.
+/// Builds a Word document with one paragraph for each line of `text`, for the tests of other crates. A line that begins
+/// with `# ` is a heading.
 #[doc(hidden)]
 pub fn docx_of(text: &str) -> std::io::Result<Vec<u8>> {
     document(&paragraphs(text))

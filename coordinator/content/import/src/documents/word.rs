@@ -1,5 +1,6 @@
-//! A `.docx` file as [`Block`]s: what Word shows with all changes accepted, without comments and hidden text. What cannot be shown to
-//! candidates is recorded as a loss of its line, so that only the question that has it is refused.
+//! Converts a `.docx` file to [`Block`]s: the text that Word shows with all changes accepted, without comments and
+//! hidden text. Content that cannot be shown to candidates is recorded in its line's `loss`, so that only the question
+//! that contains it is refused.
 
 mod body;
 mod equation;
@@ -19,18 +20,17 @@ use crate::{
     tables::table::{COMPOUND, IMPORT_BYTES_MAX, compound},
 };
 
-/// The content of a document.
 pub(crate) struct Content {
     pub(crate) blocks: Vec<Block>,
     pub(crate) warnings: Vec<String>,
 }
 
-/// What to say of a document in a format that is not read.
+/// Returns the error message for a document in an unsupported format. `what` names that format.
 pub(crate) fn save_as_docx(what: &str) -> String {
     format!("this is {what}, which is not read; open it and save it as `Word Document (.docx)`")
 }
 
-/// Reads a document, and takes its unpacked size from `bytes_left`, which the files of a paper share.
+/// Reads a document, and subtracts its unpacked size from `bytes_left`, a budget that all files of a paper share.
 pub(crate) fn read(bytes: &[u8], bytes_left: &mut usize) -> Result<Content, String> {
     if bytes.len() > IMPORT_BYTES_MAX {
         return Err(format!(

@@ -1,6 +1,6 @@
-//! Questions in the Aiken format: a text, options `A.` or `A)` each on its own line, and `ANSWER: ` with the letter of the
-//! one that is right. `parikshactl paper check` calls it. A text may have several lines; nothing is escaped. Options may have
-//! small letters where none has a capital one.
+//! Parses questions in the Aiken format: a stem, options `A.` or `A)` each on its own line, and `ANSWER: ` with the
+//! letter of the right option. `parikshactl paper check` calls it. A stem may have several lines, and nothing is
+//! escaped. A question's options may have lower-case letters if none of them has a capital.
 
 use super::gift;
 use crate::{
@@ -12,9 +12,9 @@ use crate::{
     text::numbering,
 };
 
-/// What stands before the answer: first the format's own word, then what people write instead.
+/// The prefixes of an answer line: first the format's own, then those that people write instead.
 const ANSWERS: [&str; 5] = ["ANSWER:", "ANS:", "ANS.", "CORRECT ANSWER:", "उत्तर:"];
-/// What people write below an answer, before a colon. It belongs to no question that candidates see.
+/// Captions that people write below an answer, followed by a colon. Such lines are not meant for candidates.
 const REMARKS: [&str; 9] = [
     "explanation",
     "solution",
@@ -26,17 +26,17 @@ const REMARKS: [&str; 9] = [
     "स्पष्टीकरण",
     "व्याख्या",
 ];
-/// Lines of one question's text.
+/// The maximum number of lines in a question's stem.
 const STEM_LINES_MAX: usize = 500;
-/// Words of a line that is suspected of being a heading.
+/// The maximum number of words in a line that is suspected of being a heading.
 const HEADING_WORDS_MAX: usize = 5;
 
-/// Whether a line ends a question; by it the format is recognised.
+/// Returns whether `line` is an answer line. Such lines identify a file as Aiken.
 pub(crate) fn is_answer_line(line: &str) -> bool {
     answer_in(line.trim_start()).is_some()
 }
 
-/// What the line that ends a question says. In other words than the format's own it is one only before a letter alone.
+/// Returns the answer on an answer line. A prefix other than `ANSWER:` counts only if a single letter follows it.
 fn answer_in(line: &str) -> Option<&str> {
     let starts = |word: &&&str| {
         let start = line.get(..word.len());
@@ -48,21 +48,21 @@ fn answer_in(line: &str) -> Option<&str> {
     (line.starts_with(ANSWERS[0]) || is_letter).then_some(answer)
 }
 
-/// A question being read.
+/// A question that is being parsed.
 #[derive(Default)]
 struct Reading<'a> {
     line: u64,
     stem: Vec<&'a str>,
     options: Vec<&'a str>,
     fault: Option<(u64, Reason)>,
-    /// Whether options have small letters.
+    /// Whether the options are labelled with lower-case letters.
     is_small: bool,
-    /// Whether blank lines stand within the question's text.
+    /// Whether there are blank lines within the stem.
     has_gap: bool,
     last_line: u64,
 }
 
-/// Reads a file; its texts are in this language.
+/// Parses an Aiken file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     let text = text_file::text(bytes)?;
     let blocks = blocks(&text)?;
@@ -95,7 +95,7 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
 /// A line's number and its text.
 type Line<'a> = (u64, &'a str);
 
-/// The lines that are not blank up to an answer, and that answer; the last lines of a file may have none.
+/// The non-blank lines up to an answer line, and that answer. The last block of a file may have no answer.
 #[derive(Default)]
 struct Block<'a> {
     lines: Vec<Line<'a>>,
@@ -120,7 +120,8 @@ fn blocks(text: &str) -> Result<Vec<Block<'_>>, Refusal> {
     Ok(blocks)
 }
 
-/// The lines of each question in a block. There are several where an answer is missing: options, a text, and options from A again.
+/// Splits a block into the lines of each question. There are several questions if an answer line is missing, which
+/// shows as options, then text, then options from A again.
 fn questions_in<'a, 'b>(lines: &'b [Line<'a>]) -> Vec<&'b [Line<'a>]> {
     let is_small = has_small_letters(lines);
     let mut questions = Vec::new();
@@ -133,7 +134,7 @@ fn questions_in<'a, 'b>(lines: &'b [Line<'a>]) -> Vec<&'b [Line<'a>]> {
                 questions.push(&lines[start..next]);
                 (start, last_option) = (next, Some((place, 'A')));
             }
-            // A question's first line is its text, whatever it begins with.
+            // A question's first line is always its stem, whatever it begins with.
             (Some((letter @ 'A', _)), _) | (Some((letter, _)), Some(_)) if place > 0 => {
                 last_option = Some((place, letter));
             }
@@ -148,14 +149,14 @@ fn has_small_letters(lines: &[Line<'_>]) -> bool {
     !lines.iter().any(|(_, line)| option_in(line, false).is_some())
 }
 
-/// Whether a line is a note of the author, such as `Explanation: …`, or a category of GIFT.
+/// Returns whether `line` is an author's note such as `Explanation: …`, or a GIFT category.
 fn is_remark(line: &str) -> bool {
     let label = line.split_once(':').map(|(label, _)| label.trim().to_lowercase());
     label.is_some_and(|label| REMARKS.contains(&label.as_str())) || gift::category_in(line).is_some()
 }
 
-/// The first of a question's lines, if it looks like a heading: it says so, stands above the question's number, or is a few words
-/// above a new sentence.
+/// Returns the first line of `stem` if it looks like a heading. It must begin with a word such as `Section`, be above
+/// the question's number, or be a few words above a new sentence.
 fn heading_in(stem: &str) -> Option<&str> {
     let (first, rest) = stem.split_once('\n')?;
     let word = first.split([' ', '-', ':']).next()?.to_lowercase();
@@ -167,7 +168,8 @@ fn heading_in(stem: &str) -> Option<&str> {
     (is_named || is_above_number || is_title && !is_sentence).then_some(first)
 }
 
-/// `A.` or `A)` and what follows; behind a bracket also without a blank.
+/// Parses an option line into its upper-case letter and its text. The label is `A.` or `A)`, and only `A.` needs a
+/// blank after it.
 fn option_in(line: &str, is_small: bool) -> Option<(char, &str)> {
     let letter = line.chars().next().filter(char::is_ascii_alphabetic)?;
     let rest = &line[1..];
@@ -208,7 +210,7 @@ impl<'a> Reading<'a> {
         let expected =
             u8::try_from(self.options.len()).map_or('?', |place| char::from(b'A'.saturating_add(place)));
         match option_in(line, self.is_small) {
-            // A text may begin with a letter and a point; an option then follows.
+            // The first line of a stem may itself begin like `A.`, so an option needs a stem above it.
             Some((letter, text)) if letter == expected && !self.stem.is_empty() => self.options.push(text),
             Some((found, _)) if !self.options.is_empty() => {
                 self.fail(number, Reason::OptionOrder { found, expected });
@@ -227,7 +229,7 @@ impl<'a> Reading<'a> {
         self.fault.get_or_insert((line, reason));
     }
 
-    /// The draft with this text, which is the question without its number.
+    /// Builds the draft. `stem` is the question's text without its number.
     fn finish(mut self, stem: &str, answer: Option<Line<'_>>, language: &str) -> Result<Draft, Refusal> {
         let name = self
             .stem

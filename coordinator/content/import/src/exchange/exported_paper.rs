@@ -1,7 +1,8 @@
-//! A paper as the centre gives it back, to be kept, printed or imported again next year: its questions with their pictures, and its
-//! answer key with all corrections for everybody. One JSON object; its first member says the version.
+//! The format in which the centre exports a paper, for archiving, printing, or importing again next year. It contains
+//! the questions with their pictures, and the answer key with all corrections that apply to every candidate. It is one
+//! JSON object, whose first member is the format version.
 //!
-//! Whoever holds such a file may have changed it, so it is checked like any other.
+//! Anybody who has such a file may have edited it, so it is validated like any other import.
 
 use papers::answer_key::AnswerKey;
 use protocol::{
@@ -18,10 +19,11 @@ use crate::{
     question::questions::Imported,
 };
 
-/// How such a file begins.
+/// The prefix of every exported paper, by which the format is recognised.
 pub const BEGINNING: &str = "{\"pariksha_paper\":";
 
-/// The newest version. Only a paper with electives has it: an older program would import that as one for everybody.
+/// The newest format version. It is written only for a paper with electives, which an older program would wrongly
+/// import as a paper that is the same for everybody.
 const VERSION: u16 = 2;
 
 fn version_of(key: Option<&AnswerKey>) -> u16 {
@@ -32,15 +34,16 @@ fn version_of(key: Option<&AnswerKey>) -> u16 {
     }
 }
 
-/// What is in it.
+/// The content of an exported paper file.
 #[derive(Serialize, Deserialize)]
 pub struct ExportedPaper {
     pariksha_paper: u16,
-    /// What candidates see.
+    /// The paper as candidates see it.
     pub paper: Paper,
-    /// What is right; nothing before the paper's last sitting is over.
+    /// The answer key. `None` if the paper was exported before its last sitting was over.
     pub key: Option<AnswerKey>,
-    /// The codes of the mediums that had corrections of their own. `key` is the common key, and lacks those.
+    /// The codes of the mediums that had key corrections of their own. `key` is the common key, and does not include
+    /// those corrections.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub corrected_mediums: Vec<String>,
 }
@@ -56,7 +59,8 @@ impl ExportedPaper {
         }
     }
 
-    /// Reads a file, and checks that nothing is in it that no importer makes.
+    /// Parses an exported paper. Checks its version and its number of questions, and that it contains no markup element
+    /// that an importer would not produce.
     pub fn read(bytes: &[u8]) -> Result<Self, ImportErrors> {
         let refused = |why: String| ImportErrors::only(0, &Problem::Message(why));
         let read: Self = serde_json::from_slice(bytes).map_err(|error| {
@@ -87,7 +91,7 @@ impl ExportedPaper {
     }
 }
 
-/// The paper and its key, to be published under another title.
+/// Imports an exported paper and its key under the new `title`. Fails if the export has no key.
 pub(crate) fn paper(bytes: &[u8], title: &str) -> Result<Imported, ImportErrors> {
     let refused = |why: String| ImportErrors::only(0, &Problem::Message(why));
     let ExportedPaper { mut paper, key, .. } = ExportedPaper::read(bytes)?;
@@ -111,14 +115,14 @@ pub(crate) fn paper(bytes: &[u8], title: &str) -> Result<Imported, ImportErrors>
     Ok(Imported { paper, key, warnings })
 }
 
-/// What a person should look at before the paper is used again.
+/// Returns the things that a person should check before the paper is used again.
 pub(crate) fn findings(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     sound::in_paper(paper)
         .chain(rules::carried_over(paper, key))
         .collect()
 }
 
-/// An element that no importer keeps.
+/// Returns the tag of the first markup element in `paper` that no importer would produce.
 fn foreign(paper: &Paper) -> Option<String> {
     let mut flows: Vec<&Flow> = paper.stimuli.iter().collect();
     for item in &paper.items {

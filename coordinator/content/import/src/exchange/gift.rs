@@ -1,10 +1,13 @@
-//! Questions in GIFT, the text format of Moodle and others. `parikshactl paper check` calls it.
+//! Parses questions in GIFT, the text format of Moodle and other programs. `parikshactl paper check` calls it.
 //!
-//! Read are: names, the markups `[html]`, `[moodle]`, `[plain]`, `[markdown]`, escapes (`\~ \= \# \{ \} \: \\ \n`),
-//! categories, comments with ids, tags and marks, one and several choices with weights, true and false, short texts, numbers with
-//! tolerance and ranges, pairs, essays, texts without a question, answers within the stem, feedback (kept aside).
-//! A question ends at a blank line, as in Moodle; the answers' braces must be closed before it. Where a blank line is
-//! missing, the questions are read if their names tell them apart, and else each is refused by name.
+//! It supports question names, the markups `[html]`, `[moodle]`, `[plain]` and `[markdown]`, escapes
+//! (`\~ \= \# \{ \} \: \\ \n`), categories, and comments with ids, tags and marks. The question types are single and
+//! multiple choice with weights, true/false, short text, numbers with tolerances and ranges, matching, essays, and
+//! descriptions. Answers may be embedded in the stem. Feedback is stored separately.
+//!
+//! As in Moodle, a question ends at a blank line, and its answers' braces must be closed before that. If a blank line
+//! is missing, the questions are still read if their `::name::` separates them. Otherwise each of them is refused with
+//! its own error.
 
 mod answer;
 mod answers;
@@ -25,10 +28,10 @@ use blocks::{Block, Entry};
 use rich::Misplaced;
 pub(crate) use starts::{begins_with_name, category_in};
 
-/// Stands in a stem where its answer belongs.
+/// The placeholder that replaces answers embedded in a stem.
 const GAP: &str = "_____";
 
-/// Reads a file; its texts are in this language.
+/// Parses a GIFT file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     let text = text_file::text(bytes)?;
     text_file::check_markup(bytes)?;
@@ -41,14 +44,14 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
         }
     }
     take_numbers_off(&mut drafts.drafts);
-    // A file of categories alone is a file of GIFT too.
+    // A file with only categories is still valid GIFT.
     if category.is_some() {
         return Ok(drafts);
     }
     drafts.not_empty()
 }
 
-/// Adds the question of a block, or refuses each of the questions that it has.
+/// Adds the question in `block` to `drafts`. If the block contains several questions, refuses each of them.
 fn add(drafts: &mut Drafts, block: &Block, category: Option<&str>, language: &str) -> Result<(), Refusal> {
     let later = starts::later_starts(&block.text);
     if later.is_empty() {

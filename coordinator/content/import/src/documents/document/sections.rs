@@ -1,4 +1,5 @@
-//! The sections and questions of one document. Whatever stands between questions becomes a heading, a passage or a remark, or is reported.
+//! Builds the sections and questions of one document. Text between questions becomes a heading, a passage or a remark,
+//! or else is reported.
 
 mod headings;
 mod instructions;
@@ -30,20 +31,20 @@ use crate::{
     fault::excerpt,
 };
 
-/// Sections of one document.
+/// The maximum number of sections in one document.
 const SECTIONS_MAX: usize = 200;
-/// Assumed headings that the warning quotes.
+/// The maximum number of lines quoted in the warning about lines that were assumed to be headings.
 const QUOTED_MAX: usize = 20;
 
 #[derive(Default)]
 pub(super) struct Document {
     pub(super) sections: Vec<Section>,
     pub(super) keys: KeyList,
-    /// Faults that belong to no question.
+    /// Errors that belong to no particular question.
     pub(super) errors: Vec<Note>,
     pub(super) warnings: Vec<Note>,
     pub(super) is_numbered: bool,
-    /// What candidates read above the first question.
+    /// The instructions above the first question, which candidates are shown.
     pub(super) instructions: String,
 }
 
@@ -52,10 +53,10 @@ pub(super) struct Section {
     pub(super) questions: Vec<Question>,
 }
 
-/// What unannounced text is, where the reader stands.
+/// Where the reader is in the document. This decides the role of text that has no caption or label.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
-    /// The title and instructions.
+    /// In the title and instructions, above the first question.
     Preamble,
     BelowHeading,
     Passage,
@@ -68,28 +69,29 @@ struct Reader<'a> {
     source: &'a mut Source,
     document: Document,
     state: State,
-    /// The text since the state began.
+    /// The text collected since the current state began.
     pending: Vec<Block>,
-    /// The open headings with their levels. A section inherits the markers of those above it.
+    /// The enclosing headings with their levels. A section inherits the markers of the headings above it.
     headings: Vec<(u8, Heading)>,
     is_new_section: bool,
-    /// Whether the setter said that the pending text is an explanation.
+    /// Whether the setter marked the pending text as an explanation, so that no warning is needed.
     is_quiet: bool,
     has_heading_styles: bool,
-    /// Prominent lines that were taken for headings.
+    /// Prominent lines that were assumed to be headings.
     assumed: Vec<&'a Line>,
     passage: Option<Rc<Stimulus>>,
-    /// The questions that the passage names.
+    /// The question numbers that the current passage says it is for.
     range: Option<RangeInclusive<u16>>,
-    /// The numbers of the last question and of the one before it.
+    /// The numbers of the latest question and of the question before it.
     numbers: [u16; 2],
-    /// Why the next question is refused.
+    /// If set, the reason for which the next question will be refused.
     fault: Option<String>,
     count: usize,
 }
 
 impl Section {
-    /// Warns where an option may have been lost or cut in two, and of marks that only the heading names.
+    /// Warns about questions with an unusual number of options, where one may have been lost or cut in two. Also warns
+    /// if only the heading mentions marks.
     fn check(&mut self) {
         let count = |question: &Question| question.split.as_ref().map_or(0, |split| split.options.len());
         let mut counts: Vec<usize> = self
@@ -169,7 +171,7 @@ impl Document {
         Ok(reader.finish())
     }
 
-    /// Gives the questions their keys from a list. The note is about keys that have no question.
+    /// Assigns the keys in `list` to the questions. Returns a note about any keys that have no question.
     pub(super) fn take_keys(&mut self, list: &KeyList) -> Option<Note> {
         let names: Vec<Vec<&Heading>> = self
             .sections
@@ -199,7 +201,7 @@ impl Document {
         surplus
     }
 
-    /// The emphasis that sets one option apart in most questions that have any.
+    /// Returns the emphasis that marks a single option in more than half of all such cases in the document.
     pub(super) fn emphasis(&self) -> Option<Style> {
         let splits = self.questions().filter_map(|question| question.split.as_ref());
         let all: Vec<Style> = splits
@@ -274,7 +276,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Gives the last question its key or marks.
+    /// Applies a key line or a marks line to the latest question.
     fn annotate(&mut self, line: &Line, kind: Kind) {
         if self.state == State::BelowQuestion {
             self.flush();
@@ -319,7 +321,8 @@ impl Reader<'_> {
         (self.state, self.is_quiet) = (state, false);
     }
 
-    /// Ends text that is not shown. What stands right below a question is kept for [`strays`], which needs the whole document.
+    /// Disposes of the pending text, which candidates will not see, usually with a warning. Text directly below a
+    /// question is kept for [`strays`], which needs the whole document.
     fn flush(&mut self) {
         if self.state != State::Remark && self.last().is_none() {
             self.take_instructions();

@@ -1,4 +1,5 @@
-//! What makes lines look alike, for the warning about those that are left out and for the decision to leave them out.
+//! Classifies lines by their shape. Lines of the same shape share one warning when they are left out, and one decision
+//! can leave them all out.
 
 use super::{labels::Label, words};
 use crate::{
@@ -6,22 +7,22 @@ use crate::{
     documents::blocks::{Block, OBJECT},
 };
 
-/// Words before the colon of a field.
+/// The maximum number of words before the colon of a [`Shape::Field`].
 const CAPTION_WORDS_MAX: usize = 4;
-/// Words of a line that names an exam.
+/// The maximum number of words in a line that names an exam.
 const EXAM_WORDS_MAX: usize = 10;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Shape {
-    /// `QuestionID : 501`, by its caption.
+    /// A line such as `QuestionID : 501`, identified by its caption.
     Field(String),
-    /// `State TET 2019`: where a question was asked.
+    /// A line such as `State TET 2019`, which names the exam in which a question was asked.
     Exam,
-    /// Any other line, by its first two words.
+    /// Any other line, identified by its first two words.
     Words(String),
 }
 
-/// The words without digits and punctuation, in small letters.
+/// Returns the words of `text` in lower case, without digits and punctuation.
 fn letters(text: &str) -> Vec<String> {
     let words = text.split(|character| !words::is_letter(character));
     words
@@ -48,7 +49,7 @@ fn names_exam(text: &str) -> bool {
 }
 
 impl Shape {
-    /// Tables, pictures and formulas are like nothing else.
+    /// Returns `None` for tables and for lines with pictures or formulas, which never match another line.
     pub(super) fn of(block: &Block) -> Option<Self> {
         let text = block
             .as_line()
@@ -67,7 +68,7 @@ impl Shape {
         }
     }
 
-    /// Whether it is a note about a question rather than prose.
+    /// Returns whether the line is a note about a question rather than prose.
     pub(super) fn is_note(&self) -> bool {
         !matches!(self, Self::Words(_))
     }

@@ -1,4 +1,5 @@
-//! The lines of one file as the setter sees them: each gets an id, then its decision, and at last the role that it was read in.
+//! The lines of one file as the setter reviews them. Each line gets an id, then the setter's decision if there is one,
+//! and finally the role that the importer gave it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,28 +17,29 @@ use crate::documents::{
     decisions::{Decision, Decisions, LineId, Role},
 };
 
-/// Characters of a line that a review shows.
+/// The maximum number of characters of a line that are shown in a review.
 const SHOWN_CHARS_MAX: usize = 500;
-/// How far above a key the option is looked for that it repeats.
+/// The number of blocks above a key line that are searched for an option which it repeats.
 const REPEAT_REACH: usize = 30;
 
-/// The lists are indexed by a line's `at`. A table counts as one line.
+/// The lines of one file. The vectors are indexed by `Line::at`. A table counts as one line.
 #[derive(Default)]
 pub(crate) struct Source {
-    /// Empty, like `texts`, where nobody decides or reviews.
+    /// Empty, like `texts`, if nobody makes decisions or reviews the result.
     pub(crate) ids: Vec<LineId>,
     pub(crate) texts: Vec<String>,
     pub(crate) roles: Vec<Role>,
-    /// Decisions about whole questions that no question has taken yet.
+    /// Decisions about whole questions that have not yet been applied to a question, by line index.
     pub(super) open: BTreeMap<usize, Vec<Decision>>,
-    /// Lines that are left out only because they are like another.
+    /// The lines that are left out only because they have the same [`Shape`] as a line that the setter left out.
     pub(super) alike: BTreeSet<usize>,
 }
 
-/// How often each question was met in the paper's files, by its hash.
+/// How often each question has been seen so far in the paper's files, by the hash of its content.
 pub(super) type Met = BTreeMap<[u8; 32], usize>;
 
-/// An id covers all from a question's number to the next one, so that no decision outlives a change of its question.
+/// Computes an id for each block. The hash covers everything from a question's number to the next question, so that no
+/// decision survives a change to its question.
 fn ids(blocks: &[Block], met: &mut Met) -> Vec<LineId> {
     let starts = Outline::new(blocks)
         .pieces()
@@ -67,7 +69,8 @@ fn ids(blocks: &[Block], met: &mut Met) -> Vec<LineId> {
 }
 
 impl Source {
-    /// Gives back the blocks that are not left out, each with its index and its decision.
+    /// Applies `decisions` to `blocks`. Also returns the blocks that are not left out, each annotated with its index
+    /// and its decision.
     pub(super) fn new(
         mut blocks: Vec<Block>,
         decisions: Option<&Decisions>,
@@ -123,7 +126,7 @@ impl Source {
         }
     }
 
-    /// The lines whose decisions were applied.
+    /// Returns the ids of the lines that have no unapplied decision.
     pub(super) fn fitting(&self) -> impl Iterator<Item = LineId> {
         let ids = self.ids.iter().enumerate();
         ids.filter(|(at, _)| !self.open.contains_key(at))
@@ -146,7 +149,8 @@ fn keep_decided(block: Block, decision: Decision, kept: &mut Vec<Block>) {
     let is_option = decision == Decision::Option;
     let mut said = Some(decision);
     for mut block in opened {
-        // `(b)`, or `(b) Mula` once more, states the key; any other line with a label is the right option.
+        // A line with only `(b)`, or one that repeats `(b) Mula`, states the key. Any other labelled line is itself the
+        // right option.
         let is_right = said == Some(Decision::Key)
             && block.as_line().is_some_and(|line| {
                 let mut above = kept.iter().rev().take(REPEAT_REACH).filter_map(Block::as_line);
@@ -161,13 +165,14 @@ fn keep_decided(block: Block, decision: Decision, kept: &mut Vec<Block>) {
             line.said = said.clone().filter(|_| !is_right);
         });
         said = said.filter(|_| is_option);
-        // An option below the key belongs above it.
+        // Move an option that is below the key to above it.
         let is_below_key = is_option && kept.last().is_some_and(|last| Kind::of(last) == Kind::Key);
         kept.insert(kept.len() - usize::from(is_below_key), block);
     }
 }
 
-/// Whether a label goes on from the one above it, or begins a list below a line without one.
+/// Returns whether `label` continues the list on the previous line. Also returns `true` if that line has no label of
+/// the same style.
 fn follows_label(above: &[Block], label: Label) -> bool {
     match above
         .last()

@@ -1,5 +1,6 @@
-//! Lines around a key. The rest of the last option is joined to it, and what belongs to no question is left out with a warning.
-//! Whatever might be an option, a key, a passage or a question refuses the question above it, and the setter says what it is.
+//! Handles stray lines before and after a question's key. A continuation of the last option is joined to it, and a line
+//! that belongs to no question is left out with a warning. If a line might be an option, a key, a passage or a
+//! question, the question above it is refused until the setter decides what it is.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,27 +19,27 @@ use crate::documents::{
     decisions::{Decision, Role},
 };
 
-/// Words of a note, and of all prose below a key. More may be a passage.
+/// The maximum number of words in a note, and in all the prose below a key. A longer text may be a passage.
 const WORDS_MAX: usize = 20;
-/// Lines of prose below a key. More may be a poem.
+/// The maximum number of lines of prose below a key. More lines may be a poem.
 const PROSE_LINES_MAX: usize = 2;
-/// Kinds of lines that the warning quotes.
+/// The maximum number of kinds of stray lines that the warning quotes.
 const QUOTED_MAX: usize = 10;
 
-/// What the whole document says about such lines.
+/// Statistics on the stray lines of the whole document.
 struct Habits {
-    /// How many questions have a line of each shape.
+    /// For each shape, the number of questions that have a stray line of that shape.
     shapes: BTreeMap<Shape, usize>,
-    /// Whether most keys have prose below them, which is then an explanation.
+    /// Whether most keys have prose below them. If so, such prose is taken for an explanation.
     explains: bool,
 }
 
 enum Verdict {
-    /// One of many, which share a warning.
+    /// The line is one of many, which are left out with one shared warning.
     Usual,
-    /// Left out with a warning of its own.
+    /// The line is left out with a warning of its own.
     Single,
-    /// What else it may be.
+    /// The line is ambiguous. The text describes what it might be.
     Unclear(&'static str),
 }
 
@@ -51,7 +52,7 @@ fn is_note(block: &Block) -> bool {
         && text(block).split_whitespace().nth(WORDS_MAX).is_none()
 }
 
-/// The shapes of the options' lines.
+/// Returns the shapes of the options' lines.
 fn shapes(split: &Split) -> BTreeSet<Option<Shape>> {
     split
         .options
@@ -61,7 +62,8 @@ fn shapes(split: &Split) -> BTreeSet<Option<Shape>> {
         .collect()
 }
 
-/// What a line may be, wherever it stands.
+/// Returns a description of the real content that a stray line might be, wherever it appears. `None` if it resembles
+/// none.
 fn content(block: &Block, split: &Split) -> Option<&'static str> {
     let text = text(block);
     let mut tokens = text.split(words::is_separator).filter(|token| !token.is_empty());
@@ -113,7 +115,8 @@ impl Habits {
                 .is_some_and(|count| *count > 1)
     }
 
-    /// Above the key only a note is left out, and only one that other questions have too and that no option resembles.
+    /// Classifies a line between the options and the key. There a note is left out only if other questions have it too
+    /// and no option resembles it.
     fn above_key(
         &self,
         block: &Block,
@@ -144,10 +147,11 @@ impl Habits {
         }
     }
 
-    /// Joins to the last option what the setter says, and what runs on as the other options do or as a sentence does.
+    /// Joins lines to the last option if the setter decided so, if the other options wrap in the same way, or if the
+    /// line continues the option's sentence.
     fn join(&self, split: &mut Split, source: &mut Source, warnings: &mut Vec<String>) {
         let Some((last, others)) = split.options.split_last() else {
-            // Without options, a usual note ends up in the question's text.
+            // In a question without options, trailing notes have ended up in the stem. Move them out.
             let notes = split
                 .stem
                 .iter()
@@ -196,7 +200,8 @@ impl Habits {
     }
 }
 
-/// Deals with these lines of all questions of a document. Returns the one warning for the usual ones.
+/// Resolves the stray lines of all questions of a document. Returns the shared warning for those classified as
+/// [`Verdict::Usual`].
 pub(super) fn settle(questions: &mut [&mut Question], source: &mut Source) -> Option<Note> {
     let habits = Habits::of(questions);
     let mut left_out: BTreeMap<Option<Shape>, Vec<Block>> = BTreeMap::new();
@@ -250,7 +255,7 @@ pub(super) fn settle(questions: &mut [&mut Question], source: &mut Source) -> Op
 }
 
 fn warning(mut kinds: Vec<Vec<Block>>) -> Option<Note> {
-    // The rare ones are those to look at.
+    // List the rarest kinds first, because they most need checking.
     kinds.sort_by_key(Vec::len);
     let named = kinds.iter().take(QUOTED_MAX).map(|alike| match alike.len() - 1 {
         0 => quoted(alike),

@@ -1,4 +1,5 @@
-//! Tables that only lay questions or options out become lines. Tables that are part of a question stay.
+//! Converts tables that only lay out questions or options into lines. Tables that are part of a question's content are
+//! kept.
 
 use super::{
     kinds::{Kind, key_in, lone_name},
@@ -7,10 +8,11 @@ use super::{
 };
 use crate::documents::blocks::{Block, Cell, Line, OBJECT, Row, Style, is_blank, text_of};
 
-/// How far from a line's end a key is looked for, in characters.
+/// The number of characters at the end of a line that are searched for a key.
 const KEY_REACH: usize = 30;
 
-/// Opens the tables that hold whole questions, and puts a key at the end of a line on a line of its own.
+/// Replaces tables that contain whole questions with their lines, and moves a key at the end of a line onto a line of
+/// its own.
 pub(super) fn flatten(blocks: Vec<Block>) -> Vec<Block> {
     let mut flat = Vec::new();
     for block in blocks {
@@ -34,7 +36,7 @@ pub(super) fn flatten(blocks: Vec<Block>) -> Vec<Block> {
     flat
 }
 
-/// The first row of a table, if it only says that keys follow.
+/// Returns the content of a table's first row, if it is nothing but a heading for a list of keys.
 fn key_heading(rows: &[Row]) -> Option<Block> {
     let mut blocks = rows
         .first()
@@ -47,7 +49,8 @@ fn key_heading(rows: &[Row]) -> Option<Block> {
     blocks.next().is_none().then(|| first.clone())
 }
 
-/// A bullet before a label says nothing, nor does any sign before a key or an explanation. A tick before a label moves behind it.
+/// Strips a bullet before a label, and any symbol before a key or an explanation. A tick before a label is moved behind
+/// the label.
 fn without_sign(line: Line) -> Line {
     let is_sign = |sign: char| !sign.is_alphanumeric() && !['(', '[', OBJECT].contains(&sign);
     let rest = line.text.trim_start_matches(is_sign);
@@ -67,7 +70,7 @@ fn without_sign(line: Line) -> Line {
     }
 }
 
-/// As [`split_key`], where an explanation may follow the key on its line.
+/// Like [`split_key`], but also splits off an explanation that follows the key on the same line.
 fn split_explanation(line: Line) -> Vec<Line> {
     let begins = |at: &usize| {
         [words::EXPLANATION, words::SOLUTION].iter().any(|list| {
@@ -110,7 +113,7 @@ fn split_key(line: Line) -> Vec<Line> {
         .map(|(at, _)| at)
         .filter(is_key)
         .min();
-    // `1. Ans: b` is an entry of a list of keys.
+    // `1. Ans: b` is an entry in a list of keys, and must not be split.
     let own = Label::of_line(text).map_or(text, |label| text[label.length..].trim_start());
     // In `Your answer: b` the first word belongs to the caption.
     let is_caption = |at: usize| text[..at].trim_end().chars().all(words::is_letter);
@@ -124,7 +127,7 @@ fn is_word(text: &str, list: &str) -> bool {
     after_word(text, list).is_some_and(|rest| rest.chars().all(words::is_separator))
 }
 
-/// Whether a text heads a column of numbers: `Q. No.`, `Sr. No`, `#`.
+/// Returns whether `text` is the header of a column of question numbers, such as `Q. No.`, `Sr. No` or `#`.
 pub(super) fn is_number_header(text: &str) -> bool {
     let rest = after_word(text, words::QUESTION).or_else(|| after_word(text, words::SERIAL));
     let rest = rest.map(|rest| rest.trim_start_matches(words::is_separator));
@@ -138,7 +141,7 @@ fn is_header(row: &[Cell]) -> bool {
             .all(|cell| is_number_header(&text_of(&cell.blocks)))
 }
 
-/// For a header such as `No. | Question | A | B | Answer`, what to write before the cells of each column.
+/// For a header such as `No. | Question | A | B | Answer`, returns the prefix to put before the cells of each column.
 fn captions(header: &[Cell]) -> Option<Vec<String>> {
     let leading = if is_header(header) {
         vec!["Q. ", ""]
@@ -208,7 +211,8 @@ fn prepend(mut start: Line, line: &mut Line) {
     *line = start;
 }
 
-/// A row's cells one below the other. A cell that holds only a label or the word for answer joins the next.
+/// Returns the blocks of a row's cells, one after the other. A cell with only a label, or only the word for answer or
+/// marks, is joined to the next cell.
 pub(super) fn cells_as_lines(row: Row) -> Vec<Block> {
     let mut flat = Vec::new();
     let mut cells = row.into_iter().filter(|cell| !cell.blocks.is_empty()).peekable();
@@ -239,7 +243,8 @@ pub(super) fn cells_as_lines(row: Row) -> Vec<Block> {
     flat
 }
 
-/// Whether most numbers in the table are followed by options. In a table of two lists to be matched, at most the last is.
+/// Returns whether the table contains whole questions: it has a key, or its numbers are followed by options. In a table
+/// of two lists to be matched, at most the last number is.
 fn holds_questions(rows: &[Row]) -> bool {
     let mut found: Vec<Label> = Vec::new();
     let mut has_key = false;
@@ -277,7 +282,7 @@ fn holds_questions(rows: &[Row]) -> bool {
     has_key || questions > 1 || questions * 2 > numbers
 }
 
-/// A table of options as lines; `None` for any other table.
+/// Converts a table of options into lines. Returns `None` for any other table.
 pub(super) fn options(rows: &[Row]) -> Option<Vec<Block>> {
     let label = |block: &Block| Label::at(&block.as_line()?.text);
     let lines: Vec<Block> = rows.iter().cloned().flat_map(cells_as_lines).collect();
@@ -296,7 +301,7 @@ pub(super) fn options(rows: &[Row]) -> Option<Vec<Block>> {
             return Some(lines);
         }
     }
-    // Codes: each row is an option, perhaps below a header.
+    // A table of answer codes, as in matching questions: each row is one option, perhaps below a header.
     let joined = |row: &Row| {
         let mut joined = Line::default();
         for line in row

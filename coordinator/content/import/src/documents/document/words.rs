@@ -1,4 +1,5 @@
-//! The words by which papers in the nine mediums announce a question, a key, a passage or a section. `|` separates them.
+//! The words that introduce a question, a key, a passage or a section, in the nine languages of papers. Each constant
+//! lists alternatives separated by `|`.
 
 use std::ops::{Range, RangeInclusive};
 
@@ -10,7 +11,7 @@ use crate::{
 pub(super) const QUESTION: &str =
     "questions|question|ques|que|qs|qn|q|प्रश्नों|प्रश्न|प्र|सवाल|سوالات|سوال|س|প্রশ্ন|પ્રશ્ન|પ્ર|ಪ್ರಶ್ನೆ|ప్రశ్న";
 pub(super) const NUMBER: &str = "numbers|number|nos|no|क्रमांक|क्र|संख्या|सं|نمبر|নং|નં|ಸಂಖ್ಯೆ|సంఖ్య";
-/// Other headers of a column of numbers.
+/// Further headers for a column of question numbers.
 pub(super) const SERIAL: &str = "sr|sl|s|item|qno|#|अ.क्र|अ. क्र|अनुक्रमांक";
 pub(super) const ANSWER: &str = "answer|ans|key|answer key|correct|correct answer|correct ans|correct option|right answer|the correct answer is|\
     correct answer is|the answer is|correct option is|the correct option is|उत्तर|सही उत्तर|सही विकल्प|योग्य उत्तर|बरोबर उत्तर|अचूक उत्तर|योग्य पर्याय|अचूक पर्याय|जवाब|جواب|صحیح جواب|درست جواب|صحيح جواب|\
@@ -19,13 +20,13 @@ pub(super) const OPTION: &str = "option|option no.|choice|पर्याय क
 pub(super) const KEY_HEADING: &str = "answer key|answer keys|answer-key|answers|answer sheet|key|keys|key answers|correct answers|solutions|answers and explanations|\
     उत्तरसूची|उत्तर सूची|उत्तरतालिका|उत्तर तालिका|उत्तरे|उत्तरमाला|उत्तर कुंजी|उत्तरपत्रिका|جوابات|جوابی کلید|کلید|উত্তরমালা|જવાબો|ಉತ್ತರಗಳು|సమాధానాలు|జవాబులు";
 pub(super) const REMARK: &str = "explanation|expl|exp|solution|sol|rationale|feedback|difficulty|topic|reference|स्पष्टीकरण|व्याख्या|हल|وضاحت|تشریح|حل|ব্যাখ্যা|સમજૂતી|ವಿವರಣೆ|వివరణ";
-/// The remarks that are never part of a question.
+/// The captions of remarks that are never part of a question.
 pub(super) const EXPLANATION: &str = "explanation|rationale|स्पष्टीकरण|وضاحت";
-/// Above the options these may be a pupil's work that is asked about.
+/// Captions of a solution. Above the options, they may introduce a pupil's work that the question asks about.
 pub(super) const SOLUTION: &str = "solution|sol|उकल|हल|حل";
 /// Lines that mean something only on a printed page.
 pub(super) const PRINT_ONLY: &str = "p.t.o|please turn over|space for rough work|कच्च्या कामासाठी जागा|कच्च्या कामासाठी|कृपया पान उलटा|रफ कार्य के लिए जगह|رف کام کے لیے جگہ";
-/// These are remarks only below a key: above it they are part of the question.
+/// Captions that mark a remark only below a key. Above the key they are part of the question.
 pub(super) const REMARK_AFTER_KEY: &str = "reason|hint|note|source|कारण|टीप|نوٹ";
 pub(super) const PASSAGE: &str = "passage|reading passage|comprehension|directions|direction|poem|उतारा|परिच्छेद|गद्यांश|पद्यांश|काव्यांश|कविता|निर्देश|\
     اقتباس|عبارت|نظم|ٽڪرو|অনুচ্ছেদ|ફકરો|ગદ્યખંડ|ಗದ್ಯಭಾಗ|గద్యం|గద్యభాగం";
@@ -33,35 +34,36 @@ pub(super) const PASSAGE: &str = "passage|reading passage|comprehension|directio
 pub(super) const READ: &str = "read the following|read the passage|read the poem|read the text|read the given|read this passage|study the following|\
     खालील उतारा|पुढील उतारा|उतारा वाचा|उतारा वाचून|खालील कविता|निम्नलिखित गद्यांश|नीचे दिए गए गद्यांश|درج ذیل اقتباس|درج ذیل عبارت|مندرجہ ذیل اقتباس|مندرجہ ذیل عبارت";
 pub(super) const INSTRUCTIONS: &str = "instructions|instruction|general instructions|important instructions|सूचना|सामान्य सूचना|सामान्य निर्देश|ہدایات|ہدایت|هدايتون|নির্দেশাবলী|સૂચનાઓ|ಸೂಚನೆಗಳು|సూచనలు";
-/// What the lines below a paper's title begin with.
+/// Words that begin the lines of particulars below a paper's title.
 pub(super) const PARTICULARS: &str = "time|duration|date|total|max|maximum|marks|name|roll|class|subject|वेळ|समय|दिनांक|एकूण|गुण|पूर्णांक|नाव|विषय|وقت|کل نمبر";
 pub(super) const SECTION: &str =
     "section|part|विभाग|भाग|खंड|खण्ड|حصہ|سیکشن|حصو|ڀاڱو|বিভাগ|વિભાગ|ભાગ|ವಿಭಾಗ|ಭಾಗ|విభాగం|భాగం";
 pub(super) const MARKS: &str = "marks|mark|गुण|अंक|نمبر|نمبرات|مارکس|مارڪون|নম্বর|ગુણ|ಅಂಕಗಳು|ಅಂಕ|మార్కులు|మార్కు";
 pub(super) const AND_OR: &str = "and|or|आणि|व|किंवा|और|या|اور|یا";
-/// Found anywhere in a line that names the exam in which a question was asked.
+/// Words that may appear anywhere in a line that names the exam in which a question was asked.
 pub(super) const EXAM: &str =
     "exam|examination|board|परीक्षा|पूर्व|मुख्य|बोर्ड|टीईटी|सीटीईटी|एमपीएससी|भरती|भर्ती|امتحان|بورڈ";
-/// Found anywhere in a line that closes a paper.
+/// Words that may appear anywhere in the closing line of a paper.
 pub(super) const CLOSING: &str =
     "the end|end of|the best|luck|thank you|समाप्त|शुभेच्छा|शुभकामनाएँ|शुभकामनाएं|धन्यवाद|ختم شد";
-/// Found anywhere in a line that tells candidates what to do.
+/// Words that may appear anywhere in a line that tells candidates what to do.
 pub(super) const DIRECTIONS: &str = "choose|select|fill|find|match|solve|identify|read|study|following|below|questions|निवडा|ओळखा|सोडवा|वाचा|भरा|खालील|पुढील|\
     चुनिए|चुनें|कीजिए|पढ़िए|निम्नलिखित|नीचे|کیجیے|کریں|ذیل";
 const TRUE: &str = "t|true|बरोबर|खरे|सत्य|सही|صحیح|درست|صحيح|সত্য|સાચું|ಸರಿ|ఒప్పు";
 const FALSE: &str = "f|false|चूक|खोटे|असत्य|गलत|ग़लत|غلط|মিথ্যা|ખોટું|ತಪ್ಪು|తప్పు";
 pub(super) const TICKS: [char; 4] = ['✓', '✔', '☑', '✅'];
 const UP_TO: &str = "to|and|ते|से|आणि|व|और|تا|سے|اور|کان|থেকে|થી|ರಿಂದ|నుండి";
-/// How far into a line a word or a range of questions is looked for, in characters.
+/// The number of characters at the start of a line that are searched for a word or a range of questions.
 const RANGE_REACH: usize = 200;
 
-/// Whether a character belongs to a word. The virama and nukta of Indian scripts do.
+/// Returns whether a character belongs to a word. This includes the virama and nukta of Indian scripts.
 pub(super) fn is_letter(character: char) -> bool {
     let is_indic = ('\u{900}'..'\u{e00}').contains(&character) && !matches!(character, '।' | '॥');
     character.is_alphabetic() || is_indic && digit(character).is_none()
 }
 
-/// What follows the longest of these words at the beginning of a text. Typists use the visarga for a colon.
+/// If `text` begins with one of the `|`-separated `words`, returns the text after the longest match. A visarga may
+/// follow the word, because typists use it as a colon.
 pub(super) fn after_word<'a>(text: &'a str, words: &str) -> Option<&'a str> {
     let after = |word: &str| {
         let (start, rest) = text.split_at_checked(word.len())?;
@@ -76,12 +78,13 @@ pub(super) fn is_colon(character: char) -> bool {
     matches!(character, ':' | '：' | 'ः' | 'ঃ' | 'ઃ')
 }
 
-/// What stands between a word and its value.
+/// Returns whether `character` can separate a caption from its value.
 pub(super) fn is_separator(character: char) -> bool {
     is_blank(character) || is_colon(character) || ".-–—=→۔।".contains(character)
 }
 
-/// Whether a line begins with one of these words as a caption: `Explanation:`, `Sol.`, `Hint/Solution:`, or the word alone.
+/// Returns whether `text` begins with one of `words` used as a caption: `Explanation:`, `Sol.`, `Hint/Solution:`, or
+/// the word alone.
 pub(super) fn has_caption(text: &str, words: &str) -> bool {
     after_word(text, words).is_some_and(|rest| {
         let second = rest.strip_prefix(['/', '&']).map(str::trim_start);
@@ -95,7 +98,7 @@ pub(super) fn has_caption(text: &str, words: &str) -> bool {
     })
 }
 
-/// Whether one of these words stands anywhere in a text.
+/// Returns whether one of `words` begins anywhere in the first [`RANGE_REACH`] characters of `text`.
 pub(super) fn mentions(text: &str, words: &str) -> bool {
     let mut starts = text
         .char_indices()
@@ -104,7 +107,7 @@ pub(super) fn mentions(text: &str, words: &str) -> bool {
     starts.any(|(at, _)| after_word(&text[at..], words).is_some())
 }
 
-/// What a key such as `T` or `चूक` says, if that is all of the text.
+/// Parses a text that is nothing but a word for true or false, such as `T` or `चूक`.
 pub(super) fn truth(text: &str) -> Option<bool> {
     let text = text.trim_matches(|character| is_separator(character) || "()[]".contains(character));
     [(TRUE, true), (FALSE, false)]
@@ -112,7 +115,7 @@ pub(super) fn truth(text: &str) -> Option<bool> {
         .find_map(|(words, truth)| (after_word(text, words) == Some("")).then_some(truth))
 }
 
-/// The number after a word for question, and what follows it.
+/// Parses the number that follows a word such as `Question`, and returns it with the rest of the text.
 pub(super) fn question_number(text: &str) -> Option<(u16, &str)> {
     let text = text.trim_start_matches(is_separator);
     let text = after_word(text, NUMBER)
@@ -126,7 +129,8 @@ pub(super) fn question_number(text: &str) -> Option<(u16, &str)> {
     ))
 }
 
-/// The questions that a line names, as in `(Q. 5–8)` or `questions 5 to 8`, and the bytes that name them.
+/// Finds a range of questions such as `(Q. 5–8)` or `questions 5 to 8`. Returns the question numbers, and the byte
+/// range that names them.
 pub(super) fn question_range(text: &str) -> Option<(RangeInclusive<u16>, Range<usize>)> {
     let caption_end = after_word(text, PASSAGE).map(|rest| text.len() - rest.len());
     let starts = text.char_indices().take(RANGE_REACH).map(|(at, _)| at);
@@ -151,7 +155,7 @@ pub(super) fn question_range(text: &str) -> Option<(RangeInclusive<u16>, Range<u
         })
 }
 
-/// The amount in `2 marks` or `Marks: 2`, if that is all of the text.
+/// Returns the amount if the whole text is of the form `2 marks` or `Marks: 2`.
 pub(super) fn marks(text: &str) -> Option<String> {
     let text = text.trim_matches(|character| is_blank(character) || "()[]".contains(character));
     let is_numeric = |character| digit(character).is_some() || matches!(character, '.' | '½');
@@ -166,13 +170,13 @@ pub(super) fn marks(text: &str) -> Option<String> {
     (!amount.is_empty() && amount.chars().all(is_numeric)).then(|| digits::plain(amount).replace('½', ".5"))
 }
 
-/// Whether a text speaks of marks, in any form of the word: `marking`, `गुणांचा`.
+/// Returns whether `text` mentions marks in any form of the word, such as `marking` or `गुणांचा`.
 pub(super) fn mentions_marks(text: &str) -> bool {
     let text = text.to_lowercase();
     MARKS.split('|').any(|word| text.contains(word))
 }
 
-/// Whether a question has a blank to fill in.
+/// Returns whether `text` has a blank to fill in.
 pub(super) fn has_blank(text: &str) -> bool {
     ["___", "....", "……", "----"]
         .iter()

@@ -1,4 +1,5 @@
-//! The walk through paragraphs, runs and tables. An element is read, known to show nothing, or a loss. The XML reader bounds the recursion.
+//! Walks a Word document's paragraphs, runs and tables. Every element is either read, known to be invisible, or
+//! reported as content that cannot be shown. The XML reader's depth limit bounds the recursion.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +30,8 @@ const WRAPPERS: [&str; 9] = [
     "dir",
     "oMathPara",
 ];
-/// Elements that show nothing, beside properties and the ends of ranges.
+/// Elements that show nothing. Property elements and range markers are invisible too, and are recognised by their
+/// suffixes.
 const INVISIBLE: [&str; 11] = [
     "del",
     "moveFrom",
@@ -43,7 +45,7 @@ const INVISIBLE: [&str; 11] = [
     "tblGrid",
     "tblPrEx",
 ];
-/// Fields that Word draws without storing a result.
+/// Fields that Word renders without storing their result in the file.
 const DRAWN_FIELDS: [&str; 7] = [
     "EQ",
     "SYMBOL",
@@ -53,11 +55,11 @@ const DRAWN_FIELDS: [&str; 7] = [
     "LISTNUM",
     "FORMDROPDOWN",
 ];
-/// Tables within each other.
+/// The maximum nesting depth of tables.
 const TABLE_DEPTH_MAX: usize = 5;
-/// A tab stop of 720 counts as four spaces.
+/// Chosen so that a tab stop of 720 twips counts as four spaces.
 const TWIPS_PER_SPACE: usize = 180;
-/// Word's own limit.
+/// Word's own limit on the columns of a table.
 const COLUMNS_MAX: usize = 63;
 
 pub(super) struct Reader<'a> {
@@ -65,10 +67,11 @@ pub(super) struct Reader<'a> {
     lists: Lists,
     pictures: Pictures<'a>,
     fonts: &'a mut Fonts,
-    /// The finished lines of the current paragraph, and its last one.
+    /// The lines of the current paragraph that a line break has ended. `line` is the line still being read.
     broken: Vec<Line>,
     line: Line,
-    /// Floating pictures. Word anchors them before the paragraph's number, so they are moved to its end.
+    /// The floating pictures of the current paragraph. Word anchors them before the paragraph's number, so they are
+    /// moved to its end.
     floating: Line,
     instruction: String,
     is_cell_shaded: Option<bool>,
@@ -76,7 +79,7 @@ pub(super) struct Reader<'a> {
     table_depth: usize,
 }
 
-/// The children that show something, with wrappers opened.
+/// Returns the visible children of `parent`, with wrapper elements replaced by their content.
 fn visible(parent: &Element) -> Vec<&Element> {
     let mut found = Vec::new();
     for child in parent.elements() {
@@ -97,7 +100,7 @@ fn visible(parent: &Element) -> Vec<&Element> {
             continue;
         }
         if name == "AlternateContent" {
-            // Emoji have an element of their own, and plain text to fall back on.
+            // Emoji have an element of their own, with plain text as the fallback.
             let text = child
                 .first("Fallback")
                 .filter(|fallback| fallback.first("t").is_some());
@@ -139,7 +142,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The blocks of the document's body or of a cell.
+    /// Reads the blocks of the document's body or of a table cell.
     pub(super) fn body(&mut self, parent: &Element) -> Result<Vec<Block>, String> {
         let mut blocks = Vec::new();
         let none = Properties::default();
@@ -170,7 +173,7 @@ impl<'a> Reader<'a> {
         }
         self.table_depth += 1;
         let mut rows: Vec<Row> = Vec::new();
-        // For each column, the row and place of the cell that a merged one continues.
+        // For each column, the row index and cell index of the cell that a vertically merged cell would continue.
         let mut above: BTreeMap<usize, (usize, usize)> = BTreeMap::new();
         let outer = self.is_cell_shaded;
         for row in visible(table) {
@@ -220,7 +223,7 @@ impl<'a> Reader<'a> {
             .and_then(|own| own.first("rPr"))
             .into_iter()
             .flat_map(Element::elements);
-        // Without its mark a paragraph runs on into the next.
+        // If its paragraph mark is hidden or deleted, a paragraph runs on into the next.
         if mark.is_hidden() || changes.any(|change| matches!(change.name.as_str(), "del" | "moveFrom")) {
             return Ok(());
         }
@@ -229,7 +232,7 @@ impl<'a> Reader<'a> {
             .list
             .map(|list| self.lists.next_label(list, properties.level.unwrap_or(0)))
         {
-            // A bare `1` or `a` is a label here, which typed text would not say.
+            // Add a full stop, because a bare `1` or `a` would not be recognised as a label later.
             Some(Ok(text)) if text.ends_with(char::is_alphanumeric) => {
                 label = Line::plain(&format!("{text}. "));
             }

@@ -1,4 +1,4 @@
-//! An equation of a document, without its deleted and hidden parts. `formula::omml` converts it.
+//! Reads an equation of a Word document, without its deleted and hidden parts. `formula::omml` converts it to MathML.
 
 use qti::xml::{Element, Node};
 
@@ -11,7 +11,7 @@ use crate::{
     formula::omml::to_mathml,
 };
 
-/// The formula and the emphasis that all of it has; `None` if nothing of it is visible.
+/// Returns the formula, with the emphasis that all of its runs share. `None` if no part of it is visible.
 pub(super) fn read(
     math: &Element,
     styles: &Styles,
@@ -47,7 +47,7 @@ fn keep_visible(element: &mut Element, is_hidden: &dyn Fn(&Element) -> bool) {
             element.children.push(node);
             continue;
         };
-        // A fraction or a root records its deletion in its properties.
+        // The deletion of a fraction or a root is recorded in its properties.
         let is_deleted = child.elements().any(|own| {
             own.name.ends_with("Pr")
                 && own

@@ -1,5 +1,6 @@
-//! Fonts that nobody listed. One from before Unicode turns Latin letters into other ones, so what was typed in it is no English.
-//! A font whose text in the document is English therefore draws what was typed.
+//! Decides whether to trust fonts that are on no list of known fonts. A legacy font from before Unicode draws other
+//! letters in place of Latin ones, so the characters typed in it do not form English. If a font's text in the document
+//! is English, the font must therefore draw what was typed.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -9,7 +10,7 @@ use std::{
 use super::styles::Properties;
 
 const ENGLISH: &str = "the of which what who how and these this that are was with from following answer";
-/// Fonts that are looked at, and the bytes of text that tell for each.
+/// The maximum number of unknown fonts whose text is sampled.
 const FONTS_MAX: usize = 20;
 const SAMPLE_BYTES_MAX: usize = 16 * 1024;
 
@@ -29,7 +30,8 @@ fn is_english(text: &str) -> bool {
 }
 
 impl Fonts {
-    /// As [`Properties::draw`]. A font for two scripts has the other one above ASCII, so trust ends there.
+    /// Like [`Properties::draw`], but samples the text of unknown fonts and accepts text in trusted ones. Trust covers
+    /// only ASCII and common punctuation, because a font for two scripts has its other script above ASCII.
     pub(super) fn draw(&mut self, text: &str, properties: &Properties) -> Result<String, String> {
         let drawn = properties.draw(text);
         let is_doubted = |font: &Rc<str>| drawn.is_err() && qti::markup::draw(font, "a").is_err();
@@ -54,7 +56,7 @@ impl Fonts {
         drawn
     }
 
-    /// Trusts the fonts whose text was English, and says whether there are any.
+    /// Marks the fonts whose sampled text is English as trusted. Returns whether there are any.
     pub(super) fn trust_english(&mut self) -> bool {
         let english = self.samples.iter().filter(|(_, sample)| is_english(sample));
         self.trusted = english.map(|(font, _)| Rc::clone(font)).collect();

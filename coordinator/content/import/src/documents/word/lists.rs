@@ -1,4 +1,5 @@
-//! Word's automatic numbering. The file holds only the rules, so the labels are counted here as Word counts them.
+//! Word's automatic numbering. The file stores only the rules, so this module computes the labels in the way that Word
+//! does.
 
 use std::collections::BTreeMap;
 
@@ -13,23 +14,23 @@ const LEVELS: usize = 9;
 pub(super) struct Lists {
     definitions: BTreeMap<u32, BTreeMap<usize, Level>>,
     instances: BTreeMap<u32, Instance>,
-    /// By definition: its instances continue each other.
+    /// The counters by definition id, because instances of one definition continue each other's numbering.
     counters: BTreeMap<u32, [Option<u32>; LEVELS]>,
 }
 
 struct Instance {
     definition: u32,
     overrides: BTreeMap<usize, Level>,
-    /// Where a level begins again when this instance first uses it.
+    /// By level, the number at which that level restarts when this instance first uses it.
     restarts: BTreeMap<usize, u32>,
 }
 
 struct Level {
     start: u32,
     format: String,
-    /// Such as `Q.%1)`.
+    /// The template of the label, such as `Q.%1)`.
     pattern: String,
-    /// It begins again after an item of one of so many top levels.
+    /// The level restarts after an item whose depth, counted from 0, is less than this value.
     restart_after: usize,
 }
 
@@ -87,7 +88,8 @@ impl Lists {
         lists
     }
 
-    /// Counts a paragraph, and returns its label; that is empty if there is no such list.
+    /// Advances the counter of `list` at `depth`, and returns the paragraph's label. The label is empty if there is no
+    /// such list or level.
     pub(super) fn next_label(&mut self, list: u32, depth: usize) -> Result<String, String> {
         let Some(instance) = self.instances.get_mut(&list).filter(|_| depth < LEVELS) else {
             return Ok(String::new());
@@ -106,7 +108,7 @@ impl Lists {
         counters[depth] = restart
             .or(counters[depth].map(|last| last.saturating_add(1)))
             .or(Some(own.start));
-        // pandoc gives the further paragraphs of an item a blank bullet.
+        // pandoc gives the continuation paragraphs of a list item a blank bullet.
         let mut label = if own.format == "bullet" && !own.pattern.trim().is_empty() {
             "•".to_owned()
         } else {
@@ -147,7 +149,7 @@ fn formatted(count: u32, format: &str) -> Option<String> {
             .chars()
             .map(|digit| char::from_u32(u32::from('०') + digit.to_digit(10)?))
             .collect(),
-        // The format has these two names the wrong way round.
+        // The file format has these two names the wrong way round.
         "hindiVowels" => letter("कखगघङचछजझञ"),
         "hindiConsonants" => letter("अआइईउऊऋ"),
         "arabicAbjad" => letter("أبجدهوزح"),

@@ -1,4 +1,5 @@
-//! The parts of a document's package, found through their relationships, and access to their XML. Nothing outside the package is opened.
+//! Finds the parts of a Word package through their relationships, and has accessors for their XML. Nothing outside the
+//! package is ever opened.
 
 use std::{collections::BTreeMap, str::FromStr};
 
@@ -17,7 +18,7 @@ pub(super) struct Parts<'a> {
 }
 
 struct Relationship {
-    /// The last segment of its type, which is the same in transitional and strict documents.
+    /// The last segment of the relationship's type URI, which is the same in transitional and strict documents.
     kind: String,
     path: String,
 }
@@ -42,7 +43,7 @@ impl<'a> Parts<'a> {
         parse(self.archive, &self.main)?.ok_or_else(|| NOT_WORD.to_owned())
     }
 
-    /// The document's `styles` or `numbering`.
+    /// Parses the related part of this `kind`, which is `styles` or `numbering`.
     pub(super) fn related(&self, kind: &str) -> Result<Option<Element>, String> {
         match self.relationships.values().find(|one| one.kind == kind) {
             Some(part) => parse(self.archive, &part.path),
@@ -50,7 +51,7 @@ impl<'a> Parts<'a> {
         }
     }
 
-    /// The path and content of the part that a relationship names.
+    /// Returns the path and content of the part that the relationship `id` points to.
     pub(super) fn by_id(&self, id: &str) -> Option<(&str, &[u8])> {
         let path = &self.relationships.get(id)?.path;
         Some((path, self.archive.get(path)?))
@@ -79,7 +80,7 @@ fn relationships(archive: &Archive, part: &str) -> Result<BTreeMap<String, Relat
         .collect())
 }
 
-/// An attribute by its name without the prefix.
+/// Returns the value of an attribute, ignoring its namespace prefix.
 pub(super) fn attribute<'a>(element: &'a Element, name: &str) -> Option<&'a str> {
     let found = element
         .attributes
@@ -88,7 +89,7 @@ pub(super) fn attribute<'a>(element: &'a Element, name: &str) -> Option<&'a str>
     found.map(|one| one.value.as_str())
 }
 
-/// The `val` of a child, which is how WordprocessingML writes a property.
+/// Returns the `val` attribute of the element `child`, which is how WordprocessingML stores a property.
 pub(super) fn value<'a>(element: &'a Element, child: &str) -> Option<&'a str> {
     attribute(element.first(child)?, "val")
 }
@@ -97,13 +98,13 @@ pub(super) fn number<T: FromStr>(element: &Element, child: &str) -> Option<T> {
     value(element, child)?.parse().ok()
 }
 
-/// A property that is on unless its value says otherwise; `None` where it is inherited.
+/// Reads a toggle property, which is on unless its value turns it off. `None` if it is absent and therefore inherited.
 pub(super) fn switch(element: &Element, child: &str) -> Option<bool> {
     let value = attribute(element.first(child)?, "val");
     Some(!matches!(value, Some("0" | "false" | "off" | "none" | "nil")))
 }
 
-/// The element and all within it, in no particular order.
+/// Returns `element` and all its descendants, in no particular order.
 pub(super) fn descendants(element: &Element) -> impl Iterator<Item = &Element> {
     let mut stack = vec![element];
     std::iter::from_fn(move || {

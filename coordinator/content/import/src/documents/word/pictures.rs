@@ -1,4 +1,4 @@
-//! Drawings and embedded objects. Only a picture that candidates would see as its author does is taken.
+//! Reads drawings and embedded objects. A picture is accepted only if candidates would see it as its author does.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use crate::{documents::blocks::Picture, draft::AttachedFile, fault::excerpt};
 
 /// English Metric Units in a CSS pixel.
 const EMU_PER_PIXEL: u32 = 9_525;
-/// A drawing this wide and flat, in pixels, is a line across the page.
+/// A drawing at least this wide and at most [`RULE_HEIGHT_MAX`] high, in pixels, is a horizontal rule.
 const RULE_WIDTH_MIN: u16 = 450;
 const RULE_HEIGHT_MAX: u16 = 3;
 const SCREENSHOT: &str = "take a screenshot of it, and insert that instead";
@@ -30,7 +30,7 @@ const DRAWN: [&str; 11] = [
 
 pub(super) struct Pictures<'a> {
     parts: &'a Parts<'a>,
-    /// By path, so that a picture is hashed and held once.
+    /// A cache by path, so that each picture is hashed and stored only once.
     files: BTreeMap<&'a str, Result<AttachedFile, String>>,
 }
 
@@ -42,7 +42,7 @@ impl<'a> Pictures<'a> {
         }
     }
 
-    /// Reads a `drawing`, `pict` or `object`; `None` for a horizontal rule and for a hidden one.
+    /// Reads a `drawing`, `pict` or `object` element. Returns `None` if it is hidden or a horizontal rule.
     pub(super) fn read(&mut self, drawing: &Element) -> Result<Option<Picture>, String> {
         let find = |name: &str| descendants(drawing).find(|one| one.name == name);
         let get = |name, key| attribute(find(name)?, key);
@@ -98,7 +98,8 @@ impl<'a> Pictures<'a> {
         }))
     }
 
-    /// The file is named by its content, so that it has one name in the documents of all languages.
+    /// Returns the picture file of the relationship `id`. It is named after its content, so that it has the same name
+    /// in the documents of all languages.
     fn file(&mut self, id: &str) -> Result<AttachedFile, String> {
         let (path, content) = self
             .parts

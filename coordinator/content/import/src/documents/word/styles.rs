@@ -10,15 +10,15 @@ use crate::{
     fault::excerpt,
 };
 
-/// Styles that are based on each other; it also ends a cycle.
+/// The maximum length of a chain of styles that are based on each other. This also ends a cycle.
 const CHAIN_MAX: usize = 20;
-/// Text that is shifted by fewer half points still reads as part of its line.
+/// The minimum vertical shift, in half points, that counts as a superscript or subscript.
 const SHIFT_MIN: i32 = 6;
 
-/// Formatting as a style or an element sets it; `None` is inherited.
+/// The formatting that a style or an element sets. `None` means that the value is inherited.
 #[derive(Clone, Default)]
 pub(super) struct Properties {
-    /// By their places in [`SWITCHES`].
+    /// The toggle properties, in the order of [`SWITCHES`].
     switches: [Option<bool>; SWITCHES.len()],
     is_double_underlined: Option<bool>,
     script: Option<Style>,
@@ -26,7 +26,7 @@ pub(super) struct Properties {
     colour: Option<[u8; 3]>,
     pub(super) is_shaded: Option<bool>,
     pub(super) font: Option<Rc<str>>,
-    /// Of a paragraph, in twentieths of a point.
+    /// A paragraph's indentation, in twentieths of a point.
     pub(super) indent: Option<usize>,
     pub(super) role: Option<Role>,
     pub(super) list: Option<u32>,
@@ -53,7 +53,7 @@ const SWITCHES: [&str; 13] = [
 pub(super) struct Styles {
     defaults: Properties,
     default_paragraph: String,
-    /// Each with what it inherits.
+    /// Each style's properties, with inherited values already resolved.
     by_id: BTreeMap<String, Properties>,
 }
 
@@ -108,7 +108,7 @@ impl Properties {
         }
     }
 
-    /// These properties, and those of `base` where they are not set.
+    /// Returns these properties, with unset values taken from `base`.
     fn over(self, base: &Self) -> Self {
         Self {
             switches: std::array::from_fn(|place| self.switches[place].or(base.switches[place])),
@@ -136,7 +136,8 @@ impl Properties {
         self.is("vanish")
     }
 
-    /// The formats of this text. Arabic and Indian scripts have switches of their own for bold and italics.
+    /// Returns the character formats that apply to `text`. Arabic and Indian scripts have separate toggles for bold and
+    /// italics.
     pub(super) fn style(&self, text: &str) -> Style {
         let is_complex = self.is("cs")
             || self.is("rtl")
@@ -162,7 +163,7 @@ impl Properties {
         })
     }
 
-    /// The characters that a reader sees, or why candidates would see something else.
+    /// Returns the characters that Word displays for `text`, or the reason why candidates would see something else.
     pub(super) fn draw(&self, text: &str) -> Result<String, String> {
         let is_white = self.colour.is_some_and(is_white) && !self.style("").has(Style::HIGHLIGHT);
         let why = if text.trim().is_empty() {
@@ -195,7 +196,8 @@ fn is_white(colour: [u8; 3]) -> bool {
     colour.iter().all(|part| *part >= 0xf0)
 }
 
-/// Whether the properties of a run, paragraph or cell give it a background.
+/// Returns whether the properties of a run, paragraph or cell give it a background other than white. `None` if they set
+/// no fill.
 pub(super) fn is_shaded(properties: &Element) -> Option<bool> {
     Some(rgb(attribute(properties.first("shd")?, "fill")?).is_some_and(|fill| !is_white(fill)))
 }
@@ -229,7 +231,7 @@ impl Styles {
             let mut properties =
                 Properties::of_run(style.first("rPr")).over(&Properties::of_paragraph(style.first("pPr")));
             properties.role = value(style, "name").and_then(role_named).or(properties.role);
-            // Word's names of styles have at most 253 characters.
+            // Word's style names have at most 253 characters.
             own.insert(
                 id,
                 (
@@ -246,7 +248,7 @@ impl Styles {
         styles
     }
 
-    /// A paragraph's properties from its `pPr`; its runs inherit them.
+    /// Resolves a paragraph's properties from its `pPr` element. Its runs inherit them.
     pub(super) fn paragraph(&self, own: Option<&Element>) -> Properties {
         let id = own
             .and_then(|own| value(own, "pStyle"))
@@ -260,7 +262,8 @@ impl Styles {
             .over(&self.defaults)
     }
 
-    /// The properties of a run, or with a `pPr` of the paragraph's mark. A run of an equation has two `rPr`.
+    /// Resolves the properties of a run, or of the paragraph mark if `run` is a `pPr` element. A run in an equation has
+    /// two `rPr` elements.
     pub(super) fn run(&self, run: &Element, paragraph: &Properties) -> Properties {
         run.elements_named("rPr").fold(paragraph.clone(), |base, own| {
             let style = value(own, "rStyle").and_then(|id| self.by_id.get(id));

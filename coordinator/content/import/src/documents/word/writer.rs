@@ -1,4 +1,4 @@
-//! Writes a small document, for the template and for tests.
+//! Writes a minimal Word document, for the template and for tests.
 
 use std::{collections::BTreeMap, io};
 
@@ -12,7 +12,7 @@ const STYLES: &str = r#"<w:docDefaults><w:rPrDefault><w:rPr><w:rFonts w:ascii="C
 <w:style w:type="paragraph" w:styleId="Title"><w:name w:val="Title"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/><w:qFormat/><w:rPr><w:sz w:val="44"/></w:rPr></w:style>
 <w:style w:type="paragraph" w:styleId="Heading1"><w:name w:val="heading 1"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/><w:qFormat/><w:pPr><w:keepNext/><w:spacing w:before="300"/><w:outlineLvl w:val="0"/></w:pPr><w:rPr><w:b/><w:bCs/><w:sz w:val="30"/></w:rPr></w:style>"#;
 
-/// A run with these properties, which are XML.
+/// Returns the XML of a run. `properties` is raw XML.
 pub(crate) fn run(properties: &str, text: &str) -> String {
     format!(
         r#"<w:r><w:rPr>{properties}</w:rPr><w:t xml:space="preserve">{}</w:t></w:r>"#,
@@ -20,12 +20,12 @@ pub(crate) fn run(properties: &str, text: &str) -> String {
     )
 }
 
-/// A paragraph of runs in the style `Normal`, `Title` or `Heading1`.
+/// Returns the XML of a paragraph. `style` is `Normal`, `Title` or `Heading1`.
 pub(crate) fn paragraph(style: &str, runs: &str) -> String {
     format!(r#"<w:p><w:pPr><w:pStyle w:val="{style}"/></w:pPr>{runs}</w:p>"#)
 }
 
-/// A paragraph for each line; one that begins with `# ` is a heading.
+/// Returns the XML of one paragraph for each line. A line that begins with `# ` is a heading.
 pub(crate) fn paragraphs(text: &str) -> String {
     let one = |line: &str| match line.strip_prefix("# ") {
         Some(heading) => paragraph("Heading1", &run("", heading)),
@@ -34,7 +34,7 @@ pub(crate) fn paragraphs(text: &str) -> String {
     text.lines().map(one).collect()
 }
 
-/// The file of a document with this body.
+/// Builds a `.docx` file from the XML of its body.
 pub(crate) fn document(body: &str) -> io::Result<Vec<u8>> {
     let namespaces = format!(
         r#"xmlns:w="{SCHEMAS}/wordprocessingml/2006/main" xmlns:m="{SCHEMAS}/officeDocument/2006/math""#

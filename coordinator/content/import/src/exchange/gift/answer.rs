@@ -1,4 +1,4 @@
-//! One answer of a GIFT question: its sign, its weight, its text, the feedback to it.
+//! Parses the single answers of a GIFT question: their sign, weight, text and feedback.
 
 use super::{
     passage,
@@ -10,20 +10,19 @@ use crate::{
     fault::excerpt,
 };
 
-/// One answer as it stands in the file.
+/// One answer as written in the file.
 pub(super) struct Answer<'a> {
-    /// Where its text begins.
+    /// The byte offset at which the answer begins, within the text of all answers.
     pub(super) place: usize,
-    /// Whether `=` stands before it, not `~`.
+    /// Whether the answer is marked with `=` rather than `~`.
     pub(super) is_right: bool,
-    /// What it brings.
+    /// The fraction of the marks that the answer earns.
     pub(super) fraction: Fraction,
     pub(super) text: &'a str,
-    /// The feedback to it.
     pub(super) feedback: &'a str,
 }
 
-/// Feedback, where there is any.
+/// Parses feedback. Returns `None` if it is empty.
 pub(super) fn feedback(text: &str, markup: Markup) -> Result<Option<Passage>, Reason> {
     let (markup, text) = rich(text, markup);
     if text.is_empty() {
@@ -62,7 +61,8 @@ pub(super) fn split(body: &str) -> Result<Vec<Answer<'_>>, Misplaced> {
         .collect()
 }
 
-/// `~=` marks the right option among wrong ones, as in Moodle's Cloze. In `{=\=SUM ~=ADD}` it is rather a wrong one with a sign.
+/// Refuses an ambiguous `~=`. It marks the right option among wrong ones, as in Moodle's Cloze. But in `{=\=SUM ~=ADD}`
+/// it is more likely a wrong option whose text begins with `=`.
 fn check_tilde_equals(body: &str, marks: &[usize]) -> Result<(), Misplaced> {
     let with = |sign| marks.iter().filter(move |mark| body[**mark..].starts_with(sign));
     let has_weight = marks.iter().any(|mark| {
@@ -77,7 +77,7 @@ fn check_tilde_equals(body: &str, marks: &[usize]) -> Result<(), Misplaced> {
     }
 }
 
-/// Splits the answers of a gap in Moodle's Cloze syntax, in which `~` only stands between them: `go~=goes`.
+/// Splits the answers of a gap in Moodle's Cloze syntax, where `~` is a separator and not a prefix: `go~=goes`.
 pub(super) fn split_cloze(body: &str) -> Result<Vec<Answer<'_>>, Misplaced> {
     let tildes = unescaped(body)
         .filter(|(_, sign)| *sign == '~')
@@ -100,7 +100,8 @@ pub(super) fn split_cloze(body: &str) -> Result<Vec<Answer<'_>>, Misplaced> {
     Ok(answers)
 }
 
-/// An `=` within a word, such as `y=3`, where the other answers stand apart: it may be a sign or begin an answer.
+/// Finds an `=` inside a word, such as `y=3`, when other answers are preceded by white space. It could be an equals
+/// sign or the start of an answer. Returns its offset and the word.
 fn unclear<'a>(body: &'a str, marks: &[usize]) -> Option<(usize, &'a str)> {
     let is_apart = |mark: &&usize| body[..**mark].ends_with(char::is_whitespace);
     let later = marks.get(1..)?;
@@ -119,7 +120,8 @@ fn unclear<'a>(body: &'a str, marks: &[usize]) -> Option<(usize, &'a str)> {
     Some((*found, word.trim_start_matches(['=', '~'])))
 }
 
-/// The beginning of an element that is still open where an answer is said to begin: `<span class` before `="x">`.
+/// Detects that the `=` at offset `mark` belongs to an HTML attribute, as in `<span class="x">`. Returns `mark` and the
+/// tag's text up to it.
 fn open_element(body: &str, mark: usize) -> Option<(usize, &str)> {
     let before = &body[..mark];
     let open = before.rfind('<').filter(|open| !before[*open..].contains('>'))?;
@@ -152,7 +154,8 @@ fn answer(body: &str, mark: usize, end: usize) -> Result<Answer<'_>, Misplaced> 
     })
 }
 
-/// `%50%` at the beginning of an answer. Percent signs that are not around a number are text.
+/// Splits a weight such as `%50%` off the beginning of an answer. Percent signs that do not enclose a number are
+/// ordinary text.
 fn weight(text: &str) -> (Option<&str>, &str) {
     let weighed = text
         .trim_start()

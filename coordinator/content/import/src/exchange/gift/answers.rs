@@ -1,4 +1,4 @@
-//! What stands between the braces of a GIFT question: which kind of answers it is, and the answers.
+//! Parses the text between the braces of a GIFT question into its kind of interaction and its answers.
 
 use super::{
     answer::{Answer, feedback, split, split_cloze},
@@ -12,13 +12,13 @@ use crate::{
     fault::excerpt,
 };
 
-/// The answers, and feedback to the question as a whole.
+/// The answers, and the general feedback on the question.
 pub(super) struct Answers {
     pub(super) interaction: Interaction,
     pub(super) feedback: Option<Passage>,
 }
 
-/// Reads the text between the braces. Texts that name no markup have the question's.
+/// Parses the text between the braces. Texts that declare no markup of their own use the question's `markup`.
 pub(super) fn read(text: &str, markup: Markup, language: &str) -> Result<Answers, Misplaced> {
     let at_start = |reason| (0, reason);
     let (body, general) = match find(text, "####") {
@@ -47,7 +47,8 @@ pub(super) fn read(text: &str, markup: Markup, language: &str) -> Result<Answers
     })
 }
 
-/// The answers after `1:MC:`, which banks borrow from Moodle's Cloze.
+/// Returns the answers after a prefix such as `1:MC:`, if its type is one of `types`. Question banks borrow this syntax
+/// from Moodle's Cloze.
 fn cloze<'a>(body: &'a str, types: &[&str]) -> Option<&'a str> {
     let (weight, rest) = body.trim_start().split_once(':')?;
     let (name, answers) = rest.split_once(':')?;
@@ -121,7 +122,7 @@ fn options(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Vec
 
 fn choices(answers: &[Answer<'_>], markup: Markup, language: &str) -> Result<Interaction, Misplaced> {
     let options = options(answers, markup, language)?;
-    // Without an answer that is right by itself, several are chosen: so Moodle reads it too.
+    // As in Moodle, a question with no `=` answer lets candidates choose several options.
     if answers.iter().any(|answer| answer.is_right) {
         Ok(Interaction::Choice(options))
     } else {

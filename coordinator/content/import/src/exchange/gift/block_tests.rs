@@ -1,8 +1,9 @@
-//! Files in which blank lines are missing: each question is read or named, and no category or name becomes a question's text.
+//! Tests of files in which blank lines are missing. Each question is either read or reported, and no category or name
+//! ends up in a question's text.
 
 use super::read;
 
-/// `category: question` for each question that is read, and the refusals.
+/// Parses `text`. Returns `category: question` for each question that is read, and the refusals.
 fn outcome(text: &str) -> (Vec<String>, Vec<String>) {
     let read = read(text.as_bytes(), "en").unwrap_or_else(|refusal| panic!("{refusal}"));
     let drafts = read.drafts.iter().map(|draft| {

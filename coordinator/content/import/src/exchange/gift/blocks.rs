@@ -1,5 +1,5 @@
-//! A GIFT file as categories and blocks of one question each, comments taken out, each line's number kept. A block ends at a blank
-//! line, at a category, and where a `::name::` begins the line after its answers.
+//! Splits a GIFT file into categories and blocks of one question each. Comments are removed, and line numbers are kept.
+//! A block ends at a blank line, at a category, or where the line after its answers begins with a `::name::`.
 
 use std::iter::Peekable;
 
@@ -9,38 +9,38 @@ use super::{
     starts::{after_category, begins_with_name, has_question},
 };
 
-/// What stands next in a file.
+/// One top-level entry of a GIFT file.
 pub(super) enum Entry {
     /// The category of the questions that follow.
     Category(String),
     Question(Block),
 }
 
-/// The lines of one question, or of several between which a blank line is missing.
+/// The lines of one question, or of several if the blank line between them is missing.
 #[derive(Default)]
 pub(super) struct Block {
-    /// Its lines without comments.
+    /// The block's lines, without comments.
     pub(super) text: String,
-    /// Where each line begins in `text`, and its number in the file.
+    /// For each line, its byte offset in `text` and its line number in the file.
     lines: Vec<(usize, u64)>,
-    /// From a comment: `[id:…]`.
+    /// The value of `[id:…]` in a comment.
     pub(super) id: Option<String>,
-    /// From comments: `[tag:…]`.
+    /// The values of `[tag:…]` in comments.
     pub(super) tags: Vec<String>,
-    /// From a comment: `[marks:…]`, which only Pariksha reads.
+    /// The value of `[marks:…]` in a comment. This is Pariksha's own extension.
     pub(super) marks: Option<String>,
-    /// Whether its last brace closes.
+    /// Whether the last unescaped brace so far is a closing one.
     is_answered: bool,
 }
 
-/// Tags of one question.
+/// The maximum number of tags kept for one question.
 const TAGS_MAX: usize = 50;
-/// Characters of a question's name in a message.
+/// The maximum length of a question's name in a message.
 const NAME_CHARS: usize = 60;
 
-/// The categories and questions of a file.
+/// Returns the categories and question blocks of a file, in order.
 pub(super) fn entries(text: &str) -> impl Iterator<Item = Entry> {
-    // Files that were joined have a byte order mark where each began.
+    // Concatenated files have a byte order mark where each of them began.
     let lines = text
         .lines()
         .map(|line| line.trim_start_matches(['\u{feff}', '\u{200b}']));
@@ -52,7 +52,7 @@ pub(super) fn entries(text: &str) -> impl Iterator<Item = Entry> {
 
 struct Entries<'a, Lines: Iterator> {
     lines: Peekable<Lines>,
-    /// Comments that belong to the next line of a question, or else to the question that they follow.
+    /// Pending comments. They belong to the question that has the next line, or else to the question that they follow.
     comments: Vec<&'a str>,
 }
 
@@ -86,7 +86,8 @@ impl<'a, Lines: Iterator<Item = (u64, &'a str)>> Iterator for Entries<'a, Lines>
     }
 }
 
-/// The category that a line names. A line that goes on with a question names none: it is refused with that question.
+/// Returns the category that `line` declares. Returns `None` if a question follows on the same line, which is then
+/// refused with that question.
 fn category_of(line: &str) -> Option<&str> {
     let line = line.trim();
     let name = after_category(line).or_else(|| line.strip_prefix("$CATEGORY "))?;
@@ -118,13 +119,13 @@ impl Block {
         }
     }
 
-    /// The file's line of a place in the text.
+    /// Returns the file's line number for the byte offset `place` in `text`.
     pub(super) fn line_at(&self, place: usize) -> u64 {
         let begun = self.lines.partition_point(|(start, _)| *start <= place);
         self.lines[..begun].last().map_or(0, |(_, number)| *number)
     }
 
-    /// How a message names the question that begins at this place: by its name, or the beginning of its text.
+    /// Returns how messages refer to the question at byte offset `place`: by its name, or by the beginning of its text.
     pub(super) fn name_at(&self, place: usize) -> String {
         let text = self.text[place..].trim_start().trim_start_matches("::");
         let line = text.chars().take_while(|letter| *letter != '\n');

@@ -1,4 +1,4 @@
-//! Which lines are headings, and the name and markers of the section below them.
+//! Decides which lines are headings, and derives the name and markers of the section below them.
 
 use super::{Reader, State};
 use crate::{
@@ -15,10 +15,12 @@ use crate::{
     question::limits::SECTION_CHARS_MAX,
 };
 
-/// Words of a heading that only its format tells from the end of an explanation, in a script without capitals.
+/// In a script without capitals, the maximum number of words in a heading that only its formatting distinguishes from
+/// the end of an explanation.
 const NAME_WORDS_MAX: usize = 2;
 
-/// Whether a line is formatted like a heading above it, and either begins like it or is a mere name.
+/// Returns whether `line` is formatted like the earlier `heading`, and either begins with the same word or is just a
+/// name.
 fn is_like(line: &Line, heading: &Line) -> bool {
     let is_capitals =
         |line: &Line| line.text.contains(char::is_uppercase) && !line.text.contains(char::is_lowercase);
@@ -38,14 +40,15 @@ fn is_like(line: &Line, heading: &Line) -> bool {
 }
 
 impl Reader<'_> {
-    /// Whether a prominent line is a heading. Within an explanation it takes more, because candidates see a section's name.
+    /// Returns whether a prominent line is a heading. Within an explanation the evidence must be stronger, because
+    /// candidates see a section's name.
     pub(super) fn is_heading(&self, at: usize, line: &Line) -> bool {
         let is_last = matches!(
             self.outline.kinds.get(at + 1),
             Some(Kind::Labelled(_) | Kind::Passage | Kind::Instructions)
         ) && at > 0
             && !self.outline.text(at - 1).ends_with(words::is_colon);
-        // An explanation may end with the right option's words.
+        // An explanation may end by repeating the text of the right option.
         let above = self
             .document
             .sections
@@ -69,7 +72,8 @@ impl Reader<'_> {
             }
     }
 
-    /// A flaw of its name costs the first question below it. One of its marker costs all, which would reach the wrong candidates.
+    /// Starts a new section at the heading `line`. A fault in the name refuses only the first question below it. A
+    /// fault in a marker refuses all its questions, because they could reach the wrong candidates.
     pub(super) fn heading(&mut self, mut level: u8, line: &Line) {
         self.source.roles[line.at] = Role::Heading;
         let refused = |why: &str| format!("the heading `{}`: {why}", excerpt(&line.text));
@@ -82,12 +86,12 @@ impl Reader<'_> {
             self.fault = Some(refused(loss));
         }
         if line.said.is_some() && self.state != State::BelowHeading {
-            // It ends the section above, and inherits none of its markers.
+            // A heading that the setter marked ends the section above, and inherits none of its markers.
             level = self.headings.last().map_or(level, |(above, _)| *above);
         }
         let is_second_line =
             level == UNSTYLED && self.state == State::BelowHeading && self.pending.is_empty();
-        // `Part I` above `Pedagogy` is one heading, but a title above it is none.
+        // `Part I` directly above `Pedagogy` forms one heading with it, but a title directly above a heading does not.
         let first_line = self.headings.pop_if(|(own, above)| {
             let is_section = |heading: &Heading| {
                 after_word(&heading.name, words::SECTION).is_some()

@@ -1,4 +1,5 @@
-//! The instructions above the first question, which candidates read, and promises in them that Pariksha does not keep.
+//! Extracts the instructions above the first question, which candidates are shown. Warns if they promise something that
+//! Pariksha does not do.
 
 use super::Reader;
 use crate::{
@@ -13,12 +14,12 @@ use crate::{
     draft::PASSAGE_CHARS_MAX,
 };
 
-/// How instructions begin when they have no caption of [`words::INSTRUCTIONS`].
+/// Phrases that begin instructions which have no caption from [`words::INSTRUCTIONS`].
 const OPENINGS: &str = "n.b|nb|attempt|answer all|answer any|all questions|all the questions|each question|read the following instructions|सर्व प्रश्न|सभी प्रश्न";
 const ANY: &str = "attempt any|answer any|solve any|write any|do any|any one of|any two|any three|any four|any five|कोणतेही|कोणतीही|कोणत्याही|किन्हीं|कोई दो|कोई तीन";
 
 impl Reader<'_> {
-    /// Moves the instructions out of the pending text. The title above them stays there.
+    /// Moves the instructions from the pending text into the document. Any title above them remains pending.
     pub(super) fn take_instructions(&mut self) {
         let opens = |block: &Block| {
             let text = text_of(std::slice::from_ref(block));
@@ -36,7 +37,7 @@ impl Reader<'_> {
             .chain(own.iter().map(|line| line.text.as_str()))
             .collect::<Vec<_>>()
             .join("\n");
-        // They are plain text, and a formula must not vanish from them unnoticed.
+        // Instructions are plain text, and a formula must not vanish from them unnoticed.
         if text.contains(OBJECT)
             || own.iter().any(|line| line.loss.is_some())
             || text.chars().count() > PASSAGE_CHARS_MAX
@@ -54,7 +55,7 @@ impl Reader<'_> {
         self.document.instructions = text;
     }
 
-    /// Warns of a line such as `Attempt any two`.
+    /// Warns about a line that offers a choice of questions, such as `Attempt any two`.
     pub(super) fn check_for_choice(&mut self, blocks: &[Block]) {
         if words::mentions(&text_of(blocks), ANY) {
             self.warn(blocks, "seems to offer a choice, but Pariksha counts every question; delete those words, or the questions that are too many");

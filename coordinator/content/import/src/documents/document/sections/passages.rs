@@ -1,4 +1,4 @@
-//! Where a passage begins, and which questions show it.
+//! Decides where a passage begins, and which questions show it.
 
 use std::rc::Rc;
 
@@ -17,7 +17,8 @@ use crate::{
 };
 
 impl Reader<'_> {
-    /// An explanation may speak of earlier questions, and a paper's instructions begin with `Read the following` too.
+    /// Returns whether a line that looks like the start of a passage really is one. An explanation may mention a range
+    /// of earlier questions, and a paper's instructions may also begin with `Read the following`.
     pub(super) fn is_passage(&mut self, text: &str) -> bool {
         let next = self.last().map_or(1, |last| last.number.saturating_add(1));
         match (self.state, words::question_range(text)) {
@@ -41,10 +42,11 @@ impl Reader<'_> {
         };
         let mut shown = line.clone();
         if let Some((range, bytes)) = words::question_range(&line.text) {
-            // Numbers that do not fit were the setter's reason to decide.
+            // If the setter marked this line and its range does not fit, ignore the range. The mismatch is why they had
+            // to decide.
             let is_due = [1, self.numbers[0].saturating_add(1)].contains(range.start());
             self.range = Some(range).filter(|_| is_due || line.said.is_none());
-            // Candidates get the questions under other numbers.
+            // Remove the range from the text, because candidates see the questions under other numbers.
             if line.text[..bytes.start].ends_with(['(', '['])
                 && line.text[bytes.end..].starts_with([')', ']'])
             {
@@ -71,7 +73,7 @@ impl Reader<'_> {
             .extend((!shown.is_empty()).then_some(Block::Line(shown)));
     }
 
-    /// Text right above a question that shows no passage is left out.
+    /// Ends the current passage before a question that shows none. Any pending text above that question is left out.
     pub(super) fn end_passage(&mut self) {
         self.flush();
         (self.passage, self.range) = (None, None);

@@ -1,4 +1,4 @@
-//! Builds a question from its own lines and from what the setter said of it.
+//! Builds a question from its own lines and from the setter's decisions about it.
 
 use std::ops::Range;
 
@@ -18,7 +18,7 @@ use crate::{
     drafts::{DRAFTS_MAX, Reason},
 };
 
-/// The key that the setter gave, by a decision on the question or on an option's line.
+/// Returns the key that the setter chose, by a decision on the question or on an option's line.
 fn decided_key(decisions: &[Decision], split: &Split) -> Option<Result<Answer, String>> {
     let given = decisions.iter().find_map(|decision| match decision {
         Decision::Right(place) => Some(
@@ -41,7 +41,7 @@ fn decided_key(decisions: &[Decision], split: &Split) -> Option<Result<Answer, S
 }
 
 impl Reader<'_> {
-    /// `below` are the pieces that follow it.
+    /// Adds the question in the blocks `range` to the current section. `below` are the pieces that follow it.
     pub(super) fn question(
         &mut self,
         label: Option<Label>,
@@ -89,7 +89,8 @@ impl Reader<'_> {
         Ok(())
     }
 
-    /// The number of a question that has none: the one before the next question's, if that is free.
+    /// Chooses a number for a question that has none: the one before the next question's number if that is free,
+    /// otherwise the next in sequence.
     fn due_number(&self, below: &[Piece]) -> u16 {
         let next = below.iter().find_map(|piece| match piece {
             Piece::Question(label, _) => Some(label.and_then(|label| label.name.number())),
@@ -112,7 +113,7 @@ impl Reader<'_> {
             let bare = bare.map_or(0, |(_, rest)| first.text.len() - rest.len());
             *first = first.after(label.map_or(bare, |label| label.length));
         }
-        // A loss is the first thing to mend: it may be why no options are found.
+        // Report content that cannot be shown before any other fault, because it may be why no options were found.
         let loss = lines(&body).iter().find_map(|line| line.loss.clone());
         let split = if decisions
             .iter()
@@ -159,7 +160,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Without a number nothing tells where an explanation or a title ends and a question begins.
+    /// Refuses or warns about a question without a number, because nothing shows where an explanation or a title ends
+    /// and the question begins.
     fn check_unnumbered(&mut self, question: &mut Question) {
         if self.document.is_numbered {
             if self.state == State::BelowQuestion {
@@ -182,7 +184,8 @@ impl Reader<'_> {
         }
     }
 
-    /// A wrong or missing number above a question is no fault of its own.
+    /// Checks that the question's number continues the sequence. A wrong or missing number on the previous question is
+    /// not held against it.
     fn check_number(&mut self, question: &mut Question) {
         let (number, [before, earlier]) = (question.number, self.numbers);
         let is_due = number == before.saturating_add(1)

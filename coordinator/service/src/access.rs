@@ -1,6 +1,7 @@
-//! Who may do what: authentication, accounts, the audit log, and the rule of two officers.
+//! Access control: authentication, accounts, the audit log, and the rule that two officers approve important acts.
 //!
-//! `approvals` counts an officer's approval of any act. `acts` declares each kind of act, with its preview and its conditions.
+//! `approvals` submits an officer's approval of any act. `acts` declares each kind of act, with its preview and its
+//! preconditions.
 
 pub(crate) mod accounts;
 pub(crate) mod acts;

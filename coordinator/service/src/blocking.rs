@@ -1,4 +1,4 @@
-//! Work that takes its time. None is done on the runtime's own threads, and long tables are made while they are sent.
+//! Runs slow work off the async runtime's threads, and streams long CSV tables as they are produced.
 
 use std::iter;
 
@@ -10,15 +10,15 @@ use ops_api::{
 
 use crate::ServiceError;
 
-/// Rows of a table, as many as are read at once.
+/// One batch of a table's rows, or the error that ends the download.
 pub(crate) type Rows = Result<Vec<Vec<String>>, ChunkError>;
 
-/// Does what may take a while.
+/// Runs `work` on a thread that may block.
 pub async fn run<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, ServiceError> {
     daemon::blocking::spawn(work).await.map_err(ServiceError::fault)
 }
 
-/// A list in pieces of so many.
+/// Splits `list` into chunks of at most `at_once` elements.
 pub(crate) fn split<T>(list: Vec<T>, at_once: usize) -> impl Iterator<Item = Vec<T>> {
     let mut rest = list.into_iter();
     iter::from_fn(move || {
@@ -27,12 +27,12 @@ pub(crate) fn split<T>(list: Vec<T>, at_once: usize) -> impl Iterator<Item = Vec
     })
 }
 
-/// A table as CSV, under its header line.
+/// Streams `rows` as a CSV download that starts with the encoded `header` line.
 pub(crate) fn table(header: Vec<u8>, rows: impl Iterator<Item = Rows> + Send + 'static) -> Download {
     csv(header, rows.map(|rows| Ok(spreadsheet::rows(rows?)?)))
 }
 
-/// Chunks of CSV under their header line.
+/// Streams chunks of already encoded CSV as a download that starts with the `header` line.
 pub(crate) fn csv(
     header: Vec<u8>,
     chunks: impl Iterator<Item = Result<Vec<u8>, ChunkError>> + Send + 'static,

@@ -1,4 +1,5 @@
-//! What only sittings by batch use: the roster, and the merit lists and versions of stored scores. New features do not belong here.
+//! Features that only the older sittings by batch use: the roster, merit lists, and versions of stored scores. New
+//! features do not belong here.
 
 pub(crate) mod merit_list;
 pub(crate) mod name_corrections;

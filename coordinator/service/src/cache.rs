@@ -1,4 +1,4 @@
-//! Shares one computation among all who watch. A value holds for as long as its [`Version`] does.
+//! Caches that let concurrent requests share one computation. A cached value is valid until its [`Version`] advances.
 
 mod slow_value;
 
@@ -34,20 +34,21 @@ use state::{HallRoll, Reconciliation, ScoreSetKey, State};
 use self::slow_value::SlowValue;
 use crate::{Service, ServiceError, blocking};
 
-/// With the computation and the way to the browser, a change shows within two seconds. A [`SlowValue`] adds up to three.
+/// The lifetime of cached live values. Together with the computation and the transfer to the browser, a change appears
+/// within two seconds. A [`SlowValue`] adds up to three more.
 const TICK_MS: u64 = 1_500;
 
-/// With more keys, current entries are evicted too.
+/// The number of keys above which a cache also evicts entries that are still current.
 const ENTRIES_MAX: usize = 32;
 
-/// Who found a problem at a portal. Each replaces its own findings.
+/// The background task that found a problem with a portal. Each task replaces only its own findings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum PortalTask {
-    /// Every coordinator asks for the portal's status.
+    /// Every coordinator polls the portal's status.
     Watch,
     /// The leader sends files and collects objections.
     Sync,
-    /// The leader gives back the objections that the portal has lost.
+    /// The leader restores the objections that the portal has lost.
     Refill,
 }
 
@@ -57,9 +58,11 @@ type WebCheck = (bool, Option<(Instant, Instant)>);
 #[derive(Default)]
 pub(crate) struct Caches {
     pub(crate) overview: Cache<(), (Arc<Overview>, Arc<ReadinessReport>)>,
-    /// The end of each node's log when it was last read, and the time of the record there.
+    /// The end of each node's log when it was last read, and the time of its last record.
     pub(crate) last_records: Mutex<BTreeMap<NodeId, (Watermark, Instant)>>,
-    /// By the hash of a node's host, request and chain: whether the request fits the host, and from when to when the chain answers it.
+    /// Each node's last web certificate check, with the hash of the host, certificate request and chain that were
+    /// checked. The result is whether the request matches the host, and the period in which the chain is valid for the
+    /// request.
     pub(crate) web_checks: Mutex<BTreeMap<NodeId, (Hash, WebCheck)>>,
     pub(crate) slow_overview: SlowValue<(Arc<Overview>, Arc<ReadinessReport>)>,
     pub(crate) versions: Cache<(), ops_api::UpgradeState>,
@@ -69,32 +72,35 @@ pub(crate) struct Caches {
     /// The fingerprints of each paper's questions, at 8 bytes for each question and language. The state bounds the number of papers.
     pub(crate) fingerprints: Mutex<BTreeMap<PaperRef, PaperFingerprints>>,
     pub(crate) exams: Cache<ExamId, ExamDetail>,
-    /// Only of sittings by batch. An exam has an index of its halls.
+    /// Used only for sittings by batch. For an exam, the state has an index of the halls.
     pub(crate) hall_rolls: Cache<SittingId, Vec<HallRoll>>,
     pub(crate) warnings: Cache<ScoreSetKey, Vec<ScoreWarning>>,
     pub(crate) closings: Cache<ExamId, ClosingPreview>,
     pub(crate) resit_changes: Cache<ExamId, Vec<String>>,
     pub(crate) arrivals: Cache<ExamId, Arrivals>,
-    /// Each preview comes with the sheets that the exception would write.
+    /// Previews of exceptions, each with the answer sheets that the exception would write.
     pub(crate) exceptions: Cache<Hash, (ExceptionPreview, results::Table)>,
     pub(crate) reviews: Cache<SittingId, Vec<ReviewRow>>,
     pub(crate) portal_problems: Mutex<BTreeMap<(String, PortalTask), Vec<String>>>,
-    /// The version that each portal last gave, by its address.
+    /// The version that each portal last reported, by the portal's address.
     pub(crate) portal_versions: Mutex<BTreeMap<String, String>>,
     pub(crate) reconciliation: Cache<SittingId, Reconciliation>,
-    /// Held during a recount from the disk, which goes on when its caller gives up. Repeated requests must not add up in memory.
+    /// Locked during a recount from disk. A recount continues after its caller disconnects, so without this lock
+    /// repeated requests would pile up in memory.
     pub(crate) recounting: Mutex<()>,
-    /// Held from the choice of a paper's number until it is published, because the number is sealed into the paper.
+    /// Locked from the choice of a paper's number until the paper is published, because the number is sealed into the
+    /// paper.
     pub(crate) numbering_paper: tokio::sync::Mutex<()>,
-    /// With how many candidates have each whole number of marks.
+    /// The item analysis of each set of scores, with a histogram from whole marks to the number of candidates.
     pub(crate) analysis: Cache<ScoreSetKey, (Analysis, BTreeMap<i64, u32>)>,
-    /// Beside the objections. An expert's answer ends `analysis`, and each next question would wait for it.
+    /// The item reports shown beside objections. They are cached apart from `analysis`, which each expert's answer
+    /// invalidates, so that the next question does not wait for a recomputation.
     pub(crate) objected_items: Cache<(SittingId, KeyVersion), Vec<ItemReport>>,
-    /// Each place with the sitting that has its score.
+    /// Merit lists. Each entry is paired with the sitting in which its score was earned.
     pub(crate) ranking: Cache<Vec<ScoreSetKey>, Vec<(Placed, SittingId)>>,
 }
 
-/// Never goes back. All callers of one cache take it from the same function.
+/// A cached value's version, which never decreases. All callers of one cache must get it from the same function.
 type Version = (u64, u64);
 type Entry<V> = Arc<tokio::sync::Mutex<Option<(Version, Arc<V>)>>>;
 
@@ -107,7 +113,8 @@ impl<K, V> Default for Cache<K, V> {
 }
 
 impl<K: Ord, V> Cache<K, V> {
-    /// Awaits `compute` unless another caller began to compute at this version or a later one.
+    /// Returns the cached value if it was computed at `version` or later, and otherwise awaits `compute`. Concurrent
+    /// callers with the same key wait for one computation.
     pub(crate) async fn get(
         &self,
         key: K,
@@ -134,7 +141,8 @@ impl<K: Ord, V> Cache<K, V> {
 }
 
 impl Service {
-    /// For a report of results: it ends with any command but the delivery of other sittings' records.
+    /// Returns the cache version for reports on the results of `sittings`. Every command advances it, except deliveries
+    /// of other sittings' records.
     pub(crate) fn report_version(&self, sittings: impl IntoIterator<Item = SittingId>) -> Version {
         self.centre.read(|state| {
             (
@@ -144,12 +152,13 @@ impl Service {
         })
     }
 
-    /// For what depends only on the roster and the sittings. Answers do not end it.
+    /// Returns the cache version for values that depend only on the feed, such as the roster and the sittings. Incoming
+    /// answers do not advance it.
     pub(crate) fn feed_version(&self) -> Version {
         (self.centre.read(State::revision).0, 0)
     }
 
-    /// All that a reader of a set of scores must know.
+    /// Returns the warnings that a reader of a set of scores must see. They are cached.
     pub(crate) async fn score_warnings(&self, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, ServiceError> {
         let staleness = self.staleness.clone();
         let checked = async { Ok(blocking::run(move || staleness.warnings(set)).await??) };
@@ -161,7 +170,8 @@ impl Service {
             .to_vec())
     }
 
-    /// For what changes all the time: it ends with the next tick, or when a person changes something.
+    /// Returns the cache version for values that change all the time. It advances at every tick, and with every new
+    /// audit entry, so that people see their own changes.
     pub(crate) fn tick_version(&self) -> Version {
         let audited = self
             .centre
@@ -169,7 +179,7 @@ impl Service {
         (self.clock.monotonic_ms() / TICK_MS, audited)
     }
 
-    /// Waits until the shared values expire, so that a watcher gets each new one at once.
+    /// Sleeps until the next tick, when cached live values expire, so that a watcher gets each new value at once.
     pub async fn next_tick(&self) {
         tokio::time::sleep(Duration::from_millis(
             TICK_MS - self.clock.monotonic_ms() % TICK_MS,

@@ -1,4 +1,4 @@
-//! Somebody whose credentials were checked, and what their roles allow.
+//! The authenticated caller of an operation, and what their roles permit.
 
 use std::{collections::BTreeSet, net::IpAddr};
 
@@ -6,32 +6,33 @@ use ops_api::{AlarmPlace, Permission};
 use protocol::{ids::DistrictId, role::Role};
 use state::{Actor, Profile};
 
-/// What the operators' token is called.
+/// The name under which the operators' token appears, for example in the audit log.
 pub(crate) const OPS: &str = "ops";
 
-/// Who makes a request, as their credentials prove.
+/// The identity behind a request, as established by its credentials.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Caller {
-    /// Nobody known, at this address.
+    /// An unauthenticated caller at this address.
     Anonymous(IpAddr),
-    /// Has the operators' token, outside strict mode.
+    /// The holder of the operators' token, outside strict mode.
     Operator,
-    /// Has that, and the secret of the officer with this name.
+    /// The holder of both the operators' token and the named officer's secret.
     Officer(String),
-    /// Has a session of this account.
+    /// A person who is signed in to this account.
     Person(Profile),
-    /// Has a named token, or the operators' token in strict mode.
+    /// The holder of a named token, or of the operators' token in strict mode.
     Program(Profile),
-    /// Can read this coordinator's private key.
+    /// A command on this coordinator's machine, which proved that it can read the coordinator's private key.
     Host,
 }
 
-/// The districts that a caller sees; `None` stands for all.
+/// The districts that a caller may see. `None` means all districts.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Scope(Option<BTreeSet<DistrictId>>);
 
 impl Caller {
-    /// The state counts the officers' approvals.
+    /// Returns whether the caller has `permission`. Approval by two officers is enforced separately, by the state
+    /// machine.
     pub fn has(&self, permission: Permission) -> bool {
         match self {
             _ if permission == Permission::Anyone => true,
@@ -44,7 +45,7 @@ impl Caller {
         }
     }
 
-    /// `None` for those whom no roles limit.
+    /// Returns the caller's profile, or `None` for callers whose access is not based on roles.
     pub fn profile(&self) -> Option<&Profile> {
         match self {
             Self::Person(profile) | Self::Program(profile) => Some(profile),
@@ -52,7 +53,8 @@ impl Caller {
         }
     }
 
-    /// Their own districts, unless another role than `district` gives them the permission.
+    /// Returns the districts in which the caller has `permission`: their own, unless a role other than `district`
+    /// grants it.
     pub(crate) fn scope(&self, permission: Permission) -> Scope {
         let is_limited = |profile: &&Profile| {
             permission
@@ -67,12 +69,13 @@ impl Caller {
         )
     }
 
-    /// Whether this is the operators' token alone, in strict mode or not. Anybody may be behind it.
+    /// Returns whether the caller presented only the operators' token, in strict mode or not. That token does not
+    /// identify a person.
     pub(crate) fn is_shared_token(&self) -> bool {
         *self == Self::Operator || matches!(self, Self::Program(profile) if profile.name == OPS)
     }
 
-    /// The name under which their approval counts.
+    /// Returns the officer's name under which the caller's approvals count, or `None` if the caller is not an officer.
     pub(crate) fn officer(&self) -> Option<&str> {
         match self {
             Self::Officer(name) => Some(name),
@@ -81,7 +84,7 @@ impl Caller {
         }
     }
 
-    /// The caller as commands and the audit log name them.
+    /// Returns the caller's name as it appears in commands and in the audit log.
     pub fn audit_name(&self) -> String {
         match self {
             Self::Anonymous(address) => format!("unknown at {address}"),
@@ -102,7 +105,8 @@ impl Scope {
         self.0.as_ref().is_none_or(|own| own.contains(&district))
     }
 
-    /// The centre's own places are for those who see the whole state.
+    /// Returns whether an alarm's location is in scope. Locations without a district belong to the centre, and are
+    /// visible only to callers who see all districts.
     pub(crate) fn sees_place(&self, place: &AlarmPlace) -> bool {
         place.district.as_ref().map_or(self.is_whole_state(), |named| {
             self.sees(DistrictId(named.id as u16))

@@ -1,6 +1,7 @@
-//! Closing an exam: the officers' request, the answer sheets that it signs, and the checks of those sheets.
+//! Closing an exam: the officers' request, the answer sheets that the closing signs, and the checks of those sheets.
 //!
-//! `differences` lists what changed in an exam after it opened. `receipts` and `screening` check one submission, and pairs of sheets.
+//! `differences` lists what changed in an exam after it opened. `receipts` checks a single submission, and `screening`
+//! compares pairs of sheets.
 
 pub(crate) mod closings;
 pub(crate) mod differences;

@@ -1,7 +1,7 @@
-//! Takes an adapter's request to its [`Handler`], past the check of permissions and the audit log.
+//! Routes a request from an adapter (the API or the console) to its [`Handler`], with permission checks and auditing.
 //!
-//! Rust compiles a future in each crate that polls it. The adapters therefore get boxed futures from a table that is built here, so that
-//! the handlers are compiled once, and at this crate's optimisation level.
+//! Rust compiles a future in each crate that polls it. The adapters therefore get boxed futures from a table that is
+//! built here, so that the handlers are compiled once, and at this crate's optimisation level.
 
 use std::{
     any::{Any, TypeId},
@@ -18,7 +18,7 @@ type Pending<'a, O> = BoxFuture<'a, Result<<O as Operation>::Output, ServiceErro
 
 type Entry<O> = for<'a> fn(&'a Service, Caller, O) -> Pending<'a, O>;
 
-/// Holds an [`Entry`] for each operation, under the operation's type.
+/// Maps each operation's `TypeId` to its [`Entry`].
 #[derive(Default)]
 struct Table(HashMap<TypeId, Box<dyn Any + Send + Sync>>);
 
@@ -36,7 +36,8 @@ impl<O: Handler> Visit<O> for Table {
 }
 
 impl Service {
-    /// Carries out an operation, if the caller has the permission that it declares. Refusals and readings of personal data are audited.
+    /// Runs an operation if the caller has the permission that it declares. Refusals and reads of personal data are
+    /// audited.
     pub fn call<O: Handler>(&self, caller: Caller, request: O) -> Pending<'_, O> {
         let entry = TABLE.0.get(&TypeId::of::<O>());
         let entry = entry.and_then(|entry| entry.downcast_ref::<Entry<O>>());

@@ -13,7 +13,8 @@ use crate::{
 };
 
 impl Service {
-    /// Says what one of [`ops_api::dry_run::OPERATIONS`] would do. `call` must call it on the service that it is given.
+    /// Predicts the effect of one of [`ops_api::dry_run::OPERATIONS`]. `call` must run the operation on the `Service`
+    /// that it is passed, which intercepts the command.
     pub async fn dry_run<T, F>(
         &self,
         caller: &Caller,

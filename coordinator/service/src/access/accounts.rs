@@ -1,4 +1,4 @@
-//! Accounts, named tokens and strict mode. Each change is an act of two officers.
+//! Handlers for accounts, named tokens and strict mode. Each change needs the approval of two officers.
 
 use cluster::keys::account_secrets::invitation_parts;
 use ops_api::{
@@ -216,7 +216,7 @@ pub(crate) fn stored(service: &Service, profile: api::Profile) -> Result<Profile
         roles: profile.roles,
         districts,
     };
-    // A name is a segment of a path, which `..` cannot be.
+    // The name is used as a segment of URL paths, so a name such as `..` must be refused.
     if profile.is_named(OPS) || !profile.name.contains(char::is_alphanumeric) {
         return Err(ServiceError::bad_request(format!(
             "give a name that has a letter or digit, and is not `{OPS}`"

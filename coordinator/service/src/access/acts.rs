@@ -1,6 +1,7 @@
-//! Every act that two officers approve, each declared once: its kind, its exam, its preview, and what an approval needs.
+//! Declares every act that two officers approve: its kind, its exam, its preview, and the preconditions of an approval.
 //!
-//! The state decides which commands need approval, in [`State::approval_needed`]. An act that is not declared here cannot be approved.
+//! The state machine decides which commands need approval, in [`State::approval_needed`]. An act that is not declared
+//! here cannot be approved.
 
 mod risks;
 
@@ -165,7 +166,8 @@ fn of_results<'a>(state: &State, service: &'a Service, command: &'a ResultComman
             }))
         }
         ResultCommand::Publish(exam, ref new) => about_exam(ActKind::Publication, state, exam)
-            // The state's words have the root, which is too long for a heading. The preview shows it.
+            // The state's own description includes the publication's root hash, which is too long for a heading. The
+            // preview shows the hash.
             .with(|request| {
                 let exam = request.exam.as_deref().unwrap_or_default();
                 request.what = format!("the {} of exam {exam}, as publication {}", new.stage, new.number);
@@ -212,7 +214,8 @@ fn of_countersigned<'a>(state: &State, service: &'a Service, command: &'a Comman
     }
 }
 
-/// Nobody may approve what they cannot be shown, so a forgotten declaration fails at the first approval.
+/// Returns a declaration whose precondition always fails. Nobody may approve an act that cannot be shown to them, so a
+/// forgotten declaration fails at the first approval.
 fn undeclared<'a>() -> Declaration<'a> {
     let why = "this version has no declaration of that act, so nobody can approve it here";
     Declaration::new(ActKind::Unknown, None).needs(ready(Err(ServiceError::conflict(why))))
@@ -245,7 +248,8 @@ async fn compute<I: Clone + Send + Sync + 'static, P: Send + 'static>(
     blocking::run(move || work(&service, input)).await?
 }
 
-/// The account that gets an invitation by a change. Somebody who becomes an officer gets a new one.
+/// Returns the name of the account that `change` issues an invitation to, if any. An existing account gets a new
+/// invitation when it becomes an officer.
 fn invited_account(state: &State, change: &AccessChange) -> Option<String> {
     match change {
         AccessChange::AddAccount(Profile { name, .. }) | AccessChange::ResetAccount(name) => {
@@ -259,7 +263,8 @@ fn invited_account(state: &State, change: &AccessChange) -> Option<String> {
     }
 }
 
-/// The marks that one officer enters under another person's name.
+/// Lists the old and new marks of an `AssignMarks` command, by which one officer enters marks under another person's
+/// name. Any other command yields an empty list.
 fn changed_marks(state: &State, command: &Command) -> Vec<ops_api::ChangedMark> {
     let Command::AssignMarks {
         sitting,

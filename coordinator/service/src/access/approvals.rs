@@ -1,5 +1,5 @@
-//! Officers' approvals, given by naming the act or a pending request's id. The state counts them. What an approved act needs of a
-//! paper's key happens here, because the state cannot unwrap it.
+//! Submits officers' approvals, which name either the act or the id of a pending request. The state machine counts
+//! them. Steps of an approved act that need a paper's key run here, because the state machine cannot unwrap the key.
 
 pub(crate) mod countersign;
 mod declaration;
@@ -41,7 +41,8 @@ pub(crate) fn pending(service: &Service, id: &str) -> Result<ApprovalRow, Reject
         .read(|state| state.pending_request(id, now).cloned())
 }
 
-/// Checks what the act declares that an approval needs. The code comes last, because checking it uses it up.
+/// Checks the preconditions that `act` declares, and then the authenticator code if the act needs one. The code is
+/// checked last, because checking it consumes it.
 pub(crate) async fn check_needs(
     service: &Service,
     caller: &Caller,
@@ -59,7 +60,8 @@ pub(crate) async fn check_needs(
     Ok(())
 }
 
-/// Gives the caller's approval of an act: the first, the second, or the only one where there are no officers.
+/// Checks the preconditions of `act` and submits the caller's approval. It may be the first approval, the second, or
+/// the only one needed where there are no officers.
 pub(crate) async fn submit(service: &Service, caller: &Caller, act: Act) -> Result<SharesMade, ServiceError> {
     check_needs(service, caller, &act, Confirmation::default()).await?;
     submit_checked(service, caller, act).await
@@ -79,7 +81,8 @@ pub(crate) async fn submit_checked(
     approve(service, caller, &act, command).await
 }
 
-/// Refuses callers who may not do alone what needs no second approval. The state cannot tell a named token from the operators'.
+/// Where one approval is enough, refuses named tokens, and refuses an only officer who would lock themselves out. This
+/// is checked here because the state machine cannot distinguish a named token from the operators' token.
 fn check_approver(service: &Service, caller: &Caller, act: &Act) -> Result<(), ServiceError> {
     let (is_alone, is_lone_removal) = service
         .centre
@@ -104,7 +107,8 @@ pub(crate) async fn decide(service: &Service, caller: &Caller, act: Act) -> Resu
     Ok(submit(service, caller, act).await?.decided)
 }
 
-/// Proposes a command that approves `act`, and carries the act out if that was enough.
+/// Proposes a command that approves `act`. If that was the last approval needed, also releases the paper's key or deals
+/// its shares, as the act requires.
 pub(crate) async fn approve(
     service: &Service,
     caller: &Caller,
@@ -112,7 +116,7 @@ pub(crate) async fn approve(
     command: Command,
 ) -> Result<SharesMade, ServiceError> {
     let key = |paper| paper_key(&service.centre, &service.cluster_key, paper);
-    // First, so that a wrong cluster key is known before anybody's approval counts.
+    // Unwrap the paper keys first, so that a wrong cluster key is detected before any approval is recorded.
     if let Act::Release(paper) | Act::Schedule { paper, .. } = *act {
         key(paper)?;
     } else if let Act::Subject(state::SubjectCommand::Shifts(ShiftCommand::ScheduleReleases(_, times))) = act
@@ -144,7 +148,7 @@ pub(crate) async fn approve(
             tracing::warn!(%paper, officers, need, "a paper's key was dealt to officers");
             shares = deal(&key(paper)?, paper, officers, need)?;
         }
-        // The state has done all that there is to do.
+        // For other acts, the state machine has already done all the work.
         _ => {}
     }
     Ok(SharesMade { decided, shares })
@@ -164,10 +168,12 @@ async fn propose(
     let (done, now) = (first.is_none(), service.now());
     tracing::info!(by = caller.audit_name(), what, done, "a decision was recorded");
     if done && service.centre.read(state::State::has_accounts) {
-        // An act of one person was never pending, so the wait below would not wait for it.
+        // An act that one person approves alone is never pending, so the wait below would return before the act is
+        // applied here.
         service.centre.is_up_to_date(APPLIED_WITHIN).await;
     }
-    // So that the list of requests here is current. The decision stands even if this coordinator lags.
+    // Wait until this coordinator's list of pending requests reflects the decision. A timeout is ignored, because the
+    // decision is already committed.
     let applied = service.wait_until_applied(|state| {
         let pending = state.pending_requests(now).find(|row| row.act == *act);
         (pending.is_none() == done).then(|| pending.filter(|_| state.approves_by_id()).map(ApprovalRow::id))

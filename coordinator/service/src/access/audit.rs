@@ -1,4 +1,4 @@
-//! Reading the audit log, in pieces so that applying never waits long.
+//! Reads the audit log in small pages, so that the state's lock never delays applying Raft entries for long.
 
 use ops_api::{
     Download,
@@ -53,7 +53,8 @@ impl Handler for ExportAudit {
     }
 }
 
-/// The entries that name a candidate, without the changes to anybody else. An entry is stored as text, so this searches its words.
+/// Returns the audit entries that name the candidate, without their changes to anybody else. Entries are stored as
+/// text, so this is a text search.
 pub(crate) async fn about_candidate(
     service: &Service,
     id: CandidateId,
@@ -72,7 +73,8 @@ pub(crate) async fn about_candidate(
     blocking::run(move || own.collect()).await
 }
 
-/// A coordinator that lags would seem to have lost entries.
+/// Returns the number of the last audit entry. Fails unless this coordinator is up to date, because a lagging one would
+/// seem to have lost entries.
 async fn length(service: &Service) -> Result<u64, ServiceError> {
     service.require_upgrade()?;
     if !service.centre.is_up_to_date(APPLIED_WITHIN).await {
@@ -85,7 +87,7 @@ async fn length(service: &Service) -> Result<u64, ServiceError> {
         .read(|state| state.audit_from(1).next_back().map_or(0, |last| last.number)))
 }
 
-/// The entries up to the number `last`.
+/// Iterates over the audit entries numbered 1 to `last`, taking the state's lock once for each page.
 fn pages(service: Service, last: u64) -> impl DoubleEndedIterator<Item = Vec<AuditEntry>> {
     (0..last.div_ceil(AT_ONCE)).map(move |page| {
         let end = last.min((page + 1) * AT_ONCE);
@@ -120,7 +122,8 @@ fn is_wanted(query: &ListAudit, entry: &AuditEntry) -> bool {
             .is_none_or(|words| texts.any(|text| mentions(text, words)))
 }
 
-/// `sitting 1` does not find `sitting 12`.
+/// Returns whether `text` contains `words`, ignoring case. A trailing number must match in full: `sitting 1` does not
+/// match `sitting 12`.
 fn mentions(text: &str, words: &str) -> bool {
     let (text, words) = (text.to_lowercase(), words.trim().to_lowercase());
     let is_digit = |sign: char| sign.is_ascii_digit();

@@ -1,6 +1,8 @@
-//! Who is calling, and whether they may. Secrets are compared in constant time, or looked up by their hash.
+//! Authenticates callers and checks their permissions. Secrets are compared in constant time, or looked up by their
+//! hash.
 //!
-//! Submodules: signing in, passwords, wrong tries, idle sessions, and what the audit log records of requests.
+//! The submodules cover signing in, passwords, rate limits on failed tries, idle sessions, and what the audit log
+//! records about requests.
 
 mod first_account;
 mod fresh_code;
@@ -27,40 +29,42 @@ use crate::{
     prepare::papers::verdicts,
 };
 
-/// A longer token is not one of ours and is not hashed.
+/// The maximum length of a token. No valid token is longer, so a longer one is rejected without being hashed.
 const TOKEN_BYTES_MAX: usize = 256;
 
-/// How long a request waits for this coordinator to be up to date: longer than an election.
+/// How long a request waits for this coordinator to catch up with the leader. It is longer than a Raft election takes.
 const CURRENT_WITHIN: Duration = Duration::from_secs(10);
 
-/// The same for lists, which people also need while the centre is in trouble.
+/// The shorter catch-up timeout for overview and monitoring requests, which people also need while the centre is
+/// unhealthy.
 const LISTS_CURRENT_WITHIN: Duration = Duration::from_secs(2);
 
-/// What came with a request.
+/// The tokens and the source address of a request.
 #[derive(Clone, Copy)]
 pub struct Credentials<'a> {
     /// A session, a named token, the operators' token, or [`host_token`].
     pub token: Option<&'a str>,
     /// An officer's secret, sent beside the operators' token.
     pub officer_token: Option<&'a str>,
-    /// Where the request came from, for the limits on wrong tries.
+    /// The request's source address, used to rate-limit failed tries.
     pub address: IpAddr,
 }
 
-/// The token of the commands on a coordinator's own machine. Who can read its private key can read all its data anyway, so no `ops.json`
-/// need lie there.
+/// Derives the token that commands on a coordinator's own machine use, so that no `ops.json` has to be stored there. It
+/// comes from the coordinator's private key: anyone who can read that key can read all its data anyway.
 pub fn host_token(identity: &Identity) -> String {
     let key = identity.key().to_pem();
     hex::encode(blake3::derive_key("pariksha own token v1", key.as_bytes()))
 }
 
 impl Service {
-    /// Finds out who calls, and refuses them before the request's body is read if they lack its permission.
+    /// Authenticates the caller and checks that they have the operation's permission. It runs before the request's body
+    /// is read.
     pub async fn admit(&self, credentials: Credentials<'_>, spec: Spec) -> Result<Caller, ServiceError> {
         let (caller, error) = match self.authenticate_currently(credentials, spec.permission).await {
             Ok(caller) if caller.has(spec.permission) => return Ok(caller),
             Ok(caller) => (caller.clone(), denied(&caller, spec.permission)),
-            // Port scanners would fill the audit log.
+            // Requests without a token are not audited, because port scanners would fill the audit log.
             Err(error) if credentials.token.is_none() => return Err(error),
             Err(error) => (Caller::Anonymous(credentials.address), error),
         };
@@ -75,7 +79,8 @@ impl Service {
             .unwrap_or(Caller::Anonymous(credentials.address))
     }
 
-    /// Checks the permission, and the limits of roles on the districts, markers and sittings that the parameters name.
+    /// Checks that the caller has `permission`, and may access the districts, markers and sittings that `parameters`
+    /// name.
     pub(crate) async fn authorize(
         &self,
         caller: &Caller,
@@ -92,7 +97,7 @@ impl Service {
                         "{value} is not one of your districts"
                     )));
                 }
-                // An officer may bring in the file of a marker who has no account.
+                // An officer may use any marker's name, in order to import the file of a marker who has no account.
                 ("marker", Some(profile)) if !profile.is_officer() && !profile.is_named(value) => {
                     return Err(ServiceError::forbidden(format!(
                         "you can mark only under your own name, {}",
@@ -109,7 +114,9 @@ impl Service {
         Ok(())
     }
 
-    /// A coordinator that is cut off or lags would not know that somebody was removed, nor what another has just confirmed.
+    /// Authenticates the caller after catching up with the leader, unless `permission` works without a majority. A
+    /// coordinator that is cut off or lags would not know that an account was removed, nor about a write that another
+    /// coordinator has just confirmed.
     async fn authenticate_currently(
         &self,
         credentials: Credentials<'_>,
@@ -131,7 +138,7 @@ impl Service {
         self.authenticate(credentials, permission)
     }
 
-    /// Checks those credentials that the permission asks for, and ignores others.
+    /// Checks the credentials that `permission` calls for against the local state, and ignores any others.
     fn authenticate(&self, credentials: Credentials, permission: Permission) -> Result<Caller, ServiceError> {
         let anonymous = Caller::Anonymous(credentials.address);
         let token = credentials
@@ -160,7 +167,7 @@ impl Service {
         }
     }
 
-    /// The accounts that a removed coordinator knows may be long out of date.
+    /// Fails if this coordinator was removed from the centre, because its copy of the accounts may be long out of date.
     pub(crate) fn require_membership(&self) -> Result<(), ServiceError> {
         if self.centre.was_removed(self.centre.id()) {
             let message = "this machine was removed from the main server: ask another, and stop this one";
@@ -201,7 +208,7 @@ impl Service {
     }
 
     pub(crate) fn officer_with(&self, token: &str) -> Result<Caller, ServiceError> {
-        // Every officer's hash is compared, so that the time taken tells nothing.
+        // Compare against every officer's hash, so that the timing reveals nothing.
         let name = self.centre.read(|state| {
             let active = state.officers().filter(|row| !row.is_removed);
             active.fold(None, |found, row| {
@@ -245,7 +252,7 @@ fn denied(caller: &Caller, permission: Permission) -> ServiceError {
     }
 }
 
-/// blake3's own comparison is constant-time.
+/// Compares the hash of `token` with `expected` in constant time, which `blake3::Hash` equality guarantees.
 fn is_token(token: &str, expected: &Hash) -> bool {
     blake3::Hash::from(token_hash(token).0) == blake3::Hash::from(expected.0)
 }

@@ -1,4 +1,4 @@
-//! The merit list over several sittings, by percentile within each.
+//! Exports a merit list over several sittings, ranked by each candidate's percentile within their own sitting.
 
 pub(crate) mod slots;
 
@@ -24,7 +24,7 @@ use crate::{
     query::CANDIDATES_AT_ONCE,
 };
 
-/// Slots of one list.
+/// The maximum number of sittings that a request for one merit list may name.
 const SITTINGS_MAX: usize = 100;
 
 impl Handler for ExportMeritList {
@@ -62,7 +62,8 @@ impl Handler for ExportMeritList {
                 let text = "other sittings of the list treat late answers differently";
                 warnings.push(ScoreWarning::new(WarningKind::Policy, text));
             }
-            // The list has taken these into account, so they make none of its rows doubtful.
+            // The merit list already accounts for cancellations, reserves and resits, so its rows are not flagged for
+            // them.
             let mut of_rows = warnings.clone();
             of_rows.retain(|one| {
                 !matches!(
@@ -96,7 +97,7 @@ impl Handler for ExportMeritList {
 
 type Sets = BTreeMap<SittingId, ScoreSetKey>;
 
-/// A place on the list, and the sitting that has its score.
+/// An entry of the merit list, and the sitting in which its score was earned.
 type Ranked = (Placed, SittingId);
 
 async fn ranking(service: Service, sets: Sets) -> Result<(Vec<Ranked>, Vec<LoadedScores>), ServiceError> {
@@ -130,7 +131,8 @@ fn placed(service: &Service, sets: &Sets) -> Result<Vec<Ranked>, ServiceError> {
         .collect())
 }
 
-/// The slots whose percentiles say little beside those of the list's other slots, and why.
+/// Returns the slots whose percentiles are hard to compare with the other slots' percentiles, each with the reason: a
+/// shared paper, or too few candidates.
 fn doubts(service: &Service, list: &[Ranked]) -> Vec<(SittingId, WarningKind)> {
     let mut sizes = BTreeMap::<SittingId, u32>::new();
     for (placed, _) in list {

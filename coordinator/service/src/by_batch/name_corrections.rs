@@ -1,4 +1,4 @@
-//! Corrections of names and roll numbers in the results of a past sitting, which the roster no longer reaches.
+//! Corrects names and roll numbers in the results of a past sitting, which changes to the roster no longer affect.
 
 use import::spreadsheet;
 use ops_api::{CorrectNames, NameChange, NamesCorrected, ShownName, mark::stored_scores::CorrectResultNames};

@@ -1,5 +1,6 @@
-//! Candidates, in chunks. Access codes pass through here in the clear once, under TLS, and become keyed hashes at once.
-//! **Nobody who sits an exam loses it, or time of it, by an entry**: a change of district waits until it is over.
+//! Lists, checks and imports the roster's candidates, in chunks. Access codes pass through here in plain text once,
+//! under TLS, and are immediately turned into keyed hashes. **An import never costs a candidate a running exam or any
+//! of its time**: a change of district is deferred until the exam is over.
 
 mod choices;
 mod concerned;
@@ -24,7 +25,7 @@ use state::Command;
 
 use crate::{Caller, Handler, Remedy, Service, ServiceError, prepare::candidates};
 
-/// The entries of a chunk, each with its place in it.
+/// A parsed chunk: the valid candidates with their 1-based positions in the chunk, and the errors of the other entries.
 struct Parsed {
     candidates: Vec<(u64, Candidate)>,
     errors: Vec<InputError>,
@@ -64,7 +65,7 @@ impl Handler for ListCandidates {
     }
 }
 
-/// A candidate as they were last registered: a change of district that waits counts.
+/// Returns the candidate with any deferred change of district already applied.
 fn registered_as(state: &state::State, candidate: &Candidate) -> Candidate {
     Candidate {
         district: state.waiting_move(candidate.id).unwrap_or(candidate.district),
@@ -72,7 +73,7 @@ fn registered_as(state: &state::State, candidate: &Candidate) -> Candidate {
     }
 }
 
-/// A candidate as a roster names them, without their code.
+/// Converts a candidate to a roster entry, without the access code.
 fn entry(candidate: &Candidate) -> RosterEntry {
     RosterEntry {
         number: candidate.id.0,
@@ -85,7 +86,8 @@ fn entry(candidate: &Candidate) -> RosterEntry {
     }
 }
 
-/// Takes a chunk whole or not at all. An entry's place in the chunk, from 1, is its line in the errors.
+/// Imports a chunk only if all its entries are valid. Errors give an entry's 1-based position in the chunk as their
+/// line.
 impl Handler for ImportRoster {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let needs = needs::wanted(&service, &self.body)?;
@@ -112,7 +114,8 @@ impl Handler for ImportRoster {
             Command::Enrol { candidates }
         };
         service.propose(&caller, command).await?;
-        // Coordinators of level 0 stop at this command: it is given only where somebody sits.
+        // Propose this only when a move must be deferred, because coordinators at level 0 do not know the command and
+        // would halt on it.
         if !moves.is_empty() {
             service.propose(&caller, Command::MoveLater { moves }).await?;
         }
@@ -132,7 +135,7 @@ impl Handler for ImportRoster {
     }
 }
 
-/// Whom a chunk would concern; changes nothing.
+/// Reports which candidates' exams an import of the chunk would affect. Changes nothing.
 impl Handler for PreviewRoster {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         needs::wanted(&service, &self.body)?;
@@ -157,7 +160,8 @@ impl Handler for PreviewRoster {
 impl Handler for CheckRoster {
     async fn run(mut self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         needs::wanted(&service, &self.body)?;
-        // Codes are made after the check, and no rule depends on which they are.
+        // Missing access codes are generated after the check, and no rule depends on their values, so a placeholder
+        // will do.
         let has_code: Vec<bool> = self
             .body
             .candidates
@@ -183,7 +187,8 @@ impl Handler for CheckRoster {
                 if held_code.is_some() && state.candidate(wanted.id).is_none() {
                     have_codes.push(wanted.id.0);
                 }
-                // Somebody who sits stays in their district for now, so they must fit into both.
+                // A candidate who is sitting an exam stays in their old district for now, so the entry must be valid
+                // for both districts.
                 let both = [&placed(state, &wanted, now, &mut Vec::new()), &wanted];
                 if let Err(rejection) = both.into_iter().try_for_each(|one| state.check_enrolment(one)) {
                     let (column, problem) = (String::new(), rejection.to_string());
@@ -213,7 +218,8 @@ impl Handler for CheckRoster {
     }
 }
 
-/// The candidate as registered now: who sits an exam stays in their district until it is over.
+/// Returns the candidate as they should be stored now. A candidate who is sitting an exam keeps their district until it
+/// is over, and the change is appended to `moves`.
 fn placed(
     state: &state::State,
     wanted: &Candidate,
@@ -231,7 +237,7 @@ fn placed(
     }
 }
 
-/// The candidates that a chunk names, or everything that is wrong with it.
+/// Parses a chunk into candidates, or fails with all of its errors.
 fn checked(service: &Service, chunk: RosterChunk) -> Result<Vec<Candidate>, ServiceError> {
     let Parsed { candidates, errors } = parse(service, chunk)?;
     if errors.is_empty() {
@@ -249,7 +255,7 @@ fn parse(service: &Service, chunk: RosterChunk) -> Result<Parsed, ServiceError> 
         )));
     }
     let is_new = |entry| seats::names_seat(entry) || choices::names_choices(entry);
-    // Our own clients ask first, and leave these out.
+    // Pariksha's own clients check `keeps_seats` first, and omit these fields if it is false.
     if !service.centre.read(state::State::keeps_seats) && chunk.candidates.iter().any(is_new) {
         let why = "not every machine of the main server may know halls and seats yet, nor mediums and electives; leave them out, or finish the upgrade first";
         return Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade));
@@ -289,14 +295,16 @@ fn parse(service: &Service, chunk: RosterChunk) -> Result<Parsed, ServiceError> 
     Ok(Parsed { candidates, errors })
 }
 
-/// The access code that a number keeps. One that was only removed from the roster gets a new one.
+/// Returns the hash of the access code that a candidate number keeps. A number that was removed from the roster and is
+/// in no exam keeps none, and needs a new code.
 fn code_of(state: &state::State, id: CandidateId) -> Option<Hash> {
     state
         .code_hash(id)
         .filter(|_| state.candidate(id).is_some() || !state.exams_of(id).is_empty())
 }
 
-/// The roster may give its numbers to other people, but not those that an exam has used.
+/// Refuses to give a candidate number to a different person if an exam has used it. Numbers that only the roster has
+/// used may be reassigned.
 fn check_not_anothers(state: &state::State, wanted: &Candidate) -> Result<(), (&'static str, String)> {
     let id = wanted.id;
     let mut registrations = state
@@ -321,7 +329,7 @@ fn check_not_anothers(state: &state::State, wanted: &Candidate) -> Result<(), (&
     Err(("number", problem))
 }
 
-/// Texts that would be computed where results are opened with a spreadsheet.
+/// Returns an error for each field that a spreadsheet would evaluate as a formula when the results are opened.
 fn formulas(line: u64, entry: &RosterEntry) -> Vec<InputError> {
     let texts = [
         ("name", &entry.name),
@@ -346,7 +354,8 @@ fn formulas(line: u64, entry: &RosterEntry) -> Vec<InputError> {
         .collect()
 }
 
-/// The candidate that an entry makes of who is registered; what it leaves out stays.
+/// Merges a roster entry into the stored candidate `held`. Fields that the entry omits keep their values. The error is
+/// a column name and a message.
 fn candidate(
     entry: RosterEntry,
     held: Option<&Candidate>,

@@ -1,4 +1,4 @@
-//! Which sets of scores there are, and what changed between two of them.
+//! Lists a sitting's sets of scores, and compares two sets.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +23,7 @@ use crate::{
     query::{CANDIDATES_AT_ONCE, policy_name},
 };
 
-/// Every set of a sitting, finished or not.
+/// Lists every set of scores of a sitting, including unfinished ones.
 impl Handler for ListScoreSets {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
@@ -55,8 +55,7 @@ impl Handler for ListScoreSets {
     }
 }
 
-/// Each candidate whose total or marks of an item differ, one JSON object a line. Everybody who stands in either set is
-/// looked at.
+/// Streams one JSON line for each candidate whose total or item marks differ between the two sets.
 impl Handler for CompareScores {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
@@ -69,7 +68,8 @@ impl Handler for CompareScores {
         };
         let (from, to) = (of(self.from)?, of(self.to)?);
         let warnings = service.score_warnings(to).await?;
-        // The second set has everybody of the first, and who started in what arrived since: scores are never taken back.
+        // Iterating over `to` is enough. Scores are never removed, so it contains every candidate of `from`, and also
+        // those whose attempts have arrived since.
         let centre = service.centre.clone();
         let pages = blocking::run(move || score_pages::pages(&centre, to, CANDIDATES_AT_ONCE)).await??;
         let lines = pages.map(move |rows| {

@@ -9,9 +9,11 @@ use tokio::sync::Notify;
 
 use super::{TICK_MS, Version};
 
-/// Readers wait for a computation that is quicker than this, and so get a current value.
+/// The computation time from which a result is served stale. Readers wait for quicker computations, and so get a
+/// current value.
 const SLOW_MS: u64 = 100;
-/// A page shows a value for one more tick, so trouble appears within five seconds.
+/// The maximum age of a value that is served. A page shows it for one more tick, so problems appear within five
+/// seconds.
 const AGE_MS_MAX: u64 = 5_000 - TICK_MS;
 
 pub(crate) struct SlowValue<V> {
@@ -30,14 +32,16 @@ impl<V> Default for SlowValue<V> {
 }
 
 impl<V> SlowValue<V> {
-    /// Keeps a result if it was slow. The times are those of the monotonic clock.
+    /// Stores `value` if it was slow to compute, and otherwise clears the stored value. `computed_ms` is the
+    /// computation's start and end on the monotonic clock.
     pub(crate) fn put(&self, version: Version, computed_ms: Range<u64>, value: V) {
         let is_slow = computed_ms.end >= computed_ms.start + SLOW_MS;
         *self.last.lock().unwrap_or_else(PoisonError::into_inner) =
             is_slow.then(|| (version, computed_ms.start, Arc::new(value)));
     }
 
-    /// Returns a recent result and asks for the next. After a person has changed something it returns none, so that they see their change.
+    /// Returns the stored value if it is recent, and requests a refresh. Returns `None` if the audit log has grown
+    /// since, so that people see their own changes.
     pub(crate) fn get(&self, (_, audited): Version, now_ms: u64) -> Option<Arc<V>> {
         let (held, began_ms, value) = self.last.lock().unwrap_or_else(PoisonError::into_inner).clone()?;
         (held.1 == audited && now_ms < began_ms + AGE_MS_MAX).then(|| {
@@ -46,7 +50,7 @@ impl<V> SlowValue<V> {
         })
     }
 
-    /// Waits until a reader has taken the last result.
+    /// Waits until a reader has been served the stored value and so requested a refresh.
     pub(crate) async fn refresh_wanted(&self) {
         self.refresh.notified().await;
     }

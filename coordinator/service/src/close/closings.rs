@@ -1,4 +1,5 @@
-//! Closing an exam, and the files of its editions. [`crate::close::sheets`] writes the answer sheets once two officers have approved.
+//! Handlers that close an exam and export the files of its editions. [`crate::close::sheets`] writes the answer sheets
+//! once two officers have approved.
 
 pub(crate) mod conditions;
 mod differences;
@@ -72,7 +73,7 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
         None => further::resit_changes(service, exam, &sittings).await?,
         Some(_) => Vec::new(),
     };
-    // An officer's approval must not end it: the second one looks at the same attempts.
+    // This version ignores approvals, so that the second officer reuses the findings that were cached for the first.
     let version = (
         service.feed_version().0,
         service.report_version(sittings.iter().copied()).1,
@@ -110,7 +111,7 @@ pub(crate) async fn preview(service: &Service, exam: ExamId) -> Result<ClosingPr
     }))
 }
 
-/// The part of a preview that takes a walk over the attempts.
+/// Computes the parts of a closing's preview that require a scan of all attempts.
 async fn findings(service: &Service, sittings: &BTreeSet<SittingId>) -> Result<ClosingPreview, ServiceError> {
     let (mut attempts, [mut open, mut disputed, mut late, mut reopened]) =
         (0, <[Vec<CandidateId>; 4]>::default());

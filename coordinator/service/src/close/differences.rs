@@ -1,4 +1,5 @@
-//! Reads an exam's differences for previews, for its list `changes`, and for the editions that sign them.
+//! Reads an exam's differences, which are the changes made after it opened. They appear in previews, in the exported
+//! list `changes`, and in the editions that sign them.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -14,15 +15,15 @@ use state::{
     differences::{Arrival, Recorded},
 };
 
-/// The rows that are read under one lock of the state.
+/// The maximum number of rows that are read while holding the state's lock.
 pub(crate) const READ_AT_ONCE: usize = 500;
-/// The changes of one group that a preview shows with their values.
+/// The maximum number of changes in one group that a preview shows with their values.
 const GROUP_ROWS_MAX: usize = 500;
 
 /// The header of [`table`].
 pub(crate) const COLUMNS: [&str; 7] = ["time", "by", "number", "about", "field", "old", "new"];
 
-/// The differences with these numbers, a page at a time. Taking a page may block on the disk.
+/// Iterates over the differences with the given `numbers`, a page at a time. Fetching a page may block on the disk.
 fn pages(
     centre: Centre,
     list: (ExamId, Arrival),
@@ -34,19 +35,19 @@ fn pages(
     })
 }
 
-/// All [`pages`] of a list.
+/// Iterates over all differences of a list, as [`pages`] does for a range.
 pub(crate) fn all_pages(centre: Centre, list: (ExamId, Arrival)) -> impl Iterator<Item = Vec<Recorded>> {
     let count = centre.read(|state| state.difference_count(list));
     pages(centre, list, 0..count)
 }
 
-/// The differences that arrived before their closing and have these numbers. Blocks.
+/// Returns the differences with the given `numbers` among those that arrived before their closing. Blocks the thread.
 pub(crate) fn before_closing(centre: Centre, exam: ExamId, numbers: Range<u64>) -> Vec<Difference> {
     let all = pages(centre, (exam, Arrival::BeforeClosing), numbers).flatten();
     all.map(|one| one.difference).collect()
 }
 
-/// A row for each changed field of all of an exam's differences, a page at a time.
+/// Returns a table of all the exam's differences, with one row for each changed field, a page at a time.
 pub(crate) fn table(centre: Centre, exam: ExamId) -> impl Iterator<Item = Vec<Vec<String>>> {
     let both = [Arrival::BeforeClosing, Arrival::AfterClosing]
         .map(|arrival| all_pages(centre.clone(), (exam, arrival)));
@@ -63,7 +64,8 @@ pub(crate) fn table(centre: Centre, exam: ExamId) -> impl Iterator<Item = Vec<Ve
     })
 }
 
-/// Sorts differences for a preview. `starts` lacks whoever has not begun. Blocks.
+/// Arranges differences for a preview: unusual ones are listed singly, and the rest are grouped. A candidate who is
+/// missing from `starts` has not begun. Blocks the thread.
 pub(crate) fn arrange(
     centre: &Centre,
     exam: ExamId,
@@ -95,7 +97,7 @@ pub(crate) fn arrange(
             group.first.push(shown(one));
         }
     }
-    // Names come first, so that a flood of other changes cannot bury a swap.
+    // Changes of names come first, so that a flood of other changes cannot hide that a person was swapped.
     unusual.sort_by_key(|one| {
         (
             one.attention,

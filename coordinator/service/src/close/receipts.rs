@@ -1,5 +1,5 @@
-//! What the centre says of a candidate's receipt: is it genuine, is the submission held, was the published score computed
-//! from exactly those responses.
+//! Verifies a candidate's receipt: whether it is genuine, whether the centre stores the submission, and whether the
+//! score was computed from exactly those responses.
 
 use ops_api::{ReceiptAnswer, machines::logs::CheckReceipt};
 use protocol::{
@@ -44,7 +44,8 @@ impl Handler for CheckReceipt {
     }
 }
 
-/// `contradicted`: whether the log is held as far as the receipt's mark and says otherwise.
+/// Builds the verdict on a receipt. `contradicted` is true if the centre's copy of the log reaches the receipt's
+/// checkpoint and disagrees with it.
 fn answer(
     state: &state::State,
     attempt: Option<MergedAttempt>,
@@ -55,7 +56,8 @@ fn answer(
     let mut differences = Vec::new();
     let genuine = is_genuine(state, signed, &mut differences);
     let is_sealed = state.are_answers_sealed(receipt.attempt.sitting);
-    // A forged receipt would test a guess at somebody's sealed answers.
+    // While answers are sealed, compare only genuine receipts. A forged one could be used to test a guess at somebody's
+    // answers.
     let may_compare = genuine || !is_sealed;
     let attempt = attempt.filter(|_| may_compare);
     let held = may_compare && is_held(state, attempt.as_ref(), receipt, contradicted, &mut differences);
@@ -81,7 +83,7 @@ fn answer(
     } else if held_digest.is_some_and(|digest| digest != in_time) {
         differences.push(format!("{now} are not those of the receipt"));
     }
-    // An adopted sitting has scores before its closing.
+    // Ignore scores while the answers are sealed. A sitting that an exam adopted can have scores before it is closed.
     let set = state
         .current_scores(receipt.attempt.sitting)
         .filter(|_| !is_sealed);
@@ -120,7 +122,8 @@ fn answer(
     }
 }
 
-/// An exam has no stored scores: its results are computed from the signed answer sheets. Returns the sheet's policy and digest.
+/// Returns the late policy and the responses' digest from the candidate's signed answer sheet. Exams have no stored
+/// scores, because their results are computed from the sheets.
 fn on_sheet(
     state: &state::State,
     receipt: &Receipt,
@@ -138,7 +141,8 @@ fn on_sheet(
     (policy, Some(attempt.merged(receipt.paper).digest(policy)))
 }
 
-/// Whether the receipt is for the submission by a person that stands: then all of it counts.
+/// Returns whether a person handed the attempt in and the receipt is for the submission that is in force. All of that
+/// submission's responses then count.
 fn is_handed_in(attempt: &MergedAttempt, receipt: &Receipt) -> bool {
     let standing = attempt.submission().map(|standing| standing.submission.digest);
     attempt.handed_in().is_some() && standing == Some(receipt.digest)
@@ -160,7 +164,8 @@ fn is_genuine(state: &state::State, signed: &SignedReceipt, differences: &mut Ve
     }
 }
 
-/// The submission is among the attempt's, and the log that the receipt names holds the frame it is bound to.
+/// Returns whether the centre stores both the receipt's submission and the log frame that the receipt is bound to. If
+/// not, appends the reason to `differences`.
 fn is_held(
     state: &state::State,
     attempt: Option<&MergedAttempt>,

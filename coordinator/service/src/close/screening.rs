@@ -1,4 +1,4 @@
-//! Screens a closed exam, and opens cases for its leads.
+//! Screens a closed exam for suspiciously similar or fast answers, and opens cases for the resulting leads.
 
 mod namer;
 
@@ -23,7 +23,8 @@ use crate::{
     publish::results::{handler::on_exam, inputs, sheets::Sheets},
 };
 
-/// Of one kind in one sitting. Beyond that, the whole sitting is in doubt.
+/// The maximum number of leads of one kind that are listed for a sitting. More than that put the whole sitting in
+/// doubt.
 const LEADS_MAX: usize = 1_000;
 
 impl Handler for ScreenExam {
@@ -53,7 +54,7 @@ impl Handler for OpenCasesForLeads {
     }
 }
 
-/// The report, and the cases that are not opened yet. Blocks.
+/// Returns the screening report, and the leads whose cases are not opened yet. Blocks the thread.
 fn report(
     service: &Service,
     exam: ExamId,
@@ -110,7 +111,8 @@ fn screen(
         )));
     }
     let mut inputs = inputs::current(service, sheets, None)?;
-    // The committee withholds results while it works through the leads. That changes none of them.
+    // Ignore orders. The committee withholds results while it works through the leads, and that must not change the
+    // leads.
     inputs.decisions.orders.clear();
     let root = sheets.editions.last().map(|one| one.root).unwrap_or_default();
     let key = (root, inputs.clone(), false_leads);

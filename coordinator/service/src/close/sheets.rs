@@ -1,7 +1,7 @@
-//! Computes, stores and signs the answer sheets of an approved edition, outside `apply`.
+//! Computes, stores and signs the answer sheets of an approved edition, outside the state machine's `apply`.
 //!
-//! Whoever leads does it. The sheets depend only on the frozen registrations and on the logs up to their heads, and the salts are derived,
-//! so a new leader computes the same ones and writes only those that are missing.
+//! The Raft leader does this. The sheets depend only on the frozen registrations and on the logs up to their heads, and
+//! the salts are derived. So a new leader computes the same sheets, and writes only the missing ones.
 
 mod corrections;
 mod differences;
@@ -32,14 +32,14 @@ pub use self::draft::Draft;
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 const RETRY_AFTER: Duration = Duration::from_secs(3);
 
-/// Sheets that are made, and proposed, at once.
+/// The number of sheets that are computed and proposed as one batch.
 const SHEETS_AT_ONCE: usize = 500;
 const PIECES_IN_FLIGHT: usize = 3;
 
-/// Who stands in the audit log.
+/// The actor that the audit log names for this task's commands.
 const BY: &str = "coordinator";
 
-/// Why sheets could not be made.
+/// The reasons why answer sheets cannot be computed, stored or signed.
 #[derive(Debug, thiserror::Error)]
 #[expect(missing_docs, reason = "the messages explain the variants")]
 pub enum SheetError {
@@ -63,7 +63,7 @@ pub enum SheetError {
     Failed(String),
 }
 
-/// What the work on sheets needs.
+/// Computes, stores and signs answer sheets.
 #[derive(Clone)]
 pub struct Sheets {
     /// Reads the attempts, and proposes the sheets.
@@ -73,7 +73,8 @@ pub struct Sheets {
 }
 
 impl Sheets {
-    /// At the leader, finishes the editions and adoptions that officers have approved, until the token is cancelled.
+    /// Until `stop` is cancelled, finishes the editions and adoptions that officers have approved. Does nothing while
+    /// this coordinator is not the leader.
     pub(crate) async fn run(self, stop: CancellationToken) {
         let work = async {
             loop {
@@ -86,7 +87,8 @@ impl Sheets {
         stop.run_until_cancelled(work).await;
     }
 
-    /// Says whether all went well. One exam's trouble does not hold up another.
+    /// Finishes all pending editions and any adoption, and returns whether all succeeded. A failure in one exam does
+    /// not hold up the others.
     async fn finish_pending(&self) -> bool {
         let pending: Vec<_> = self.centre.read(|state| {
             let writing = state
@@ -136,7 +138,7 @@ impl Sheets {
         written.buffer_unordered(PIECES_IN_FLIGHT).try_collect().await
     }
 
-    /// Proposes parts, in as many commands as they need.
+    /// Proposes `parts`, split over as many commands as the size limit requires.
     pub(crate) async fn store(
         &self,
         exam: ExamId,
@@ -196,7 +198,6 @@ impl Sheets {
         Ok(())
     }
 
-    /// Runs work on a thread that may block.
     pub(crate) async fn blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Self) -> Result<T, SheetError> + Send + 'static,

@@ -6,7 +6,7 @@ use state::{AccessChange, State};
 pub(super) const OF_WRITE_OFF: &str =
     "whoever has no attempt gets the status `not received`, and every publication lists the write-off";
 
-/// What is risky only while fewer than three officers can sign in.
+/// Returns a warning for access changes that are risky while fewer than three officers can sign in.
 pub(super) fn of_access(state: &State, change: &AccessChange) -> Option<String> {
     let officers: Vec<_> = state
         .accounts()
@@ -22,7 +22,7 @@ pub(super) fn of_access(state: &State, change: &AccessChange) -> Option<String> 
     }
 }
 
-/// What the removal of a site's last node costs.
+/// Returns the warning that is shown before a site's last node is removed.
 pub(super) fn of_removal(state: &State, node: NodeId) -> Option<String> {
     let district = &state.district(state.node(node)?.district)?.name;
     Some(format!(
@@ -30,7 +30,8 @@ pub(super) fn of_removal(state: &State, node: NodeId) -> Option<String> {
     ))
 }
 
-/// Names the holders whose shares one officer could get at.
+/// Returns a warning that names the share holders who are not officers. A single officer could have used their
+/// invitations, and so could read their shares.
 pub(super) fn of_dealing(state: &State, holders: &[String]) -> Option<String> {
     let others: Vec<&str> = holders
         .iter()

@@ -1,11 +1,13 @@
-//! Turns a command into a request for a second officer where an exam asks for one. The state says where that is.
+//! Turns a command into a request for a second officer's approval when its exam requires one. The state machine decides
+//! which commands need this.
 
 use ops_api::ActKind;
 use state::{Act, Command, Needs, SubjectCommand, countersigned::Countersigned};
 
 use crate::{Caller, Remedy, Service, ServiceError, access::approvals};
 
-/// Proposes a command, or fails with [`crate::ErrorKind::AwaitsApproval`].
+/// Proposes `command`. If it still needs a second officer, records the caller's approval and fails with
+/// [`crate::ErrorKind::AwaitsApproval`].
 pub(crate) async fn propose(
     service: &Service,
     caller: &Caller,
@@ -17,8 +19,9 @@ pub(crate) async fn propose(
     Ok(())
 }
 
-/// Does nothing if the caller may do all of this alone. Otherwise gives their approval: `true` if it was the second, and
-/// [`crate::ErrorKind::AwaitsApproval`] if it was the first.
+/// Returns `false`, having done nothing, if the caller may run all of `commands` alone. Otherwise submits the caller's
+/// approval of those that need it, and proposes the rest. Returns `true` if all have now been carried out, and fails
+/// with [`crate::ErrorKind::AwaitsApproval`] if any still waits for a second officer.
 pub(crate) async fn request_all(
     service: &Service,
     caller: &Caller,
@@ -27,7 +30,8 @@ pub(crate) async fn request_all(
     request_all_because(service, caller, commands, None).await
 }
 
-/// The same, where the service has a reason of its own for two officers, which the state cannot see.
+/// Like [`request_all`]. `why` is an additional reason to require two officers, which the service knows and the state
+/// machine cannot see.
 pub(crate) async fn request_all_because(
     service: &Service,
     caller: &Caller,

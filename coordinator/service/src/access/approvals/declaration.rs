@@ -1,4 +1,5 @@
-//! What an act declares about itself. Lists, previews and both approvals read this, and know no act by name.
+//! The description that each act provides of itself. Request lists, previews and both approvals use only this
+//! description, so they need no code for particular acts.
 
 use std::pin::Pin;
 
@@ -13,15 +14,16 @@ use crate::{Caller, Service, ServiceError};
 /// Work that starts only when it is awaited, which is after the state's lock has been released.
 type Deferred<'a, T> = Pin<Box<dyn Future<Output = Result<T, ServiceError>> + Send + 'a>>;
 
-/// Gives an act's declaration. It is a trait because its implementation, [`crate::access::acts`], uses the handlers that use this module.
+/// Builds an act's [`Declaration`]. This is a trait to avoid a module cycle: its implementation, in
+/// [`crate::access::acts`], uses handlers that use this module.
 pub(crate) trait Declare {
-    /// Runs under the state's lock for every listed request, so slow work belongs into the preview or a condition.
+    /// Runs under the state's lock for every listed request, so slow work belongs in the preview or a condition.
     fn declare<'a>(&'a self, state: &State, service: &'a Service, caller: &'a Caller) -> Declaration<'a>;
 }
 
-/// An act's kind, its exam, its preview, and what each approval needs.
+/// An act's kind, exam, preview, warnings, and the preconditions that are checked at each approval.
 pub(crate) struct Declaration<'a> {
-    /// The fields of a request that depend on its act. An empty `what` stands for the state's own words.
+    /// The fields of a pending request that depend on its act. If `what` is empty, `State::describe` supplies it.
     pub(crate) facts: Box<PendingRequest>,
     pub(crate) preview: Option<Deferred<'a, ActPreview>>,
     pub(crate) warnings: Vec<Deferred<'a, Option<String>>>,
@@ -49,7 +51,8 @@ impl<'a> Declaration<'a> {
         self
     }
 
-    /// Sets what the second officer reads. Pass the function that the act's preview operation calls for the first.
+    /// Sets the preview that the second officer reads. Pass the same computation that the act's preview operation runs
+    /// for the first officer.
     pub(crate) fn preview<P: Into<ActPreview>>(
         mut self,
         work: impl Future<Output = Result<P, ServiceError>> + Send + 'a,
@@ -58,7 +61,8 @@ impl<'a> Declaration<'a> {
         self
     }
 
-    /// Adds a warning that is too slow to find for a list. The second officer reads it with the preview.
+    /// Adds a warning that is too slow to compute when requests are listed. The second officer reads it with the
+    /// preview.
     pub(crate) fn warns(
         mut self,
         work: impl Future<Output = Result<Option<String>, ServiceError>> + Send + 'a,
@@ -67,7 +71,7 @@ impl<'a> Declaration<'a> {
         self
     }
 
-    /// Adds what must hold at each approval, and what the state machine cannot check.
+    /// Adds a precondition that is checked at each approval. Use it for rules that the state machine cannot check.
     pub(crate) fn needs(
         mut self,
         condition: impl Future<Output = Result<(), ServiceError>> + Send + 'a,

@@ -1,4 +1,4 @@
-//! What waits for a second officer, with everything that they agree to, and their approval of it.
+//! Handlers that list and show the requests waiting for a second officer, and that approve them.
 
 use ops_api::{
     access::approvals::{ApproveRequest, ConfirmRequest, GetRequest, ListRequests, PendingRequest},
@@ -69,7 +69,7 @@ impl Handler for GetRequest {
     }
 }
 
-/// Adds the fields that every request has to those that its act declares.
+/// Completes `facts`, which the act declared, with the fields that every pending request has.
 fn describe(state: &State, row: &ApprovalRow, mut facts: PendingRequest) -> PendingRequest {
     if facts.what.is_empty() {
         facts.what = state.describe(&row.act);

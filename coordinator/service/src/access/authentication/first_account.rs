@@ -1,4 +1,4 @@
-//! The link by which the only officer of an installation on one PC makes their account.
+//! The one-time link with which the only officer of a one-PC installation creates their account.
 
 use ops_api::{
     access::accounts::{Profile, Secret},
@@ -10,7 +10,7 @@ use state::{Command, Credentials, SubjectCommand, one_pc::OnePcCommand};
 use super::{sign_in, strength};
 use crate::{Caller, ErrorKind, Handler, Service, ServiceError, access::accounts};
 
-/// 96 bits: too many to guess, and few enough to type at another computer.
+/// The length of the link's code. 96 bits are too many to guess, and few enough to type at another computer.
 const CODE_BYTES: usize = 12;
 
 impl Handler for GetFirstLink {
@@ -56,7 +56,8 @@ impl Handler for MakeFirstAccount {
     }
 }
 
-/// The code covers the number of former officers, so a used link stays void when its account is removed.
+/// Derives the link's code, or returns `None` if no first account is awaited. The MAC covers the number of former
+/// officers, so a used link stays invalid after its account is removed.
 fn code(service: &Service) -> Option<String> {
     let former = service
         .centre

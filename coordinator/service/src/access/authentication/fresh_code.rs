@@ -6,7 +6,8 @@ use super::sign_in;
 use crate::{Caller, ErrorKind, Remedy, Service, ServiceError, access::accounts};
 
 impl Service {
-    /// Uses up the code, at every coordinator. A wrong one counts as a wrong try. Callers without an app pass.
+    /// Checks the caller's authenticator code and marks it as used on all coordinators. A wrong code counts as a failed
+    /// try. Callers without an authenticator app need no code.
     pub(crate) async fn require_fresh_code(
         &self,
         caller: &Caller,

@@ -1,7 +1,7 @@
-//! Counts tries at a password, code or invitation, before they are checked.
+//! Rate-limits tries at a password, code or invitation. Each try is counted before its secret is checked.
 //!
-//! The replicated state counts for the whole centre. Each coordinator also counts in memory. That bounds what it proposes, and is all
-//! there is without a majority.
+//! The replicated state counts tries for the whole centre. Each coordinator also counts them in memory, which bounds
+//! the Raft entries that it proposes and is the only limit while there is no majority.
 
 use daemon::Clock;
 use state::{
@@ -15,17 +15,19 @@ use super::{
 };
 use crate::{Caller, ErrorKind, Service, ServiceError};
 
-/// One try. It counts as wrong unless it is [released](Service::release_guess).
+/// One try at a secret. It counts as failed unless it is [released](Service::release_guess).
 pub(super) struct Guess {
     this: Try,
-    /// Strangers have used up the account's tries. The caller may learn nothing, unless both password and code are right.
+    /// Whether the account's limit on tries from unfamiliar networks ("strangers") is exhausted. The reply must then
+    /// reveal nothing unless both password and code are right.
     pub(super) is_crowded: bool,
-    /// Whether this coordinator has counted it among the strangers' tries.
+    /// Whether this coordinator has counted the try against its in-memory limit for unfamiliar networks.
     is_strangers: bool,
 }
 
 impl Service {
-    /// `account` is that of `name`, if there is one.
+    /// Counts a new try at the account called `name`, or fails if the caller is locked out. `account` is `None` if no
+    /// account has that name.
     pub(super) async fn begin_guess(
         &self,
         caller: &Caller,
@@ -48,7 +50,8 @@ impl Service {
         Ok(self.count(caller, this).await)
     }
 
-    /// Goes on with a crowded guess whose password was right.
+    /// Counts a try at the authenticator code, after the password of a guess with `is_crowded` set turned out to be
+    /// right. Fails if the limit on code tries is exhausted too.
     pub(super) async fn begin_guess_at_code(
         &self,
         caller: &Caller,
@@ -70,7 +73,7 @@ impl Service {
         Ok(guess)
     }
 
-    /// The try was right. Earlier wrong ones still count.
+    /// Stops counting `guess` as a failed try. Earlier failed tries still count.
     pub(super) async fn release_guess(&self, caller: &Caller, guess: &Guess) {
         self.limits.release_at_place(caller, &guess.this);
         if guess.is_strangers {
@@ -79,12 +82,13 @@ impl Service {
         if !guess.is_crowded
             && self.record(caller, AccessCommand::ReleaseTry(guess.this)).await == Recorded::Yes
         {
-            // The caller's next try may come at once.
+            // Wait until the release is applied here, because the caller's next try may arrive at once.
             self.centre.read_barrier(RECORD_WITHIN).await;
         }
     }
 
-    /// From now on, wrong tries from elsewhere do not lock the person out here.
+    /// Records the caller's network as familiar for `account`, so that failed tries from other networks cannot lock the
+    /// person out on this one.
     pub(super) async fn note_own_place(&self, caller: &Caller, account: &Account) {
         let (account, place) = (account.number, self.place(caller, &account.profile.name));
         if self
@@ -108,7 +112,8 @@ impl Service {
         let is_crowded = if has_room {
             self.record(caller, AccessCommand::BeginTry(this)).await == Recorded::Rejected
         } else {
-            // Names without an account share one allowance. A typing error must still be called one when that is used up.
+            // All names without an account share one limit. A mistyped name must still be reported as wrong, not as
+            // rate-limited, when that limit is exhausted.
             this.account != NO_ACCOUNT
         };
         Guess {
@@ -123,7 +128,8 @@ impl Service {
         self.centre.read(|state| state.admission(this, now))
     }
 
-    /// Keyed, because what is typed in place of a name may be a password.
+    /// Returns the rate-limit key for the caller's network and `name`. It is a keyed hash, because people sometimes
+    /// type their password into the name field.
     fn place(&self, caller: &Caller, name: &str) -> u64 {
         let Some(network) = network(caller) else {
             return SESSION_PLACE;

@@ -1,32 +1,34 @@
-//! Ends a session in the console when nobody uses it.
+//! Idle timeout for console sessions.
 //!
-//! The browser does not get the session's token, but one that also says when the person last acted. A later action replaces it. So every
-//! coordinator can tell the idle time, and nothing is stored. The ops API does not take such a token.
+//! The browser does not get the session token itself, but a token that also carries the time of the person's last
+//! action. A later action replaces it. So every coordinator can compute the idle time, and nothing is stored. The ops
+//! API does not accept such tokens.
 
 use cluster::keys::account_secrets as secrets;
 use state::State;
 
 use crate::Service;
 
-/// What NIST SP 800-63B allows with two factors.
+/// The idle timeout: the longest that NIST SP 800-63B allows with two factors.
 const IDLE_MS: i64 = 30 * 60_000;
 
-/// Clicks in quick succession need no new token each.
+/// The minimum age of a browser token before it is renewed, so that quick successive clicks do not each need a new
+/// token.
 const RESTAMP_AFTER_MS: i64 = 60_000;
 
-/// What a browser's token stands for. It is not checked yet.
+/// The contents of a browser's token. The session has not been authenticated yet.
 pub struct BrowserSession {
-    /// For [`super::Credentials`].
+    /// The session token, to be passed in [`super::Credentials`].
     pub token: String,
-    /// Whether the person has done nothing for too long.
+    /// Whether the idle timeout has passed.
     pub is_idle: bool,
-    /// What the browser should hold instead, if this request is an action of the person.
+    /// A replacement token for the browser, if one is due. Send it only if this request is an action of the person.
     pub renewed: Option<String>,
 }
 
 impl Service {
-    /// What a browser holds for a session that is used now. Other tokens stay as they are, and so do all while an earlier coordinator
-    /// may have to read them.
+    /// Stamps a session token with the current time, for a browser to keep. Other kinds of token are returned
+    /// unchanged, and so is every token while a coordinator of an older version may have to read it.
     pub fn browser_token(&self, token: &str) -> String {
         let stamped = secrets::stamp(&self.cluster_key, token, self.clock.for_sign_in());
         stamped
@@ -34,7 +36,7 @@ impl Service {
             .unwrap_or_else(|| token.to_owned())
     }
 
-    /// Reads what [`Self::browser_token`] gave to a browser.
+    /// Decodes a token that [`Self::browser_token`] issued.
     pub fn browser_session(&self, held: &str) -> BrowserSession {
         let opened = self
             .centre
@@ -43,7 +45,7 @@ impl Service {
             .as_ref()
             .map(|(_, acted)| self.clock.for_sign_in().0.saturating_sub(acted.0));
         let token = opened.map_or_else(|| held.to_owned(), |(token, _)| token);
-        // A stamp from the future was made under a wrong clock.
+        // A timestamp far in the future was made under a wrong clock, so that token is renewed too.
         let is_due = idle_ms.is_none_or(|ms| ms < -IDLE_MS || (RESTAMP_AFTER_MS..IDLE_MS).contains(&ms));
         BrowserSession {
             is_idle: idle_ms.is_some_and(|ms| ms >= IDLE_MS),

@@ -1,4 +1,4 @@
-//! What each coordinator counts by itself, in memory: tries at secrets, and the entries that callers cause in the audit log.
+//! Each coordinator's in-memory rate limiters, for tries at secrets and for the audit entries that callers cause.
 
 use std::{
     collections::HashMap,
@@ -13,30 +13,36 @@ use tokio::sync::Semaphore;
 
 use crate::Caller;
 
-/// Wrong tries at any accounts within the window. An office behind one address has room for typing errors.
+/// The maximum number of failed tries from one address within the window, over all accounts. It leaves room for the
+/// typing errors of an office that shares an address.
 const TRIES_BY_ADDRESS: usize = 50;
 
-/// Right passwords of one account that come without its code. Each is audited.
+/// The maximum number of times within the window that an account's correct password is checked without its code. Each
+/// such check is audited.
 const PASSWORDS_WITHOUT_CODE: usize = 10;
 
-/// Audited refusals of one operation within the window, so that typing errors crowd out nothing else. All unknown callers count as one.
+/// The maximum number of audited refusals per caller and operation within the window, so that typing errors do not
+/// crowd out other entries. All anonymous callers count as one.
 const REFUSALS_BY_CALLER: usize = 10;
 
-/// Each takes a core and 19 MiB, and answers must keep arriving meanwhile.
+/// The maximum number of concurrent password hashes. Each takes a core and 19 MiB, and candidates' answers must keep
+/// arriving meanwhile.
 const HASHES_AT_ONCE: usize = 2;
 
 pub(crate) struct Limits {
-    /// Apart from the addresses, so that a flood of those cannot make it forget.
+    /// Tries from unfamiliar networks, by account and kind of secret. Kept apart from `addresses`, so that a flood of
+    /// addresses cannot evict these counts.
     strangers: RateLimiter<(u64, Guessed)>,
     addresses: RateLimiter<IpAddr>,
-    /// By account and place.
+    /// Tries by account number and `Try::place`, the hash of the caller's network and the name.
     places: RateLimiter<(u64, u64)>,
     without_code: RateLimiter<u64>,
-    /// What was audited within the window, by a hash of who read what.
+    /// Reads of personal data that were audited within the window, keyed by a hash of the reader and what was read.
     pub(super) readings: RateLimiter<blake3::Hash>,
     refusals: RateLimiter<(String, &'static str)>,
     refusals_left_out: Mutex<HashMap<(String, &'static str), u64>>,
-    /// The last TOTP step of each account. The state has it too, except of sign-ins without a leader.
+    /// The last TOTP step that this coordinator accepted for each account without a majority. The replicated state
+    /// records the steps of all other sign-ins.
     totp_steps: Mutex<HashMap<u64, u64>>,
     pub(super) hashing: Arc<Semaphore>,
 }
@@ -59,7 +65,8 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Returns `false` if the caller's address has had too many wrong tries, at this account or at all.
+    /// Counts a try. Returns `false` if the caller's network has had too many failed tries, at this account or over all
+    /// accounts.
     pub(super) fn count_at_place(&self, caller: &Caller, one: &Try, now_ms: u64) -> bool {
         network(caller).is_none_or(|network| self.addresses.try_acquire(network, TRIES_BY_ADDRESS, now_ms))
             && self
@@ -74,7 +81,8 @@ impl Limits {
         self.places.release(&(one.account, one.place));
     }
 
-    /// Returns `false` if the account has had too many wrong tries from places that are not its own.
+    /// Counts a try from an unfamiliar network. Returns `false` if the account has had too many failed tries from such
+    /// networks.
     pub(super) fn count_among_strangers(&self, one: &Try, now_ms: u64) -> bool {
         self.strangers
             .try_acquire((one.account, one.guessed), TRIES_BY_STRANGERS, now_ms)
@@ -84,7 +92,8 @@ impl Limits {
         self.strangers.release(&(one.account, one.guessed));
     }
 
-    /// Returns `false` if the account's password has come too often without its code.
+    /// Counts a password that was sent without its code. Returns `false` if that has happened too often for the
+    /// account.
     pub(super) fn count_without_code(&self, account: u64, now_ms: u64) -> bool {
         self.without_code
             .try_acquire(account, PASSWORDS_WITHOUT_CODE, now_ms)
@@ -94,14 +103,15 @@ impl Limits {
         self.without_code.release(&account);
     }
 
-    /// Returns `false` if this coordinator has accepted the step, or a later one, before.
+    /// Marks a TOTP step as used. Returns `false` if this coordinator has already accepted that step or a later one.
     pub(super) fn use_totp_step(&self, account: u64, step: u64) -> bool {
         let mut steps = self.totp_steps.lock().unwrap_or_else(PoisonError::into_inner);
         let used = steps.entry(account).or_default();
         std::mem::replace(used, step.max(*used)) < step
     }
 
-    /// `None` if this refusal is not audited. Otherwise, how many like it were not since the last one that was.
+    /// Counts a refusal. Returns `None` if it is over the rate limit and must not be audited. Otherwise returns the
+    /// number of similar refusals that were skipped since the last audited one.
     pub(super) fn refusal(&self, caller: &Caller, operation: &'static str, now_ms: u64) -> Option<u64> {
         let key = match caller {
             Caller::Anonymous(_) if operation == SignIn::SPEC.name => (String::new(), operation),
@@ -120,7 +130,8 @@ impl Limits {
     }
 }
 
-/// `None` for somebody who has signed in. One subscriber has a whole /64 of IPv6.
+/// Returns the address by which an anonymous caller is rate-limited, or `None` for an authenticated caller. IPv6
+/// addresses are cut to their /64, because one subscriber has that whole range.
 pub(super) fn network(caller: &Caller) -> Option<IpAddr> {
     let Caller::Anonymous(address) = caller else {
         return None;

@@ -1,4 +1,5 @@
-//! What the audit log says of candidates' personal data: who read it, and nothing of the data itself. A hash chain cannot forget a name.
+//! Audits access to candidates' personal data. The log records who read it, but none of the data itself, because
+//! nothing can be erased from a hash chain.
 
 use daemon::Clock;
 use ops_api::{Parameters, PersonalData, Spec};
@@ -7,7 +8,7 @@ use state::{State, access::AccessCommand};
 use super::records::Recorded;
 use crate::{Caller, ErrorKind, Service, ServiceError};
 
-/// The parameters that say whose data was read. No other reaches the log.
+/// The request parameters that identify whose data was read. No other parameter is included in a read's audit entry.
 const SUBJECTS: [&str; 13] = [
     "candidate",
     "district",
@@ -24,14 +25,14 @@ const SUBJECTS: [&str; 13] = [
     "venue",
 ];
 
-/// The parameter with the words of a search. It tells one reading from another, and is never logged.
+/// The parameter that contains a search's text. It distinguishes one read from another, but is never logged.
 pub(super) const SEARCH_WORDS: &str = "text";
 
 const SUBJECT_CHARS_MAX: usize = 250;
 
 impl Service {
-    /// Enters a successful operation in the audit log if it gave out personal data. The pages of one list, and a page of the console
-    /// that asks again, get one entry.
+    /// Audits a successful operation if it returned personal data. Repeats within the rate limiter's window, such as
+    /// further pages of a list or a console page that refreshes, share one entry.
     pub(crate) async fn audit_reading(&self, caller: &Caller, spec: Spec, parameters: &Parameters) {
         let PersonalData::Shows(what) = spec.personal_data else {
             return;
@@ -59,14 +60,15 @@ impl Service {
     }
 }
 
-/// Why an operation was refused, in words that the audit log may keep.
+/// Returns the reason for a refusal, reworded where the error message might quote personal data, so that the audit log
+/// may keep it.
 pub(super) fn reason(spec: Spec, error: &ServiceError) -> String {
     let may_quote = spec.personal_data != PersonalData::None;
     let why = match error.kind {
         ErrorKind::Conflict if may_quote => "it contradicts what is stored",
         ErrorKind::Invalid if may_quote => "a value is not allowed",
         ErrorKind::NotFound if may_quote => "something that it names is not there",
-        // The others are about the caller, or give counts.
+        // The remaining messages contain no candidate's personal data: they are about the caller, or give counts.
         _ => return error.message.clone(),
     };
     let numbers = error.message.split("candidate ").skip(1).filter_map(|after| {

@@ -1,5 +1,5 @@
-//! Proposes what the coordinators record of sign-ins and readings. People must get in and read while the centre is in trouble, so
-//! nothing here waits long, and nothing fails for want of a majority.
+//! Proposes best-effort records of sign-ins and of reads of personal data. People must be able to sign in and read
+//! while the centre is unhealthy, so nothing here waits long or fails for lack of a majority.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use crate::{Caller, Service};
 
 pub(super) const RECORD_WITHIN: Duration = Duration::from_secs(2);
 
-/// What came of a record.
+/// The outcome of proposing an access record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Recorded {
     Yes,
@@ -28,7 +28,7 @@ impl Service {
             caller.audit_name(),
             Command::Subject(SubjectCommand::Access(command)),
         );
-        // Boxed, because this is a part of every operation's future.
+        // Boxed, because this future would otherwise enlarge the future of every operation.
         match tokio::time::timeout(RECORD_WITHIN, Box::pin(self.centre.propose(&by, command))).await {
             Ok(Ok(_)) => Recorded::Yes,
             Ok(Err(ProposeError::Rejected(_))) => Recorded::Rejected,

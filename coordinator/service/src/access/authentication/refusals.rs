@@ -1,4 +1,4 @@
-//! Enters refused requests in the audit log.
+//! Records refused requests in the audit log.
 
 use std::time::Duration;
 
@@ -9,13 +9,13 @@ use state::{Command, State};
 use super::personal_data::{self, SEARCH_WORDS};
 use crate::{Caller, ErrorKind, Service, ServiceError};
 
-/// The caller waits for the entry, so that the log has it before their next request.
+/// How long the caller waits for the audit entry. Waiting puts the entry in the log before the caller's next request.
 const WRITE_WITHIN: Duration = Duration::from_secs(1);
 
 const TEXT_CHARS_MAX: usize = 300;
 
 impl Service {
-    /// Returns the error. It is audited if somebody was not allowed to do something, or a change was rejected.
+    /// Audits `error` if it is a denied permission or a rejected change, and returns it unchanged.
     pub(crate) async fn audit_refusal(
         &self,
         caller: &Caller,
@@ -51,7 +51,7 @@ impl Service {
         let Some(left_out) = self.limits.refusal(caller, spec.name, self.clock.monotonic_ms()) else {
             return error;
         };
-        // What is typed in place of a name may be a password.
+        // Log an account name only if it exists, because people sometimes type their password into the name field.
         let is_shown = |(name, value): &&(String, String)| {
             name != SEARCH_WORDS
                 && (name != "account" || self.centre.read(|state| state.account(value).is_ok()))

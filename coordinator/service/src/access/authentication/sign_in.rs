@@ -14,7 +14,7 @@ use super::{
 };
 use crate::{Caller, ErrorKind, Handler, Service, ServiceError, access::accounts, blocking};
 
-/// One exam day.
+/// The lifetime of a session, which covers one exam day.
 const SESSION_MS: i64 = 12 * 3_600_000;
 
 impl Handler for SignIn {
@@ -43,7 +43,7 @@ impl Handler for SignIn {
         if has_majority {
             record_sign_in(&service, &account, totp_step).await?;
         } else if totp_step.is_none_or(|step| service.limits.use_totp_step(account.number, step)) {
-            // People must be able to see what is wrong with the centre.
+            // Allow the sign-in without a majority, because people must be able to see what is wrong with the centre.
             tracing::warn!(
                 account = account.profile.name,
                 "signed in without a majority, so the audit log lacks it"
@@ -91,7 +91,9 @@ impl Handler for SignOut {
     }
 }
 
-/// Whether this officer approved alone until a second one came. Their sessions are void, and they set up an app at the next sign-in.
+/// Returns whether the account of a one-PC installation needs an authenticator app and has none. This happens to an
+/// officer who approved alone until a second one was added. Their sessions are invalid, and they set up an app at the
+/// next sign-in.
 pub(super) fn lacks_authenticator(state: &State, account: &Account) -> bool {
     state.is_one_pc()
         && account
@@ -101,7 +103,8 @@ pub(super) fn lacks_authenticator(state: &State, account: &Account) -> bool {
         && state.needs_authenticator(&account.profile)
 }
 
-/// Sets the password and signs the person in. Somebody who needs an app first gets its address, and comes again with a code.
+/// Sets the password and signs the person in. If the account needs an authenticator app and `code` is `None`, only
+/// returns the TOTP URI, and the person calls again with a code.
 async fn enrol(
     service: &Service,
     caller: &Caller,
@@ -146,13 +149,14 @@ fn own_name(caller: &Caller) -> Result<&str, ServiceError> {
 fn find(service: &Service, name: &str) -> Result<Option<Account>, ServiceError> {
     service.require_membership()?;
     service.require_upgrade()?;
-    // Every account's name is compared with it, under the state's lock.
+    // Bound the name's length, because it is compared with every account's name under the state's lock.
     Ok(Some(name)
         .filter(|name| name.len() <= 2 * state::bounds::NAME_BYTES_MAX)
         .and_then(|name| accounts::find(service, name).ok()))
 }
 
-/// For a secret that counts alone, and so is not checked once strangers have used up their tries.
+/// Counts a try at a secret that is the only factor. Such a secret must not be checked once the limit for unfamiliar
+/// networks is exhausted, so this then fails.
 async fn begin_open_guess(
     service: &Service,
     caller: &Caller,
@@ -166,7 +170,8 @@ async fn begin_open_guess(
     Ok(guess)
 }
 
-/// `found` is the account of `name`, and is given back if the password is its own.
+/// Checks a password under the rate limits, and returns the account if it is right. `found` is the account called
+/// `name`, if one exists.
 async fn check_password(
     service: &Service,
     caller: &Caller,
@@ -181,8 +186,9 @@ async fn check_password(
     Ok(account)
 }
 
-/// An officer's first step; `Ok` asks for the code. Over a limit it asks without looking at the password. That tells a guesser nothing,
-/// writes nothing, and lets the officer go on.
+/// Handles the first step of a two-factor sign-in. `Ok` means that the client should ask for the code. Over the limit
+/// for passwords without a code, or for unfamiliar networks, it returns `Ok` without checking the password. That
+/// reveals nothing to a guesser, writes nothing, and lets the officer continue.
 async fn check_password_without_code(
     service: &Service,
     caller: &Caller,
@@ -221,7 +227,8 @@ async fn check_password_without_code(
     is_right.map(drop)
 }
 
-/// Returns the code's time step. Wrong tries of strangers do not keep the officer out, but then no error says which secret was wrong.
+/// Checks both password and code, and returns the code's TOTP step. Failed tries from unfamiliar networks do not lock
+/// the officer out, but once they exhaust their limit, errors no longer reveal which secret was wrong.
 async fn check_both(
     service: &Service,
     caller: &Caller,
@@ -260,7 +267,7 @@ async fn is_password(
     .await
 }
 
-/// `None` if the person has no app.
+/// Unwraps the account's TOTP secret. Returns `None` if the person has no authenticator app.
 pub(super) fn totp_secret(service: &Service, account: &Account) -> Result<Option<Vec<u8>>, ServiceError> {
     let wrapped = account
         .credentials
@@ -271,7 +278,7 @@ pub(super) fn totp_secret(service: &Service, account: &Account) -> Result<Option
     secret.transpose().map_err(ServiceError::fault)
 }
 
-/// Returns the code's time step.
+/// Checks that `code` is right and unused, and returns its TOTP step.
 pub(super) fn check_code(
     service: &Service,
     account: &Account,
@@ -304,7 +311,7 @@ fn is_invited(service: &Service, account: &Account, typed: &str) -> bool {
 }
 
 pub(super) async fn hash_password(service: &Service, password: Secret) -> Result<String, ServiceError> {
-    // An earlier coordinator compares what is typed as it is.
+    // Normalise only once all coordinators are upgraded, because older versions compare the password exactly as typed.
     let password = if service.centre.read(State::keeps_access_records) {
         secrets::normalise(&password.0)
     } else {
@@ -334,7 +341,8 @@ async fn set_credentials(
     service
         .propose(&Caller::Person(account.profile.clone()), command)
         .await?;
-    // If officers have reset it since, a session for these credentials is worth nothing, as it should be.
+    // Return the credentials that were just set, not the stored ones. If officers have reset the account meanwhile, a
+    // session made from them is then invalid, as it should be.
     Ok(Account {
         credentials: Some(credentials),
         ..next_generation(service, account).await?
@@ -367,7 +375,8 @@ async fn record_sign_in(
         .map(drop)
 }
 
-/// The permit moves to the thread, so a caller who hangs up does not free it early.
+/// Runs password hashing on a blocking thread, with bounded concurrency. The permit moves to that thread, so a caller
+/// who disconnects does not free it early.
 async fn hashing<T: Send + 'static>(
     service: &Service,
     work: impl FnOnce() -> T + Send + 'static,

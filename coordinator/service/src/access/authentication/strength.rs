@@ -1,5 +1,6 @@
-//! Which new passwords are refused, by NIST SP 800-63B: short and common ones, patterns, and those made of what an attacker knows.
-//! There is no rule about capitals, digits or signs. Signing in never asks this, so older passwords keep working.
+//! Rejects weak new passwords, following NIST SP 800-63B: short or common passwords, patterns, and passwords built from
+//! names that an attacker knows. There is no rule about capitals, digits or symbols. Signing in never runs this check,
+//! so older passwords keep working.
 
 use std::{collections::HashSet, ops::RangeInclusive};
 
@@ -10,10 +11,12 @@ use crate::ServiceError;
 
 const PASSWORD_CHARS: RangeInclusive<usize> = 12..=200;
 
-/// Characters that do not follow from those before them. A few words have twenty, and `abcd1234wxyz` has three.
+/// The minimum number of characters that do not follow from those before them. A passphrase of a few words has twenty,
+/// and `abcd1234wxyz` has three.
 const UNPREDICTABLE_CHARS_MIN: usize = 6;
 
-/// A shorter part of a name stands in too many words.
+/// The minimum length of a part of a name that is looked for in a password. Shorter parts occur in too many ordinary
+/// words.
 const NAME_PART_CHARS_MIN: usize = 3;
 
 const PRODUCT_NAMES: [&str; 3] = ["pariksha", "pareeksha", "परीक्षा"];
@@ -26,7 +29,7 @@ const KEYBOARD_ROWS: [&str; 5] = [
     "zxcvbnm,./",
 ];
 
-/// The error says why, and never quotes the password.
+/// Rejects a weak password for the account named `account`. The error gives the reason, and never quotes the password.
 pub(super) fn check(password: &str, account: &str) -> Result<(), ServiceError> {
     match weakness(&normalise(password), &normalise(account).to_lowercase()) {
         None => Ok(()),
@@ -71,7 +74,7 @@ fn without_names(plain: &str, account: &str) -> String {
         .fold(plain.to_owned(), |rest, name| rest.replace(name, ""))
 }
 
-/// Also with a year or the like around it.
+/// Returns whether `plain` is a common password, or one with predictable digits such as a year around it.
 fn is_common(plain: &str) -> bool {
     let word = plain.trim_matches(|sign: char| sign.is_ascii_digit());
     is_common_password(plain) || (is_common_password(word) && is_pattern(&plain.replacen(word, "", 1)))
@@ -86,7 +89,7 @@ fn is_pattern(text: &str) -> bool {
     is_repeated || 1 + unpredictable.count() < UNPREDICTABLE_CHARS_MIN
 }
 
-/// In the alphabet or on the keyboard. A character is its own neighbour.
+/// Returns whether two characters are equal, consecutive code points, or adjacent in a keyboard row.
 fn are_neighbours((one, other): (char, char)) -> bool {
     let distance = |row: &str| Some(row.find(one)?.abs_diff(row.find(other)?));
     u32::from(one).abs_diff(other.into()) <= 1

@@ -1,5 +1,5 @@
-//! Who is ranked among whom in a merit list. Each paper of a sitting is a slot of its own. A resit is none: its result replaces the
-//! candidate's first one, in the slot that they had.
+//! Groups a merit list's candidates into slots, within which percentiles are computed. Each paper of a sitting is a
+//! separate slot. A resit is not a slot: its result replaces the candidate's first result, in their original slot.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,20 +10,21 @@ use state::{ScoreSetKey, State};
 
 use crate::{Service, ServiceError, mark::scoring::score_pages, query::CANDIDATES_AT_ONCE};
 
-/// Decimal places of a resit's total, where it is scaled to its slot's maximum.
+/// The number of decimal places to which a resit's total is rounded after it is scaled to its slot's maximum.
 const SCALED_PLACES: u32 = 4;
 
 /// The result that counts for a candidate.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Counted {
-    /// The sitting within which they are ranked.
+    /// The sitting within which the candidate is ranked.
     pub(crate) slot: SittingId,
-    /// The sitting that has the score.
+    /// The sitting in which the score was earned. It differs from `slot` for a resit.
     pub(crate) scored_in: SittingId,
     pub(crate) sat: Sat,
 }
 
-/// The sittings that a list of the named ones is made from: also their reserves and resits, but none that nobody sat. Blocks.
+/// Returns the sittings that make up the merit list of `named`. Their reserves and resits are added, and sittings that
+/// nobody sat are left out. Blocks the thread.
 pub(crate) fn sittings_of(
     service: &Service,
     named: &BTreeSet<SittingId>,
@@ -34,7 +35,8 @@ pub(crate) fn sittings_of(
             exams.contains(&first_of(state, one.id))
                 && state.all_terms(one).any(|terms| !terms.is_cancelled())
         });
-        // A sitting that takes place must be scored even if the centre has heard of nobody: its district may be cut off.
+        // A sitting that takes place is needed even if the centre has received no attempts, because its district may be
+        // cut off.
         related
             .map(|one| {
                 (
@@ -73,7 +75,8 @@ pub(crate) fn sittings_of(
     Ok(sittings)
 }
 
-/// One result for each candidate of each exam. The scores must be loaded. Blocks.
+/// Returns the result that counts for each candidate in each chain of a sitting, its reserves and its resits. The
+/// scores must already be loaded. Blocks the thread.
 pub(crate) fn counted(
     service: &Service,
     sets: impl Iterator<Item = ScoreSetKey>,
@@ -82,7 +85,7 @@ pub(crate) fn counted(
         sets.map(|set| Ok((state.original_of(set.sitting)?.id, set)))
             .collect::<Result<_, ServiceError>>()
     })?;
-    // Resits come after all papers of their original, and the last result stands.
+    // Order resits after all papers of their original sitting, so that a later result replaces an earlier one.
     sets.sort_by_key(|(original, set)| (*original, set.sitting));
     let mut counted: BTreeMap<(SittingId, CandidateId), Counted> = BTreeMap::new();
     let mut maxima: BTreeMap<SittingId, Decimal> = BTreeMap::new();
@@ -99,7 +102,8 @@ pub(crate) fn counted(
             };
             let is_resit = original != exam;
             let slot = if is_resit {
-                // If their paper was cancelled for all who had it, they are not left in a slot of their own.
+                // If the planned paper was cancelled for everyone who had it, use another slot of the exam, so that the
+                // resit's candidates are not ranked only among themselves.
                 let planned = if maxima.contains_key(&planned) {
                     planned
                 } else {
@@ -116,7 +120,8 @@ pub(crate) fn counted(
             let (mut total, max) = (total?, max?);
             any_slot.entry(exam).or_insert(slot);
             let slot_max = maxima.entry(slot).or_insert(max);
-            // Somebody whose roster lacked an elective has less than the paper's maximum.
+            // Keep the highest maximum, because a candidate whose roster entry lacked an elective has a lower one than
+            // the paper.
             if !is_resit {
                 *slot_max = max.max(*slot_max);
             }
@@ -146,7 +151,8 @@ pub(crate) fn counted(
     Ok(counted.into_values().collect())
 }
 
-/// The paper of `exam` that the candidate's district got; `None` if `sat` was cancelled there.
+/// Returns the sitting whose paper the candidate's district got: `exam` itself or its reserve. Returns `None` if the
+/// sitting `sat` was cancelled for the candidate.
 fn planned_slot(state: &State, exam: SittingId, sat: SittingId, candidate: CandidateId) -> Option<SittingId> {
     let district = |sitting| {
         state
@@ -159,7 +165,8 @@ fn planned_slot(state: &State, exam: SittingId, sat: SittingId, candidate: Candi
     (!terms(sat)?.is_cancelled()).then_some(state.selected(planned.planned, planned.site).planned.id)
 }
 
-/// The sitting with which a chain of reserves and resits began. An original always has the lower number.
+/// Follows a chain of reserves and resits back to its first sitting. The loop ends because an original always has a
+/// lower number than its replacement.
 fn first_of(state: &State, mut sitting: SittingId) -> SittingId {
     while let Some(replacement) = state.replacement(sitting) {
         sitting = replacement.original();

@@ -1,4 +1,5 @@
-//! The mediums and electives in a chunk of the roster. They take a command of their own, which a roster without them never gives.
+//! Imports the mediums and electives in a chunk of the roster. They need a separate command, which is never proposed
+//! for a roster without them.
 
 use ops_api::{Concerned, InputError, OnExam, RosterChunk, RosterEntry};
 use protocol::{
@@ -15,7 +16,7 @@ pub(super) fn names_choices(entry: &RosterEntry) -> bool {
     entry.medium.is_some() || entry.electives.is_some()
 }
 
-/// What the entry leaves out stays as it is `held`.
+/// Merges the entry's medium and electives into `held`. Omitted fields keep their values.
 fn choices(entry: &RosterEntry, held: &Choices) -> Choices {
     Choices {
         medium: entry.medium.as_ref().unwrap_or(&held.medium).to_ascii_lowercase(),
@@ -32,8 +33,8 @@ pub(super) fn fault(line: u64, entry: &RosterEntry) -> Option<InputError> {
     })
 }
 
-/// Refuses a change to a name that a coming paper lacks, if the candidate would then get fewer of its sections, or none. Beside the
-/// right ones, an unknown name may be meant for a later paper.
+/// Refuses a change of electives that names one which an upcoming paper lacks, if the candidate would then get fewer of
+/// that paper's sections, or none. Otherwise an unknown name is accepted, because it may be meant for a later paper.
 pub(super) fn check_offered(
     state: &State,
     wanted: &Candidate,
@@ -64,7 +65,7 @@ pub(super) fn check_offered(
     Ok(())
 }
 
-/// Call it before the roster changes.
+/// Returns the new choices of each entry that names a medium or electives. Call it before the chunk is imported.
 pub(super) fn wanted(state: &State, chunk: &RosterChunk) -> Vec<(CandidateId, Choices)> {
     let one = |entry: &RosterEntry| {
         let id = CandidateId(entry.number);
@@ -84,7 +85,7 @@ pub(super) fn wanted(state: &State, chunk: &RosterChunk) -> Vec<(CandidateId, Ch
         .collect()
 }
 
-/// The open attempts that new electives come too late for.
+/// Returns the open attempts that keep their old electives, because they began before this change.
 pub(super) fn concerned(state: &State, wanted: &[(CandidateId, Choices)], now: Instant) -> Vec<Concerned> {
     let mut all = Vec::new();
     for (id, _) in wanted
@@ -114,7 +115,7 @@ pub(super) fn concerned(state: &State, wanted: &[(CandidateId, Choices)], now: I
     all
 }
 
-/// This coordinator has applied them when it returns.
+/// Proposes the choices, and waits until this coordinator has applied them.
 pub(super) async fn set(
     service: &Service,
     caller: &Caller,

@@ -1,5 +1,5 @@
-//! Whom a changed entry of the roster reaches in the middle of an exam, and what it does there. By what the centre has heard: who
-//! began while a line was cut is not known here, and their node holds to the same rules.
+//! Works out how a changed roster entry affects exams in progress. It uses only what the centre has received: attempts
+//! begun while a site was offline are unknown here, but their node applies the same rules.
 
 use ops_api::{Concerned, OnExam};
 use papers::plural;
@@ -17,7 +17,7 @@ use crate::query::district_name;
 
 const MS_PER_MINUTE: i64 = 60_000;
 
-/// What an entry does to the exams of its candidate. `wanted` is what the file asks for.
+/// Returns the effects on the candidate's exams of changing their roster entry to `wanted`.
 pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concerned> {
     let Some(held) = state.candidate(wanted.id).filter(|held| *held != wanted) else {
         return Vec::new();
@@ -65,7 +65,7 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
         {
             let amendment = state.terms(sitting, held.district).amendment;
             let window = amendment.time.without_late_start(&amendment.apply(sitting));
-            // Thousandths of an hour are seldom whole minutes.
+            // Round to the nearest minute, because extra time is given in thousandths of the duration.
             let minutes = more_time(&window, &attempt, wanted.extra_permille, now)
                 .map(|more_ms| (more_ms + MS_PER_MINUTE / 2).div_euclid(MS_PER_MINUTE));
             match minutes {
@@ -85,7 +85,8 @@ pub(super) fn of(state: &State, wanted: &Candidate, now: Instant) -> Vec<Concern
     all
 }
 
-/// The sitting that is open now, was not begun as far as the centre has heard, and is not to be begun as before.
+/// Finds an open sitting that the candidate has not begun, as far as the centre knows, and that the change closes to
+/// them or moves to another district. Returns it with a description of the effect.
 fn not_begun<'a>(
     state: &'a State,
     held: &Candidate,
@@ -109,7 +110,8 @@ fn not_begun<'a>(
     })
 }
 
-/// How many milliseconds an exam gets that was not handed in by a person; `None` where it is over also with them. Nodes do the same
+/// Returns how many more milliseconds an attempt is due under `extra_permille`, which may be zero or negative. Returns
+/// `None` if a person has handed it in, or if it is over even with that time. Nodes apply the same rule
 /// (`attempts/entitled`).
 fn more_time(sitting: &Sitting, attempt: &MergedAttempt, extra_permille: u16, now: Instant) -> Option<i64> {
     let by_deadline = |submitted: &Submitted| submitted.submission.by == SubmittedBy::Deadline;

@@ -1,5 +1,5 @@
-//! The needs in a chunk of the roster. They take a command of their own, which a roster without needs never gives: such a roster is
-//! imported in the middle of an upgrade too.
+//! Imports the candidates' needs in a chunk of the roster. They take a separate command, which is never proposed for a
+//! roster without needs, so such a roster can be imported even during an upgrade.
 
 use ops_api::{InputError, RosterChunk, RosterEntry};
 use protocol::{
@@ -10,7 +10,8 @@ use state::{Command, State};
 
 use crate::{Caller, Remedy, Service, ServiceError};
 
-/// The needs that a chunk gives or takes back. Refuses before anything is imported if the cluster cannot keep them yet.
+/// Returns the needs that a chunk sets or clears. Fails, before anything is imported, if the chunk sets needs and the
+/// cluster's level does not support them yet.
 pub(super) fn wanted(
     service: &Service,
     chunk: &RosterChunk,
@@ -32,7 +33,7 @@ pub(super) fn wanted(
     }
 }
 
-/// Time without a figure would be told to the candidate and not be given.
+/// Rejects `Need::Time`. It has no amount, so the candidate would be promised extra time and not get any.
 pub(super) fn fault(line: u64, entry: &RosterEntry) -> Option<InputError> {
     entry.needs.as_ref()?.contains(&Need::Time).then(|| InputError {
         line,
@@ -41,7 +42,7 @@ pub(super) fn fault(line: u64, entry: &RosterEntry) -> Option<InputError> {
     })
 }
 
-/// Sets them; this coordinator tells them when it returns.
+/// Proposes the needs, and waits until this coordinator has applied them.
 pub(super) async fn set(
     service: &Service,
     caller: &Caller,

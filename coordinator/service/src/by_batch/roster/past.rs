@@ -1,11 +1,12 @@
-//! Which past sittings had the candidates whose name or roll number a roster changes. The clerk must hear that these results do not
-//! follow: only a person knows whether it is a better spelling or somebody else.
+//! Finds the past sittings of candidates whose name or roll number an import changes. The clerk must be warned that
+//! those results keep the old values, because only a person knows whether the change is a spelling fix or a different
+//! candidate.
 
 use ops_api::PastSitting;
 use protocol::{roster::Candidate, time::Instant};
 use state::State;
 
-/// Call it before the roster changes.
+/// Returns each affected past sitting with its number of renamed candidates. Call it before the chunk is imported.
 pub(super) fn sittings(state: &State, wanted: &[Candidate], now: Instant) -> Vec<PastSitting> {
     let renamed: Vec<&Candidate> = wanted
         .iter()
@@ -16,7 +17,7 @@ pub(super) fn sittings(state: &State, wanted: &[Candidate], now: Instant) -> Vec
         })
         .collect();
     let past = state.past_sittings(now).map(|sitting| {
-        // Whoever had the number before its present holder is not concerned.
+        // Skip sittings in which this candidate number belonged to somebody else.
         let theirs = renamed.iter().filter(|old| {
             let person = state.rostered_person(sitting, old.id);
             person.is_some_and(|person| person.name == old.name && person.roll == old.roll)

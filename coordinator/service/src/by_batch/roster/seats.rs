@@ -1,4 +1,5 @@
-//! The seats in a chunk of the roster. Like needs, they take a command of their own, which a roster without them never gives.
+//! Imports the seats in a chunk of the roster. They need a separate command, which is never proposed for a roster
+//! without seats.
 
 use ops_api::{InputError, RosterChunk, RosterEntry};
 use protocol::{
@@ -15,7 +16,7 @@ pub(super) fn names_seat(entry: &RosterEntry) -> bool {
     entry.centre.is_some() || entry.hall.is_some() || entry.seat.is_some()
 }
 
-/// What the entry leaves out stays as it is `held`.
+/// Merges the entry's centre, hall and seat into `held`. Omitted fields keep their values.
 fn seat(entry: &RosterEntry, held: Seat) -> Seat {
     Seat {
         hall: Hall {
@@ -35,7 +36,7 @@ pub(super) fn fault(line: u64, entry: &RosterEntry) -> Option<InputError> {
     })
 }
 
-/// The seats that a chunk gives or takes back. Call it before the roster changes.
+/// Returns the seats that a chunk sets or clears. Call it before the chunk is imported.
 pub(super) fn wanted(state: &State, chunk: &RosterChunk) -> Seats {
     let one = |entry: &RosterEntry| {
         let id = CandidateId(entry.number);
@@ -54,7 +55,7 @@ pub(super) fn wanted(state: &State, chunk: &RosterChunk) -> Seats {
         .collect()
 }
 
-/// This coordinator has applied them when it returns.
+/// Proposes the seats, and waits until this coordinator has applied them.
 pub(super) async fn set(service: &Service, caller: &Caller, wanted: Seats) -> Result<(), ServiceError> {
     if wanted.is_empty() {
         return Ok(());

@@ -1,4 +1,4 @@
-//! What must hold at each approval of a closing or an exception, beyond what the state checks.
+//! Preconditions for each approval of a closing or an exception, in addition to those that the state machine checks.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,8 @@ use crate::{
     query::CANDIDATES_AT_ONCE,
 };
 
-/// Only the nodes can tell a restored centre that it has signed an edition before. A centre that hears none is let through after a day.
+/// After a restore from backup, fails until half of the nodes are connected or a day has passed. Only the nodes can
+/// tell a restored centre that it had already signed an edition.
 pub(crate) async fn require_nodes_after_restore(service: &Service) -> Result<(), ServiceError> {
     const WAIT_MS: i64 = 24 * 3_600_000;
     let now = service.now();
@@ -53,7 +54,7 @@ pub(crate) async fn require_over(
         return Ok(());
     }
     let worker = service.clone();
-    // A sitting in which somebody writes is named before one that only waits for absentees.
+    // Prefer to report a sitting in which somebody is still answering over one that only waits for absentees.
     let explain = move || {
         let running = verdicts::all_still_sat(&worker, &sittings);
         running
@@ -65,7 +66,8 @@ pub(crate) async fn require_over(
         .map_or(Ok(()), |(_, why)| Err(ServiceError::conflict(why)))
 }
 
-/// The check of [`require_over`] without its explanation, which takes a walk over all candidates.
+/// Returns one of `sittings` that is still running, if any. This is the check of [`require_over`] without the
+/// explanation, which needs a scan of all candidates.
 pub(crate) async fn running_sitting(
     service: &Service,
     exam: ExamId,
@@ -78,7 +80,8 @@ pub(crate) async fn running_sitting(
     blocking::run(move || verdicts::still_sat(&worker, &sittings)).await
 }
 
-/// Counts those who write, and says for whom a sitting still runs, and until when. Blocks.
+/// Returns the number of candidates who are still answering, and a message that explains why the sitting is still
+/// running and until when. Blocks the thread.
 fn why_running(service: &Service, sitting: &Sitting) -> (usize, String) {
     let now = service.now();
     let (candidates, closes) = service.centre.read(|state| {

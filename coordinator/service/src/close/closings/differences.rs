@@ -14,7 +14,7 @@ use crate::{
     close::differences::{READ_AT_ONCE, arrange, before_closing},
 };
 
-/// The differences that the closing of these sittings would sign.
+/// Returns the differences that closing `sittings` would sign.
 pub(super) async fn preview(
     service: &Service,
     exam: ExamId,
@@ -29,7 +29,8 @@ pub(super) async fn preview(
     blocking::run(move || arrange(&centre, exam, all, &starts)).await
 }
 
-/// Leaves out the candidates who are known not to have begun.
+/// Returns when each of `candidates` first began one of `sittings`. Candidates who are known not to have begun are
+/// omitted.
 async fn first_starts(
     service: &Service,
     sittings: &BTreeSet<SittingId>,
@@ -59,7 +60,8 @@ async fn first_starts(
     Ok(starts)
 }
 
-/// Refuses an officer's approval of a closing if their preview had fewer differences than there are now.
+/// Refuses an officer's approval of a closing if the number of differences has changed since their preview, which
+/// showed `seen`. `None` skips the check.
 pub(super) async fn require_seen(
     service: &Service,
     exam: ExamId,

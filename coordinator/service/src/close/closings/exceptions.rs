@@ -1,4 +1,5 @@
-//! What is kept of a closed exam and does not count, and the exceptions by which two officers make it count.
+//! Lists the records that the centre stores for a closed exam but that do not count, and handles the exceptions by
+//! which two officers make them count.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,10 +39,10 @@ use crate::{
     query::district_name,
 };
 
-/// The most sheets that a preview lists beside the unusual ones.
+/// The maximum number of routinely changed sheets that a preview lists. Unusual changes are always listed.
 const LISTED_MAX: usize = 1000;
 
-/// How much attention the change of a sheet needs. A preview lists the sheets in this order.
+/// How closely officers should check a change to a sheet. A preview lists the sheets in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Attention {
     OutsideScope,
@@ -122,7 +123,7 @@ fn arrivals(sheets: &Sheets, exam: ExamId) -> Result<Arrivals, SheetError> {
     })
 }
 
-/// Whose sheets leave out answers that were saved after the end.
+/// Returns the candidates whose sheets have late answers that do not count.
 fn with_late_answers(sheets: &Sheets, exam: ExamId) -> Vec<CandidateId> {
     let leaves_out = |id: &CandidateId| {
         let sheet = sheets
@@ -179,7 +180,7 @@ impl Handler for AdmitException {
     }
 }
 
-/// Makes the exception of an included exam that is closed.
+/// Builds the exception that applies `patches` to another exam that is included in the change and is already closed.
 fn details_act(
     service: &Service,
     exam: ExamId,
@@ -195,7 +196,8 @@ fn details_act(
     act(ClosingCommand::Except(exam, new))
 }
 
-/// Sorts the patches, and makes each keep a medium that the hall has corrected.
+/// Returns the scope of an exception that changes details. Also sorts `patches`, and makes each keep a medium that the
+/// hall has corrected, unless the patch sets one.
 fn details_scope(service: &Service, exam: ExamId, patches: &mut [(CandidateId, Patch)]) -> Scope {
     patches.sort_by_key(|(id, _)| *id);
     for (id, patch) in &mut *patches {
@@ -205,7 +207,7 @@ fn details_scope(service: &Service, exam: ExamId, patches: &mut [(CandidateId, P
     Scope::Details(patches.iter().map(|(id, _)| *id).collect())
 }
 
-/// The exception with the logs as they are now.
+/// Turns the API's request into a validated exception, with the logs' current heads.
 async fn resolve(
     service: &Service,
     exam: ExamId,
@@ -269,7 +271,8 @@ fn patch(new: NewDetails) -> (CandidateId, Patch) {
     (new.candidate, patch)
 }
 
-/// Cached, because it reads all logs of the exam, and both officers ask for it. The heads are part of the key, so arrivals do not end it.
+/// Computes an exception's preview. The comparison of sheets is cached, because it reads all the exam's logs and both
+/// officers request it. The log heads are part of the cache key, so arriving records need not invalidate it.
 pub(crate) async fn preview(
     service: &Service,
     exam: ExamId,
@@ -362,7 +365,8 @@ async fn compare(
     ))
 }
 
-/// The line of a sheet with those of the new details that a result depends on.
+/// Returns the candidate's sheet as a JSON line, with the patch's category, disability and medium applied. These are
+/// the details that a result depends on.
 fn patched_sheet(state: &State, exam: ExamId, id: CandidateId, patch: &Patch) -> Option<Vec<u8>> {
     let (sheet, patch) = (state.sheet(exam, id)?.sheet().ok()?, patch.clone());
     serde_json::to_vec(&Sheet {
@@ -422,7 +426,8 @@ fn changed_sheet(scope: &Scope, before: Option<&Sheet>, after: &Sheet) -> Change
     (attention, after.candidate, changes)
 }
 
-/// The sheet's medium, where the hall made it another than the registration's. A new sheet is made from the registration.
+/// Returns the sheet's medium if the hall corrected it, so that it differs from the registration's. A new sheet is made
+/// from the registration, and would otherwise lose the correction.
 fn corrected_medium(state: &State, exam: ExamId, id: CandidateId) -> Option<String> {
     let medium = state.sheet(exam, id)?.sheet().ok()?.medium;
     (medium != state.registered(exam, id)?.registration.choices.medium).then_some(medium)

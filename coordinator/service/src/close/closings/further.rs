@@ -1,5 +1,5 @@
-//! What a further edition of a closed exam would sign differently, although nobody asked for that. The previews of an exception and of a
-//! resit's closing find it by making the manifest and the sheets as the signer will, and comparing them with the signed ones.
+//! Finds the unintended changes that a further edition of a closed exam would sign. The previews of an exception and of
+//! a resit's closing build the manifest and the sheets as the signer will, and compare them with the signed ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,8 @@ use results::listed::{self, manifests, sheets::differences_beside_attempts};
 
 use crate::{Service, ServiceError};
 
-/// The exam's next edition for a preview, still without its sittings or its exception.
+/// Builds a placeholder for the exam's next edition, for use in previews. The caller fills in its sittings or its
+/// exception.
 pub(super) fn edition(service: &Service, exam: ExamId, heads: Heads) -> Edition {
     Edition {
         number: service
@@ -28,7 +29,8 @@ pub(super) fn edition(service: &Service, exam: ExamId, heads: Heads) -> Edition 
     }
 }
 
-/// How the next manifest would differ from the last signed one. It is empty while the exam is open.
+/// Describes how the next manifest would differ from the last signed one. Returns an empty list if no edition is signed
+/// yet.
 pub(super) fn manifest_changes(service: &Service, exam: ExamId) -> Result<Vec<String>, ServiceError> {
     let Some(signed) = last_manifest(service, exam)? else {
         return Ok(Vec::new());
@@ -61,7 +63,8 @@ fn last_manifest(service: &Service, exam: ExamId) -> Result<Option<Manifest>, Se
         .transpose()
 }
 
-/// What the closing of these resits would change in the manifest and in the sheets, besides adding the attempts.
+/// Describes what closing the resits in `sittings` would change in the manifest and in the sheets, besides adding the
+/// attempts.
 pub(super) async fn resit_changes(
     service: &Service,
     exam: ExamId,

@@ -1,4 +1,4 @@
-//! Carries an exception's new names and dates of birth into another exam of the same people.
+//! Applies an exception's new names and dates of birth to another exam in which the same people are registered.
 
 use exams::Patch;
 use ops_api::{
@@ -12,13 +12,14 @@ use protocol::{ids::CandidateId, wording::first_few};
 
 use crate::{Caller, Handler, Service, ServiceError, prepare::namesakes::other_exams::identity};
 
-/// Returns the changes that the other exam lacks.
+/// Returns the patches for those candidates whose details must change in `other`, reduced to their identity fields.
 pub(super) fn patches(other: &OtherExam, all: &[(CandidateId, Patch)]) -> Vec<(CandidateId, Patch)> {
     let own = all.iter().filter(|(id, _)| other.candidates.contains(id));
     own.map(|(id, patch)| (*id, identity(patch))).collect()
 }
 
-/// Changes the registrations of an open exam, which one officer may do. All are checked before the first is changed.
+/// Corrects the registrations of an exam that is not closed, which needs only one officer. All patches are checked in a
+/// dry run before any is applied.
 pub(super) async fn correct(
     service: &Service,
     caller: &Caller,

@@ -1,5 +1,6 @@
-//! A centre that was restored from an older backup takes its closings and exceptions back from the board's copy. One officer is enough:
-//! the board's signature shows that two approved, and no sheet counts until all of them fit the signed root.
+//! Recovers closings and exceptions from the board's exported copy ("taking back"), after the centre was restored from
+//! an older backup. One officer is enough: the board's signature proves that two approved, and no sheet counts until
+//! all sheets match the signed root.
 
 use exams::{Patch, tree::Proof};
 use ops_api::close::closings::{
@@ -115,7 +116,7 @@ fn taking_back(service: &Service, name: &str, number: u32) -> Result<ExamId, Ser
     )))
 }
 
-/// The parts to store, and the registrations that changed between the backup and the closing.
+/// The sheet parts to store, and patches for the registrations that changed between the backup and the closing.
 type Read = (Vec<SheetPart>, Vec<(CandidateId, Patch)>);
 
 fn read(service: &Service, exam: ExamId, body: &[u8]) -> Result<Read, ServiceError> {

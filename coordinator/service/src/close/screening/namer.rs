@@ -1,4 +1,5 @@
-//! Turns one sitting's findings into leads with people and cases. Nobody gets a second case of one kind, however wide a later screening looks.
+//! Turns one sitting's statistical findings into leads that name people and cases. Nobody gets a second case of the
+//! same kind, even if a later screening uses a looser threshold.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +16,7 @@ use crate::{Service, ServiceError, exam_day::cases::decision, publish::results::
 
 const FINDINGS_MAX: usize = 50;
 
-/// A lead, and the case for those of its candidates who have none.
+/// A lead, and the case to open for those of its candidates who have none yet.
 type Named = (Lead, Option<cases::Lead>);
 
 pub(super) struct Namer<'a> {
@@ -23,9 +24,9 @@ pub(super) struct Namer<'a> {
     sheets: &'a Sheets,
     screening: &'a Screening,
     sitting: SittingId,
-    /// The sitting that has the cases: for a reserve, its original.
+    /// The sitting to which the cases belong. For a reserve, this is its original sitting.
     original: SittingId,
-    /// By script.
+    /// The sitting's candidates, indexed by the screening's script number.
     candidates: &'a [CandidateId],
     opened: BTreeMap<(Kind, CandidateId), (CaseId, Option<CaseOutcome>)>,
 }
@@ -68,7 +69,8 @@ impl<'a> Namer<'a> {
             .take(FINDINGS_MAX)
             .map(|pair| self.pair(pair));
         let findings = findings.collect::<Result<_, _>>()?;
-        // A new case is about those who have none, so it quotes their strongest pair.
+        // A new case covers only the candidates who have none yet, so quote the strongest pair that includes one of
+        // them.
         let is_new = |script: &usize| {
             !self
                 .opened
@@ -184,7 +186,7 @@ impl<'a> Namer<'a> {
         Ok((shown, new))
     }
 
-    /// The cases that these candidates have, and who has none.
+    /// Returns the existing cases of this `kind` for `candidates`, and the candidates who have none.
     fn cases_of(&self, kind: Kind, candidates: &[CandidateId]) -> (Vec<LeadCase>, BTreeSet<CandidateId>) {
         let (mut found, mut without) = (BTreeMap::new(), BTreeSet::new());
         for candidate in candidates {

@@ -1,4 +1,4 @@
-//! What the halls corrected at the door, as far as an edition covers it.
+//! Applies the corrections that halls made at the door to answer sheets, as far as an edition covers them.
 
 use std::collections::BTreeMap;
 
@@ -13,19 +13,20 @@ use protocol::{
 };
 use state::{State, cases::DoorCorrection};
 
-/// Entries by candidate and original sitting.
+/// Door corrections, by candidate and then by original sitting.
 type Entries = BTreeMap<CandidateId, BTreeMap<SittingId, Vec<(EntryId, FullEntry)>>>;
 
-/// The entries that count with an edition.
+/// The door corrections that count once an edition is signed.
 #[derive(Default)]
 pub(super) struct NewCorrections {
     covered: Entries,
-    /// Those of them that no earlier edition covered.
+    /// The subset of `covered` that no earlier edition covered.
     new: Entries,
 }
 
 impl NewCorrections {
-    /// `before` is what counts in each closed sitting without the edition, and `after` with it.
+    /// Collects the corrections. `before` describes which records count in each closed sitting without the new edition,
+    /// and `after` with it.
     pub(super) fn of(state: &State, [before, after]: [&BTreeMap<SittingId, Basis>; 2]) -> Self {
         let mut all = Self::default();
         for (&sitting, basis) in after {
@@ -50,7 +51,8 @@ impl NewCorrections {
         all
     }
 
-    /// An entry counts in a sitting that they began. In the one that they were to attend, it also counts if they began none.
+    /// Applies the new corrections to `sheet`. A correction counts if the candidate began its sitting, or if they began
+    /// no sitting and it is for the one they were assigned to.
     pub(super) fn apply(&self, state: &State, sheet: &mut Sheet) {
         for (sitting, entries) in self.new.get(&sheet.candidate).into_iter().flatten() {
             let has_begun = sheet.attempts.iter().any(|one| {
@@ -64,7 +66,8 @@ impl NewCorrections {
         }
     }
 
-    /// Gives each attempt that this edition has read its place. One that an earlier edition has placed moves only by new entries.
+    /// Sets the district and seat of each attempt that has none. An attempt whose place an earlier edition signed keeps
+    /// it, unless new corrections move it.
     pub(super) fn place_attempts(&self, state: &State, sheet: &mut Sheet, before: Option<&Sheet>) {
         let id = sheet.candidate;
         for attempt in sheet.attempts.iter_mut().filter(|one| one.place.is_none()) {

@@ -14,7 +14,8 @@ use state::{
 use super::{BY, SheetError, Sheets};
 
 impl Sheets {
-    /// The list that an edition is to sign; empty if it has no differences. Blocks.
+    /// Encodes the list of differences that `edition` is to sign. The result is empty if there are none. Blocks the
+    /// thread.
     pub(super) fn list_to_sign(&self, exam: ExamId, edition: &Edition) -> Vec<u8> {
         let all = if edition.exception.is_some() {
             self.admitted_differences(exam, edition)
@@ -32,7 +33,8 @@ impl Sheets {
         difference::write_list(Hash(salt.into()), all)
     }
 
-    /// The differences in the records that count with this unsigned exception, and not without it. Blocks.
+    /// Returns the differences in those records that count only if the still unsigned edition `exception` is signed.
+    /// Blocks the thread.
     pub(crate) fn admitted_differences(&self, exam: ExamId, exception: &Edition) -> Vec<Difference> {
         let bases = [None, Some(exception)].map(|next| self.bases(exam, next));
         let admitted = |Recorded { difference, record }| {
@@ -47,7 +49,7 @@ impl Sheets {
         late.flatten().filter_map(admitted).collect()
     }
 
-    /// An edition's stored list, part by part. Taking a part may block on the disk.
+    /// Iterates over the parts of an edition's stored list of differences. Fetching a part may block on the disk.
     pub(crate) fn stored_list(&self, exam: ExamId, number: u32) -> impl Iterator<Item = Vec<u8>> + use<> {
         let (centre, mut offset) = (self.centre.clone(), 0);
         std::iter::from_fn(move || {

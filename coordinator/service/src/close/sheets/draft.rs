@@ -1,7 +1,7 @@
-//! What an edition's sheets are, before any is stored.
+//! Computes an edition's answer sheets without storing them.
 //!
-//! The attempts in memory go on changing while they are read. So whoever has a record beyond the frozen heads is folded again from the
-//! frames on the disk, with just the records that count.
+//! The attempts in memory keep changing while they are read. So the attempt of any candidate with a record beyond the
+//! frozen log heads is rebuilt from the frames on disk, using only the records that count.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -29,27 +29,27 @@ use state::{
 
 use super::{SHEETS_AT_ONCE, SheetError, Sheets, corrections::NewCorrections};
 
-/// Attempts that are unpacked under one lock of the state.
+/// The maximum number of attempts that are unpacked while holding the state's lock.
 const READ_AT_ONCE: usize = 32;
 const THREADS: usize = 2;
 
-/// The attempts that an edition puts on its sheets; `None` takes one off.
+/// The attempts that an edition puts on its sheets. `None` removes the candidate's attempt from the sheet.
 type Attempts = BTreeMap<CandidateId, Option<SheetAttempt>>;
 
-/// An edition with all that its sheets take from the logs.
+/// An edition, together with all the data that its sheets need from the logs.
 pub struct Draft {
     pub(super) exam: ExamId,
     pub(super) edition: Edition,
-    /// Whose sheets it may change, in ascending order.
+    /// The candidates whose sheets the edition may change, in ascending order.
     pub candidates: Vec<CandidateId>,
     attempts: BTreeMap<SittingId, Attempts>,
     corrections: NewCorrections,
-    /// Whether each attempt gets its place, which is so from format 2 on.
+    /// Whether each attempt records its district and seat, which is the case from format 2 on.
     has_places: bool,
 }
 
 impl Draft {
-    /// When each candidate first began, among the attempts that the edition writes.
+    /// Returns when each candidate first began, among the attempts that the edition writes.
     pub(crate) fn first_starts(&self) -> BTreeMap<CandidateId, FirstStart> {
         let first_start = |id: &CandidateId| {
             let own = self.attempts.values().filter_map(|all| all.get(id)?.as_ref());
@@ -64,7 +64,7 @@ impl Draft {
 }
 
 impl Sheets {
-    /// The edition need not be approved yet.
+    /// Reads the attempts and corrections that `edition` covers. The edition need not be approved yet.
     pub async fn draft(&self, exam: ExamId, edition: Edition) -> Result<Draft, SheetError> {
         let scope = edition
             .exception
@@ -120,7 +120,7 @@ impl Sheets {
         })
     }
 
-    /// What counts in each closed sitting, by the signed editions and then one more.
+    /// Returns which records count in each closed sitting, according to the signed editions followed by `next`.
     pub(crate) fn bases(&self, exam: ExamId, next: Option<&Edition>) -> BTreeMap<SittingId, Basis> {
         self.centre.read(|state| {
             let signed = state.editions(exam).filter(|row| row.signature().is_some());
@@ -132,7 +132,7 @@ impl Sheets {
         })
     }
 
-    /// The attempts of a sitting as they are in memory.
+    /// Returns a sitting's attempts as they currently are in memory, without their late answers.
     pub(crate) async fn attempts_now(&self, sitting: SittingId) -> Result<Attempts, SheetError> {
         let loaded = Arc::new(self.centre.load(sitting).await?);
         let candidates = loaded.read(|_, attempts| attempts.candidates());
@@ -158,7 +158,8 @@ impl Sheets {
         Ok(all.into_iter().collect())
     }
 
-    /// Shows the records of a closed sitting that lie beyond its closing's heads. Blocks.
+    /// Calls `visit` for each record of a closed sitting that comes after the log heads frozen at its closing. Blocks
+    /// the thread.
     pub(crate) fn visit_later(
         &self,
         sitting: SittingId,
@@ -178,7 +179,7 @@ impl Sheets {
         Ok(())
     }
 
-    /// Who has such a record beyond the closing's heads.
+    /// Returns the candidates who have a record after the closing's heads that satisfies `is_wanted`.
     fn touched(
         &self,
         sitting: SittingId,
@@ -192,7 +193,8 @@ impl Sheets {
         Ok(touched)
     }
 
-    /// Reads all logs of the sitting, because somebody who was moved has records in two districts.
+    /// Rebuilds the attempts of the candidates in `who` from the records that `basis` admits. It reads all the
+    /// sitting's logs, because a candidate who was moved has records in two districts.
     fn refold(
         &self,
         sitting: SittingId,
@@ -226,7 +228,8 @@ impl Sheets {
         }
     }
 
-    /// A candidate's sheet that counts now, and the one that the draft puts in its place. `None` if it leaves it alone.
+    /// Returns the candidate's current sheet, if any, with the draft's replacement for it and the candidate's identity.
+    /// Returns `None` if the draft changes nothing for the candidate.
     pub fn replaced(
         &self,
         draft: &Draft,
@@ -251,10 +254,11 @@ impl Sheets {
             (sheet.attempts, sheet.removed) = (before.attempts.clone(), before.removed);
             sheet.sitting = before.sitting;
             let has_sat = |attempts: &Attempts| attempts.get(&id).is_some_and(Option::is_some);
-            // Only those who sat a resit have another seat.
+            // Keep the signed district and seat. Only a candidate who sat a resit gets new ones.
             if draft.edition.exception.is_some() || !draft.attempts.values().any(has_sat) {
                 (sheet.district, sheet.seat) = (before.district, before.seat.clone());
-                // The hall may have corrected it, which the registration does not show.
+                // Keep the signed medium too, because the hall may have corrected it, which the registration does not
+                // show.
                 if !matches!(
                     draft.edition.exception.as_ref().map(|one| &one.scope),
                     Some(Scope::Details(_))
@@ -276,12 +280,13 @@ impl Sheets {
                     .place_attempts(state, &mut sheet, before.as_ref());
             }
         });
-        // A hall's own entries are kept under a number that nobody has.
+        // Entries about a hall itself are stored under a number that belongs to no candidate, and must not produce a
+        // sheet.
         let is_nobody = row.is_none() && sheet.attempts.is_empty();
         Ok((!is_nobody && before.as_ref() != Some(&sheet)).then_some((before, sheet, identity)))
     }
 
-    /// The parts of these candidates' sheets that are not stored yet.
+    /// Returns the parts of the candidates' new sheets that are not stored yet.
     pub(super) fn missing_parts(
         &self,
         draft: &Draft,

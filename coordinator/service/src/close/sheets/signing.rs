@@ -1,4 +1,5 @@
-//! Ends an edition. The root is computed from the sheets as they are stored, so the signature covers what every coordinator will read.
+//! Signs an edition. The root hash is computed from the sheets as they are stored, so the signature covers exactly what
+//! every coordinator will read.
 
 use std::collections::BTreeMap;
 
@@ -21,11 +22,12 @@ use state::{
 
 use super::{SheetError, Sheets};
 
-/// How many sheets have an attempt in each sitting.
+/// The number of sheets that have an attempt in each sitting.
 type Sat = BTreeMap<SittingId, u32>;
 
 impl Sheets {
-    /// Signs an edition whose sheets are all stored. One that is being taken back is only checked against the signature that it has.
+    /// Signs an edition whose sheets are all stored. An edition that is being taken back is only verified against its
+    /// existing signature.
     pub(crate) async fn sign(&self, exam: ExamId, number: u32, by: &str) -> Result<(), SheetError> {
         let command = self.blocking(move |sheets| {
             let row = sheets
@@ -76,8 +78,9 @@ impl Sheets {
         Ok((lines, sat))
     }
 
-    /// The root does not cover the names, and results take them from the registrations. So both must be what the sheet's hash says.
-    /// The medium may differ from the registration's, because a hall can correct it.
+    /// Reads a stored sheet, and checks that the name stored with it and the registration both match its name hash. The
+    /// root does not cover names, and results take them from the registrations. The medium may differ from the
+    /// registration's, because a hall can correct it.
     fn checked(&self, exam: ExamId, number: u32, id: CandidateId) -> Result<(Vec<u8>, Sheet), String> {
         let (stored, registered) = self.centre.read(|state| {
             (
@@ -123,7 +126,7 @@ impl Sheets {
         manifest.sheets = lines.len() as u32;
         manifest.differences = summary(&self.list_to_sign(exam, &row.edition))?;
         if let Some(exception) = row.edition.exception.as_ref().filter(|_| manifest.format >= 2) {
-            // The edition is not signed yet, so the sheet that counts is still the one that it replaces.
+            // The new edition is not signed yet, so `State::sheet` still returns the sheet that it replaces.
             let registered = |id| {
                 Some(
                     self.centre
@@ -141,7 +144,8 @@ impl Sheets {
         Ok(tree::sign(&manifest, lines, &self.cluster_key.board_key())?)
     }
 
-    /// The manifest of an edition that need not be approved yet, still without `sheets`, `differences` and `outside_scope`.
+    /// Builds an edition's manifest, leaving `sheets`, `differences` and `outside_scope` empty. The edition need not be
+    /// approved yet.
     pub(crate) fn manifest(&self, exam: ExamId, edition: &Edition, sat: &Sat) -> Option<Manifest> {
         let key = self.cluster_key.board_key();
         self.centre.read(|state| {
@@ -166,7 +170,7 @@ impl Sheets {
     }
 }
 
-/// `None` for an edition without a list of differences.
+/// Parses the summary of an encoded list of differences. Returns `None` if the list is empty.
 fn summary(list: &[u8]) -> Result<Option<Summary>, ListError> {
     (!list.is_empty()).then(|| Ok(read_list(list)?.0)).transpose()
 }

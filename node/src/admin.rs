@@ -1,9 +1,9 @@
-//! The operator port: health, readiness, metrics and status for monitoring, and the routes behind `pariksha-node`'s commands.
-//! Those of invigilators are a thin adapter over [`crate::service`]; those of district IT (renewal, a move, bundles, exports,
-//! drills) call the module that does the work.
+//! The operator port: health, readiness, metrics and status for monitoring, and the routes behind `pariksha-node`'s
+//! commands. The invigilators' routes are a thin adapter over [`crate::service`]. The routes for district IT (renewal,
+//! move, bundles, exports, drills) call the module that does the work.
 //!
-//! It binds to loopback by default, and nobody signs in. Whoever reaches it may see how the node is doing. Only the node's own
-//! user or root may change something, see names or export logs.
+//! The port binds to loopback by default and has no sign-in. Anyone who can connect may read the node's status. Only
+//! the node's own user or root may change something, see names or export logs.
 
 mod auth;
 mod diagnostics;
@@ -43,15 +43,15 @@ pub use move_node::MoveForm;
 
 use metrics::Gauges;
 
-/// How often the reasons why the node is not ready are worked out for the centre.
+/// How often the node's readiness is recomputed for the report to the centre.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 
 /// The `[operator]` part of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// Where the operator port listens (plain HTTP). Anybody who reaches it may read it: leave it on loopback. What changes
-    /// something is taken from this machine alone, wherever it listens.
+    /// The address on which the operator port listens (plain HTTP). Leave it on loopback, because anybody who can
+    /// connect may read the status. Commands are accepted only from this machine, whatever the address.
     pub address: SocketAddr,
 }
 
@@ -63,20 +63,20 @@ impl Default for Settings {
     }
 }
 
-/// What the routes work with.
+/// The dependencies of the operator port's handlers.
 #[derive(Clone)]
 pub struct Deps {
     /// Runs the invigilator's operations, and knows the node's state.
     pub service: Service,
-    /// Says where it is reached; none where nobody can be told.
+    /// Changes this node's addresses at the centre. With `None`, `POST /move` is refused.
     pub relocator: Option<Relocator>,
-    /// For who looks after it; none where nobody can be asked.
+    /// Used by the diagnostics, drill and bundle routes. With `None`, they return 404.
     pub diagnostics: Option<DiagnosticsDeps>,
     /// The registry that `/metrics` encodes.
     pub metrics: Metrics,
 }
 
-/// The port cannot be had.
+/// The error returned when the operator port cannot be bound.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "the operator port {address} cannot be bound: {source}; another process may use it: set operator.address"
@@ -86,7 +86,7 @@ pub struct StatusError {
     source: io::Error,
 }
 
-/// Starts the operator port; gives the address with the real port.
+/// Starts the operator port and the task that reports readiness. Returns the address that was actually bound.
 pub async fn start(settings: &Settings, deps: Deps, tasks: &Tasks) -> Result<SocketAddr, StatusError> {
     let failed = |source| StatusError {
         address: settings.address,
@@ -124,12 +124,13 @@ impl FromRef<Arc<Port>> for Service {
     }
 }
 
-/// A response whose body is one line of text, which the command prints as it is.
+/// Builds a response whose body is one line of text, which the command prints unchanged.
 fn plain_text(status: StatusCode, sentence: &str) -> Response {
     (status, format!("{sentence}\n")).into_response()
 }
 
-/// Keeps what the centre is told of this node's readiness true.
+/// Periodically passes the node's readiness, health, preparation and checkup to the shipper, which reports them to the
+/// centre.
 async fn report_readiness_loop(service: Service, diagnostics: Option<DiagnosticsDeps>) {
     loop {
         let drill = diagnostics.as_ref().and_then(|deps| deps.drills.last());

@@ -1,10 +1,15 @@
-//! The node put together: builds every part in order, owns their handles, stops them in order. Called by `run`; the only
-//! place that knows all parts.
+//! Assembles the node: builds every component in order, owns their handles and stops them in order. Called by `run`.
+//! This is the only module that knows all components.
 //!
-//! Order of building: what candidates' ports need (so that a busy port is known at once), time and feed from the disk,
-//! the log and the copies folded into the table, the links, and last the ports are opened to candidates and operators.
-//! Order of stopping: listeners and links hear the token; when the last request has ended the log is closed; then the
-//! endpoint.
+//! Start-up order:
+//! 1. Bind the candidates' ports, so that a port in use is reported at once.
+//! 2. Load the time and the feed from disk.
+//! 3. Replay the log and the copies of peers' logs into the attempt table.
+//! 4. Start the links to the centre and the peers.
+//! 5. Serve the operator port, and then the candidates' ports.
+//!
+//! On shutdown, listeners and links see the cancellation token first. The log is closed when the last request has
+//! ended, and the QUIC endpoint after that.
 
 pub mod config;
 mod erasure;
@@ -53,13 +58,14 @@ use crate::{
 
 pub use self::log_lifecycle::NewDay;
 
-/// How long everything may take to end after a stop: requests drain first, then the log closes.
+/// The timeout for the whole shutdown, in which requests drain first and then the log closes.
 const STOP_GRACE: Duration = Duration::from_secs(15);
 
-/// How often deleted files are looked for.
+/// How often the node checks for deleted files that it must restore.
 const PUT_BACK_EVERY: Duration = Duration::from_secs(1);
 
-/// How long the first candidates wait for what the centre may hold of earlier logs.
+/// How long a start with an empty log waits to fetch this node's earlier logs from the centre before it serves
+/// candidates.
 const REFETCH_GRACE: Duration = Duration::from_secs(3);
 
 /// A running node.
@@ -73,25 +79,24 @@ pub struct App {
     diagnostics: admin::DiagnosticsDeps,
 }
 
-/// Where it listens, with the real ports.
+/// The addresses that the node has actually bound.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Addresses {
     /// HTTPS for candidates.
     pub https: Option<SocketAddr>,
     /// Plain HTTP on loopback.
     pub plain: Option<SocketAddr>,
-    /// The operator port.
     pub operator: SocketAddr,
-    /// Where the district's other nodes connect.
+    /// The QUIC address to which the district's other nodes connect.
     pub link: SocketAddr,
 }
 
-/// Who this node is.
+/// This node's id and keys.
 struct Own {
     node: NodeId,
     identity: Identity,
     signing_key: SigningKey,
-    /// What makes its exported logs; none when it joined before the cluster gave its word.
+    /// Signs exported logs. `None` if the node joined before endorsements existed.
     maker: Option<ExportSigner>,
 }
 
@@ -119,7 +124,7 @@ impl Addresses {
 // === impl App ===
 
 impl App {
-    /// Builds and starts everything. `shutdown` stops it.
+    /// Builds and starts the node. Cancelling `shutdown` stops it.
     pub async fn start(
         data: &DataDirectory,
         settings: &NodeSettings,
@@ -184,7 +189,7 @@ impl App {
         };
         let operator = admin::start(&settings.operator, deps, &tasks).await?;
         let addresses = Addresses::of(&http, operator, endpoint.local_addr()?);
-        // Last: whoever reaches a candidates' port finds everything behind it.
+        // Serve candidates last, so that every component is running before their first request.
         http.start(&backend.with_hall(service.clone()), &tasks, closing.drop_guard());
         addresses.log();
         Ok(Self {
@@ -198,12 +203,12 @@ impl App {
         })
     }
 
-    /// What staff can do here.
+    /// Returns the service that runs the staff's operations.
     pub fn service(&self) -> &Service {
         &self.service
     }
 
-    /// Starts the task with which the node examines itself. Its checks are those of the command `doctor`.
+    /// Starts the task in which the node runs the checks of the `doctor` command on itself.
     pub fn start_checkups<F>(&self, checkups: impl FnOnce(Service, admin::DiagnosticsDeps) -> F)
     where
         F: Future<Output = ()> + Send + 'static,
@@ -212,33 +217,34 @@ impl App {
         self.tasks.spawn_endless("checkups", checkups);
     }
 
-    /// Where it listens.
     pub fn addresses(&self) -> Addresses {
         self.addresses
     }
 
-    /// Says, also after the end, whether the log's incarnation was ended because somebody holds another history of it: then the
-    /// node is to be started again and begins a new one.
+    /// Returns the flag that is set when the centre or a peer has a conflicting history of this log. The node must then
+    /// be restarted, and begins a new incarnation. The flag can still be read after [`Self::run`] returns.
     pub fn fork(&self) -> ForkMark {
         self.log.fork()
     }
 
-    /// Shows whether the writer of answers is stuck.
+    /// Returns a probe that detects a stuck log writer.
     pub fn pulse(&self) -> LivenessProbe {
         self.log.pulse()
     }
 
-    /// Says, also after the end, whether the node is to be started again so that it begins a new day's log.
+    /// Returns the flag that is set when the node must be restarted to begin a new day's log. It can still be read
+    /// after [`Self::run`] returns.
     pub fn new_day(&self) -> NewDay {
         self.ends.new_day.clone()
     }
 
-    /// The logs' files, which are to be put back after the end where somebody deleted them.
+    /// Returns the handle with which the caller restores deleted log files after the node has stopped.
     pub fn files(&self) -> LogFiles {
         self.ends.files.clone()
     }
 
-    /// Runs until it is stopped or loses a part, then stops what is left.
+    /// Runs until shutdown is requested or one of the node's tasks ends, then stops the remaining tasks and the
+    /// endpoint.
     pub async fn run(self) -> ShutdownOutcome {
         let outcome = self.tasks.join(STOP_GRACE).await;
         self.endpoint.shutdown().await;
@@ -258,7 +264,7 @@ fn open_time(
     Ok(time)
 }
 
-/// The link judges certificates by district time: this machine's clock may be wrong.
+/// Binds the QUIC endpoint. It validates certificates against district time, because this machine's clock may be wrong.
 fn bind_link(settings: &uplink::Settings, identity: &Identity, time: &DistrictTime) -> Result<Endpoint> {
     let judge = time.clone();
     let times = TimeSource::by(move || judge.may_be().into_iter().map(renewal::system_time).collect());
@@ -272,7 +278,8 @@ fn bind_link(settings: &uplink::Settings, identity: &Identity, time: &DistrictTi
     )?)
 }
 
-/// Ends exams whose time is over, gives open ones what the roster and the board say, and opens again what the centre names.
+/// Starts the background tasks that submit expired attempts, grant the extra time that the roster or the board allows,
+/// and reopen attempts on the centre's order.
 fn watch_attempts(attempts: &Attempts, settings: &NodeSettings, feed: &Feed, tasks: &Tasks) {
     expiry::start(attempts.clone(), &settings.attempts, tasks);
     entitled::start(attempts.clone(), feed.clone(), tasks);
@@ -280,7 +287,8 @@ fn watch_attempts(attempts: &Attempts, settings: &NodeSettings, feed: &Feed, tas
     ordered::start(attempts.clone(), feed.clone(), tasks);
 }
 
-/// Looks for files that somebody deleted and writes them anew: what the centre said, and what the next start needs.
+/// Starts a task that rewrites deleted files: the identity and configuration, which the next start needs, and the
+/// feed's documents.
 fn put_files_back(data: &DataDirectory, feed: Feed, tasks: &Tasks) -> Result<()> {
     let kept = ProtectedFiles::of(&[data.identity(), data.configuration()])?;
     tasks.spawn_periodic("kept-files", PUT_BACK_EVERY, move |_| {
@@ -291,7 +299,7 @@ fn put_files_back(data: &DataDirectory, feed: Feed, tasks: &Tasks) -> Result<()>
     Ok(())
 }
 
-/// Ends the node when the centre or a peer holds another history of its log.
+/// Starts a task that seals the log and shuts the node down if the centre or a peer has a conflicting history of it.
 fn watch_forks(log: &Log, network: &Network, tasks: &Tasks) {
     let (mut ship, mut peers) = (network.ship.status(), network.peers.fork());
     let (id, mark, shutdown) = (log.id(), log.fork(), tasks.shutdown_token());
@@ -312,8 +320,8 @@ fn watch_forks(log: &Log, network: &Network, tasks: &Tasks) {
     });
 }
 
-/// A log that was just begun may follow one that this disk lost: what the centre has of that is fetched before the first
-/// candidate is served, if it can be had at once.
+/// Waits up to [`REFETCH_GRACE`] for the centre's copies of this node's earlier logs, if the current log is empty. An
+/// empty log may replace one that the disk lost, whose answers should be back before candidates are served.
 async fn await_refetch(link: &uplink::Settings, log: &Log, refetch: &Refetch) {
     let is_new = log.head().borrow().sequence == Sequence(0);
     if is_new
@@ -346,7 +354,7 @@ impl Own {
     }
 }
 
-/// What candidates' requests may ask.
+/// Builds the backend that the candidates' HTTP handlers call.
 fn backend_of(
     own: &Own,
     attempts: &Attempts,
@@ -373,7 +381,7 @@ fn backend_of(
     }
 }
 
-/// What makes exported logs, where the cluster gave its word for this node.
+/// Builds the log exporter, or returns `None` if this node has no endorsement.
 fn exporter_of(maker: Option<ExportSigner>, on_disk: &LogsOnDisk, time: &DistrictTime) -> Option<Exporter> {
     maker.map(|maker| Exporter::new(maker, on_disk.clone(), time.clone()))
 }

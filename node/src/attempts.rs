@@ -1,8 +1,9 @@
-//! Attempts: what candidates do, decided by pure rules over the merged state, made durable by the log, and only then
-//! visible. Called by the HTTP handlers and by the expiry task; told by the log of every committed frame and by
-//! replication of every frame that was copied. Knows neither HTTP nor the WAN.
+//! Attempts: candidates' requests are decided by pure rules over the merged state, made durable by the log, and only
+//! then become visible. The HTTP handlers and the expiry task call this module. The log passes it every committed
+//! frame, and replication every copied frame. It knows nothing of HTTP or the WAN.
 //!
-//! Beside them: the tokens that prove who holds an attempt, who is eligible for a sitting, and which exams block a restart.
+//! The submodules also cover the tokens that prove who holds an attempt, eligibility for a sitting, and the exams that
+//! block a restart.
 
 pub mod amended;
 mod completion;
@@ -31,12 +32,12 @@ pub use table::AttemptTable;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// How often expired attempts are looked for, in milliseconds.
+    /// The interval between scans for expired attempts, in milliseconds.
     pub expiry_every_ms: u64,
-    /// Expired attempts that are submitted at once.
+    /// The maximum number of expired attempts that are submitted concurrently.
     pub expiry_parallel: usize,
-    /// Whether another device may go on with an attempt only after an invigilator unlocked it at the node
-    /// (`pariksha-node attempt unlock`). Without, the access code is enough.
+    /// Whether an attempt can move to another device only after an invigilator has unlocked it at the node
+    /// (`pariksha-node attempt unlock`). If `false`, the access code is enough.
     pub move_needs_unlock: bool,
 }
 

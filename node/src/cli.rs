@@ -1,4 +1,5 @@
-//! The command line of `pariksha-node`. stdout is for data, stderr for the rest; exit codes are in `--help`.
+//! The command line of `pariksha-node`. Data goes to stdout and everything else to stderr. `--help` lists the exit
+//! codes.
 
 mod answers;
 mod attempt;
@@ -30,11 +31,11 @@ use upkeep::Package;
 
 use crate::app::config::DataDirectory;
 
-/// Something went wrong; a sentence on stderr says what.
+/// The exit code of a general failure, which is explained on stderr.
 const FAILURE: u8 = 1;
-/// The node could not be reached.
+/// The exit code when the running node cannot be reached.
 const UNREACHABLE: u8 = 3;
-/// What was verified or imported is altered, incomplete or in doubt.
+/// The exit code when the verified or imported data is altered, incomplete or in doubt.
 const NOT_SOUND: u8 = 4;
 
 const EXAMPLES: &str = include_str!("cli/examples.txt");
@@ -135,7 +136,7 @@ struct PathArgs {
 }
 
 impl PathArgs {
-    /// Where the package's service has them.
+    /// Returns the paths that the packaged service uses.
     fn packaged() -> Self {
         Self {
             data: Package::NODE.data.into(),
@@ -153,7 +154,7 @@ impl PathArgs {
     }
 }
 
-/// How a command failed.
+/// A command's error and its exit code.
 struct Failure {
     error: anyhow::Error,
     code: u8,
@@ -168,19 +169,19 @@ impl<E: Into<anyhow::Error>> From<E> for Failure {
     }
 }
 
-/// The single-threaded runtime on which a command talks to a node or to the centre.
+/// Builds the single-threaded runtime on which a command talks to a node or to the centre.
 fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     anyhow::Context::context(runtime, "the runtime cannot be started")
 }
 
-/// Runs the command line and says how it ended.
+/// Runs the command line, and returns the exit code.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let program = upkeep::examples::attach(Arguments::command(), EXAMPLES);
     let arguments: Arguments = match upkeep::examples::parse(program, arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
-            // Help and version come this way too; nobody is left to tell if the terminal is gone.
+            // clap also returns `--help` and `--version` as errors. If printing fails, there is nowhere to report that.
             let _ = error.print();
             return ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(FAILURE));
         }

@@ -1,4 +1,5 @@
-//! Who may give the operator port a command: the node's own user or root, from a program on this machine. Nobody signs in.
+//! Authorisation on the operator port. Commands are accepted only from a program on this machine that runs as the
+//! node's own user or as root. There is no sign-in.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -13,7 +14,8 @@ use daemon::local_user;
 use super::plain_text;
 use crate::{disk_work::disk_work, service::Caller};
 
-/// Middleware that refuses everybody else. Whoever passes is [`Caller::Operator`].
+/// Middleware that returns 403 unless the request comes from a local program of the node's user or root. It marks an
+/// accepted request as [`Caller::Operator`].
 pub(super) async fn require_operator(
     State(own): State<SocketAddr>,
     ConnectInfo(from): ConnectInfo<SocketAddr>,
@@ -31,8 +33,8 @@ pub(super) async fn require_operator(
     next.run(request).await
 }
 
-/// Why somebody may only read, for what people do by commands is taken from commands on this machine alone: not from a device in
-/// the hall that reaches the port, nor from a page that is open here. Who comes from the port's own address is here.
+/// Returns the reason to refuse a command that comes from another machine (such as a device in the hall) or from a web
+/// page (it has an `Origin` header). A request from loopback or from `own`, the port's own address, counts as local.
 pub(super) fn refusal(from: IpAddr, own: IpAddr, headers: &HeaderMap) -> Option<&'static str> {
     let from = from.to_canonical();
     if !from.is_loopback() && from != own.to_canonical() {
@@ -44,7 +46,8 @@ pub(super) fn refusal(from: IpAddr, own: IpAddr, headers: &HeaderMap) -> Option<
     }
 }
 
-/// Every user of this machine reaches the port. Only who may read the node's data may have it do something, or take logs away.
+/// Checks that the local connection belongs to the node's own user or root. Every user of this machine can connect, but
+/// only one who may read the node's data may give commands or export logs.
 fn is_own_user(from: SocketAddr, port: u16) -> Result<(), String> {
     match local_user::of_connection(from, port) {
         Ok(Some(user)) if local_user::is_trusted(user) => Ok(()),

@@ -1,4 +1,5 @@
-//! `GET /care` and `POST /drill`: what `doctor`, `upgrade` and `drill` ask of the running node. Both ask the district's other nodes first.
+//! `GET /care` and `POST /drill`: the routes that `doctor`, `upgrade` and `drill` call on the running node. Both
+//! contact the district's other nodes before they respond.
 
 use std::{
     net::{IpAddr, SocketAddr},
@@ -37,38 +38,40 @@ use crate::{
     service::Service,
 };
 
-/// What these two, and the import of a bundle, work with.
+/// The dependencies of the diagnostics, drill and bundle import routes.
 #[derive(Clone)]
 pub struct DiagnosticsDeps {
     /// Dials the other nodes.
     pub endpoint: Endpoint,
-    /// This node's part in drills.
+    /// This node's drill state.
     pub drills: Drills,
-    /// Imports bundles and passes them on.
+    /// Imports bundles and forwards them to the peers.
     pub exchange: Exchange,
 }
 
-/// What somebody needs to know who looks after this node. The command that reads it may be of the next version.
+/// The response of `GET /care`, for whoever maintains this node. The command that parses it may be one version newer
+/// than the node.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[allow(
     clippy::unsafe_derive_deserialize,
     reason = "the lint sees the inside of `tokio::join!`"
 )]
 pub struct Diagnostics {
-    /// District time when this was put together.
+    /// The district time at which this report was built.
     pub now: Instant,
-    /// This node in the directory, once that has come.
+    /// This node's entry in the centre's directory, or `None` if it has not arrived yet.
     pub own: Option<NodeEntry>,
-    /// The district's other nodes, and how this one looks from each.
+    /// The district's other nodes, each with its view of this node or the reason why it did not answer.
     pub others: Vec<(NodeEntry, Result<Seen, Unanswered>)>,
-    /// Who answers at this node's registered address. Absent while the machine has that address, and from earlier versions.
+    /// The machine that answers at this node's registered address. `None` while this machine has that address, and in
+    /// reports from earlier versions.
     #[serde(default)]
     pub occupant: Option<Occupant>,
-    /// Where the directory has the coordinators.
+    /// The coordinators' link addresses, according to the directory.
     pub coordinators: Vec<String>,
-    /// The certificate that browsers trust.
+    /// The status of the publicly trusted HTTPS certificate.
     pub web: web_certificate::WebCertificateStatus,
-    /// Why it is not to be restarted.
+    /// The reasons why this node should not be restarted now.
     pub hindrances: Vec<RestartBlocker>,
     /// Whether the whole installation is this one PC.
     #[serde(default)]
@@ -79,7 +82,8 @@ pub struct Diagnostics {
 }
 
 impl Diagnostics {
-    /// Asks the other nodes how this one looks, which takes seconds if one is silent.
+    /// Builds the report. It queries every peer for its view of this node, which takes seconds if a peer does not
+    /// answer.
     pub async fn gather(service: &Service, diagnostics: &DiagnosticsDeps) -> Self {
         let deps = service.deps();
         let catalogue = deps.feed.catalogue();
@@ -98,7 +102,7 @@ impl Diagnostics {
             Some(occupant::at(registered, &diagnostics.endpoint, deps.node, &peers).await)
         };
         let (others, occupant) = tokio::join!(join_all(peers.iter().copied().map(look)), occupant);
-        // Last, so that it is as new as can be when somebody restarts the node.
+        // Compute the restart blockers last, so that they are as fresh as possible when somebody restarts the node.
         let now = deps.time.now();
         let mut hindrances = restart_blockers::of_exams(&catalogue, deps.attempts.table(), now);
         let silent = others.iter().filter(|(_, seen)| *seen == Err(Unanswered::Silent));
@@ -147,7 +151,8 @@ pub(super) async fn drill_outcome(
     }
 }
 
-/// Takes this node and the others to a stage. Answers why others did not follow.
+/// Moves this node, and then its peers, to a stage of a drill. Responds with one message for each peer that refused or
+/// did not answer.
 pub(super) async fn drill(State(port): State<Arc<Port>>, Json(drill): Json<Drill>) -> Response {
     let (deps, Some(diagnostics)) = (port.deps.service.deps(), &port.deps.diagnostics) else {
         return StatusCode::NOT_FOUND.into_response();

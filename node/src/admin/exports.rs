@@ -1,5 +1,5 @@
-//! `GET /exports`, `GET /exports/{log}?from=N`: this node's logs for a USB stick. Sealed to the cluster before they leave,
-//! so whoever finds the stick reads nothing. Asked by `pariksha-node log export`.
+//! `GET /exports` and `GET /exports/{log}?from=N`: export this node's logs for a USB drive. They are encrypted to the
+//! cluster's key first, so a lost drive reveals nothing. Called by `pariksha-node log export`.
 
 use std::sync::Arc;
 
@@ -18,9 +18,9 @@ use super::{Port, plain_text};
 /// A log that can be exported.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExportableLog {
-    /// The log's id as text, which `/exports/{log}` takes.
+    /// The log's id, in the form that `/exports/{log}` accepts.
     pub log: String,
-    /// How far it goes.
+    /// The log's last sequence number.
     pub sequence: Sequence,
 }
 
@@ -68,7 +68,7 @@ pub(super) async fn file(
     }
 }
 
-/// A node from before there were endorsements.
+/// Builds the refusal for a node that joined before endorsements existed, and therefore cannot sign an export.
 fn no_endorsement() -> Response {
     let sentence = "the main server has not given its word for this exam server (identity/cluster.json is missing): join it anew";
     plain_text(StatusCode::CONFLICT, sentence)

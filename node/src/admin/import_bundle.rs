@@ -1,4 +1,5 @@
-//! `POST /feed`: a bundle that somebody carried here from the centre. Asked by `pariksha-node feed import` on this machine.
+//! `POST /feed`: imports a bundle that was carried here from the centre. Called by `pariksha-node feed import` on this
+//! machine.
 
 use std::{io, sync::Arc, time::Duration};
 
@@ -15,19 +16,19 @@ use serde::{Deserialize, Serialize};
 use super::{Port, plain_text};
 use crate::feed::bundles::{ImportError, Imported, PeerDelivery};
 
-/// A stick may be slow. One that gives nothing for so long must not keep other imports waiting.
+/// The timeout for each chunk of the upload. A USB drive may be slow, but a stalled one must not block other imports.
 const SILENCE_MAX: Duration = Duration::from_mins(1);
 
-/// How long the person waits to hear whether the other nodes have the bundle.
+/// How long the response waits for the peers to receive the bundle.
 const DELIVERY_WITHIN: Duration = Duration::from_secs(15);
 
-/// What the person who brought a bundle is told.
+/// The response to a bundle import.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct ImportedBundle {
-    /// What it changed here.
+    /// What the import changed on this node.
     #[serde(flatten)]
     pub imported: Imported,
-    /// How far it is at the district's other nodes.
+    /// The progress of the bundle's delivery to each of the district's other nodes.
     pub peers: Vec<PeerDelivery>,
     /// Why this node still cannot serve candidates.
     pub not_ready: Vec<String>,

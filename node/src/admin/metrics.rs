@@ -1,4 +1,4 @@
-//! The node's gauges. They are read when somebody scrapes `/metrics`, so nothing runs in between.
+//! The node's gauges. They are sampled only when `/metrics` is scraped, so no background task is needed.
 
 use daemon::{Metrics, metrics::Gauge};
 
@@ -20,7 +20,7 @@ impl Gauges {
     }
 }
 
-/// Each gauge's name, current value and help text.
+/// Returns each gauge's name, current value and help text.
 #[rustfmt::skip]
 fn readings(deps: &Deps) -> [(&'static str, i64, &'static str); 18] {
     let wan = *deps.ship.status().borrow();

@@ -1,4 +1,4 @@
-//! What anyone who reaches the operator port may read: health, readiness, metrics and status.
+//! The routes that need no authorisation: health, readiness, metrics and status.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! `POST /move`: this node is reached elsewhere. Asked by `pariksha-node move` on this machine.
+//! `POST /move`: changes the addresses at which this node is reached. Called by `pariksha-node move` on this machine.
 
 use std::sync::Arc;
 
@@ -13,13 +13,13 @@ use serde::{Deserialize, Serialize};
 use super::{Port, plain_text};
 use crate::identity::relocation::MoveError;
 
-/// Where it is reached from now on.
+/// The node's new addresses.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MoveForm {
-    /// By peers, `host:port`.
+    /// The address that peers dial, as `host:port`.
     pub link_address: String,
-    /// By candidates, `https://host:port`.
+    /// The URL that candidates open, as `https://host:port`.
     pub public_url: String,
     /// Host names and addresses for the HTTPS certificate.
     pub https_names: Vec<String>,

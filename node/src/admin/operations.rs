@@ -66,7 +66,7 @@ pub(super) async fn needs(service: State<Service>, caller: Authorised) -> Respon
     Json(service.needs(&caller)).into_response()
 }
 
-/// A result goes out as JSON, an error as a sentence with advice for somebody at a terminal.
+/// Converts a result to JSON, and an error to a plain sentence with advice for somebody at a terminal.
 fn reply(outcome: Result<impl serde::Serialize, Error>) -> Response {
     let error = match outcome {
         Ok(result) => return Json(result).into_response(),

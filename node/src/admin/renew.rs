@@ -1,4 +1,5 @@
-//! `POST /renewal/request` and `/renewal/take`: certificates that somebody carries. Asked by `pariksha-node renew` on this machine.
+//! `POST /renewal/request` and `/renewal/take`: offline renewal of certificates, in which somebody carries the request
+//! and the reply by hand. Called by `pariksha-node renew` on this machine.
 
 use std::sync::Arc;
 

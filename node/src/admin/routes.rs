@@ -1,5 +1,6 @@
-//! The routes of the operator port, each declared once with who may call it and its bounds. The router and the table in
-//! docs/reference/permissions.md are made from them; after a change, run this crate's tests with `PARIKSHA_UPDATE_DOCS=1`.
+//! The routes of the operator port, each declared once with its access rule and its limits. The router and the table in
+//! docs/reference/permissions.md are generated from them. After a change, run this crate's tests with
+//! `PARIKSHA_UPDATE_DOCS=1`.
 
 use std::{net::SocketAddr, sync::Arc, time::Duration};
 
@@ -17,31 +18,32 @@ use tower_http::timeout::TimeoutLayer;
 
 use super::{Port, auth, diagnostics, exports, import_bundle, monitoring, move_node, operations, renew};
 
-/// Requests that are answered at once.
+/// The maximum number of requests that are handled concurrently.
 const REQUESTS_MAX: usize = 16;
 
-/// A request's body and time, unless its route says otherwise.
+/// The default body size limit of a route. [`TIME_MAX`] is the default timeout.
 const BODY_BYTES_MAX: usize = 1024;
 const TIME_MAX: Duration = Duration::from_secs(5);
 
-/// A body with a reason in words.
+/// The size limit for a body that contains a free-text reason.
 const REASON_BYTES_MAX: usize = 8 * 1024;
 
-/// A body with a list: all shares of a paper, the candidates of a large centre, or all names of a certificate.
+/// The size limit for a body that contains a list: all shares of a paper, the candidates of a large venue, or all names
+/// of a certificate.
 const LIST_BYTES_MAX: usize = 32 * 1024;
 
-/// Many records are made durable, on a slow disk too.
+/// The timeout for routes that write many records durably, which must also suffice on a slow disk.
 const WRITING_TIME_MAX: Duration = Duration::from_mins(1);
 
-/// The centre is asked, perhaps over a satellite, or the other nodes.
+/// The timeout for routes that query the peers or the centre, possibly over a satellite link.
 const REMOTE_TIME_MAX: Duration = Duration::from_secs(30);
 
 /// Who may call a route.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Access {
-    /// Whoever reaches the port.
+    /// Anyone who can connect to the port.
     Anyone,
-    /// A program on this machine that runs as the node's user or as root, and is no browser.
+    /// A program on this machine that runs as the node's user or as root, and is not a browser.
     Operator,
 }
 
@@ -53,7 +55,7 @@ pub(crate) struct Route {
     pub(crate) method: Method,
     pub(crate) path: &'static str,
     pub(crate) access: Access,
-    /// What it does, for whom and when.
+    /// The route's description for the table in the docs.
     #[cfg_attr(not(test), expect(dead_code, reason = "only the table in the docs shows it"))]
     pub(crate) summary: &'static str,
     handler: MethodRouter<Arc<Port>>,
@@ -61,7 +63,6 @@ pub(crate) struct Route {
     time_max: Option<Duration>,
 }
 
-/// Every route of the port.
 #[rustfmt::skip]
 pub(crate) fn routes() -> Vec<Route> {
     use Access::{Anyone, Operator};
@@ -83,7 +84,7 @@ pub(crate) fn routes() -> Vec<Route> {
         post("/sittings/code", Operator, operations::enter_code, "Follow a telephone code that the centre made for this district")
             .time_max(Some(WRITING_TIME_MAX)),
         post("/clock/confirm", Operator, operations::confirm_clock, "Confirm the machine's clock while the node does not know the time"),
-        // It streams its body, and bounds its length and its silence itself.
+        // No timeout here: the handler streams the body, and enforces its own size limit and idle timeout.
         post("/feed", Operator, import_bundle::import, "Import a bundle that the centre signed and encrypted to this node; an older one undoes nothing")
             .time_max(None),
         get("/exports", Operator, exports::list, "List the names and lengths of the node's logs"),

@@ -1,4 +1,5 @@
-//! The task that deletes what this node needs no more: retired sittings and papers, and the names and photos of those who left its lists.
+//! The task that deletes what this node no longer needs: retired sittings and papers, and the names and photos of
+//! candidates who have left its lists.
 
 use std::{cell::LazyCell, io, time::Duration};
 
@@ -17,7 +18,7 @@ use crate::{
     photos::Photos,
 };
 
-/// What it looks at, and deletes from.
+/// The dependencies of the erasure task.
 pub(super) struct Erasure {
     pub(super) feed: Feed,
     pub(super) table: AttemptTable,
@@ -39,7 +40,8 @@ impl Erasure {
         });
     }
 
-    /// Sittings go first: somebody who began one is needed while it is here.
+    /// Erases retired sittings, and then former candidates. The order matters: a candidate who began a sitting is kept
+    /// as long as that sitting is.
     fn erase(&self, now: Instant) -> io::Result<()> {
         let oldest_log = LazyCell::new(|| oldest_log(&self.on_disk));
         let is_logged = |sitting: &Sitting| {
@@ -65,7 +67,8 @@ impl Erasure {
     }
 }
 
-/// No record of the sitting is later; `None` where there never was one. The table still has the attempts of logs that were removed.
+/// Returns an upper bound on the time of the sitting's last log record, or `None` if the sitting has no attempts. The
+/// table still contains the attempts of logs that were removed.
 fn last_record(table: &AttemptTable, sitting: &Sitting, now: Instant) -> Option<Instant> {
     let attempts = table.select_keys(|key| key.sitting == sitting.id);
     let ends = attempts.into_iter().map(|key| match table.completion(key, now) {
@@ -75,7 +78,8 @@ fn last_record(table: &AttemptTable, sitting: &Sitting, now: Instant) -> Option<
     Some(ends.max()?.plus_ms(OVERRUN_MS + WRITE_GRACE_MS))
 }
 
-/// When the oldest record on this disk was made. A log that cannot be read may have any.
+/// Returns the time of the oldest record in any log on this disk. An unreadable log counts as infinitely old, and no
+/// records at all as infinitely new.
 fn oldest_log(on_disk: &LogsOnDisk) -> Instant {
     let logs = on_disk.others().into_iter().chain([on_disk.own.reader.clone()]);
     let begun = logs.filter(|log| log.head().sequence > Sequence(0)).map(|log| {

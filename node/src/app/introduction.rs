@@ -1,5 +1,5 @@
-//! Tells the centre who this node is, at each new link: after the centre was put back from a copy that is older than this node's joining,
-//! it knows the node again by the cluster's own word.
+//! Sends this node's directory entry and endorsement to the centre on each new connection. A centre that was restored
+//! from a backup older than this node's joining uses the endorsement to recognise the node again.
 
 use daemon::Tasks;
 use link::{Connection, StreamError};
@@ -13,7 +13,8 @@ use protocol::{
 
 use crate::{feed::Feed, uplink::Uplink};
 
-/// Starts the task; nothing to do for a node that joined before clusters gave their word.
+/// Starts the task. Does nothing if `word`, the endorsement, is `None` because the node joined before endorsements
+/// existed.
 pub(super) fn start(
     node: NodeId,
     word: Option<SignedEndorsement>,
@@ -25,7 +26,8 @@ pub(super) fn start(
     tasks.spawn_endless("introduction", async move {
         loop {
             let connection = uplink.connection().await;
-            // Nobody can be told who this is before the first feed came, and then the centre knows it.
+            // The node has no entry to send until its first feed arrives, and a centre that sends the feed already
+            // knows the node.
             let catalogue = feed.catalogue();
             let (entry, site) = (catalogue.node(node).cloned(), catalogue.site.clone());
             drop(catalogue);

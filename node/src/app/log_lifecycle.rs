@@ -1,5 +1,5 @@
-//! How long logs stay: starts retention's keeper with what it asks, and begins the new day's log at night by asking for a
-//! new start of the program, which opens a new log ([`crate::log`]).
+//! Starts the retention sweeper, and rotates the log at night. Rotation works by requesting a restart of the program,
+//! which then opens a new log ([`crate::log`]).
 
 use std::{
     sync::{
@@ -25,10 +25,10 @@ use crate::{
     storage::retention::{self, Retention},
 };
 
-/// How often it is asked whether the night has come.
+/// How often the node checks whether it is time to rotate the log.
 const POLL_EVERY: Duration = Duration::from_mins(1);
 
-/// What the keeping of logs stands on.
+/// The dependencies of retention and log rotation.
 pub(super) struct LogLifecycle<'a> {
     own: &'a Own,
     feed: &'a Feed,
@@ -38,29 +38,28 @@ pub(super) struct LogLifecycle<'a> {
     ship: &'a Ship,
 }
 
-/// Whether the program is to start anew because a new day needs a new log. Clones are the same.
+/// A flag that is set when the program must restart to begin a new day's log. Clones share the flag.
 #[derive(Debug, Clone, Default)]
 pub struct NewDay {
     has_come: Arc<AtomicBool>,
 }
 
 impl NewDay {
-    /// Whether it is.
     pub fn has_come(&self) -> bool {
         self.has_come.load(Ordering::Acquire)
     }
 }
 
-/// Why the program may be started anew once it has ended.
+/// The reasons for which the program may need a restart after the node has stopped.
 pub(super) struct RestartCauses {
     pub(super) new_day: NewDay,
     pub(super) files: LogFiles,
 }
 
-/// What is known when it is asked whether a running node is to begin its new log now.
+/// The inputs to the decision whether a running node rotates its log now.
 #[derive(Debug, Clone, Copy)]
 struct RotationFacts {
-    /// When the first record of the log was made.
+    /// The time of the log's first record, or `None` if the log is empty or unreadable.
     begun: Option<Instant>,
     now: Instant,
     is_measured: bool,
@@ -94,7 +93,8 @@ impl<'a> LogLifecycle<'a> {
         }
     }
 
-    /// Starts the sweeper, and the watch for the night when the settings want it.
+    /// Starts the retention sweeper, the watch for deleted log files and, if `new_log_at_night` is set, the nightly
+    /// rotation.
     pub(super) fn start(&self, settings: &retention::Settings, tasks: &Tasks) -> (Retention, RestartCauses) {
         let deps = retention::Deps {
             node: self.own.node,
@@ -130,7 +130,7 @@ impl<'a> LogLifecycle<'a> {
                     now,
                     is_measured: time.is_measured(),
                     node,
-                    // The dear question is asked only at night.
+                    // `is_any_open` is expensive, so it is evaluated only in this node's rotation hour.
                     is_any_open: day::is_the_nodes_hour(now, node) && attempts.table().is_any_open(now),
                 };
                 if night.is_time() {

@@ -1,4 +1,5 @@
-//! What keeps the node fit over the years: its certificates, its names in the hall, drills, bundles, and the other nodes' questions.
+//! Starts the node's maintenance tasks: certificate renewal, DNS for the hall, drills, bundles, erasure, and the
+//! handler of peers' requests.
 
 use std::{sync::Arc, time::Duration};
 
@@ -34,7 +35,7 @@ use crate::{
     photos::Photos,
 };
 
-/// What it stands on.
+/// The dependencies of the maintenance tasks.
 pub(super) struct Maintenance<'a> {
     pub(super) endpoint: &'a Endpoint,
     pub(super) network: &'a Network,
@@ -45,7 +46,7 @@ pub(super) struct Maintenance<'a> {
 }
 
 impl Maintenance<'_> {
-    /// Starts all of it, and gives what the operator port asks.
+    /// Starts all maintenance tasks, and returns the handles that the operator port and the service need.
     pub(super) fn start(
         self,
         data: &DataDirectory,
@@ -118,7 +119,7 @@ impl Maintenance<'_> {
         Arc::new(move || {
             let catalogue = feed.catalogue();
             let pending = contacts.pending(&catalogue).into_iter();
-            // One that is linked knows this node.
+            // A peer that is catching up is connected, so it already knows this node.
             let strangers = pending.filter(|(_, contact)| *contact != Contact::CatchingUp);
             strangers
                 .map(|(peer, contact)| (peer.clone(), contact == Contact::TurnsAway))

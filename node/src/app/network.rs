@@ -1,4 +1,5 @@
-//! What links to others: the uplink with feed and shipping, the district's peers with copies and gossip.
+//! Starts the node's networking: the uplink to the centre with feed and shipping, and the links to peers with
+//! replication and gossip.
 
 use std::{sync::Arc, time::Duration};
 
@@ -32,10 +33,11 @@ use crate::{
     uplink::{self, Uplink, coordinators::Coordinators},
 };
 
-/// Peers gossip once a second.
+/// How often the shipper is told which peers are connected to the centre. The source is gossip, which updates once a
+/// second.
 const LINKED_PEERS_EVERY: Duration = Duration::from_millis(500);
 
-/// What links to others.
+/// The handles of the node's networking components.
 pub(super) struct Network {
     pub(super) gossip: Gossip,
     pub(super) peers: Peers,
@@ -129,7 +131,8 @@ impl Network {
     }
 }
 
-/// A peer serves streams only on the link that this node dialled.
+/// Returns a function that lists the connections that this node has dialled. A peer serves streams only on such a
+/// connection.
 fn dialled(peers: &Peers, links: &Links) -> LinkedPeers {
     let (peers, links) = (peers.clone(), links.clone());
     Arc::new(move || {
@@ -179,7 +182,7 @@ fn start_gossip(
     Ok(gossip::start(deps, tasks))
 }
 
-/// Says who this node is, and hears if it is nobody any more.
+/// Starts the tasks that introduce this node to the centre and that react when the centre reports it as removed.
 fn introduce(data: &DataDirectory, own: &Own, feed: &Feed, uplink: &Uplink, tasks: &Tasks) -> Result<()> {
     let word = credentials::load(&data.identity())?.map(|held| held.endorsement);
     introduction::start(own.node, word, feed.clone(), uplink.clone(), tasks);
@@ -187,7 +190,8 @@ fn introduce(data: &DataDirectory, own: &Own, feed: &Feed, uplink: &Uplink, task
     Ok(())
 }
 
-/// A node that was removed serves nobody any more: nobody would take what it acknowledges.
+/// Stops serving candidates when the centre reports that this node was removed, because the centre would no longer
+/// accept the answers that it acknowledges.
 async fn leave_when_dismissed(mut uplink: Uplink, feed: Feed) {
     loop {
         uplink.dismissed().await;
@@ -211,7 +215,8 @@ fn watch_linked_peers(gossip: Gossip, ship: Ship, tasks: &Tasks) {
     });
 }
 
-/// Whom this node dials: those of its file, and those that the centre's directory has now.
+/// Returns the coordinators to dial: the configured addresses and, if `follow_directory` is set, those currently in the
+/// centre's directory.
 pub(super) fn coordinators(settings: &uplink::Settings, feed: &Feed) -> Coordinators {
     let feed = settings.follow_directory.then(|| feed.clone());
     Coordinators::of(&settings.coordinators, move || {
@@ -234,7 +239,8 @@ fn reporter_of(own: &Own, storage: &Storage) -> Reporter {
     )
 }
 
-/// What the centre has and this disk lacks; then what only quarantined logs hold.
+/// Starts fetching the frames that the centre has and this disk lacks, and then salvaging the frames that exist only in
+/// quarantined logs.
 fn start_refetch(
     own: &Own,
     on_disk: &LogsOnDisk,
@@ -276,7 +282,7 @@ fn vitals_of(
             generation: 0,
             count: 0,
             open_attempts: attempts.table().counts().open,
-            // A node with a full disk takes nothing: nobody may be more loaded.
+            // A node with a full disk accepts no answers, so it reports the highest possible load.
             queue: match log.disk().too_full() {
                 Some(_) => u32::MAX,
                 None => u32::try_from(log.queue_length()).unwrap_or(u32::MAX),

@@ -20,15 +20,15 @@ use crate::{
 
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
-/// An attempt, and the device that holds it.
+/// An attempt, and the device that currently holds it.
 type Holder = (AttemptKey, DeviceTag);
 
-/// Says at which of this node's URLs each browser has its token.
+/// Records at which of this node's URLs each browser stores its token.
 #[derive(Default, Serialize, Deserialize)]
 struct Origins {
     /// The node's URL since its last move. It is the origin of every device that is not listed.
     current: Option<String>,
-    /// The attempts that were open at the last move.
+    /// The attempts that were open at the last move, each with the URL at which it was last used.
     listed: Vec<(Holder, String)>,
 }
 
@@ -43,7 +43,8 @@ impl Origins {
     }
 }
 
-/// Must be called before the node serves or moves. The unlocks are the ordinary ones: in the log, for one device, and for ten minutes.
+/// Starts the task that unlocks open attempts after a change of address. Must be called before the node serves or
+/// moves. The unlocks are ordinary ones: logged, valid for one device, and for ten minutes.
 pub(super) fn start(file: PathBuf, feed: Feed, attempts: Attempts, tasks: &Tasks) {
     let own = attempts.table().own();
     let url = move || feed.catalogue().node(own).map(|node| node.candidate_url.clone());
@@ -55,7 +56,7 @@ pub(super) fn start(file: PathBuf, feed: Feed, attempts: Attempts, tasks: &Tasks
     tasks.spawn_endless("readmission", async move {
         loop {
             sleep(LOOK_EVERY).await;
-            // The ten minutes must not be gone when a person confirms the time, and the clock jumps.
+            // Wait until the time is confirmed. Otherwise the clock could jump past the unlock's ten minutes.
             if attempts.is_time_in_question() {
                 continue;
             }

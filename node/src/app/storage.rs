@@ -1,5 +1,5 @@
-//! What lies on the node's disk, opened in order: time and feed, the log and the copies folded into the table. Blocks while
-//! logs are verified, which is when nothing else runs yet.
+//! Opens the node's on-disk state in order: time and feed, then the log and the copies of peers' logs, which are
+//! replayed into the attempt table.
 
 use std::sync::Arc;
 
@@ -19,19 +19,19 @@ use crate::{
     storage::salvage,
 };
 
-/// What lies on the disk, opened.
+/// The handles of the node's on-disk state.
 pub(super) struct Storage {
     pub(super) time: DistrictTime,
     pub(super) feed: Feed,
     pub(super) attempts: Attempts,
     pub(super) peers: PeerProgress,
     pub(super) on_disk: LogsOnDisk,
-    /// What quarantined logs hold that must still find its place.
+    /// Frames from quarantined logs that still have to be salvaged.
     pub(super) pending: Vec<salvage::Pending>,
 }
 
 impl Storage {
-    /// Opens what lies on the disk. Blocks while logs are verified, which is when nothing else runs yet.
+    /// Opens the on-disk state. Blocks while the logs are verified, which is acceptable because nothing else runs yet.
     pub(super) fn open(
         data: &DataDirectory,
         settings: &NodeSettings,
@@ -44,7 +44,7 @@ impl Storage {
         let feed = Feed::open(&data.0)?;
         let table = AttemptTable::new(own.node);
         let directory = data.answers();
-        // Before any log is opened: what was half removed must not be.
+        // This finishes interrupted removals, so it must run before any log is opened.
         let removed = Removed::open(&data.removed(), &directory, &data.copies())?;
         let now = time.now();
         let may_end = || !table.is_any_open(now);

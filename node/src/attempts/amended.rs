@@ -1,5 +1,6 @@
-//! Follows the board's changes: gives open attempts their time, and takes over the telephone codes that were entered at another node.
-//! It looks again every half second, because a change and an attempt may reach this node in either order. Both nodes do it, and it counts once.
+//! Applies the board's amendments: grants extra time to open attempts, and applies telephone codes that were entered at
+//! another node. It polls every half second, because an amendment and an attempt may reach this node in either order.
+//! Every node of the site does this, and duplicate grants count once.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -21,24 +22,24 @@ use crate::{
 
 const EVERY: Duration = Duration::from_millis(500);
 
-/// Grants that wait for the log at once, so that many share one sync.
+/// The maximum number of grants that are written concurrently, so that many share one fsync.
 const AT_ONCE: usize = 256;
 
-/// No attempt runs for longer after its sitting has closed.
+/// An upper bound on how long an attempt can run after its sitting's closing time.
 const OVERRUN_MS: i64 = 48 * 3_600_000;
 
-/// Why a telephone code is not followed.
+/// The reason why a telephone code is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CodeRefusal {
-    /// Its feed is from a centre that made no codes.
+    /// The feed has no telephone key, because it came from a centre that issued no codes.
     #[error("this exam server cannot check telephone codes yet; it needs the line once, or a new bundle")]
     NoKey,
-    /// A wrong digit, another district, or a sitting that this node lacks.
+    /// The code has a wrong digit, or is for another district or for a sitting that this node lacks.
     #[error(
         "this code fits no exam here; read it back to the board, and say which exam centre or district you are"
     )]
     Wrong,
-    /// The reserve was not named before the line failed.
+    /// The code switches to a reserve paper that was not announced to this node before the line failed.
     #[error("this exam server does not have the reserve paper; ask the board for a bundle")]
     NoReserve,
 }
@@ -55,7 +56,7 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     });
 }
 
-/// What a code says, and the change that it makes.
+/// Verifies a telephone code against every known sitting, and returns its order and the amendment that the order makes.
 pub fn read_code(catalogue: &Catalogue, code: Code) -> Result<(Order, SittingAmendment), CodeRefusal> {
     let key = catalogue.telephone_key.ok_or(CodeRefusal::NoKey)?;
     let found = catalogue
@@ -76,7 +77,8 @@ pub fn read_code(catalogue: &Catalogue, code: Code) -> Result<(Order, SittingAme
     ))
 }
 
-/// Each node checks a code itself. One that fails is tried again, since its sitting may still be on the way.
+/// Applies the logged telephone codes that are not yet in `followed`. Each node verifies a code itself. A code that
+/// fails is retried at the next poll, since its sitting may not have arrived yet.
 async fn follow_logged_codes(attempts: &Attempts, feed: &Feed, followed: &mut BTreeSet<GrantId>) {
     let Some(slot) = attempts.table().get(AttemptKey::OF_NO_CANDIDATE) else {
         return;
@@ -97,7 +99,7 @@ async fn follow_logged_codes(attempts: &Attempts, feed: &Feed, followed: &mut BT
     }
 }
 
-/// A failure is tried again at the next look.
+/// Grants the board's extra time to every attempt that lacks it. A failed grant is retried at the next poll.
 pub(crate) async fn give_time(attempts: &Attempts, catalogue: &Catalogue) {
     let now = attempts.when().at;
     let mut running = catalogue

@@ -1,20 +1,21 @@
-//! Whether an attempt is over, so that the logs that hold it may leave this disk one day. Asked by retention. Pure.
+//! Decides whether an attempt is over. Retention uses this to tell when the logs that contain the attempt may be
+//! removed. Pure.
 
 use protocol::{deadline, time::Instant};
 
 use super::state::AttemptState;
 
-/// How an attempt stands, or several together.
+/// Whether an attempt, or a group of attempts, is over.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Completion {
-    /// It may still be written to, or is not known here; of several at least one.
+    /// The attempt may still be written to, or is unknown here. A group is open if any of its attempts is.
     Open,
-    /// It was submitted or its time is over, since then; of several the last.
+    /// The attempt has been submitted or expired since this time. For a group, this is the latest such time.
     Since(Instant),
 }
 
-/// Whether nothing more can happen to the attempt: it was submitted, or its time is over. It counts as over since the
-/// later of its submission and its deadline. One that was never started is over since ever.
+/// Returns whether the attempt is over, that is, submitted or expired. It counts as over from the later of its
+/// submission and its deadline. An attempt that was never started counts as over since the earliest possible time.
 pub(super) fn completion(state: &AttemptState, now: Instant) -> Completion {
     let deadline = state.merged.deadline();
     match (state.merged.submission(), deadline) {

@@ -1,4 +1,5 @@
-//! What an attempt's entries say about its computers, parsed once: the hall page asks every two seconds. Pure.
+//! An attempt's entries about the computers that it used. They are kept parsed, because the hall page polls them every
+//! two seconds. Pure.
 
 use protocol::{
     computer::Computer,
@@ -12,7 +13,8 @@ use protocol::{
 pub struct Computers(Vec<(Instant, EntryId, Deed)>);
 
 impl Computers {
-    /// Takes any entry, in any order and more than once.
+    /// Records `entry` if it is about a computer, and ignores it otherwise. Entries may arrive in any order and more
+    /// than once.
     pub(super) fn note(&mut self, id: EntryId, entry: FullEntry) {
         if matches!(
             entry.deed,
@@ -25,12 +27,11 @@ impl Computers {
         }
     }
 
-    /// How many entries there are.
     pub fn count(&self) -> usize {
         self.0.len()
     }
 
-    /// Where a device was last, and since when.
+    /// Returns the time and the computer of the latest `ComputerUsed` entry for `device`.
     pub fn used_by(&self, device: DeviceTag) -> Option<(Instant, &Computer)> {
         self.0.iter().rev().find_map(|(at, _, deed)| match deed {
             Deed::ComputerUsed(computer) if computer.device == device => Some((*at, computer)),
@@ -38,7 +39,7 @@ impl Computers {
         })
     }
 
-    /// The devices that were not let in, each once.
+    /// Returns the devices that were refused, each once.
     pub fn refused(&self) -> impl Iterator<Item = DeviceTag> {
         self.0.iter().filter_map(|(.., deed)| match deed {
             Deed::ComputerRefused(computer) => Some(computer.device),
@@ -46,13 +47,13 @@ impl Computers {
         })
     }
 
-    /// Whether an invigilator has allowed this device without a lock.
+    /// Returns whether an invigilator has allowed `device` to sit without a locked computer.
     pub fn is_waived(&self, device: DeviceTag) -> bool {
         let is_its = |deed: &Deed| matches!(deed, Deed::LockWaived { device: named, .. } if *named == device);
         self.0.iter().any(|(.., deed)| is_its(deed))
     }
 
-    /// When the page was out of view, the oldest first.
+    /// Returns the times at which the exam page went out of view, the oldest first.
     pub fn left(&self) -> impl Iterator<Item = Instant> {
         let left = self.0.iter().filter(|(.., deed)| *deed == Deed::PageLeft);
         left.map(|(at, ..)| *at)

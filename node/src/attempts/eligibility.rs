@@ -1,6 +1,7 @@
-//! Whose exam a sitting is at this node. The roster or the exam's list says it; and **who has begun an exam keeps it**, with its answers and its
-//! receipt, whatever the roster says later: of another batch, of another district, or nothing at all; and also where the centre
-//! was put back from a copy that lacks the sitting. A drill is its simulated candidates' alone, and nothing else is theirs.
+//! Decides which candidates may sit a sitting at this node. The roster or the exam's list decides, but **a candidate
+//! who has begun an exam keeps it**, with its answers and its receipt. That holds even if the roster later moves them
+//! to another batch or district or drops them, and even if the centre was restored from a backup that lacks the
+//! sitting. Only simulated candidates sit a drill, and they sit nothing else.
 
 use std::collections::BTreeSet;
 
@@ -14,10 +15,10 @@ use protocol::{
 
 use crate::{attempts::AttemptTable, feed::Catalogue};
 
-/// No exam runs for longer after its sitting has closed.
+/// How long after its closing time a sitting is still treated as possibly running.
 pub const OVERRUN_MS: i64 = 24 * 3_600_000;
 
-/// A candidate of this node: one of any list, or one who left them and has begun an exam here.
+/// Looks up a candidate on any of this node's lists, or a former candidate who has begun an exam here.
 pub fn candidate<'a>(
     catalogue: &'a Catalogue,
     table: &AttemptTable,
@@ -35,8 +36,8 @@ pub fn candidate<'a>(
         .or_else(who_left)
 }
 
-/// Whether a candidate sits, or may sit, a sitting here. Who left this district's roster begins nothing here any more: they would sit
-/// the same exam in two districts.
+/// Returns whether `candidate` has begun `sitting` or may begin it here. A candidate who left this district's roster
+/// cannot begin anything here, or they could sit the same exam in two districts.
 pub fn is_theirs(
     catalogue: &Catalogue,
     table: &AttemptTable,
@@ -51,7 +52,7 @@ pub fn is_theirs(
         .replacements
         .get(&original)
         .and_then(Replacement::candidates);
-    // Who began on one paper does not get the reserve as well.
+    // A candidate who began one paper does not get the reserve paper as well.
     let mut other_papers = catalogue.sittings.range(original..sitting.id).map(|(id, _)| *id);
     table.has_begun(key(sitting.id, candidate.id))
         || (!catalogue.lapsed.contains(&original)
@@ -63,8 +64,8 @@ pub fn is_theirs(
             }))
 }
 
-/// Whether this node may still have to serve somebody who left its roster. While their sitting runs, they may have begun it at another
-/// node whose records have not arrived.
+/// Returns whether this node may still have to serve a candidate who left its roster. While their sitting runs, they
+/// may have begun it at another node whose records have not arrived.
 pub fn is_needed(catalogue: &Catalogue, table: &AttemptTable, former: &Candidate, now: Instant) -> bool {
     catalogue.sittings.values().any(|sitting| {
         let is_running = (sitting.opens..sitting.closes.plus_ms(OVERRUN_MS)).contains(&now);
@@ -73,7 +74,8 @@ pub fn is_needed(catalogue: &Catalogue, table: &AttemptTable, former: &Candidate
     })
 }
 
-/// False only where [`is_theirs`] is. It decodes no page of the roster, so ask it first in a walk over earlier years' candidates.
+/// Pre-filters for [`is_theirs`]: `false` here implies `false` there. It decodes no roster page, so call it first when
+/// iterating over earlier years' candidates.
 pub fn may_be_theirs(
     catalogue: &Catalogue,
     table: &AttemptTable,
@@ -88,7 +90,7 @@ pub fn may_be_theirs(
         || table.has_begun(key(sitting.id, id))
 }
 
-/// Everybody whose sitting it is, in ascending order.
+/// Returns the candidates for whom [`is_theirs`] holds in `sitting`, in ascending order.
 pub fn candidates_of<'a>(
     catalogue: &'a Catalogue,
     table: &'a AttemptTable,

@@ -1,6 +1,7 @@
-//! Gives open exams the time that the roster says now: a disability that was entered after the start counts as if it had stood there
-//! before. Looks every few seconds, because the roster and the attempt may come to this node in either order; that two nodes do it
-//! is harmless. Needs that were entered after the start come into the record in the same way.
+//! Grants open attempts the extra time that the roster currently specifies, so that a disability entered after the
+//! start counts as if it had been there before. Needs entered after the start are recorded in the same way. The task
+//! polls every few seconds, because the roster and the attempt may reach this node in either order. It is harmless if
+//! two nodes make the same grant.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -14,7 +15,7 @@ use super::{
 };
 use crate::feed::{Catalogue, Feed};
 
-/// Within this time a candidate sees the minutes.
+/// The polling interval, which bounds how long a candidate waits for the extra time.
 const EVERY: Duration = Duration::from_secs(2);
 
 /// Starts the task. It ends when the daemon stops.
@@ -34,7 +35,7 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
                     .and_then(|exam| catalogue.listed(*exam, key.candidate));
                 listing.map(|one| one.needs()).unwrap_or_default()
             };
-            // Extra time is a need too.
+            // Extra time counts as a need, so this selects every attempt that may be due time.
             for key in attempts.table().select_keys(|key| !needs_of(key).is_empty()) {
                 give(&attempts, &catalogue, key).await;
                 attempts.note_needs(key, &needs_of(key)).await;
@@ -53,7 +54,7 @@ fn due(catalogue: &Catalogue, state: &AttemptState, now: protocol::time::Instant
     due_by_roster(state, &sitting, candidate.extra_permille, now)
 }
 
-/// A failure is tried again at the next look.
+/// Grants the attempt any extra time that it is due by the roster. A failure is retried at the next poll.
 async fn give(attempts: &Attempts, catalogue: &Catalogue, key: AttemptKey) {
     let now = attempts.when().at;
     let slot = attempts.table().slot(key);

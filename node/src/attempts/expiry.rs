@@ -1,6 +1,6 @@
-//! The expiry task: looks once a second for attempts whose time is over and has them handed in. It acts for attempts
-//! that this node serves, for every attempt it holds while no peer is live, and for those that their own node left
-//! behind; that two nodes do it is harmless.
+//! The expiry task, which submits attempts whose time is over. By default it scans once a second. It submits the
+//! attempts that this node serves, every attempt while no peer is live, and attempts that their own node has failed to
+//! submit. It is harmless if two nodes submit the same attempt.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use protocol::{
 
 use super::{Attempts, Settings, state::AttemptState};
 
-/// How long another node that may be live is left to hand its own attempts in.
+/// How long this node waits for another node, which may be live, to submit that node's own expired attempts.
 const OTHERS_PATIENCE_MS: i64 = 60_000;
 
 /// Starts the task. It ends when the daemon stops.
@@ -36,7 +36,7 @@ pub fn start(attempts: Attempts, settings: &Settings, tasks: &Tasks) {
     });
 }
 
-/// A failure is tried again at the next look: the attempt is still open then.
+/// Submits one expired attempt. After a failure the attempt is still open, so the next scan retries it.
 async fn hand_in(attempts: &Attempts, key: AttemptKey) {
     if let Err(error) = attempts.expire(key).await {
         tracing::warn!(%error, sitting = %key.sitting, candidate = %key.candidate, "not handed in yet");
@@ -64,7 +64,8 @@ fn is_ours(state: &AttemptState, own: NodeId) -> bool {
     state.node().is_none_or(|node| node == own)
 }
 
-/// Whether its own node has had ample time and did not hand it in: in a district of three, one is gone and two are live.
+/// Returns whether the attempt expired long ago and its own node has still not submitted it. This covers a district of
+/// three nodes in which one is down, so that neither of the others is alone.
 fn is_left_behind(state: &AttemptState, now: Instant) -> bool {
     is_due(state, now.plus_ms(-OTHERS_PATIENCE_MS))
 }

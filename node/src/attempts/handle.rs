@@ -1,7 +1,9 @@
-//! The [`Attempts`] handle: takes an attempt's turn, lets the rules decide, has the log make the events durable, and answers.
+//! The [`Attempts`] handle. Each operation locks the attempt (takes its "turn"), lets the rules decide, waits for the
+//! log to make the events durable, and returns the result.
 //!
-//! The table changes only by committed frames (the committer shows them to it before it wakes the waiter), so what is
-//! read here afterwards holds what was just decided, and a caller that goes away in the middle changes nothing.
+//! Only committed frames change the table, and the committer applies them before it wakes the waiter. So a read after
+//! an append sees what was just decided, and a caller that is cancelled midway cannot leave the table different from
+//! the log.
 
 mod entries;
 mod extend;
@@ -44,7 +46,7 @@ pub use self::{
     unlock::{DeviceNumber, NotUnlocked},
 };
 
-/// Attempts and what it takes to change them. Clones share their state.
+/// The entry point for reading and changing attempts. Clones share their state.
 #[derive(Clone)]
 pub struct Attempts {
     table: AttemptTable,
@@ -52,47 +54,47 @@ pub struct Attempts {
     time: DistrictTime,
     signing_key: Arc<SigningKey>,
     move_needs_unlock: bool,
-    /// Incidents name the node as this does; without, by its number.
+    /// Supplies this node's name for incident notes. With `None`, the notes use the node's number.
     feed: Option<Feed>,
 }
 
-/// Why something was not done: the rules are against it, or the log did not take it.
+/// The reason why an operation on an attempt failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Failure<R: std::error::Error + 'static> {
-    /// By the rules.
+    /// The rules refused the request.
     #[error(transparent)]
     Refused(R),
-    /// By the log; nothing was acknowledged, and it may be sent again.
+    /// The append to the log failed. Nothing was acknowledged, and the request may be retried.
     #[error(transparent)]
     Log(#[from] AppendError),
 }
 
-/// What became of responses.
+/// The outcome of saving a batch of responses.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Saved {
-    /// On how many disks all of it is.
+    /// The weakest durability among the stored responses.
     pub durability: Durability,
-    /// One for each response, in their order, with where it lies.
+    /// Each response's verdict, in request order, with the position of its record if it has one.
     pub answers: Vec<(Verdict, Option<RecordPosition>)>,
-    /// Whether the epoch is the one that holds the attempt.
+    /// Whether the sender's epoch still holds the attempt.
     pub is_epoch_current: bool,
-    /// The attempt's deadline, as it was judged by.
+    /// The deadline against which the responses were judged.
     pub deadline: Instant,
 }
 
-/// A submission that stands, and its receipt by this node.
+/// The outcome of a submission: this node's receipt for the submission that is in force.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandedIn {
     /// The candidate's signed proof of the submission.
     pub receipt: SignedReceipt,
-    /// Whether another submission than the one asked for stands.
+    /// Whether the submission in force is a different one from the one requested.
     pub already: bool,
 }
 
 // === impl Attempts ===
 
 impl Attempts {
-    /// A handle over a table that was filled from the log, and the log.
+    /// Creates the handle. `table` must already have been filled from `log`.
     pub fn new(
         table: AttemptTable,
         log: Log,
@@ -110,27 +112,26 @@ impl Attempts {
         }
     }
 
-    /// The attempts themselves, to read.
     pub fn table(&self) -> &AttemptTable {
         &self.table
     }
 
-    /// The log they are kept in.
     pub fn log(&self) -> &Log {
         &self.log
     }
 
-    /// Now, in district time.
+    /// Returns the current district time.
     pub fn when(&self) -> When {
         self.time.when()
     }
 
-    /// Whether nobody stands for the time since this machine was off: no exam begins then.
+    /// Returns whether the time is still unconfirmed after this machine was switched off. No exam can begin until it is
+    /// confirmed.
     pub fn is_time_in_question(&self) -> bool {
         self.time.is_in_question()
     }
 
-    /// Notes that the candidate signed in, for each of these attempts.
+    /// Logs a sign-in from `device` for each attempt in `keys`. The records are durable on return.
     pub async fn signed_in(&self, keys: &[AttemptKey], device: DeviceTag) -> Result<(), AppendError> {
         if keys.is_empty() {
             return Ok(());
@@ -149,7 +150,8 @@ impl Attempts {
             .map(drop)
     }
 
-    /// Begins, resumes or moves an attempt; afterwards the table holds its epoch and deadline. A sitting by batch has no `lock`.
+    /// Begins, resumes or moves an attempt. On success, the table contains its epoch and deadline. `lock` is `None` for
+    /// a sitting by batch.
     pub async fn start(
         &self,
         key: AttemptKey,
@@ -158,7 +160,7 @@ impl Attempts {
     ) -> Result<Arc<Slot>, Failure<StartRefusal>> {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
-        // Within the turn: of two devices that ask at once, one moves.
+        // Check the unlock while the turn is held, so that only one of two concurrent devices can use it.
         let request = self.within_leave(&slot, request, when.at);
         let mut events = slot
             .read(|state| decide_start(state, request, when.at))
@@ -183,7 +185,8 @@ impl Attempts {
         Ok(slot)
     }
 
-    /// Saves responses. What comes after a person handed the attempt in is refused, and kept.
+    /// Saves responses, and returns once they are durable. Responses that arrive after a person has submitted the
+    /// attempt are refused, but still logged.
     pub async fn save(
         &self,
         key: AttemptKey,
@@ -231,7 +234,8 @@ impl Attempts {
                     RecordPosition { log, sequence }
                 }),
                 Verdict::AlreadySaved { place, .. } => {
-                    // Saved by this very request: by now the table knows where.
+                    // The duplicate was within this request, which has now been committed, so the table has its
+                    // position.
                     let state = |state: &AttemptState| {
                         let epoch = sender.epoch_of(request, state);
                         Some(state.answer_of(request.item, epoch, request.seq)?.place)
@@ -254,8 +258,8 @@ impl Attempts {
         }
     }
 
-    /// How surely an answer is held that was found here. A copied frame left its own node before that node's sync, so
-    /// only this disk can be vouched for.
+    /// Returns the durability of an answer that is already in the table. For an answer in a peer's log only this disk
+    /// counts, because the peer sends a frame before its own fsync has finished.
     fn durability_of(&self, place: RecordPosition) -> Durability {
         if place.log == self.log.id() {
             self.log.durability_now(place.sequence)
@@ -264,7 +268,7 @@ impl Attempts {
         }
     }
 
-    /// Hands an attempt in for the candidate. Idempotent.
+    /// Submits an attempt at the candidate's request. Idempotent.
     pub async fn submit(
         &self,
         key: AttemptKey,
@@ -278,7 +282,7 @@ impl Attempts {
         let already = outcome == SubmitOutcome::Already;
         match outcome {
             SubmitOutcome::Record(events) => self.append_all(key, when, events, turn).await?,
-            // The turn is free again for the receipt, which may need it.
+            // Release the turn, because `receipt` may need to take it.
             SubmitOutcome::Repeated | SubmitOutcome::Already => drop(turn),
         }
         let receipt = self.receipt(key).await?;
@@ -286,7 +290,7 @@ impl Attempts {
         Ok(HandedIn { receipt, already })
     }
 
-    /// Hands an attempt in whose time is over; does nothing while it is not.
+    /// Submits the attempt if its time is over, and does nothing otherwise.
     pub async fn expire(&self, key: AttemptKey) -> Result<(), AppendError> {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
@@ -296,14 +300,15 @@ impl Attempts {
         }
     }
 
-    /// The receipt of the submission that stands, signed by this node; `None` while there is none. A node signs only for
-    /// its own log: a submission that lies in a peer's log is first noted in this one too, under the same identity.
+    /// Returns this node's signed receipt for the submission in force, or `None` if there is no submission. A node
+    /// signs only for its own log, so a submission from a peer's log is first appended to this log too, with the same
+    /// submission id.
     pub async fn receipt(&self, key: AttemptKey) -> Result<Option<SignedReceipt>, AppendError> {
         let Some(slot) = self.table.get(key) else {
             return Ok(None);
         };
         let own = self.table.own();
-        // Noting it here may move its time, so what stands is read again after that.
+        // Appending the submission here may change its time, so the second pass reads it again.
         for _ in 0..2 {
             let existing = slot.read(|state| {
                 let submitted = state.merged.submission()?.clone();
@@ -332,11 +337,12 @@ impl Attempts {
             };
             return Ok(Some(receipt.sign(&self.signing_key)));
         }
-        // A peer's earlier submission arrived in between: the client asks again.
+        // An earlier submission arrived from a peer between the two passes. The client retries.
         Err(AppendError::Busy)
     }
 
-    /// Logs the events that `decide` finds missing from an attempt, within its turn. Durable when it returns.
+    /// Calls `decide` while holding the attempt's turn, and logs the events that it returns. They are durable on
+    /// return.
     pub async fn complete(
         &self,
         key: AttemptKey,
@@ -374,7 +380,8 @@ impl Attempts {
         self.log.append_with(records, Some(turn), pacing).await
     }
 
-    /// The same where one commit may not hold all of it: long texts that are handed in. The turn is held until the last.
+    /// Like [`Self::append`], but splits events that exceed the size limit of one append, such as submitted long texts.
+    /// The pieces are not committed atomically. The turn is held until the last piece is committed.
     async fn append_all(
         &self,
         attempt: AttemptKey,
@@ -411,7 +418,8 @@ fn pacing_of(events: &[Event]) -> Pacing {
 }
 
 fn encoded_all(attempt: AttemptKey, when: When, events: Vec<Event>) -> Vec<EncodedRecord> {
-    // Of its own, because collecting in place would give most of it back by a call of the allocator.
+    // Allocate a new vector. `collect` would reuse the larger buffer of `events` and then call the allocator to shrink
+    // it.
     let mut records = Vec::with_capacity(events.len());
     records.extend(
         events
@@ -427,7 +435,8 @@ impl std::fmt::Debug for Attempts {
     }
 }
 
-/// What the rules let through is far below a record's limit: options and numbers are checked against the outline.
+/// Encodes a record. This cannot fail, because the rules check options and numbers against the outline, which keeps a
+/// record far below its size limit.
 fn encoded(record: &Record) -> EncodedRecord {
     EncodedRecord::new(record).expect("the rules bound every part of a record")
 }
@@ -439,7 +448,7 @@ fn weaker(one: Durability, other: Durability) -> Durability {
     }
 }
 
-/// The sequence by which an answer without a record is acknowledged.
+/// The sequence number that is reported for an acknowledged answer that has no record.
 pub const NO_SEQUENCE: Sequence = Sequence(0);
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
-//! Opens the exams again that the centre names. Looks every second, because order and attempt may come to this node in either order; that
-//! both nodes do it counts once.
+//! Carries out the centre's orders to reopen attempts. It polls every second, because the order and the attempt may
+//! reach this node in either order. If several nodes carry out the same order, it counts once.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use protocol::feed::Reopening;
 use super::{Attempts, Failure, rules::is_order_due};
 use crate::feed::{Catalogue, Feed};
 
-/// Somebody at the centre waits for the answer.
+/// The polling interval. It is short because somebody at the centre is waiting for the result.
 const EVERY: Duration = Duration::from_secs(1);
 
 /// Starts the task. It ends when the daemon stops.
@@ -22,7 +22,8 @@ pub fn start(attempts: Attempts, feed: Feed, tasks: &Tasks) {
     });
 }
 
-/// One look. An order that arrives together with its exam's closing, as after a cut, is not carried out.
+/// Carries out every pending order once. An order that arrives together with its exam's closing, for example after an
+/// outage, is not carried out.
 pub(crate) async fn carry_out_all(attempts: &Attempts, catalogue: &Catalogue) {
     for order in &catalogue.reopenings {
         if !catalogue.is_closed(order.attempt.sitting) {
@@ -31,7 +32,7 @@ pub(crate) async fn carry_out_all(attempts: &Attempts, catalogue: &Catalogue) {
     }
 }
 
-/// A failure is tried again at the next look.
+/// Reopens the attempt if `order` is still due. A failure is retried at the next poll.
 async fn carry_out(attempts: &Attempts, order: &Reopening) {
     let (slot, now) = (attempts.table().get(order.attempt), attempts.when().at);
     if !slot.is_some_and(|slot| slot.read(|state| is_order_due(state, order, now))) {

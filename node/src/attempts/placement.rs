@@ -1,5 +1,5 @@
-//! Where a candidate sits and what they chose, after the hall's corrections. The catalogue alone says only what was registered, so
-//! the start, the lobby and the hall page ask here.
+//! A candidate's seat and choices after the corrections made in the hall. The catalogue has only what was registered,
+//! so the start of an attempt, the lobby and the hall page use this module.
 
 use std::borrow::Cow;
 
@@ -14,19 +14,20 @@ use protocol::{
 use super::{AttemptTable, eligibility};
 use crate::feed::Catalogue;
 
-/// One candidate in one sitting.
+/// The effective seat and choices of one candidate in one sitting.
 #[derive(Debug)]
 pub struct Placement {
-    /// The default for somebody who has none.
+    /// The seat, or the default value if the candidate has none.
     pub seat: Seat,
-    /// What a new attempt begins with.
+    /// The choices with which a new attempt begins.
     pub choices: Choices,
-    /// Whether either differs from the registration.
+    /// Whether `seat` or `choices` differs from the registration.
     pub is_corrected: bool,
 }
 
 impl Placement {
-    /// `sitting` may be a reserve, which shares its original's corrections.
+    /// Applies the hall's corrections to the registration of `person`. `sitting` may be a reserve, which shares the
+    /// corrections of its original.
     pub fn of(catalogue: &Catalogue, table: &AttemptTable, sitting: &Sitting, person: &Candidate) -> Self {
         let listing = catalogue.listing(sitting.exam(), person);
         let entries = table.corrections(AttemptKey {
@@ -43,7 +44,7 @@ impl Placement {
     }
 }
 
-/// The hall of a candidate in a sitting; `None` for somebody whom this node does not know.
+/// Returns the candidate's hall in `sitting`, or `None` if this node does not know the candidate.
 pub fn hall_of(
     catalogue: &Catalogue,
     table: &AttemptTable,
@@ -54,7 +55,8 @@ pub fn hall_of(
     Some(Placement::of(catalogue, table, sitting, person).seat.hall.id())
 }
 
-/// [`Catalogue::members`] with those who were moved in, and without those who were moved out. In ascending order.
+/// Returns [`Catalogue::members`] plus the candidates who were moved into the hall, minus those who were moved out, in
+/// ascending order.
 pub fn members<'a>(
     catalogue: &'a Catalogue,
     table: &AttemptTable,
@@ -73,7 +75,7 @@ pub fn members<'a>(
     members
 }
 
-/// Whether a list or a correction puts the candidate into this hall, so that its invigilators may see them.
+/// Returns whether a list or a correction puts the candidate into this hall, which allows its invigilators to see them.
 pub fn is_in_hall(catalogue: &Catalogue, table: &AttemptTable, hall: HallId, candidate: CandidateId) -> bool {
     let was_moved_in = |sitting: &Sitting| {
         let key = AttemptKey {

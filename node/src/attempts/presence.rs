@@ -1,5 +1,6 @@
-//! When a candidate's page was last heard, and which devices wait for the invigilator. It is kept in memory and shared with the district's
-//! other nodes ([`crate::peers::presence`]). Only a long silence becomes a record. No answer and no deadline depends on any of it. Pure.
+//! Tracks when a candidate's page last made a request, and which devices are waiting for the invigilator. This state is
+//! kept in memory and shared with the district's other nodes ([`crate::peers::presence`]). Only a long silence is
+//! logged. No answer and no deadline depends on it. Pure.
 
 use protocol::{
     hall::{Act, Entry, EntryId},
@@ -11,23 +12,24 @@ use protocol::{
 
 use super::state::AttemptState;
 
-/// A page is heard every 20 seconds, and the other node learns of it within 2.
+/// How long a page may make no request before it counts as silent. A page sends a heartbeat every 20 seconds, and the
+/// other node learns of it within 2.
 pub const SILENT_AFTER_MS: i64 = 25_000;
-/// A shorter silence is not recorded: a page takes up to half of it to move to another node.
+/// The shortest silence that is logged. A page can take up to half this time just to fail over to another node.
 const RECORDED_FROM_MS: i64 = 60_000;
-/// How long a device counts as waiting after it asked: a page asks every 6 to 8 seconds.
+/// How long a device counts as waiting after its last request. A waiting page retries every 6 to 8 seconds.
 const WAITING_MS: i64 = 20_000;
-/// Devices that may wait for one attempt. Of more, those that asked last are known.
+/// The maximum number of waiting devices that are remembered for one attempt. The most recent ones are kept.
 const WAITING_MAX: usize = 64;
 
-/// What is known of the devices of one attempt.
+/// The presence of one attempt's devices.
 #[derive(Debug, Default)]
 pub struct Presence {
-    /// What this node and the others have seen.
+    /// The merged observations of this node and its peers.
     pub sighting: Sighting,
-    /// When this node itself last saw something.
+    /// When this node last updated `sighting` from a request of its own.
     pub changed: Option<Instant>,
-    /// Whether this node was the last to hear the page.
+    /// Whether the page's latest request came to this node.
     is_own: bool,
     /// The last silence that has ended.
     ended: Option<Silence>,
@@ -37,13 +39,13 @@ pub struct Presence {
 struct Silence {
     from: Instant,
     to: Instant,
-    /// Whether the page was at this node before it.
+    /// Whether the page's last request before the silence came to this node.
     is_own: bool,
 }
 
 impl Presence {
-    /// The page that holds the attempt made a request. Only a heartbeat tells `unsent`. `stopped` is when this node last ran before its
-    /// start, so that a power cut counts as a silence.
+    /// Records a request from the page that holds the attempt. `unsent` is set only by heartbeats. `stopped` is when
+    /// this node last ran before its current start, so that a power cut counts as a silence.
     pub fn hear(&mut self, now: Instant, unsent: Option<u16>, stopped: Option<Instant>) {
         let before = self.sighting.heard.replace(now).or(stopped);
         if let Some(from) = before.filter(|from| now.since_ms(*from) >= RECORDED_FROM_MS) {
@@ -57,7 +59,7 @@ impl Presence {
         (self.changed, self.is_own) = (Some(now), true);
     }
 
-    /// Another device asked for the attempt, and has no leave.
+    /// Records that `device` asked for the attempt and was refused, so it is waiting for the invigilator.
     pub fn wait(&mut self, device: DeviceTag, now: Instant) {
         self.note_waiting(device, now);
         self.changed = Some(now);
@@ -73,20 +75,20 @@ impl Presence {
         }
     }
 
-    /// The devices that wait now to take the attempt from another.
+    /// Returns the devices that are currently waiting to take over the attempt from another device.
     pub fn waiting(&self, state: &AttemptState, now: Instant) -> Vec<DeviceTag> {
         self.refused(now)
             .filter(|device| state.is_at_another(*device))
             .collect()
     }
 
-    /// The devices that were refused a moment ago, also before the attempt has begun.
+    /// Returns the devices that were refused within the last `WAITING_MS`, even if the attempt has not begun.
     pub fn refused(&self, now: Instant) -> impl Iterator<Item = DeviceTag> {
         let all = self.sighting.waiting.iter();
         all.filter_map(move |(device, asked)| (now.since_ms(*asked) < WAITING_MS).then_some(*device))
     }
 
-    /// Adds what another node has seen.
+    /// Merges a peer's observations.
     pub fn join(&mut self, theirs: &Sighting) {
         if let Some((silence, heard)) = self.ended.as_mut().zip(theirs.heard)
             && (silence.from..silence.to).contains(&heard)
@@ -103,8 +105,10 @@ impl Presence {
         }
     }
 
-    /// The record of a silence that is over and not yet in the log. All other nodes have told what they saw up to `peers_heard`: after
-    /// that, the page may have been at one of them. A silence that lasted to the end is left to the node that serves the attempt.
+    /// Returns the event for a silence that has ended and is not yet in the log, if there is one. All peers have
+    /// reported their observations up to `peers_heard`. A silence that ends later is held back, because the page may
+    /// have been at a peer, unless the page was at this node before the silence. A silence that lasted until the exam's
+    /// end is logged only by the node that serves the attempt.
     pub fn due(&self, state: &AttemptState, own: NodeId, peers_heard: Instant) -> Option<Event> {
         let submitted = state
             .merged
@@ -132,16 +136,18 @@ impl Presence {
         )
     }
 
-    /// The length of a silence that still waits for another node's word. The invigilator has seen whether it was one.
+    /// Returns the length of a silence that has ended but is not logged yet, for example because a peer has not
+    /// confirmed it, or 0. The invigilator can judge whether it was real.
     pub fn unconfirmed_ms(&self, state: &AttemptState) -> i64 {
         self.ended
             .and_then(|silence| self.unrecorded(state, silence))
             .map_or(0, |silence| silence.to.since_ms(silence.from))
     }
 
-    /// The part of a silence that lies within the exam, if it is long and has no record.
+    /// Returns the part of `silence` that falls within the exam, if that part is long enough to log and is not logged
+    /// yet.
     fn unrecorded(&self, state: &AttemptState, silence: Silence) -> Option<Silence> {
-        // A client that sends no heartbeats is silent whenever its candidate thinks.
+        // Ignore a client that sends no heartbeats: it is silent whenever its candidate is thinking.
         self.sighting.unsent?;
         let merged = &state.merged;
         let to = merged
@@ -153,7 +159,8 @@ impl Presence {
             .max(merged.reopened_until())
             .filter(is_long)
             .filter(|_| !state.has_entry(id_of(to)))?;
-        // This node may have stopped long before the other one did.
+        // The silence starts no earlier than the last answer before its end. This node may have been down while the
+        // page was still using the other node.
         let from = state
             .items
             .latest_times()
@@ -179,7 +186,7 @@ mod tests {
         Instant(seconds * 1000)
     }
 
-    /// The silence that is due in an exam from second 100 to 1,000.
+    /// Returns the silence that is due to be logged, in an exam that runs from second 100 to second 1,000.
     fn due(presence: &Presence, peers_heard: i64) -> Option<(i64, i64)> {
         let mut state = AttemptState::new(AttemptKey::OF_NO_CANDIDATE);
         state.merged.started = Some(Start {

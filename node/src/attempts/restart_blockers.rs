@@ -1,4 +1,4 @@
-//! What the exams of this district have against a restart of this node, a drill, or showing marks.
+//! Finds the exams in this district that block a restart of this node, a drill, or the showing of marks.
 
 use protocol::{ids::AttemptKey, sitting::Sitting, time::Instant};
 use upkeep::RestartBlocker;
@@ -8,10 +8,11 @@ use crate::{
     feed::Catalogue,
 };
 
-/// Sittings that are named at most.
+/// The maximum number of sittings that are listed as blockers.
 const NAMED_MAX: usize = 3;
 
-/// Who sits at the other node counts too: this one holds their copies. A drill is no exam.
+/// Returns the restart blockers that are caused by exams. Candidates at a peer count too, because this node stores the
+/// copies of their answers. Drills do not count.
 pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> Vec<RestartBlocker> {
     let mut found: Vec<RestartBlocker> = planned(catalogue)
         .filter_map(|sitting| {
@@ -27,7 +28,7 @@ pub fn of_exams(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> Ve
         .collect()
 }
 
-/// Whether somebody sits an exam at this site, or could begin one now.
+/// Returns whether somebody is sitting an exam at this site, or could begin one now.
 pub fn is_sitting_running(catalogue: &Catalogue, table: &AttemptTable, now: Instant) -> bool {
     does_anybody_sit(table, now)
         || planned(catalogue)

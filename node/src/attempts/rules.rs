@@ -1,5 +1,5 @@
-//! The rules of an attempt, pure: what is held, what is asked and the time go in; events or a refusal come out. The
-//! handle makes the events durable; nothing here changes anything, and no clock is read.
+//! The rules of an attempt, as pure functions from the attempt's state, a request and the time to events or a refusal.
+//! They change nothing and read no clock. The handle makes the events durable.
 
 mod carried;
 mod extend;
@@ -24,8 +24,9 @@ pub use submit::{
 
 use protocol::{merge::MergedAttempt, record::SubmittedBy};
 
-/// Whether the candidate or an invigilator handed the attempt in. What the deadline handed in still takes responses that
-/// were on their way: they are kept and marked late, and policy decides at scoring.
+/// Returns whether the candidate or an invigilator submitted the attempt. An attempt that was submitted by its deadline
+/// still accepts responses that were in transit: they are stored and marked late, and the scoring policy decides
+/// whether they count.
 pub fn is_closed_by_person(merged: &MergedAttempt) -> bool {
     merged
         .submission()

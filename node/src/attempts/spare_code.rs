@@ -1,5 +1,5 @@
-//! A code for one sign-in, for a candidate who has lost the admit card. The log holds only that it was given and used. Each node of the
-//! district computes the code from that entry.
+//! Spare codes: a code for a single sign-in, for a candidate who has lost the admit card. The log records only that a
+//! code was issued and used. Each node of the district derives the code from that entry.
 
 use protocol::{
     hall::{Act, EntryId},
@@ -13,7 +13,7 @@ use crate::{feed::Catalogue, log::AppendError};
 
 const VALID_MS: i64 = 15 * 60_000;
 
-/// It looks like an access code, and is typed in its place.
+/// Derives the spare code for `entry`. It has the format of an access code, and is typed into the same field.
 pub fn of(district_key: &Hash, candidate: CandidateId, entry: EntryId) -> String {
     let mut bits = [0; 10];
     blake3::Hasher::new_derive_key("pariksha 2026-12 spare code v1")
@@ -25,14 +25,15 @@ pub fn of(district_key: &Hash, candidate: CandidateId, entry: EntryId) -> String
     access_code(bits)
 }
 
-/// Whether this is the last code that the candidate was given, in time and unused. It is used then.
+/// Checks `typed` against the candidate's latest spare code, which must be unexpired and unused. If it matches, logs
+/// the code as used and returns `true`.
 pub async fn redeem(
     attempts: &Attempts,
     catalogue: &Catalogue,
     candidate: CandidateId,
     typed: &str,
 ) -> Result<bool, AppendError> {
-    // Hashes are compared in constant time.
+    // Compare hashes, because `blake3::Hash` compares in constant time.
     let hashed = |code: &str| normal_access_code(code).map(|code| blake3::hash(code.as_bytes()));
     let given = catalogue.sittings.keys().find_map(|&sitting| {
         let key = AttemptKey { sitting, candidate };

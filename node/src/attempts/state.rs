@@ -1,5 +1,5 @@
-//! One attempt as this node holds it: the merged state, and beside it where things lie: which log and sequence hold a
-//! response or a submission, and which node an epoch is served by. A fold over records, like the merge itself.
+//! One attempt's state on this node: the merged state, plus the log position of each response and submission, and the
+//! node that serves each epoch. Like the merge itself, it is a fold over records.
 
 mod answers;
 
@@ -19,48 +19,46 @@ use protocol::{
 pub use self::answers::{Answer, Answers, RecordPosition};
 use super::computers::Computers;
 
-/// Places that are kept for one submission: one a log that holds it is all that receipts need.
+/// The maximum number of record positions that are kept for one submission. Receipts need only one for each log that
+/// contains it.
 const PLACES_MAX: usize = 8;
 
-/// How long the leave for another device holds.
+/// How long an invigilator's unlock for another device stays valid.
 pub const UNLOCKED_MS: i64 = 10 * 60_000;
 
-/// Where a record of a submission lies.
+/// The position of a record that contains a submission.
 #[derive(Debug, Clone, Copy)]
 pub struct SubmissionPlace {
-    /// The submission that the record holds.
     pub id: SubmissionId,
-    /// The record's log and sequence.
     pub place: RecordPosition,
-    /// The frame that holds it: what a receipt is bound to.
+    /// The watermark after the frame that contains the record. A receipt is bound to it.
     frame: Option<Watermark>,
 }
 
 /// One attempt's state in memory, merged from every log on this node.
 #[derive(Debug, Clone)]
 pub struct AttemptState {
-    /// The sitting and the candidate that identify the attempt.
     pub key: AttemptKey,
-    /// The attempt **without its items**. Ask [`Self::unpack`] for responses, digests and what counts.
+    /// The merged attempt **without its items**. Use [`Self::unpack`] for responses, digests and anything else that
+    /// depends on them.
     pub merged: MergedAttempt,
-    /// What was given for each item.
+    /// The responses to each item, packed.
     pub items: PackedItems,
-    /// Where its responses lie.
+    /// The log position of each item's latest response.
     pub answers: Answers,
-    /// Where its submissions lie, in the order in which they were seen.
+    /// The log positions of the attempt's submissions, in the order in which they were seen.
     pub submissions: Vec<SubmissionPlace>,
-    /// Which node opened an epoch.
+    /// The node at which each epoch began.
     pub served_by: BTreeMap<Epoch, NodeId>,
     /// Whether the candidate signed in at this node.
     pub signed_in_here: bool,
-    /// The hall's entries among its incidents, the oldest first.
+    /// The hall entries parsed from the attempt's incidents, the oldest first.
     pub entries: Vec<(EntryId, Entry)>,
-    /// The entries about its computers, which `entries` lacks.
+    /// The entries about the attempt's computers, which are not in `entries`.
     pub computers: Computers,
 }
 
 impl AttemptState {
-    /// An attempt of which nothing is known.
     pub fn new(key: AttemptKey) -> Self {
         Self {
             key,
@@ -75,7 +73,7 @@ impl AttemptState {
         }
     }
 
-    /// Folds one record in. `own` is this node.
+    /// Applies the record at `place` to the state. `own` is this node.
     pub fn apply(&mut self, record: &Record, place: RecordPosition, own: NodeId) {
         self.items.apply(&mut self.merged, record);
         match &record.event {
@@ -121,7 +119,7 @@ impl AttemptState {
         }
     }
 
-    /// The attempt with its items. That takes two allocations an item: too much for each save.
+    /// Returns the attempt with its items. This costs two allocations per item, which is too much to do on every save.
     pub fn unpack(&self) -> MergedAttempt {
         self.items.unpack(&self.merged)
     }
@@ -144,51 +142,53 @@ impl AttemptState {
             .map(|one| one.place)
     }
 
-    /// Notes the frame that a submission lies in.
+    /// Stores the watermark of the frame that contains the submission record at `place`.
     pub fn note_frame(&mut self, place: RecordPosition, frame: Watermark) {
         if let Some(kept) = self.submissions.iter_mut().find(|one| one.place == place) {
             kept.frame = Some(frame);
         }
     }
 
-    /// The frame that a submission lies in.
+    /// Returns the watermark of the frame that contains the submission record at `place`.
     pub fn frame_of(&self, place: RecordPosition) -> Option<Watermark> {
         self.submissions.iter().find(|one| one.place == place)?.frame
     }
 
-    /// Where the response lies that was given under this epoch and seq, if it is the one that is remembered for its item.
+    /// Returns the remembered answer to `item`, if it is the one that was given with this `epoch` and `seq`.
     pub fn answer_of(&self, item: ItemNo, epoch: Epoch, seq: ResponseSeq) -> Option<Answer> {
         let answer = self.answers.get(item);
         answer.filter(|answer| answer.epoch == epoch && answer.seq == seq)
     }
 
-    /// Which node serves the attempt now, as far as its records tell.
+    /// Returns the node that currently serves the attempt, according to the records known here.
     pub fn node(&self) -> Option<NodeId> {
         self.served_by.get(&self.merged.epoch()?).copied()
     }
 
-    /// The seq that the next response may have in any epoch.
+    /// Returns a sequence number for the next response that is above those of all remembered answers, whatever their
+    /// epoch.
     pub fn next_seq(&self) -> ResponseSeq {
         let greatest = self.answers.greatest_seq();
         ResponseSeq(greatest.map_or(0, |seq| seq.0).saturating_add(1))
     }
 
-    /// When the last answer came: what a device was given since then may be on that device alone.
+    /// Returns when the last answer arrived. Answers given since then may exist only on the device.
     pub fn last_answer(&self) -> Option<Instant> {
         self.items.latest_times().max()
     }
 
-    /// Whether this entry was written, here or at another node.
+    /// Returns whether the attempt has the entry `id`, written at any node.
     pub fn has_entry(&self, id: EntryId) -> bool {
         self.merged.incidents.contains_key(&id.record_id())
     }
 
-    /// Whether another device than this one holds the attempt.
+    /// Returns whether a device other than `device` holds the attempt.
     pub fn is_at_another(&self, device: DeviceTag) -> bool {
         self.merged.epoch().is_some_and(|epoch| epoch.device != device)
     }
 
-    /// The computer that holds the attempt, and since when that is recorded. `None` in a sitting by batch, and once it is handed in.
+    /// Returns the computer that holds the attempt, and the time of its entry. `None` in a sitting by batch, and once
+    /// the attempt is submitted.
     pub fn computer(&self) -> Option<(Instant, &Computer)> {
         let epoch = self
             .merged
@@ -197,7 +197,8 @@ impl AttemptState {
         self.computers.used_by(epoch.device)
     }
 
-    /// Whether the last leave that an invigilator gave is for this device, and still holds. Any move to another device uses it up.
+    /// Returns whether the latest unlock allows a move to the device `to` and is still valid. Any move to another
+    /// device uses the unlock up.
     pub fn may_move_to(&self, to: DeviceTag, now: Instant) -> bool {
         let mut recent = self
             .entries
@@ -218,7 +219,7 @@ impl AttemptState {
         })
     }
 
-    /// Where a submission lies in a log of this node, if it does.
+    /// Returns the position of `submission` in one of this node's own logs, if it is in any.
     pub fn own_place_of(&self, submission: &SubmissionId, own: NodeId) -> Option<RecordPosition> {
         self.places_of(*submission).find(|place| place.log.node == own)
     }

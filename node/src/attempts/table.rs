@@ -1,5 +1,5 @@
-//! The table of attempts: every attempt that this node has heard of, in memory, a fold over its own log and the copies
-//! of its peers' logs. Written only by [`AttemptTable::absorb`], with frames that are on this disk; read by everybody.
+//! The in-memory table of every attempt that this node knows: a fold over its own log and the copies of its peers'
+//! logs. An attempt's state changes only through [`AttemptTable::absorb`], with frames that are already on this disk.
 
 mod halls;
 mod tally;
@@ -35,13 +35,15 @@ use super::{
     state::{AttemptState, RecordPosition},
 };
 
-/// Keeps candidates that act at the same moment from waiting for each other: ten times the cores of a large node.
+/// The number of shards, about ten times the cores of a large node, so that concurrent candidates rarely contend for a
+/// lock.
 const SHARDS: usize = 64;
 
-/// One attempt and the right to decide for it.
+/// One attempt's state, and the lock that serialises decisions about it.
 #[derive(Debug)]
 pub struct Slot {
-    /// Held over decide, append and apply, so that two requests of one attempt never interleave.
+    /// The attempt's lock. It is held across decide, append and apply, so that two requests for one attempt never
+    /// interleave.
     pub(super) turn: Arc<tokio::sync::Mutex<()>>,
     state: Mutex<AttemptState>,
     presence: Mutex<Presence>,
@@ -49,7 +51,8 @@ pub struct Slot {
 
 type Shard = RwLock<HashMap<AttemptKey, Arc<Slot>, BuildHasherDefault<KeyHasher>>>;
 
-/// Hashes an attempt's two numbers. They come from the roster and not from who asks, so nobody can choose them to collide.
+/// A cheap hasher for an attempt's sitting and candidate numbers. They come from the roster and not from the client, so
+/// an attacker cannot choose them to collide.
 #[derive(Debug, Default)]
 struct KeyHasher(u64);
 
@@ -65,13 +68,13 @@ impl Hasher for KeyHasher {
     }
 
     fn finish(&self) -> u64 {
-        // The map goes by the lowest bits and by the highest.
+        // `HashMap` uses both the lowest and the highest bits, so mix the key into both.
         let spread = self.0.wrapping_mul(0x9E37_79B9_7F4A_7C15);
         spread ^ (spread >> 32)
     }
 }
 
-/// All attempts. Clones are the same table.
+/// The table of all attempts. Clones share the same table.
 #[derive(Debug, Clone)]
 pub struct AttemptTable {
     shared: Arc<Shared>,
@@ -82,23 +85,24 @@ struct Shared {
     own: NodeId,
     shards: Vec<Shard>,
     acknowledged: AtomicU64,
-    /// For each incarnation of the own log what the centre may lack of it.
+    /// For each incarnation of this node's log, the frames that the centre may still lack.
     ends: Mutex<BTreeMap<LogId, Ends>>,
     unreadable: AtomicU64,
-    /// Locked after an attempt, never before.
+    /// Lock order: take this after an attempt's state, never before.
     tally: Mutex<Tally>,
-    /// The same.
+    /// Lock order: take this after an attempt's state, never before.
     halls: RwLock<HallIndex>,
 }
 
-/// The frames of a log that the centre may lack: 4 bytes a frame, and frames that were delivered are forgotten.
+/// The record counts of a log's frames that the centre may still lack. It takes 4 bytes per frame, and delivered frames
+/// are dropped.
 #[derive(Debug, Default)]
 struct Ends {
-    /// How many records each has, and how many of those are responses.
+    /// For each frame, its number of records and how many of them are responses.
     frames: VecDeque<(u16, u16)>,
-    /// Where the first of them begins.
+    /// The first sequence of the first frame in `frames`.
     first: Sequence,
-    /// Responses before that.
+    /// The number of responses before `first`, all of which the centre has.
     delivered: u64,
 }
 
@@ -123,7 +127,7 @@ impl Ends {
             self.delivered += u64::from(answers);
             self.frames.pop_front();
         }
-        // After a start it has held every frame of the log.
+        // After a restart the queue has contained every frame of the log, so release that memory.
         if self.frames.len() < self.frames.capacity() / 4 {
             self.frames.shrink_to_fit();
         }
@@ -134,12 +138,13 @@ impl Ends {
 // === impl Slot ===
 
 impl Slot {
-    /// Reads the attempt. The lock is held for the reading alone.
+    /// Calls `read` with the attempt's state. It locks the state only for that call, and does not take the attempt's
+    /// turn.
     pub fn read<T>(&self, read: impl FnOnce(&AttemptState) -> T) -> T {
         read(&self.lock())
     }
 
-    /// Reads the attempt, and reads or changes what is known of its devices.
+    /// Calls `change` with the attempt's state and mutable access to its presence.
     pub fn with_presence<T>(&self, change: impl FnOnce(&AttemptState, &mut Presence) -> T) -> T {
         change(
             &self.lock(),
@@ -155,7 +160,6 @@ impl Slot {
 // === impl AttemptTable ===
 
 impl AttemptTable {
-    /// An empty table for this node.
     pub fn new(own: NodeId) -> Self {
         let shards = (0..SHARDS).map(|_| Shard::default()).collect();
         Self {
@@ -171,20 +175,21 @@ impl AttemptTable {
         }
     }
 
-    /// The node that this table belongs to.
+    /// Returns the id of the node that this table belongs to.
     pub fn own(&self) -> NodeId {
         self.shared.own
     }
 
-    /// Folds a frame of this node's own log in, and counts what it acknowledges. Each frame comes here once, in order.
+    /// Applies a frame of this node's own log, and counts its responses as acknowledged. Each frame must be passed
+    /// exactly once, in order.
     pub fn absorb_own(&self, frame: &Frame) {
         let answers = self.absorb(frame);
         self.shared.acknowledged.fetch_add(answers, Ordering::Relaxed);
         self.ends().entry(frame.log()).or_default().push(frame, answers);
     }
 
-    /// How many of the acknowledged responses the centre holds, by how far it has each incarnation of the own log, which never
-    /// goes back.
+    /// Returns how many of the acknowledged responses the centre has. `mark` gives the centre's last sequence for each
+    /// incarnation of this node's log, and must never decrease between calls.
     pub fn acknowledged_up_to(&self, mark: impl Fn(&LogId) -> Sequence) -> u64 {
         let mut incarnations = self.ends();
         incarnations
@@ -201,7 +206,8 @@ impl AttemptTable {
         self.shared.ends.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Folds a frame of a copied log in. Repeats and any order are harmless. Says how many responses it holds.
+    /// Applies a frame, such as one copied from a peer, and returns its number of responses. Frames may be repeated and
+    /// may come in any order.
     pub fn absorb(&self, frame: &Frame) -> u64 {
         let (log, after) = (frame.log(), Watermark::after(frame));
         let mut answers = 0;
@@ -237,7 +243,8 @@ impl AttemptTable {
         }
     }
 
-    /// Forgets everything: what was folded in turned out to be in doubt. Only while the log is opened.
+    /// Empties the table because the replayed frames turned out to be in doubt. Call it only while the log is being
+    /// opened.
     pub fn clear(&self) {
         for shard in &self.shared.shards {
             shard.write().unwrap_or_else(PoisonError::into_inner).clear();
@@ -249,19 +256,19 @@ impl AttemptTable {
         self.shared.unreadable.store(0, Ordering::Relaxed);
     }
 
-    /// An attempt that was heard of.
+    /// Returns the attempt's slot, or `None` if it has none yet.
     pub fn get(&self, key: AttemptKey) -> Option<Arc<Slot>> {
         let shard = self.shard(key).read().unwrap_or_else(PoisonError::into_inner);
         shard.get(&key).cloned()
     }
 
-    /// Whether somebody began an attempt, as far as this node has heard.
+    /// Returns whether this node has a start record of the attempt.
     pub fn has_begun(&self, key: AttemptKey) -> bool {
         self.get(key)
             .is_some_and(|slot| slot.read(|state| state.merged.started.is_some()))
     }
 
-    /// An attempt, made when it was not heard of. Callers only ask for candidates and sittings that exist.
+    /// Returns the attempt's slot, creating it if necessary. Callers must pass only candidates and sittings that exist.
     pub fn slot(&self, key: AttemptKey) -> Arc<Slot> {
         if let Some(slot) = self.get(key) {
             return slot;
@@ -277,7 +284,7 @@ impl AttemptTable {
         Arc::clone(shard.entry(key).or_insert_with(fresh))
     }
 
-    /// All attempts that `wanted` picks.
+    /// Returns the keys of all attempts for which `wanted` returns `true`.
     pub fn select(&self, wanted: impl Fn(&AttemptState) -> bool) -> Vec<AttemptKey> {
         let mut keys = Vec::new();
         self.each(|state| {
@@ -288,7 +295,7 @@ impl AttemptTable {
         keys
     }
 
-    /// The same by their keys alone, which locks no attempt and is many times faster.
+    /// Like [`Self::select`], but filters by key alone. It locks no attempt and is many times faster.
     pub fn select_keys(&self, wanted: impl Fn(AttemptKey) -> bool) -> Vec<AttemptKey> {
         let mut keys = Vec::new();
         for shard in &self.shared.shards {
@@ -299,14 +306,14 @@ impl AttemptTable {
         keys
     }
 
-    /// Whether an attempt may still be written to. Every attempt is looked at.
+    /// Returns whether any attempt may still be written to. Scans the whole table.
     pub fn is_any_open(&self, now: Instant) -> bool {
         let mut is_any_open = false;
         self.each(|state| is_any_open |= completion(state, now) == Completion::Open);
         is_any_open
     }
 
-    /// Whether anybody has signed in at this node or sat here, whose attempt may still be written to.
+    /// Returns whether any attempt that was signed in to or served at this node may still be written to.
     pub fn is_any_open_here(&self, now: Instant) -> bool {
         let mut is_any_open = false;
         self.each(|state| {
@@ -316,7 +323,7 @@ impl AttemptTable {
         is_any_open
     }
 
-    /// How many are open now and over at a later time.
+    /// Returns the number of attempts that are open at `now` and would be over at `later`.
     pub fn ending_between(&self, now: Instant, later: Instant) -> usize {
         self.select(|state| {
             completion(state, now) == Completion::Open && completion(state, later) != Completion::Open
@@ -324,7 +331,8 @@ impl AttemptTable {
         .len()
     }
 
-    /// Whether an attempt is over, and since when. One that was never heard of may be going on somewhere else.
+    /// Returns whether an attempt is over, and since when. An unknown attempt counts as open, because it may be running
+    /// at another node.
     pub fn completion(&self, key: AttemptKey, now: Instant) -> Completion {
         self.get(key)
             .map_or(Completion::Open, |slot| slot.read(|state| completion(state, now)))
@@ -334,10 +342,9 @@ impl AttemptTable {
         self.each_slot(|slot| slot.read(&mut visit));
     }
 
-    /// Goes through all attempts.
     pub fn each_slot(&self, mut visit: impl FnMut(&Slot)) {
         for shard in &self.shared.shards {
-            // The shard is not kept locked while its attempts are read.
+            // Copy the slots out, so that the shard is not locked while they are visited.
             let slots: Vec<Arc<Slot>> = {
                 let shard = shard.read().unwrap_or_else(PoisonError::into_inner);
                 shard.values().cloned().collect()
@@ -348,18 +355,18 @@ impl AttemptTable {
         }
     }
 
-    /// What this node has done. An attempt counts at the node that serves it.
+    /// Returns this node's totals. An attempt counts only at the node that serves it.
     pub fn counts(&self) -> Counts {
         self.tally()
             .counts(self.shared.acknowledged.load(Ordering::Relaxed))
     }
 
-    /// Attempts whose deadline has come and that are not handed in.
+    /// Returns the unsubmitted attempts whose deadline has passed.
     pub fn past_deadline(&self, now: Instant) -> Vec<AttemptKey> {
         self.tally().past_deadline(now)
     }
 
-    /// Records that this build could not read since it started.
+    /// Returns the number of records that this version could not decode since the node started.
     pub fn unreadable(&self) -> u64 {
         self.shared.unreadable.load(Ordering::Relaxed)
     }

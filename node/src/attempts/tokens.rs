@@ -1,5 +1,6 @@
-//! Candidates' tokens: PASETO v4.local under the key that the feed brings, so that every node of the state can check
-//! one offline. Made at sign-in and start, checked by every other request. A token's text is never logged.
+//! Candidates' tokens: PASETO v4.local under a key from the feed, so that every node with that key can validate them
+//! offline. They are issued at sign-in and at the start of an attempt, and validated on every other request. A token's
+//! text is never logged.
 
 mod device;
 mod keys;
@@ -16,19 +17,19 @@ pub use device::{Device, DeviceProof, StartSecret};
 pub use keys::Keys;
 pub use verified::Verified;
 
-/// Binds a token to its use: sealed under the same key for another purpose, it is not accepted.
+/// The PASETO implicit assertion. A token sealed under the same key for another purpose is rejected.
 const PURPOSE: &[u8] = b"pariksha candidate v1";
 
-/// Bytes of a token: about 400 are used.
+/// The maximum length of a token. A typical token has about 400 bytes.
 const TOKEN_BYTES_MAX: usize = 1100;
 
-/// Why a token is not accepted.
+/// The reason why a token is rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TokenError {
-    /// It is not one of this cluster's, or it was altered.
+    /// The token was not sealed under an accepted key, or it was altered.
     #[error("the token is not valid here; sign in again")]
     Invalid,
-    /// It was good.
+    /// The token is authentic, but has expired.
     #[error("the token has expired; sign in again, everything that was saved is still there")]
     Expired,
 }
@@ -40,11 +41,12 @@ pub fn seal(key: &Hash, claims: &Claims) -> Result<String, TokenError> {
     LocalToken::encrypt(&key, &text, None, Some(PURPOSE)).map_err(|_| TokenError::Invalid)
 }
 
-/// How long an attempt's token that has expired is still good to give answers: a stick is found in a pocket days later, a PC is
-/// switched on again after the weekend. The answers are late then, and policy decides about them. It is good for nothing else.
+/// How long after its expiry an attempt's token can still deliver answers, for example from a USB drive that is found
+/// days later, or from a PC that is switched on after the weekend. Such answers are late, and the scoring policy
+/// decides whether they count. The expired token allows nothing else.
 pub const WRITE_GRACE_MS: i64 = 7 * 24 * 3_600_000;
 
-/// Opens a token that may have expired: it still says who had it, and allows nothing.
+/// Decrypts a token without checking its expiry. The claims identify the holder, but authorise nothing by themselves.
 fn open_at_any_time(key: &Hash, token: &str) -> Result<Claims, TokenError> {
     if token.len() > TOKEN_BYTES_MAX {
         return Err(TokenError::Invalid);

@@ -1,5 +1,5 @@
-//! `answers import`: brings files that candidates' devices saved to the running node on this machine. The files are
-//! sealed for the cluster's nodes: this process sends them on as they are.
+//! `answers import`: uploads files that candidates' devices saved to the running node on this machine. The files are
+//! encrypted for the nodes, so this process forwards them unchanged.
 
 use std::{
     collections::BTreeMap,
@@ -18,7 +18,7 @@ use super::{
 };
 use crate::service::answers_file::{HandedIn, Imported};
 
-/// How long the node may take for one file, with its own limit within.
+/// The timeout for one file. It is longer than the node's own timeout for the route.
 const ANSWER_MAX: Duration = Duration::from_secs(70);
 
 #[derive(Debug, clap::Subcommand)]
@@ -56,7 +56,7 @@ pub(super) struct Import {
     files: Vec<PathBuf>,
 }
 
-/// What became of one file.
+/// The result of importing one file.
 #[derive(Debug, Serialize)]
 struct FileOutcome {
     file: PathBuf,
@@ -148,7 +148,7 @@ fn print_result(outcome: &FileOutcome) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The items that were refused, for each reason.
+/// Returns a comma-separated list of the refused items for each reason.
 fn reasons(imported: &Imported) -> BTreeMap<&str, String> {
     let mut items: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for refused in &imported.refused {
@@ -161,7 +161,7 @@ fn reasons(imported: &Imported) -> BTreeMap<&str, String> {
     listed.map(|(why, items)| (why, items.join(", "))).collect()
 }
 
-/// The worst that happened to a file decides how the command ends.
+/// Fails with the most serious exit code among `outcomes`, unless all `files` were imported completely.
 fn judge(outcomes: &[FileOutcome], files: usize) -> Result<(), Failure> {
     let done = outcomes.iter().filter(|outcome| outcome.code == 0).count();
     if done == files {

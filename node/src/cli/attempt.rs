@@ -1,4 +1,4 @@
-//! `attempt`: what an invigilator has the running node on this machine do with candidates' exams.
+//! `attempt`: the invigilator's commands on candidates' attempts, which are sent to the running node on this machine.
 
 mod extend;
 mod reopen;
@@ -34,7 +34,7 @@ pub(super) fn run(command: &AttemptCommand) -> Result<(), Failure> {
     }
 }
 
-/// A moment as clocks in the hall show it.
+/// Formats `at` as a time of day in Indian time.
 pub(super) fn clock(at: Instant) -> anyhow::Result<String> {
     let at = jiff::Timestamp::from_millisecond(at.0)?.in_tz(india::ZONE)?;
     Ok(at.strftime("%H:%M:%S").to_string())

@@ -1,4 +1,4 @@
-//! `clock`: what a person has the running node do about the time.
+//! `clock`: lets a person confirm the machine's clock to the running node.
 
 use std::{
     io::{self, BufRead, IsTerminal, Write},
@@ -41,7 +41,7 @@ pub(super) fn run(ClockCommand::Confirm(flags): &ClockCommand) -> Result<(), Fai
     };
     if !flags.yes {
         let would = confirm(true)?;
-        // Nobody is asked to set a clock right that does not matter.
+        // Do not ask about the machine's clock if the node already knows the time.
         if !would.already {
             ask(shown, &would.consequence())?;
         }

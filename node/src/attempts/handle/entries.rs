@@ -1,4 +1,4 @@
-//! Writes what staff do in a hall, and notes that a candidate's page is there.
+//! Logs the actions of hall staff as entries, and tracks the presence of candidates' pages.
 
 use protocol::{
     hall::{Act, Deed, EntryId, FullEntry},
@@ -16,20 +16,20 @@ use crate::{
     log::AppendError,
 };
 
-/// More than the clocks of two nodes differ by.
+/// An upper bound on the difference between two nodes' clocks.
 const SKEW_MS: i64 = 5_000;
 
-/// Who writes an entry, and for which request. A request that comes again writes nothing.
+/// The author of an entry, and the id of their request. The id makes a repeated request write nothing.
 #[derive(Debug, Clone)]
 pub struct Author {
-    /// Empty for the node and its commands.
+    /// The staff member's name. Empty for the node itself and its commands.
     pub name: String,
-    /// Becomes the id of the entry.
+    /// The request's id, which becomes the entry's id.
     pub request: EntryId,
 }
 
 impl Author {
-    /// For a command, which is never sent twice.
+    /// Returns an anonymous author with a random request id, for commands, which are never retried.
     pub fn command() -> Self {
         Self {
             name: String::new(),
@@ -37,7 +37,9 @@ impl Author {
         }
     }
 
-    /// The entry's records; none for a repeat. A correction is dated after what it corrects, also if another node's clock dated that.
+    /// Returns the events that record `deed`, or none if this request was already recorded. The entry is dated after
+    /// the attempt's last entry even if another node's clock, up to [`SKEW_MS`] ahead, dated that one. So a correction
+    /// sorts after the entry that it corrects.
     pub(super) fn events(&self, state: &AttemptState, deed: impl Into<Deed>, now: Instant) -> Vec<Event> {
         if state.has_entry(self.request) {
             return Vec::new();
@@ -52,7 +54,7 @@ impl Author {
 }
 
 impl Attempts {
-    /// Durable when it returns. Says whether the entry is new.
+    /// Logs an entry durably. Returns `false` if the request was already recorded.
     pub async fn write_entry(
         &self,
         key: AttemptKey,
@@ -69,7 +71,7 @@ impl Attempts {
         Ok(is_new)
     }
 
-    /// Hands in what this node holds of an open attempt.
+    /// Submits an open attempt on an invigilator's behalf, with the answers that this node has.
     pub async fn submit_for(&self, key: AttemptKey, author: &Author) -> Result<(), AppendError> {
         let id = u128::from(author.request.record_id().0).to_be_bytes();
         self.complete(key, |state, now| {
@@ -80,7 +82,8 @@ impl Attempts {
         .await
     }
 
-    /// A page says how often it was left. A failure costs nobody anything, and the next heartbeat says it again.
+    /// Records that the page went out of view, given the page's own count in `times`. A failure is harmless, because
+    /// the next heartbeat repeats the count.
     pub async fn note_page_left(&self, key: AttemptKey, device: DeviceTag, times: u16) {
         let decide = |state: &AttemptState, now: Instant| decide_page_left(state, device, times, now);
         if let Err(error) = self.complete(key, decide).await {
@@ -88,7 +91,8 @@ impl Attempts {
         }
     }
 
-    /// A device made a request. One that the attempt has left does not count.
+    /// Updates the attempt's presence for a request from `device`. Ignores the request if the attempt has moved to
+    /// another device.
     pub fn hear(&self, slot: &Slot, device: DeviceTag, unsent: Option<u16>, now: Instant) {
         slot.with_presence(|state, presence| {
             if !state.is_at_another(device) {

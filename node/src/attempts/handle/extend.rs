@@ -1,4 +1,4 @@
-//! Grants more time: where staff say for whom, how much and why, and where the roster says so.
+//! Grants extra time, either at the request of staff or because the roster specifies it.
 
 use protocol::{ids::AttemptKey, time::Instant};
 
@@ -8,7 +8,8 @@ use crate::attempts::rules::{
 };
 
 impl Attempts {
-    /// Gives an attempt a total for which nobody signs, and says when it ends. Durable when it returns, and idempotent.
+    /// Raises an attempt's extra time to the total in `more`, without an entry that names an author, and returns the
+    /// new deadline. Idempotent, and durable on return.
     pub async fn extend(&self, key: AttemptKey, more: &MoreTime) -> Result<Instant, Failure<ExtendRefusal>> {
         let not_begun = || Failure::Refused(ExtendRefusal::NotBegun);
         self.table.get(key).ok_or_else(not_begun)?;
@@ -21,7 +22,8 @@ impl Attempts {
         slot.read(|state| state.merged.deadline()).ok_or_else(not_begun)
     }
 
-    /// Gives what staff ask for. The grant and its entry are one commit, so a node that has either knows a repeat when it comes.
+    /// Grants the time that staff request. The grant and its entry are committed together, so any node that has the
+    /// grant also recognises a repeated request.
     pub async fn give_time(
         &self,
         key: AttemptKey,
@@ -47,7 +49,7 @@ impl Attempts {
         Ok(extension)
     }
 
-    /// What [`Self::give_time`] would say now. Writes nothing.
+    /// Returns what [`Self::give_time`] would return now, without writing anything.
     pub fn preview_time(
         &self,
         key: AttemptKey,

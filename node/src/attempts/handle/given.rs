@@ -1,5 +1,6 @@
-//! Answers that come after the end from a device that lay there with them: the attempt's records say when the device took them,
-//! so that the board can judge. It is the device's word; nothing is decided by it here.
+//! Records when a device says that its late answers were given, for example because it was offline with them until
+//! after the end. The board can use this to judge them. The times are only the device's claim, and the node decides
+//! nothing by them.
 
 use protocol::{
     ids::{AttemptKey, GrantId, ItemNo},
@@ -13,7 +14,8 @@ use super::Attempts;
 use crate::log::AppendError;
 
 impl Attempts {
-    /// Notes when late answers were given, as the device says. `random` tells the notes from their repetitions.
+    /// Logs notes with the times at which the device says that the answers in `late` were given. The notes get
+    /// consecutive ids starting at `random`, by which repeats are deduplicated.
     pub async fn note_given(
         &self,
         key: AttemptKey,
@@ -30,7 +32,7 @@ impl Attempts {
     }
 }
 
-/// The notes: one, unless there are many answers.
+/// Formats the times into as few notes as the length limit of a note allows.
 fn notes(late: &[(ItemNo, Instant)]) -> Vec<String> {
     const BEGIN: &str = "came after the end; given, as the device says:";
     let mut notes: Vec<String> = Vec::new();
@@ -44,7 +46,7 @@ fn notes(late: &[(ItemNo, Instant)]) -> Vec<String> {
     notes
 }
 
-/// Date and time of day; what is out of any calendar as it was told.
+/// Formats `at` as a date and time in Indian time. A value outside the calendar's range is printed raw.
 pub(super) fn readable(at: Instant) -> String {
     let time = jiff::Timestamp::from_millisecond(at.0).and_then(|time| time.in_tz(india::ZONE));
     time.map_or_else(

@@ -1,5 +1,5 @@
-//! What happened at this node and belongs to no candidate, as a record of its log: it reaches the centre like every answer,
-//! however long the WAN is cut. Noted by the operator port.
+//! Logs incidents at this node that belong to no candidate. As log records they reach the centre like answers, however
+//! long the WAN is down.
 
 use protocol::{
     ids::{AttemptKey, GrantId},
@@ -11,19 +11,19 @@ use super::{Attempts, encoded, given::readable};
 use crate::{feed::Feed, log::AppendError};
 
 impl Attempts {
-    /// The same, with the feed that tells this node's name.
+    /// Sets the feed that supplies this node's name for incident notes.
     #[must_use]
     pub fn named_by(self, feed: Feed) -> Self {
         let feed = Some(feed);
         Self { feed, ..self }
     }
 
-    /// Notes an incident; durable when it returns. `random` tells it from its repetitions.
+    /// Logs an incident durably. `random` becomes its id, by which repeats are deduplicated.
     pub async fn note_incident(&self, note: &str, random: u64) -> Result<(), AppendError> {
         self.note_with(&[AttemptKey::OF_NO_CANDIDATE], note, random).await
     }
 
-    /// The same with each of these attempts.
+    /// Logs the same incident note on each of `attempts`, in one durable append.
     pub(super) async fn note_with(
         &self,
         attempts: &[AttemptKey],
@@ -36,7 +36,7 @@ impl Attempts {
             .as_ref()
             .and_then(|feed| Some(feed.catalogue().node(own)?.name.clone()));
         let name = listed.unwrap_or_else(|| format!("node {own}"));
-        // The centre keeps the words alone, and sorts by them.
+        // The centre stores only the text and sorts by it, so the text begins with the time.
         let note = format!("{} IST, {name}: {note}", readable(when.at));
         let record = |attempt| Record {
             when,

@@ -1,4 +1,5 @@
-//! The record of an exam keeps the needs that stood in the roster while it was open, whatever the roster says later.
+//! Records in an attempt the needs that the roster listed while it was open, so that later changes of the roster do not
+//! erase them.
 
 use protocol::{
     ids::AttemptKey,
@@ -14,7 +15,8 @@ use crate::attempts::{
 };
 
 impl Attempts {
-    /// Notes the needs that an open exam does not have yet. A failure keeps nobody from their exam: the next look tries again.
+    /// Logs those of `needs` that an open attempt has not recorded yet. A failure does not block the exam, and the next
+    /// poll retries.
     pub async fn note_needs(&self, key: AttemptKey, needs: &Needs) {
         if needs.is_empty() {
             return;

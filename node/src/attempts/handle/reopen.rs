@@ -1,4 +1,4 @@
-//! Opens an attempt again that was handed in by mistake. An invigilator or the centre asks, and says why.
+//! Reopens an attempt that was submitted by mistake. An invigilator or the centre requests this, and gives a reason.
 
 use protocol::{
     ids::{AttemptKey, GrantId},
@@ -9,8 +9,8 @@ use super::{Attempts, Failure};
 use crate::attempts::rules::{ReopenRefusal, decide_reopening};
 
 impl Attempts {
-    /// Undoes what was handed in; durable when it returns. Gives the deadline, at least `left_ms` from now. `random` tells this
-    /// time from others.
+    /// Undoes the submission durably, and returns the deadline, which is at least `left_ms` from now. `random` is the
+    /// id of this reopening, by which a retry is recognised.
     pub async fn reopen(
         &self,
         key: AttemptKey,
@@ -41,7 +41,8 @@ impl Attempts {
         deadline.ok_or(Failure::Refused(ReopenRefusal::NotBegun))
     }
 
-    /// Why stays in the log and reaches the centre with it: for its status, and among the exam's events.
+    /// Logs the reason for a reopening, both as an incident of the node and on the attempt. The centre shows it in its
+    /// status and among the exam's events.
     pub async fn note_reopening(&self, key: AttemptKey, by_whom: &str, why: &str, random: u64) {
         let AttemptKey { candidate, sitting } = key;
         tracing::warn!(%candidate, %sitting, by_whom, "an exam was opened again");

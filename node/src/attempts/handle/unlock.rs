@@ -1,5 +1,6 @@
-//! Another device may go on with an attempt once an invigilator has unlocked it. That is an entry in the log, so it holds at every node
-//! that has it. It is for the device that waits: somebody elsewhere who has the access code may ask as well.
+//! Unlocking: an invigilator allows another device to continue an attempt. The unlock is an entry in the log, so it is
+//! valid at every node that has the entry. It names the waiting device if there is one, because somebody elsewhere who
+//! knows the access code could also ask for the attempt.
 
 use std::fmt;
 
@@ -17,12 +18,11 @@ use crate::attempts::{
     state::UNLOCKED_MS,
 };
 
-/// What a screen shows of its device's tag, for the invigilator to read: four digits.
+/// A four-digit abbreviation of a device's tag, which its screen shows for the invigilator to read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeviceNumber(pub u16);
 
 impl DeviceNumber {
-    /// Of a device.
     pub fn of(device: DeviceTag) -> Self {
         Self((device.0 % 10_000) as u16)
     }
@@ -34,19 +34,17 @@ impl fmt::Display for DeviceNumber {
     }
 }
 
-/// Why an attempt was not unlocked.
+/// The reason why an attempt was not unlocked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum NotUnlocked {
-    /// Nobody began it, or this node has not heard of that.
+    /// The attempt has not begun, as far as this node knows.
     #[error("it was not begun, as far as this exam server has heard: it can be begun on any device")]
     NotBegun,
-    /// It was handed in.
     #[error("it was handed in: its receipt can be seen on any device")]
     HandedIn,
-    /// Its time has run out.
     #[error("its time is over")]
     Completion,
-    /// One of them may be somebody else's.
+    /// Several devices are waiting, and one of them may belong to an impostor.
     #[error(
         "{count} devices wait for it: add --device with the number that the candidate's screen shows (if it shows none, have \
          that page loaded again)"
@@ -55,19 +53,20 @@ pub enum NotUnlocked {
         /// The number of devices that wait for this attempt.
         count: usize,
     },
-    /// The number was mistyped, or the page was closed.
+    /// No waiting device has this number: it was mistyped, or the page was closed.
     #[error("no device with the number {0} waits for it: read the number on the candidate's screen again")]
     NotWaiting(DeviceNumber),
 }
 
 impl Attempts {
-    /// Lets the device that waits, or else the next that asks, go on with an attempt, once; says until when.
+    /// Calls [`Self::unlock_for`] without a device number.
     #[cfg(test)]
     pub(crate) async fn unlock(&self, key: AttemptKey) -> Result<Instant, Failure<NotUnlocked>> {
         self.unlock_for(key, None, &Author::command()).await
     }
 
-    /// Lets one device go on with an attempt, once; says until when. Without a number it is the one that waits, or else the next that asks.
+    /// Allows one device to take over the attempt once, and returns when the unlock expires. Without `number`, the
+    /// unlock is for the waiting device or, if none is waiting, for the next device that asks.
     pub async fn unlock_for(
         &self,
         key: AttemptKey,
@@ -84,7 +83,8 @@ impl Attempts {
             match completion(state, when.at) {
                 _ if state.has_entry(author.request) => Ok(Vec::new()),
                 Completion::Since(_) if is_closed_by_person(&state.merged) => Err(NotUnlocked::HandedIn),
-                // Where its answers came here before its start did, whoever gave them holds it.
+                // Answers may arrive before the attempt's start record. Such an attempt is not over: the device that
+                // gave them holds it.
                 Completion::Since(_) if state.merged.started.is_some() => Err(NotUnlocked::Completion),
                 Completion::Since(_) | Completion::Open => {
                     let device = chosen(&presence.waiting(state, when.at), number)?;
@@ -99,7 +99,8 @@ impl Attempts {
         Ok(when.at.plus_ms(UNLOCKED_MS))
     }
 
-    /// Ends an unused unlock that any device could take. Only the latest unlock counts, so this writes one for the device that holds the attempt.
+    /// Revokes an unused unlock that any device could use. Only the latest unlock counts, so this writes a new one for
+    /// the device that already holds the attempt.
     pub async fn revoke_unlock(&self, key: AttemptKey, author: &Author) -> Result<(), Failure<NotUnlocked>> {
         let (slot, turn) = self.turn_of(key).await;
         let when = self.when();
@@ -115,7 +116,8 @@ impl Attempts {
         Ok(())
     }
 
-    /// The request as the rules are to judge it: who wants to move the attempt without an invigilator's leave may not.
+    /// Changes a request to move the attempt into [`Elsewhere::Locked`] if it needs an unlock and has none. The device
+    /// is then noted as waiting, if another device holds the attempt.
     pub(super) fn within_leave<'a>(
         &self,
         slot: &Slot,
@@ -137,7 +139,8 @@ impl Attempts {
     }
 }
 
-/// Which of the devices that wait is meant; none where none waits, and none was named.
+/// Picks the waiting device that `number` names, or the only waiting device. Returns `None` if no device is waiting and
+/// no number was given.
 fn chosen(waiting: &[DeviceTag], number: Option<DeviceNumber>) -> Result<Option<DeviceTag>, NotUnlocked> {
     let is_meant = |device: &&DeviceTag| number.is_none_or(|number| DeviceNumber::of(**device) == number);
     let meant: Vec<&DeviceTag> = waiting.iter().filter(is_meant).collect();

@@ -1,13 +1,14 @@
-//! Responses that are carried to the node in a file instead of being sent: they come long after they were given, often
-//! when the node has had them already. Pure, like the other rules; asked by [`crate::service::answers_file`].
+//! Rules for responses that are carried to the node in a file. They arrive long after they were given, and the node
+//! often has them already. Pure, and called by [`crate::service::answers_file`].
 
 use protocol::outline::Outline;
 
 use super::{AnswerRequest, Sender, Verdict, save::judge_answers};
 use crate::attempts::state::AttemptState;
 
-/// How carried responses stand to what is held of an attempt that a person handed in: nothing of it can be changed, but
-/// what is held already need not be missed. [`Verdict::Save`] means here that it is not held.
+/// Compares responses from a file with an attempt that a person has submitted. The attempt cannot change any more, but
+/// a response that it already contains need not be reported as missing. [`Verdict::Save`] here means that the attempt
+/// does not contain the response.
 pub fn compare_answers(
     state: &AttemptState,
     outline: &Outline,
@@ -21,7 +22,7 @@ pub fn compare_answers(
         .into_iter()
         .zip(requests)
         .map(|(verdict, request)| match verdict {
-            // It was carried here before, and was kept without being taken.
+            // An earlier import logged this response after the submission, so it was set aside and does not count.
             Verdict::AlreadySaved { late, .. } if after.contains(&request.item) => Verdict::Save { late },
             other => other,
         });

@@ -1,5 +1,6 @@
-//! More time for one attempt: granted at a node or by the board, due by the roster, or heard of from the token of a device that was
-//! granted it elsewhere. **What was lost and what somebody is entitled to are kept apart, and add up.**
+//! Extra time for one attempt. It may be granted at a node or by the board, be due by the roster, or be learnt from the
+//! token of a device that got it at another node. **Compensation for lost time and a candidate's entitlement are
+//! tracked separately, and add up.**
 
 use protocol::{
     amendment::BoardTime, deadline, ids::GrantId, merge::Start, record::Event, sitting::Sitting,
@@ -9,41 +10,41 @@ use protocol::{
 use super::is_closed_by_person;
 use crate::attempts::state::AttemptState;
 
-/// Staff give no more of one kind of time.
+/// The maximum extra time of each kind that staff can grant.
 pub const MINUTES_MAX: u16 = 240;
 
-/// More time, and what for. Either is the whole of its kind: the same again adds nothing.
+/// An amount of extra time and its kind. The amount is the total for that kind, so granting it again adds nothing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum MoreTime {
-    /// So many milliseconds were lost in the hall: a power cut, a broken device.
+    /// Milliseconds that were lost in the hall, for example through a power cut or a broken device.
     Lost(u32),
-    /// The candidate is entitled to so many milliseconds beyond the sitting's duration. The sitting is
+    /// Milliseconds beyond the sitting's duration to which the candidate is entitled. The sitting must be passed
     /// [without its late start](BoardTime::without_late_start).
     Entitled(u32, Box<Sitting>),
 }
 
-/// Why an attempt gets no more time.
+/// The reason why an attempt gets no extra time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ExtendRefusal {
-    /// Nobody began it, or this node has not heard of that.
+    /// The attempt has not begun, as far as this node knows.
     #[error("it was not begun, as far as this exam server has heard: its time runs from its start")]
     NotBegun,
-    /// The candidate or an invigilator handed it in.
+    /// The candidate or an invigilator has submitted the attempt.
     #[error("the candidate has submitted it")]
     HandedIn,
-    /// Also with this much more.
+    /// The attempt would be over even with the requested total of extra time.
     #[error("it ended {ago_minutes} minutes ago, as it was planned: grant more than these")]
     StillOver {
-        /// Minutes since the planned end, the one that runs included.
+        /// Minutes since the planned end, rounded up.
         ago_minutes: i64,
     },
-    /// Also with what is added.
+    /// The attempt would be over even with the requested addition.
     #[error("it ended {ago_minutes} minutes ago: add more than that")]
     Over {
-        /// Minutes since its deadline, the one that runs included.
+        /// Minutes since the current deadline, rounded up.
         ago_minutes: i64,
     },
-    /// Somebody else gave time after the caller had looked.
+    /// Somebody else granted time after the caller had read the current total.
     #[error("the candidate has got more time meanwhile: look again before you add to it")]
     Changed,
     /// The total would pass [`MINUTES_MAX`].
@@ -51,8 +52,8 @@ pub enum ExtendRefusal {
     TooMuch,
 }
 
-/// The event by which an attempt has this much more than planned; `None` where it has that much or more already. What its
-/// deadline handed in is open again then.
+/// Returns the event that raises the attempt's extra time to `more`, or `None` if it already has at least that much.
+/// The event reopens an attempt that was submitted by its deadline.
 pub fn decide_extension(
     state: &AttemptState,
     more: &MoreTime,
@@ -78,7 +79,7 @@ pub fn decide_extension(
     Ok((extra_ms > granted).then_some(Event::Extended { id, extra_ms }))
 }
 
-/// What the roster of now gives a candidate, where their open exam lacks some of it.
+/// Returns the extra time to which the current roster entitles the candidate, if their open attempt lacks some of it.
 pub fn due_by_roster(
     state: &AttemptState,
     sitting: &Sitting,
@@ -86,20 +87,23 @@ pub fn due_by_roster(
     now: Instant,
 ) -> Option<MoreTime> {
     let due = u64::from(sitting.duration_ms) * u64::from(extra_permille) / 1000;
-    // Without its own start nothing says what the attempt began with: the node that has it gives the time.
+    // Without the first start record, the time that the attempt began with is unknown. The node that has the record
+    // makes the grant.
     entitled_at_start(state, sitting)?;
     let more = MoreTime::Entitled(u32::try_from(due).ok()?, Box::new(sitting.clone()));
     matches!(decide_extension(state, &more, now), Ok(Some(_))).then_some(more)
 }
 
-/// How much beyond the sitting's duration an attempt began with; `None` where only a later stay of it was heard of.
+/// Returns the milliseconds beyond the sitting's duration that the attempt began with, or `None` if this node knows
+/// only a later epoch of it.
 fn entitled_at_start(state: &AttemptState, sitting: &Sitting) -> Option<u32> {
     let start = first_start(state)?;
     let plain = deadline::at_start(sitting, start.at, 0);
     Some(u32::try_from(start.deadline.since_ms(plain)).unwrap_or_default())
 }
 
-/// The events by which a begun attempt has the board's time. There are none if it is over even with that. `sitting` is amended.
+/// Returns the events that give a begun attempt the board's extra time. There are none if the attempt would be over
+/// even with that time. `sitting` must already be amended.
 pub fn decide_board_time(
     state: &AttemptState,
     sitting: &Sitting,
@@ -111,17 +115,18 @@ pub fn decide_board_time(
     due.map(|(events, _)| events).unwrap_or_default()
 }
 
-/// The start that began the attempt; `None` where only a later stay of it was heard of. Answers of the first stay, which a device may
-/// bring along, do not tell it.
+/// Returns the attempt's original start, or `None` if this node knows only a later epoch. Answers of the first epoch,
+/// which a device may resend, do not reveal the start.
 fn first_start(state: &AttemptState) -> Option<Start> {
     let (first, _) = state.served_by.first_key_value()?;
     state.merged.started.filter(|_| first.number == FIRST_STAY)
 }
 
-/// The number of the stay in which an attempt begins.
+/// The number of an attempt's first epoch.
 const FIRST_STAY: u16 = 1;
 
-/// What was granted at a node that this one has not heard from, as a device proves it.
+/// Returns the grants that the device's token proves and that `state` lacks. They were made at a node whose log has not
+/// arrived.
 pub(super) fn known_grants(state: &AttemptState, stay: Option<AttemptClaim>) -> Vec<(GrantId, u32)> {
     stay.iter()
         .flat_map(AttemptClaim::grants)

@@ -1,5 +1,5 @@
-//! What a person hands in, as the records that go before the submission: nothing that is saved afterwards, at whichever node,
-//! takes the place of these answers. Pure, like the other rules.
+//! Builds the records that precede a person's submission and list the submitted answers. They ensure that nothing saved
+//! afterwards, at any node, replaces these answers. Pure, like the other rules.
 
 use std::collections::BTreeMap;
 
@@ -13,13 +13,14 @@ use protocol::{
     time::Instant,
 };
 
-/// Bytes of a record that answers may fill; the rest is for what stands around them.
+/// The maximum bytes of answers in one record. The rest of the record is reserved for its other fields.
 const ANSWERS_BYTES_MAX: usize = RECORD_BYTES_MAX - 1_024;
 
-/// Devices of which a record says how far they were heard: more than ever had one attempt.
+/// The maximum number of devices whose last sequence number a record lists. No real attempt uses this many.
 const DEVICES_MAX: usize = 64;
 
-/// The records of what `submission` hands in at `at`: one, unless long texts need several.
+/// Returns the records that list the answers of `submission`, made at `at`. There is one record, unless long texts need
+/// several.
 pub(super) fn records(merged: &MergedAttempt, submission: &Submission, at: Instant) -> Vec<Event> {
     let part = |answers| HandedInPart {
         submission: submission.id,
@@ -42,7 +43,7 @@ pub(super) fn records(merged: &MergedAttempt, submission: &Submission, at: Insta
     parts.into_iter().map(Event::HandedIn).collect()
 }
 
-/// What is held of an item, as it was given: what came in time, and what came late besides.
+/// Returns the stored answers to `item`: the late ones, if the latest answer was late, and those that arrived in time.
 fn given(item: ItemNo, state: &ItemState) -> impl Iterator<Item = HandedInAnswer> {
     let late = state.latest.iter().filter(|_| state.is_late());
     let registers = late
@@ -67,7 +68,8 @@ fn given(item: ItemNo, state: &ItemState) -> impl Iterator<Item = HandedInAnswer
     })
 }
 
-/// The greatest place among each device's responses; where there are too many devices, of those that were heard last.
+/// Returns each device's highest response sequence number. If there are more than [`DEVICES_MAX`] devices, keeps those
+/// with the latest epochs.
 fn heard(merged: &MergedAttempt) -> Vec<(DeviceTag, ResponseSeq)> {
     let mut heard: BTreeMap<DeviceTag, (u16, ResponseSeq)> = BTreeMap::new();
     let registers = merged.items.values().flat_map(|state| {

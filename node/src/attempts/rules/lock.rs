@@ -1,5 +1,5 @@
-//! The one check of a computer's lock, and what is recorded of computers. Only a start or a move to another device can be refused: never a
-//! save, an answers file, or the device that has the attempt already.
+//! The only check that a computer is locked down, and the entries about computers. Only a start or a move to another
+//! device can be refused. A save, an answers file and the device that already holds the attempt are never refused.
 
 use protocol::{
     computer::{Computer, Lock},
@@ -12,30 +12,32 @@ use protocol::{
 
 use crate::attempts::state::AttemptState;
 
-/// With so many entries about an attempt's computers, only a move to another device gets one more. Staff's entries need the room.
+/// The limit on an attempt's entries about computers, which leaves room for the staff's entries. Beyond it, only a move
+/// to another device adds an entry.
 const ENTRIES_MAX: usize = 60;
-/// Of those, so many may say that the page was left.
+/// The maximum number of `PageLeft` entries in an attempt. They count towards [`ENTRIES_MAX`].
 const PAGE_LEFT_MAX: usize = 20;
 
-/// The computer that asks for an exam's attempt.
+/// The inputs to the lock check for a start request.
 #[derive(Debug, Clone)]
 pub struct LockCheck {
-    /// As it describes itself.
+    /// The requesting computer's own description of itself.
     pub computer: Computer,
-    /// Whether the exam needs a lock.
+    /// Whether the exam requires a locked computer.
     pub is_required: bool,
 }
 
-/// Each comes with the records to write; there may be none.
+/// The result of the lock check, with the events to log. The list may be empty.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LockVerdict {
-    /// They go with those of the start.
+    /// The start proceeds, and these events are logged together with its own.
     Pass(Vec<Event>),
-    /// They take the place of those of the start.
+    /// The start is refused, and these events are logged instead of its own.
     Refuse(Vec<Event>),
 }
 
-/// Judges a start that the other rules have let through with `events`. `stay` is what the device's token proves.
+/// Checks the computer's lock for a start that the other rules have accepted with `events`. `stay` is the claim in the
+/// device's token, if it has one.
 pub fn decide_lock(
     state: &AttemptState,
     check: &LockCheck,
@@ -47,7 +49,8 @@ pub fn decide_lock(
     let holder = state.merged.epoch().max(stay.map(|stay| stay.epoch));
     let is_new = holder.is_none_or(|holder| holder.device != computer.device);
     let has_stay = |event: &Event| matches!(event, Event::Started { .. } | Event::Moved { .. });
-    // A reload can show a stick in another computer, or a copied token. But it may also come before Safe Exam Browser has told its key.
+    // A page reload can reveal that an exam stick is in another computer, or that a token was copied. `OtherSeb` is
+    // ignored, because a reload may come before Safe Exam Browser has supplied its key.
     let is_telling_reload = !is_new && state.merged.submission().is_none() && computer.lock != Lock::OtherSeb;
     if !events.iter().any(has_stay) && !is_telling_reload {
         return LockVerdict::Pass(Vec::new());
@@ -64,7 +67,7 @@ pub fn decide_lock(
             Vec::new()
         });
     }
-    // A network that flaps moves the attempt from node to node, and the computer stays what it was.
+    // A flapping network moves the attempt from node to node on the same computer, which needs no new entry.
     let is_recorded = known
         .used_by(computer.device)
         .is_some_and(|(_, last)| last == computer);
@@ -75,7 +78,8 @@ pub fn decide_lock(
     LockVerdict::Pass(entry(state, id, Deed::ComputerUsed(computer.clone()), now))
 }
 
-/// The record that a device's page was left, which it has counted so many `times` by now. None for a count that is known.
+/// Returns the events that record that the page on `device` went out of view. `times` is the page's own count so far,
+/// and a count that is already recorded yields no events.
 pub fn decide_page_left(state: &AttemptState, device: DeviceTag, times: u16, now: Instant) -> Vec<Event> {
     let is_holder = state.computer().is_some_and(|(_, one)| one.device == device);
     let has_room = state.computers.count() < ENTRIES_MAX && state.computers.left().count() < PAGE_LEFT_MAX;
@@ -92,7 +96,7 @@ fn entry(state: &AttemptState, id: EntryId, deed: Deed, now: Instant) -> Vec<Eve
     FullEntry::new(now, String::new(), deed).events(id)
 }
 
-/// The same at every node, so that what two of them record counts once.
+/// Derives an entry id that is the same at every node, so that an entry written by two nodes counts once.
 fn id_of(what: &str, device: DeviceTag, number: u16) -> EntryId {
     EntryId::derived(&[what.as_bytes(), &device.0.to_be_bytes(), &number.to_be_bytes()].concat())
 }

@@ -1,29 +1,30 @@
-//! Opening an attempt again that was handed in by mistake. Only people decide that, and they say why.
+//! Rules for reopening an attempt that was submitted by mistake. Only people decide to reopen, and they give a reason.
 
 use protocol::{feed::Reopening, ids::GrantId, merge::Submitted, record::Event, time::Instant};
 
 use crate::attempts::state::AttemptState;
 
-/// Why an attempt is not opened again.
+/// The reason why an attempt is not reopened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ReopenRefusal {
-    /// Nobody began it, or this node has not heard of that.
+    /// The attempt has not begun, as far as this node knows.
     #[error("it was not begun, as far as this exam server has heard")]
     NotBegun,
-    /// There is nothing to undo.
+    /// The attempt is still open, so there is nothing to undo.
     #[error(
         "it is open: nobody has submitted it, as far as this exam server has heard. More time is given by `pariksha-node attempt extend`"
     )]
     IsOpen,
-    /// It would be handed in again at once.
+    /// The attempt would expire again almost at once.
     #[error("its time is over, or nearly so: say with --minutes how long the candidate may go on from now")]
     NoTimeLeft,
 }
 
-/// With less time left nobody can go on: people say how much there shall be.
+/// The minimum time that must remain for a reopening without extra time. With less, staff must specify the time.
 const LEFT_MIN_MS: i64 = 60_000;
 
-/// Whether the centre's order is still to be carried out. It never undoes a submission that was made after the one it names.
+/// Returns whether the centre's order to reopen still has to be carried out. An order never undoes a submission that
+/// was made after the one that it names.
 pub fn is_order_due(state: &AttemptState, order: &Reopening, now: Instant) -> bool {
     now < order.lapses
         && !state.merged.reopened.contains_key(&order.id)
@@ -33,7 +34,7 @@ pub fn is_order_due(state: &AttemptState, order: &Reopening, now: Instant) -> bo
             .is_some_and(|submitted| submitted.at <= order.submitted)
 }
 
-/// The events that undo submissions with a date that has not come yet: a clock that was ahead made them.
+/// Returns the events that undo submissions dated in the future, which a clock that ran ahead has produced.
 pub fn undo_what_is_ahead(state: &AttemptState, now: Instant) -> Vec<Event> {
     let ahead = state
         .merged
@@ -46,7 +47,8 @@ pub fn undo_what_is_ahead(state: &AttemptState, now: Instant) -> Vec<Event> {
     ids.map(|id| Event::Reopened { id }).collect()
 }
 
-/// The events that undo what was handed in. The candidate has `left_ms` from now on at least; 0: what is left of their time.
+/// Returns the events that undo the submission and leave the candidate at least `left_ms` from now. With `left_ms` 0,
+/// the deadline stays as it is.
 pub fn decide_reopening(
     state: &AttemptState,
     left_ms: u32,
@@ -62,7 +64,7 @@ pub fn decide_reopening(
         return Err(ReopenRefusal::NoTimeLeft);
     }
     let short_ms = now.plus_ms(left_ms.into()).since_ms(ends);
-    // What its time is about to hand in needs the time alone.
+    // An attempt that is past its deadline but not yet submitted needs only more time.
     let mut events = if is_open {
         Vec::new()
     } else {

@@ -1,4 +1,4 @@
-//! Saving responses: which of them become records, which are held already, and which are refused and why.
+//! Rules for saving responses: which become records, which are already stored, and which are refused and why.
 
 use std::collections::BTreeMap;
 
@@ -17,43 +17,42 @@ use protocol::{
 use super::is_closed_by_person;
 use crate::attempts::state::{AttemptState, RecordPosition};
 
-/// Who sends responses, as a token proves it.
+/// The device that sends responses, as its token proves.
 #[derive(Debug, Clone)]
 pub struct Sender {
-    /// The device's stay.
+    /// The epoch in which the device holds, or held, the attempt.
     pub epoch: Epoch,
-    /// The deadline when the token was made; it counts only where the attempt's start is not known.
+    /// The deadline when the token was issued. It is used only if this node does not know the attempt's start.
     pub deadline: Instant,
-    /// Other stays of which a node told the device.
+    /// The attempt's other epochs that a node has vouched for in the token.
     pub stays: Stays,
 }
 
-/// One response as it was sent.
+/// One response as the device sent it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnswerRequest {
-    /// To which item.
     pub item: ItemNo,
-    /// Its place among the device's responses.
+    /// The response's sequence number among the device's responses.
     pub seq: ResponseSeq,
-    /// What was given; `None` clears.
+    /// The answer. `None` clears the item.
     pub response: Option<Response>,
-    /// Whether it is marked for review.
+    /// Whether the item is marked for review.
     pub marked: bool,
-    /// The stay in which it was given, where that is not the one that sends it: a device was told it by a node, and tells
-    /// it to another that lacks it. It keeps its place among what the earlier device gave, if a node vouches for that stay.
+    /// The epoch in which the response was given, if that is not the sender's. A device sets this when it has read the
+    /// response from one node and resends it to another that lacks it. The response keeps its rank among the earlier
+    /// device's responses if a node vouches for that epoch.
     pub epoch: Option<Epoch>,
 }
 
-/// Why one response is refused. The others of the request are not touched by it.
+/// The reason why one response is refused. The request's other responses are unaffected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AnswerRefusal {
-    /// There is no such item.
     #[error("the paper has no item {0}")]
     UnknownItem(ItemNo),
     /// The response does not fit the item.
     #[error(transparent)]
     Invalid(#[from] ResponseError),
-    /// The device used the seq for something else.
+    /// The device has already used this sequence number for a different response.
     #[error("seq {seq} of item {item} was used for another response already; give each change a greater seq")]
     SequenceReused {
         /// The item that both responses answer.
@@ -64,74 +63,73 @@ pub enum AnswerRefusal {
     /// Sequence numbers count from 1.
     #[error("a seq is 1 or greater; each change of a response gets a greater one")]
     SequenceZero,
-    /// A device tells of nothing later than its own stay.
+    /// The response names a later epoch than the sender's own.
     #[error(
         "epoch {claimed} is later than the token's, {own}; send what was given under it by the device that holds it"
     )]
     LaterEpoch {
-        /// The number of the epoch that was named.
+        /// The epoch number that the response names.
         claimed: u16,
-        /// The number of the token's.
+        /// The epoch number in the sender's token.
         own: u16,
     },
     /// Epochs count from 1.
     #[error("an epoch's number is 1 or greater; name the one under which a node told of the response")]
     NoEpoch,
-    /// It is [`Overtaken`], and recorded all the same.
+    /// The response is [`Overtaken`]. It does not count, but it is logged.
     #[error(
         "the exam has ended, and a later device gave another answer; this one is kept for the board, and does not count"
     )]
     Overtaken,
 }
 
-/// Notes stay in memory with their attempt. With so many a person looks at it anyway, and further answers are recorded without one.
+/// The limit on an attempt's notes, which stay in memory. Beyond it, overtaken answers are logged without a note, since
+/// a person will review such an attempt anyway.
 const NOTES_MAX: usize = 500;
 
-/// Why no response at all can be taken.
+/// The reason why a whole request is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SaveRefusal {
-    /// The attempt was handed in.
+    /// The candidate or an invigilator has submitted the attempt.
     #[error("this exam was submitted; no response can be changed any more")]
     Submitted,
 }
 
-/// What becomes of one response.
+/// The decision about one response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
-    /// It becomes a record: the next of [`Decision::events`].
+    /// The response is logged, as the next event in [`Decision::events`].
     Save {
-        /// Whether it is late.
         late: bool,
     },
-    /// The same was saved before.
+    /// The same response was saved before.
     AlreadySaved {
-        /// Whether that was late.
+        /// Whether the earlier save was late.
         late: bool,
-        /// Where it lies; `None` when it is a record of this very request, or when another device gave something else under
-        /// the same number, whose place is the one that is remembered.
+        /// The position of the earlier record. `None` if that record belongs to this same request, or if the remembered
+        /// position belongs to another device's response with the same rank.
         place: Option<RecordPosition>,
     },
-    /// A later response to the item is held; this one needs no record.
+    /// A later response to the item is stored, so this response needs no record.
     Superseded,
-    /// It cannot be taken.
     Refused(AnswerRefusal),
 }
 
-/// What becomes of a request.
+/// The decision about a whole request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Decision {
-    /// One for each response, in their order.
+    /// One verdict for each response, in request order.
     pub verdicts: Vec<Verdict>,
-    /// The records to make, in the order of the verdicts that say [`Verdict::Save`]; then those of what was overtaken.
+    /// The events to log: one for each [`Verdict::Save`], in order, followed by the events for overtaken responses.
     pub events: Vec<Event>,
-    /// Whether the sender's stay is the one that holds the attempt.
+    /// Whether the sender's epoch still holds the attempt.
     pub is_epoch_current: bool,
-    /// Why none of it is taken. The records are made all the same: what came after the attempt was handed in is kept for
-    /// people to see, and counts for nothing by itself.
+    /// The reason why the whole request is refused. `events` are logged even then: responses that arrive after the
+    /// submission are kept for people to review, and do not count by themselves.
     pub refusal: Option<SaveRefusal>,
 }
 
-/// Decides about responses that a device sends.
+/// Decides which of a device's responses are saved, and whether they are late.
 pub fn decide_answers(
     state: &AttemptState,
     outline: &Outline,
@@ -149,7 +147,7 @@ pub fn decide_answers(
     }
 }
 
-/// The same for an attempt that may be written to, or as if it might; `late` is known.
+/// Judges each response as if the attempt were still writable. The caller decides whether the responses are `late`.
 pub(super) fn judge_answers(
     state: &AttemptState,
     outline: &Outline,
@@ -174,7 +172,7 @@ pub(super) fn judge_answers(
                 Err(refusal) => Verdict::Refused(refusal),
             };
             if matches!(verdict, Verdict::Save { .. }) {
-                // Only a later one of the same request asks for it.
+                // Only later responses of the same request read `fresh`, so skip it for a single response.
                 if requests.len() > 1 {
                     view.fresh.insert(request.item, request);
                 }
@@ -195,7 +193,7 @@ pub(super) fn judge_answers(
 }
 
 impl Sender {
-    /// As the claims of an attempt's token say, for the stay that they prove.
+    /// Builds the sender from the claims of an attempt token, and the epoch and deadline that they prove.
     pub fn of(claims: Claims, epoch: Epoch, deadline: Instant) -> Self {
         Self {
             epoch,
@@ -204,8 +202,8 @@ impl Sender {
         }
     }
 
-    /// Under which stay a response is kept: the one that it names only where this node has heard of that, or another has and
-    /// told the device.
+    /// Returns the epoch under which a response is stored. A claimed epoch is accepted only if this node knows it or
+    /// the token vouches for it. Otherwise the result is [`Epoch::UNPROVED`].
     pub fn epoch_of(&self, request: &AnswerRequest, state: &AttemptState) -> Epoch {
         match request.epoch {
             None => self.epoch,
@@ -232,7 +230,7 @@ fn check(outline: &Outline, request: &AnswerRequest) -> Result<(), AnswerRefusal
     Ok(())
 }
 
-/// Whether a device may name the stay that gave a response.
+/// Checks that the epoch that a response claims is at least 1 and no later than the sender's `own`.
 fn check_claimed_epoch(own: Epoch, request: &AnswerRequest) -> Result<(), AnswerRefusal> {
     let own = own.number;
     match request.epoch.map(|claimed| claimed.number) {
@@ -253,7 +251,7 @@ fn event(request: &AnswerRequest, epoch: Epoch, late: bool) -> Event {
     }
 }
 
-/// What is held, with what this request has added so far.
+/// The attempt's stored state, overlaid with the responses that this request has saved so far.
 struct View<'a> {
     state: &'a AttemptState,
     sender: &'a Sender,
@@ -288,7 +286,8 @@ impl View<'_> {
         if self.late && self.is_overtaken(&item_state, latest, request) {
             return Verdict::Refused(AnswerRefusal::Overtaken);
         }
-        // An earlier response than the one held, which still is the greatest of those in time if the one held is late.
+        // The response ranks below the latest stored one. If that one was late, this may still be the highest-ranking
+        // response that arrived in time.
         let in_time = item_state.in_time.as_ref();
         match in_time.map(rank_of) {
             _ if self.late => Verdict::Superseded,
@@ -301,7 +300,8 @@ impl View<'_> {
         }
     }
 
-    /// Whether a response that ranks below `latest` is another device's, says something else, and was not heard in time.
+    /// Returns whether a response that ranks below `latest` is overtaken: it comes from another device than `latest`,
+    /// differs from it, and is not already known.
     fn is_overtaken(&self, item_state: &ItemState, latest: &Register, request: &AnswerRequest) -> bool {
         let epoch = self.epoch_of(request);
         let is_other = latest.versions.iter().all(|version| {
@@ -319,7 +319,8 @@ impl View<'_> {
         epoch != Epoch::UNPROVED && is_other && !is_known
     }
 
-    /// Adds the response and its note to `events`, once however often it is sent.
+    /// Adds an overtaken response and its note to `events`, unless the note exists. Beyond [`NOTES_MAX`] notes, adds
+    /// only the response.
     fn record_overtaken(&self, request: &AnswerRequest, events: &mut Vec<Event>) {
         let epoch = self.epoch_of(request);
         let overtaken = Overtaken {
@@ -343,7 +344,8 @@ impl View<'_> {
         match of_device.next() {
             // Another device under the same epoch number: both are kept, and a person decides.
             None => Verdict::Save { late: self.late },
-            // It had come after the time, and there is more time now: at its own place it counts, and displaces nothing.
+            // The response was first saved as late, and the attempt has since got more time. Saved again at its own
+            // rank, it counts and displaces nothing.
             Some(version)
                 if is_same(&version.content, request) && !self.late && !self.is_in_time(request) =>
             {
@@ -362,7 +364,7 @@ impl View<'_> {
         }
     }
 
-    /// Whether what is held already came in time at any node.
+    /// Returns whether this same response is already stored as having arrived in time at some node.
     fn is_in_time(&self, request: &AnswerRequest) -> bool {
         let item_state = self.state.items.get(request.item).unwrap_or_default();
         let in_time = item_state.in_time.as_ref();

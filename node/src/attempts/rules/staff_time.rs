@@ -1,5 +1,5 @@
-//! Time that staff give. They say what to add, or a total; either way the record is a total, so a request that two nodes take while
-//! they cannot hear each other counts once.
+//! Rules for extra time that staff grant. Staff specify an addition or a total, but the record is always a total. So a
+//! request that two partitioned nodes both accept counts once.
 
 use protocol::{
     amendment::BoardTime,
@@ -20,66 +20,65 @@ use crate::attempts::state::AttemptState;
 
 const MINUTE_MS: u32 = 60_000;
 
-/// What staff ask for one attempt.
+/// A staff request for extra time in one attempt.
 #[derive(Debug, Clone, Copy)]
 pub struct TimeRequest<'a> {
-    /// With the window that it has now.
+    /// The sitting, with its current (amended) window.
     pub sitting: &'a Sitting,
-    /// What the board has added to it.
+    /// The time that the board has added to the sitting.
     pub board: BoardTime,
-    /// The candidate's extra time in thousandths, as their list says now.
+    /// The candidate's extra time in thousandths of the duration, according to the current list.
     pub extra_permille: u16,
-    /// For a disability, and not for lost time.
+    /// Whether the time is an entitlement for a disability, and not compensation for lost time.
     pub entitled: bool,
-    /// How much.
     pub amount: Amount,
-    /// The reason, for the entry.
+    /// The reason, which is stored in the entry.
     pub why: &'a str,
 }
 
-/// How staff say it.
+/// The way in which staff specify extra time.
 #[derive(Debug, Clone, Copy)]
 pub enum Amount {
-    /// So many milliseconds of this kind in all. An entitlement includes the roster's.
+    /// The total milliseconds of this kind of time. A total entitlement includes the time that the roster gives.
     Total(u32),
-    /// On top of what the candidate has.
+    /// An addition to what the candidate already has.
     Added {
-        /// How many milliseconds.
         ms: u32,
-        /// The grant that staff saw. It makes the total the same at every node, whatever each has heard.
+        /// The grant that staff saw when they made the request. Adding to this value yields the same total at every
+        /// node, whichever records it has. With `None`, this node's current grant is used.
         had_ms: Option<u32>,
     },
 }
 
-/// What an attempt has after a request.
+/// An attempt's time after a request for extra time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Extension {
-    /// When it ends.
     pub deadline: Instant,
-    /// All its time.
+    /// The breakdown of the attempt's total time.
     pub time: TimeParts,
-    /// Both of the hall's grants, in milliseconds.
+    /// The sum of the two grants that staff can make: lost time and entitlement.
     pub extra_ms: u32,
     /// The grant of this kind before the request.
     pub had_ms: u32,
-    /// What the request gave, now or at its first try.
+    /// The time that the request added, either now or when it was first sent.
     pub added_ms: u32,
-    /// Whether the attempt had that before.
+    /// Whether the attempt already had this time, so that no grant was logged.
     pub already: bool,
 }
 
-/// What to write, and what to report.
+/// The events to log for a request, and the result to report.
 #[derive(Debug)]
 pub struct TimeDecision {
-    /// The grant, and what it opens again.
+    /// The grant, and any events that undo submissions dated in the future.
     pub events: Vec<Event>,
-    /// `None` where nothing is gained, or the entry stands already.
+    /// The entry to log. `None` if no time is added, or if the request is a repeat.
     pub entry: Option<Deed>,
-    /// How the attempt stands afterwards.
+    /// The attempt's time after these events.
     pub extension: Extension,
 }
 
-/// `id` is the request's entry. If the attempt has it, the request is a repeat and adds nothing.
+/// Decides a staff request for extra time. `id` is the id of the request's entry. If the attempt already has that
+/// entry, the request is a repeat and adds nothing.
 pub fn decide_time(
     state: &AttemptState,
     request: &TimeRequest<'_>,
@@ -102,7 +101,7 @@ pub fn decide_time(
             extra_ms: total_ms,
         });
     }
-    // People say that time was lost; an entitlement opens nothing again.
+    // Only a grant for lost time undoes submissions dated in the future. An entitlement does not.
     if !request.entitled && !is_repeat {
         events.extend(undo_what_is_ahead(state, now));
     }
@@ -181,7 +180,8 @@ impl TimeRequest<'_> {
             state.merged.granted_ms(self.grant()),
             had_ms.saturating_add(added_ms),
         );
-        // The first try may have reached a node that died. The candidate's token then brings the grant here, without its entry.
+        // The first try may have reached a node that then died. The candidate's token brings that grant here without
+        // its entry, so it must not count as somebody else's change.
         let is_own = granted_ms == total_ms && !self.has_entry_for_grant(state);
         if granted_ms > had_ms && !is_own {
             return Err(ExtendRefusal::Changed);

@@ -15,66 +15,64 @@ use protocol::{
 use super::{extend::known_grants, is_closed_by_person};
 use crate::attempts::state::AttemptState;
 
-/// What a candidate asks who wants to begin or go on.
+/// A candidate's request to begin or continue an attempt.
 #[derive(Debug, Clone, Copy)]
 pub struct StartRequest<'a> {
-    /// In which sitting, with the window that it has now.
+    /// The sitting, with its current (amended) window.
     pub sitting: &'a Sitting,
-    /// What the board has added to it.
+    /// The time that the board has added to the sitting.
     pub board: BoardTime,
-    /// The candidate's extra time in thousandths.
+    /// The candidate's extra time in thousandths of the duration.
     pub extra_permille: u16,
-    /// What a new attempt begins with, if the paper has electives.
+    /// The electives with which a new attempt begins, if the paper has any.
     pub electives: Option<&'a Electives>,
-    /// At which device.
     pub device: DeviceTag,
-    /// At which node.
+    /// The node that handles the request.
     pub node: NodeId,
-    /// What to do when another device holds the attempt.
     pub elsewhere: Elsewhere,
-    /// Whether the paper's key is here.
+    /// Whether the paper and its key are at this node.
     pub release: ReleaseState,
-    /// The stay that the device proves by its token: this node may not have heard of it.
+    /// The claim to the attempt in the device's token. It may name an epoch that this node does not know yet.
     pub stay: Option<AttemptClaim>,
 }
 
 /// What to do when another device holds the attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Elsewhere {
-    /// Refuse the start and tell the candidate about the other device.
+    /// Refuse the start, and tell the candidate about the other device.
     Refuse,
-    /// Take it over.
+    /// Move the attempt to the requesting device.
     Move,
-    /// Say that an invigilator must unlock it first.
+    /// Refuse the start until an invigilator has unlocked the attempt.
     Locked,
 }
 
-/// Whether the paper's key is at this node.
+/// Whether a paper and its key are at this node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReleaseState {
-    /// It is, and so is the sealed paper.
+    /// Both the key and the sealed paper are here.
     Released,
-    /// It is, but the sealed paper has not come yet.
+    /// The key is here, but the sealed paper has not arrived yet.
     NoPaper,
     /// The key has not reached this node yet.
     Sealed,
 }
 
-/// Why an attempt cannot be begun or gone on with.
+/// The reason why an attempt cannot be begun or continued.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum StartRefusal {
     /// The sitting's window has not opened.
     #[error("this sitting has not opened yet; try again when it does")]
     NotOpen {
-        /// How long until then.
+        /// The time until the window opens.
         wait_ms: i64,
     },
-    /// The key is not here.
+    /// The paper's key has not reached this node.
     #[error(
         "the paper has not been released to this exam server yet; stay on this page, it will start as soon as it is"
     )]
     NotReleased,
-    /// Nothing could be shown, and the time would run.
+    /// The sealed paper has not reached this node. The candidate's time would run with no questions to show.
     #[error(
         "the paper has not come to this exam server yet; stay on this page, the exam will start as soon as it has, or use another exam server"
     )]
@@ -82,26 +80,23 @@ pub enum StartRefusal {
     /// The window in which an attempt can be started has closed.
     #[error("this sitting is over; an attempt cannot be started any more")]
     Closed,
-    /// Another device holds it.
+    /// Another device holds the attempt.
     #[error("this exam is open on another device; choose to continue here to move it to this one")]
     OpenElsewhere,
-    /// Another device holds it, and no invigilator has said that this one may.
+    /// Another device holds the attempt, and no invigilator has unlocked it for this device.
     #[error(
         "this exam is open on another device; the invigilator unlocks it at the exam server: pariksha-node attempt unlock {candidate}"
     )]
-    UnlockNeeded {
-        /// Whose it is.
-        candidate: CandidateId,
-    },
-    /// The exam needs a locked computer, and no invigilator has allowed this one without.
+    UnlockNeeded { candidate: CandidateId },
+    /// The exam requires a locked computer, and no invigilator has waived that for this computer.
     #[error(
         "this exam needs the exam stick, or Safe Exam Browser with the exam's file; the invigilator can allow this computer on the hall page"
     )]
     LockNeeded,
 }
 
-/// The events that begin an attempt or take it over; none when it simply goes on. More time that people granted at a node
-/// that this one has not heard from comes with the device.
+/// Returns the events that begin or move an attempt. There are none if it simply continues on the same device and node.
+/// Grants that the device's token proves and this node lacks are logged first.
 pub fn decide_start(
     state: &AttemptState,
     request: StartRequest<'_>,
@@ -121,8 +116,9 @@ pub fn decide_start(
     Ok(events)
 }
 
-/// Whether a device may be given questions and answers. After a person handed the exam in there is the receipt and nothing
-/// else. What the deadline handed in may go on with more time, at a device that has, or had, the attempt.
+/// Returns whether a device may be sent the questions and answers. It must hold or have held the attempt. After a
+/// person has submitted the attempt, only the receipt is shown. An attempt that was submitted by its deadline stays
+/// visible, because it may continue with more time.
 pub fn sees_questions(state: &AttemptState, device: DeviceTag, stay: Option<AttemptClaim>) -> bool {
     let has_sat = stay.is_some() || state.merged.epochs.iter().any(|epoch| epoch.device == device);
     has_sat && !is_closed_by_person(&state.merged)
@@ -130,7 +126,7 @@ pub fn sees_questions(state: &AttemptState, device: DeviceTag, stay: Option<Atte
 
 fn decide(state: &AttemptState, request: StartRequest<'_>, now: Instant) -> Result<Vec<Event>, StartRefusal> {
     if request.release == ReleaseState::Sealed {
-        // Before the window opens, that is what the candidate should hear.
+        // Before the window opens, "not open yet" is the more useful refusal.
         not_yet_open(request.sitting, now)?;
         return Err(StartRefusal::NotReleased);
     }
@@ -143,8 +139,9 @@ fn decide(state: &AttemptState, request: StartRequest<'_>, now: Instant) -> Resu
     }
 }
 
-/// `known`: the attempt may have been begun at a node that this one has not heard from. Then its time runs since that, and
-/// whoever has it there, or gave the answers that came here first, holds it.
+/// Begins an attempt whose start record this node lacks. `known` is its latest known epoch, if it was begun at a node
+/// whose log has not arrived. In that case its time runs from the original start, and the device of that epoch holds
+/// it.
 fn begin(
     state: &AttemptState,
     known: Option<Epoch>,
@@ -153,7 +150,8 @@ fn begin(
 ) -> Result<Vec<Event>, StartRefusal> {
     let StartRequest { sitting, board, .. } = request;
     let (deadline, grants) = if let Some(stay) = request.stay {
-        // It was begun in time. Also when that is over, what was given must be handed in. What was granted is an event of its own.
+        // The token proves that the attempt was begun in time. Accept it even after the window, because its answers
+        // must be submitted. Subtract the grants, which are logged as separate events.
         let granted_ms: i64 = stay
             .grants()
             .iter()
@@ -165,14 +163,15 @@ fn begin(
         if now >= sitting.closes {
             return Err(StartRefusal::Closed);
         }
-        // Where it was begun at another node, that start and its grant will count once their records come.
+        // If the attempt was begun at another node, that start and its grant take effect once their records arrive.
         let deadline = |window: &Sitting| deadline::at_start(window, now, request.extra_permille);
         let (deadline, restored_ms) = match known {
             None => (
                 deadline(&board.without_late_start(sitting)),
                 board.restored_ms(sitting, now),
             ),
-            // This window includes the late start, and a device may have brought its grant already.
+            // The amended window already includes the late start, so subtract any such grant that the device has
+            // brought.
             Some(_) => (
                 deadline(sitting).plus_ms(-i64::from(state.merged.granted_ms(GrantId::LATE_START))),
                 0,
@@ -184,7 +183,7 @@ fn begin(
         ];
         (deadline, Some(grants))
     };
-    // What was begun elsewhere goes on: its time runs in any case.
+    // An attempt that was begun elsewhere continues even without the paper, because its time is running anyway.
     if known.is_none() && request.release == ReleaseState::NoPaper {
         return Err(StartRefusal::NoPaper);
     }
@@ -192,7 +191,7 @@ fn begin(
         None => Epoch::first(request.device),
         Some(epoch) => next(state, epoch, request)?,
     };
-    // The grants come first: without them, the deadline of a late start has passed.
+    // Log the grants first: without them, the deadline of a late start would already have passed.
     let grants = grants.into_iter().flatten().filter(|(_, extra_ms)| *extra_ms > 0);
     let granted = grants.map(|(id, extra_ms)| Event::Extended { id, extra_ms });
     Ok(granted
@@ -215,8 +214,9 @@ fn go_on(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Resul
     Ok(vec![Event::Moved { epoch }])
 }
 
-/// The stay after `epoch`. A device begins it only if it may where another one has the attempt, as this node knows it: that
-/// it went on elsewhere by itself is no leave to take it back.
+/// Returns the epoch that follows `epoch`, for the requesting device. This needs [`Elsewhere::Move`] if either `epoch`
+/// or the latest epoch known here belongs to another device. So a device cannot take an attempt back merely by
+/// continuing at another node.
 fn next(state: &AttemptState, epoch: Epoch, request: StartRequest<'_>) -> Result<Epoch, StartRefusal> {
     let known = [Some(epoch), state.merged.epoch()];
     let is_elsewhere = known.iter().flatten().any(|stay| stay.device != request.device);

@@ -1,5 +1,5 @@
-//! Where the greatest answer to each item lies in the logs, in 14 bytes an item. A repeated answer is acknowledged with that
-//! place, and the page is told by it whether the centre has the answer.
+//! The log position of the highest-ranking answer to each item, in 14 bytes per item. A repeated answer is acknowledged
+//! with that position, and the position also shows whether the centre has the answer.
 
 use protocol::{
     epoch::Epoch,
@@ -7,25 +7,22 @@ use protocol::{
     merge::ItemMap,
 };
 
-/// Where a record lies.
+/// The position of a record in the logs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RecordPosition {
-    /// In which log.
     pub log: LogId,
-    /// At which sequence.
     pub sequence: Sequence,
 }
 
-/// Where the greatest response to an item lies.
+/// The rank and log position of the highest-ranking response to an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Answer {
     /// The greatest epoch that was seen.
     pub epoch: Epoch,
     /// The greatest sequence number that was seen within `epoch`.
     pub seq: ResponseSeq,
-    /// Whether it was late.
     pub late: bool,
-    /// Where it was first seen.
+    /// The position of the first record in which this node saw the response.
     pub place: RecordPosition,
 }
 
@@ -33,25 +30,26 @@ pub struct Answer {
 #[derive(Debug, Clone, Default)]
 pub struct Answers {
     items: ItemMap<Packed>,
-    /// One as a rule. Each move to another device or node adds one.
+    /// The distinct origins. There is usually one, and each move to another device or node adds another.
     origins: Vec<Origin>,
 }
 
-/// What most answers of an attempt have in common.
+/// The fields that most answers of an attempt share, stored once.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Origin {
     log: LogId,
-    /// The upper half of the sequence.
+    /// The upper 32 bits of the record's sequence.
     high: u32,
     epoch: Epoch,
     late: bool,
 }
 
-/// Aligned like an item's number, so that no padding stands between them.
+/// The fields that differ for each answer. It has the alignment of an item number, so that there is no padding between
+/// the two.
 #[derive(Debug, Clone, Copy)]
 #[repr(Rust, packed(2))]
 struct Packed {
-    /// The lower half of the sequence.
+    /// The lower 32 bits of the record's sequence.
     low: u32,
     seq: ResponseSeq,
     /// An index into [`Answers::origins`].
@@ -59,7 +57,7 @@ struct Packed {
 }
 
 impl Answers {
-    /// `None` until a record of an answer to the item was seen.
+    /// Returns the remembered answer to `item`, or `None` if no answer record has been seen.
     pub fn get(&self, item: ItemNo) -> Option<Answer> {
         let Packed { low, seq, origin } = *self.items.get(item)?;
         let Origin {
@@ -81,7 +79,8 @@ impl Answers {
         self.items.iter().map(|(_, answer)| answer.seq).max()
     }
 
-    /// Keeps the answer if it is greater than the known one, or the same and in time after all.
+    /// Remembers `answer` if it outranks the known one, or if it is the same response and arrived in time where the
+    /// known one was late.
     pub(super) fn note(&mut self, item: ItemNo, answer: Answer) {
         let Answer {
             epoch,

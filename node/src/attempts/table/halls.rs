@@ -1,5 +1,5 @@
-//! The few hall entries that concern other attempts than their own: corrections, replaced codes and sticks. Without this index, each
-//! hall's view and each token's check would walk the whole table.
+//! An index of the few hall entries that matter beyond their own attempt: corrections, replaced hall codes and exam
+//! sticks. Without it, each hall view and each token check would scan the whole table.
 
 use std::{collections::BTreeMap, sync::PoisonError};
 
@@ -12,22 +12,23 @@ use protocol::{
 use super::AttemptTable;
 use crate::attempts::state::AttemptState;
 
-/// Folded from the same records as the attempts.
+/// The index, which is built from the same records as the attempts.
 #[derive(Debug, Default)]
 pub(super) struct HallIndex {
-    /// Each list begins with the oldest.
+    /// Each attempt's corrections, the oldest first.
     corrections: BTreeMap<AttemptKey, Vec<(EntryId, FullEntry)>>,
     generations: BTreeMap<(HallId, Day), u32>,
     sticks: BTreeMap<String, Vec<AttemptKey>>,
 }
 
 impl AttemptTable {
-    /// The entries that [`protocol::hall::corrected`] reads. `original` is the key in the original sitting.
+    /// Returns the correction entries to pass to [`protocol::hall::corrected`]. `original` is the attempt's key in the
+    /// original sitting, not in a reserve.
     pub fn corrections(&self, original: AttemptKey) -> Vec<(EntryId, FullEntry)> {
         self.read_index(|index| index.corrections.get(&original).cloned().unwrap_or_default())
     }
 
-    /// Everybody who has a correction in an original sitting.
+    /// Returns every candidate who has a correction in `sitting`, which must be an original sitting.
     pub fn corrected_in(&self, sitting: SittingId) -> Vec<CandidateId> {
         let [first, last] = [0, u32::MAX].map(|id| AttemptKey {
             sitting,
@@ -39,17 +40,19 @@ impl AttemptTable {
         })
     }
 
-    /// Every attempt that has ever used the stick with this number.
+    /// Returns every attempt that has ever used the exam stick with this number.
     pub fn used_stick(&self, stick: &str) -> Vec<AttemptKey> {
         self.read_index(|index| index.sticks.get(stick).cloned().unwrap_or_default())
     }
 
-    /// Of the newest code that anybody has signed in with, at any node that this one has heard.
+    /// Returns the generation of the hall's newest code with which anybody has signed in, at this node or at one whose
+    /// log has arrived. It is 0 if the code was never replaced.
     pub fn generation(&self, hall: HallId, day: Day) -> u32 {
         self.read_index(|index| index.generations.get(&(hall, day)).copied().unwrap_or_default())
     }
 
-    /// Ends the lower codes at this node, until it restarts. It is for a node whose disk takes no entry.
+    /// Invalidates the hall's codes below `generation`, in memory only. A node whose disk cannot take the entry calls
+    /// this directly, and the effect then lasts until it restarts.
     pub fn raise_generation(&self, hall: HallId, day: Day, generation: u32) {
         self.change_index(|index| {
             let known = index.generations.entry((hall, day)).or_default();
@@ -57,7 +60,7 @@ impl AttemptTable {
         });
     }
 
-    /// Called after a note was folded into `state`.
+    /// Indexes the note `id` if it is a relevant hall entry. Call it after the note has been applied to `state`.
     pub(super) fn index_note(&self, state: &AttemptState, id: GrantId) {
         let Some((id, entry)) =
             EntryId::of_record(id).and_then(|id| Some((id, FullEntry::read(&state.merged.incidents, id)?)))

@@ -1,5 +1,5 @@
-//! Totals over all attempts, kept up to date as records are applied. Reports, gossip and the expiry task read them every second, and
-//! would otherwise each walk the whole table.
+//! Totals over all attempts, updated as records are applied. Reports, gossip and the expiry task read them every
+//! second, and would otherwise each scan the whole table.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -17,14 +17,14 @@ pub(super) struct Contribution {
     is_signed_in: bool,
     is_open: bool,
     is_submitted: bool,
-    /// Until it is handed in, whichever node serves it.
+    /// The deadline of an unsubmitted attempt, whichever node serves it.
     deadline: Option<Instant>,
 }
 
 /// The sum of all contributions.
 #[derive(Debug, Default)]
 pub(super) struct Tally {
-    /// A candidate with several exams signs in for each of them, and counts once.
+    /// The candidates who have signed in here. A candidate with several exams has a sign-in for each, but counts once.
     signed_in: HashSet<CandidateId>,
     open: u32,
     submitted: u32,
@@ -33,7 +33,7 @@ pub(super) struct Tally {
 
 impl Contribution {
     pub(super) fn of(state: &AttemptState, own: NodeId) -> Self {
-        // A drill that was broken off would be open for ever.
+        // Drills are not counted, because an aborted drill would stay open for ever.
         let is_exam = !state.key.sitting.is_drill();
         let counts_here = is_exam && state.node() == Some(own);
         let is_submitted = state.merged.submission().is_some();

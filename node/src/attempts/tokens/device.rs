@@ -1,8 +1,9 @@
-//! Which device asks for an attempt. Asked by starts; pure.
+//! Identifies the device that asks to start an attempt. Pure.
 //!
-//! A device is the one that has the attempt if it shows a token that a node sealed for it in this attempt, however old, or
-//! the secret of the very start that began its stay. The number that a sign-in gave it proves nothing of an attempt that was
-//! begun otherwise, and what a page says of its device is not asked for: school computers are copied from one disk.
+//! A device proves that it holds an attempt in one of two ways: with a token that a node issued to it for this attempt,
+//! however old, or with the secret of the start request that began its epoch. The device tag from a sign-in proves
+//! nothing about an attempt that was begun under another tag. The page's own description of its device is not used,
+//! because school computers are cloned from one disk.
 
 use protocol::{
     hash::Hash,
@@ -15,32 +16,33 @@ use super::Keys;
 
 const TAG_CONTEXT: &str = "pariksha 2026-12 device of a start v1";
 
-/// What a page draws for one start and sends until it is answered, so that the same start again is known as the same.
+/// A random value that the page generates for one start and resends until it gets a response, so that a retry is
+/// recognised as the same start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 pub struct StartSecret(#[serde(with = "hex::serde")] pub [u8; 16]);
 
-/// What a device shows when it asks for an attempt.
+/// The credentials that a device presents when it asks for an attempt.
 #[derive(Debug, Clone, Copy)]
 pub struct DeviceProof<'a> {
-    /// What the token claims under which it asks.
+    /// The claims of the token that authorises the request.
     pub claims: &'a Claims,
-    /// A token of the attempt that may have expired.
+    /// An earlier token for this attempt, which may have expired.
     pub proof: Option<&'a str>,
-    /// The secret of this start.
     pub secret: Option<StartSecret>,
 }
 
-/// A device, as far as it is proved.
+/// A device's identity, as far as its credentials prove it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Device {
-    /// What it may claim from now on; its tag within the attempt is among that.
+    /// The claims to use from now on, including the device's tag for this attempt.
     pub claims: Claims,
-    /// The stay that it was in by its token.
+    /// The device's own claim to the attempt, if one of its tokens has one.
     pub stay: Option<AttemptClaim>,
 }
 
 impl Device {
-    /// The device that shows this for an attempt.
+    /// Identifies the device from the credentials in `shown`. A token for `attempt` takes precedence over the start
+    /// secret.
     pub fn of(keys: Keys<'_>, attempt: AttemptKey, shown: DeviceProof<'_>) -> Self {
         let proof = shown.proof.and_then(|token| keys.claims(token).ok());
         for claims in [Some(shown.claims), proof.as_ref()].into_iter().flatten() {
@@ -58,14 +60,15 @@ impl Device {
     }
 }
 
-/// The device's own stay in the attempt. A token that only shows a receipt names the stay of whoever handed in.
+/// Returns the claim to `attempt` in `claims`, if its epoch is the device's own. A token that only shows a receipt
+/// names the epoch of the submitting device, and does not count.
 fn stay_in(attempt: AttemptKey, claims: &Claims) -> Option<AttemptClaim> {
     let stay = claims.attempt?;
     let is_own = claims.candidate == attempt.candidate && stay.epoch.device == claims.device;
     (is_own && stay.sitting == attempt.sitting).then_some(stay)
 }
 
-/// The same at every node, and known only to who knows the secret.
+/// Derives a device tag from a start secret. It is the same at every node, and cannot be reproduced without the secret.
 fn tag(key: &Hash, attempt: AttemptKey, secret: StartSecret) -> DeviceTag {
     let mut hasher = blake3::Hasher::new_derive_key(TAG_CONTEXT);
     hasher.update(key.as_bytes());

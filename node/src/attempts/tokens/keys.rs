@@ -1,5 +1,5 @@
-//! The keys under which tokens are good: the cluster's own, and those before it until they end. It is replaced when a node is removed that
-//! knew it; whoever sits then is not signed out.
+//! The keys under which tokens are accepted: the current key, and earlier keys until they expire. The key is replaced
+//! when a node that knew it is removed, and candidates in an exam then stay signed in.
 
 use protocol::{feed::FormerTokenKey, hash::Hash, time::Instant, token::Claims};
 
@@ -8,22 +8,22 @@ use super::{TokenError, open_at_any_time};
 /// The current token key, and the retired ones that are still accepted.
 #[derive(Debug, Clone, Copy)]
 pub struct Keys<'a> {
-    /// The one that seals.
+    /// The current key, which seals new tokens.
     pub own: &'a Hash,
-    /// Those before it.
+    /// The earlier keys, each with the time until which it is accepted.
     pub former: &'a [FormerTokenKey],
 }
 
 // === impl Keys ===
 
 impl Keys<'_> {
-    /// One that was never replaced.
+    /// Returns a key set without earlier keys.
     #[cfg(test)]
     pub(crate) fn alone(own: &Hash) -> Keys<'_> {
         Keys { own, former: &[] }
     }
 
-    /// Opens a token and checks its time.
+    /// Decrypts a token, and checks that it has not expired.
     pub fn open(&self, token: &str, now: Instant) -> Result<Claims, TokenError> {
         let claims = self.claims(token)?;
         if claims.expires < now {
@@ -32,7 +32,8 @@ impl Keys<'_> {
         Ok(claims)
     }
 
-    /// What a token says that may have expired. Under a former key it ends with that.
+    /// Decrypts a token without checking its expiry. For a token under a former key, `expires` is capped at the end of
+    /// that key's validity.
     pub fn claims(&self, token: &str) -> Result<Claims, TokenError> {
         open_at_any_time(self.own, token).or_else(|invalid| {
             let mut former = self.former.iter();

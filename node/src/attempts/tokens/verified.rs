@@ -1,10 +1,10 @@
-//! Tokens that were opened before: opening one costs two passes of BLAKE2b and an XChaCha20, and a candidate shows the
-//! same one hundreds of times. Asked by the HTTP extractors. It never answers for a time that has passed: expiry is
-//! judged each time, and what a token is for is judged by whoever asked.
+//! A cache of validated tokens, used by the HTTP extractors. Decrypting a token costs two passes of BLAKE2b and an
+//! XChaCha20, and a candidate presents the same token hundreds of times. Expiry is still checked on every call, and the
+//! caller checks what the token authorises.
 //!
-//! A token is known by 128 bits of SipHash-2-4 under a key that this process drew and nobody ever sees a hash of, so that
-//! nobody can make another token of the same hash; it takes a quarter of what BLAKE3 took. A change of the token key
-//! forgets all of them. The memory of a node holds no token.
+//! The cache key is a 128-bit SipHash-2-4 of the token, which takes a quarter of the time of BLAKE3. The hash key is
+//! random for each process and no hash is ever revealed, so nobody can construct a colliding token. The tokens
+//! themselves are not stored. A change of the token key empties the cache.
 
 use std::{
     collections::HashMap,
@@ -18,15 +18,16 @@ use siphasher::sip128::{Hasher128, SipHasher24};
 
 use super::{Keys, TOKEN_BYTES_MAX, TokenError};
 
-/// Locks that tokens are spread over.
+/// The number of independently locked shards.
 const SHARDS: usize = 16;
 
-/// Tokens of one generation in a shard. Two generations are kept, so at least 131,072 tokens stay known that are asked for
-/// in turn, ten times the candidates of the largest district; 90 bytes a token, 24 MB at the most. With a quarter of it a
-/// node with 100,000 attempts opened every token anew and took a quarter longer for an answer.
+/// The maximum number of tokens in one generation of a shard. With two generations, at least 131,072 tokens that are
+/// used in turn stay cached, ten times the candidates of the largest district. At 90 bytes a token, that is at most 24
+/// MB. With a quarter of this size, a node with 100,000 attempts missed on every token and took 25 % longer for an
+/// answer.
 const GENERATION_MAX: usize = 8_192;
 
-/// Tokens that were opened before.
+/// The cache of validated tokens.
 pub struct Verified {
     hasher: SipHasher24,
     shards: [Mutex<Shard>; SHARDS],
@@ -35,10 +36,10 @@ pub struct Verified {
 /// A token's hash.
 type KnownBy = u128;
 
-/// The tokens seen lately, and those seen before them: what is not asked for during a whole generation is forgotten.
+/// Two generations of cached claims. A token that is not used for a whole generation is evicted.
 #[derive(Debug, Default)]
 struct Shard {
-    /// The key that all of them were sealed under.
+    /// The token key that was current when these entries were cached.
     key: Option<Hash>,
     young: Generation,
     old: Generation,
@@ -46,7 +47,7 @@ struct Shard {
 
 type Generation = HashMap<KnownBy, Claims, BuildHasherDefault<IdentityHasher>>;
 
-/// Takes a part of a hash for its hash.
+/// A hasher for keys that are already hashes: it returns their low 64 bits.
 #[derive(Debug, Default)]
 struct IdentityHasher(u64);
 
@@ -68,7 +69,7 @@ impl Hasher for IdentityHasher {
 
 impl fmt::Debug for Verified {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // The hasher holds a secret.
+        // Print no fields, because the hasher contains a secret key.
         f.write_str("Verified")
     }
 }
@@ -83,7 +84,7 @@ impl Default for Verified {
 }
 
 impl Verified {
-    /// Opens a token as it was sent and checks its time, as [`Keys::open`] does.
+    /// Validates a token like [`Keys::open`], using the cache where possible.
     pub fn open(&self, keys: Keys<'_>, token: &[u8], now: Instant) -> Result<Claims, TokenError> {
         if token.len() > TOKEN_BYTES_MAX {
             return Err(TokenError::Invalid);
@@ -91,7 +92,7 @@ impl Verified {
         let mut hasher = self.hasher;
         hasher.write(token);
         let known_by = hasher.finish128().as_u128();
-        // By other bits than those that the maps go by.
+        // Choose the shard by the high bits, because the maps use the low bits.
         let shard = &self.shards[(known_by >> 64) as usize % SHARDS];
         let seen = shard
             .lock()
@@ -113,7 +114,7 @@ impl Verified {
 }
 
 impl Shard {
-    /// The shard for tokens under this key alone.
+    /// Returns the shard, after emptying it if `key` is not the key that it was filled under.
     fn under(&mut self, key: &Hash) -> &mut Self {
         if self.key.as_ref() != Some(key) {
             *self = Self {

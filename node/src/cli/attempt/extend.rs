@@ -9,7 +9,7 @@ use protocol::ids::{CandidateId, SittingId};
 use super::{super::NOT_SOUND, Failure, NodeArgs, clock};
 use crate::service::{CANDIDATES_MAX, ExtendForm, ExtendReply, ExtendedAttempt, MINUTES_MAX};
 
-/// How long the node may take for a whole district, with its own limit within.
+/// The request timeout. It allows for a whole district, and is longer than the node's own timeout for the route.
 const ANSWER_MAX: Duration = Duration::from_secs(70);
 
 /// The flags of `attempt extend`.
@@ -77,7 +77,8 @@ pub(super) fn run(flags: &Extend) -> Result<(), Failure> {
     })
 }
 
-/// Such as `candidate 7 (…), sitting 1: 5 minutes added; 15 minutes more than planned, until 12:15; 75 min = 60 min + 15 min for lost time`.
+/// Formats one extended attempt, such as
+/// `candidate 7 (…), sitting 1: 5 minutes added; 15 minutes more than planned, until 12:15; 75 min = 60 min + 15 min for lost time`.
 fn describe(one: &ExtendedAttempt) -> anyhow::Result<String> {
     let added = match one.gain.map(|gain| gain.added_ms / 1000) {
         _ if one.already => "NOTHING added; ".into(),

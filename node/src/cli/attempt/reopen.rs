@@ -1,4 +1,4 @@
-//! `attempt reopen`: the invigilator opens an exam again that was submitted by mistake.
+//! `attempt reopen`: the invigilator reopens an attempt that was submitted by mistake.
 
 use std::time::Duration;
 

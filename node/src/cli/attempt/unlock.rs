@@ -1,4 +1,4 @@
-//! `attempt unlock`: the invigilator lets another device go on with a candidate's exam.
+//! `attempt unlock`: the invigilator allows another device to continue a candidate's attempt.
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! One person's admit card with all their exams, as facts in no language. [`super::CardText`] puts it into words.
+//! The data of one person's admit card, covering all their exams and independent of language. [`super::CardText`]
+//! renders it as text.
 
 use std::fmt;
 
@@ -9,27 +10,29 @@ use super::{Card, CardContact, Sheet};
 
 const MS_PER_MINUTE: i64 = 60_000;
 
-/// One person's card. Every text may be empty, and is then left out.
+/// One person's admit card. Any text field may be empty, and is then not printed.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct AdmitCard {
     /// The name of the board that holds the exams.
     pub board: String,
-    /// The number that they sign in with.
+    /// The candidate number, used to sign in.
     pub number: u32,
-    /// Their name as it is shown.
+    /// The candidate's display name.
     pub name: String,
-    /// The access code as it is printed. The centre leaves it empty.
+    /// The access code in its printed form. The centre leaves it empty.
     pub access_code: String,
-    /// The earliest first, and those without times last.
+    /// The person's exams, earliest first. Exams without times come last.
     pub exams: Vec<CardExam>,
-    /// Whether its number and code also open the portal. A sitting by batch has no results there.
+    /// Whether the card's number and access code also sign in to the portal. A sitting by batch has no results on the
+    /// portal.
     pub opens_portal: bool,
-    /// The centre leaves it out, and sends it once with the plan.
+    /// The board's contact details. The centre omits them from each card, and sends them once with the plan of the
+    /// cards.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contact: Option<CardContact>,
-    /// The name of a file in the typesetter's folder of photos. The centre leaves it out.
+    /// The file name of the person's photo in the typesetter's photo folder. The centre omits it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub photo: Option<String>,
 }
@@ -39,68 +42,70 @@ pub struct AdmitCard {
 #[serde(default)]
 #[non_exhaustive]
 pub struct CardExam {
-    /// What candidates see it called.
+    /// The exam's title as candidates see it.
     pub title: String,
-    /// The application site's number.
+    /// The application number from the board's application site.
     pub application: String,
-    /// A roll number other than that.
+    /// The roll number, if it differs from the application number.
     pub roll: String,
-    /// Null while they have no sitting in this exam.
+    /// The times of the candidate's sitting. Null while they have no sitting in this exam.
     pub times: Option<CardTimes>,
-    /// The name of the district in which they sit.
+    /// The name of the district in which the candidate sits the exam.
     pub district: String,
-    /// The school or college.
+    /// The name of the venue, such as a school or college.
     pub venue: String,
     /// The venue's postal address; may be empty.
     pub venue_address: String,
-    /// The room in it.
+    /// The room within the venue.
     pub hall: String,
-    /// Their place in that room.
+    /// The candidate's seat in the hall.
     pub seat: String,
-    /// Only of a sitting by batch.
+    /// The candidate's batch. Set only for a sitting by batch.
     pub batch: String,
-    /// The part of the day, which only a roster's file has.
+    /// The part of the day. Only a roster file provides it.
     pub slot: String,
-    /// The code of a language, such as `mr`.
+    /// The code of the language in which the candidate takes the exam, such as `mr`.
     pub medium: String,
-    /// Their electives, as the paper names them.
+    /// The candidate's electives, as the paper names them.
     pub subjects: Vec<String>,
-    /// Where they sign in: what the QR code holds. The centre leaves it empty.
+    /// The address at which the candidate signs in, which the QR code encodes. The centre fills it in only for a venue
+    /// that has its own nodes.
     pub sign_in_url: String,
 }
 
-/// When one person sits. Instants are milliseconds since 1970.
+/// The times of one person's sitting. Instants are milliseconds since the Unix epoch.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct CardTimes {
-    /// When they must be at the venue. A sitting by batch has no such time.
+    /// The time by which the candidate must be at the venue. Null for a sitting by batch.
     pub report_ms: Option<i64>,
-    /// From when they may begin.
+    /// The earliest time at which the candidate may begin.
     pub opens_ms: i64,
-    /// Their latest deadline, with their extra time.
+    /// The candidate's latest possible deadline, including extra time.
     pub ends_ms: i64,
-    /// How long their attempt may last, with their extra time.
+    /// The maximum duration of the attempt, including extra time.
     pub duration_ms: i64,
-    /// How much of that is extra time.
+    /// The part of `duration_ms` that is extra time.
     pub extra_ms: i64,
 }
 
 impl AdmitCard {
-    /// The application number of the first exam that has one.
+    /// Returns the application number of the first exam that has one.
     pub fn application(&self) -> Option<&str> {
         let mut all = self.exams.iter().map(|exam| exam.application.as_str());
         all.find(|application| !application.is_empty())
     }
 
-    /// Whether it has a seat for each exam that has times.
+    /// Returns whether the card has a seat for every exam that has times.
     pub fn is_seated(&self) -> bool {
         self.exams
             .iter()
             .all(|exam| exam.times.is_none() || !exam.seat.is_empty())
     }
 
-    /// A card of a [`super::Job`]. That does not say how much of its minutes is extra time, so the end is given without it.
+    /// Converts a card of a [`super::Job`]. That format does not record how many of a card's minutes are extra time, so
+    /// the end time is not extended by it.
     pub fn of_sheet(sheet: &Sheet, card: Card) -> Self {
         let times = CardTimes {
             opens_ms: sheet.opens_ms,
@@ -108,7 +113,7 @@ impl AdmitCard {
             duration_ms: i64::from(card.minutes) * MS_PER_MINUTE,
             ..CardTimes::default()
         };
-        // Minutes that the window cannot hold are extra time, which moves the end.
+        // If the duration is longer than the window, the excess must be extra time, so the end moves later.
         let ends_ms = times
             .ends_ms
             .max(times.opens_ms.saturating_add(times.duration_ms));
@@ -135,18 +140,20 @@ impl AdmitCard {
 }
 
 impl CardTimes {
-    /// The last instant at which a start gives the full time. `None` for a fixed sitting, where that is the opening.
+    /// Returns the latest start time that still gives the full duration. `None` for a fixed sitting, where that time is
+    /// less than a minute after the opening.
     pub fn full_time_until_ms(&self) -> Option<i64> {
         let latest = self.ends_ms.saturating_sub(self.duration_ms);
         (latest.saturating_sub(self.opens_ms) >= MS_PER_MINUTE).then_some(latest)
     }
 
-    /// The whole minutes of somebody who begins at the opening. A window may be shorter than the duration.
+    /// Returns the whole minutes available to a candidate who begins at the opening. The window may be shorter than the
+    /// duration.
     pub fn minutes(&self) -> i64 {
         self.duration_ms.min(self.ends_ms.saturating_sub(self.opens_ms)) / MS_PER_MINUTE
     }
 
-    /// The whole minutes of extra time among them.
+    /// Returns the extra time in whole minutes.
     pub fn extra_minutes(&self) -> i64 {
         self.extra_ms / MS_PER_MINUTE
     }

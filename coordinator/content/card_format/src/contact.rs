@@ -1,4 +1,4 @@
-//! What a card says about the board and its portal.
+//! The contact details of the board and its portal, as printed on a card.
 
 use std::collections::BTreeMap;
 
@@ -7,23 +7,23 @@ use serde::{Deserialize, Serialize};
 
 use super::{Language, phrases};
 
-/// How the holder of a card reaches the board and its portal. Every text may be empty, and is then left out.
+/// How the holder of a card reaches the board and its portal. Any text field may be empty, and is then not printed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct CardContact {
-    /// One telephone number or several.
+    /// The board's telephone number, or several numbers.
     pub telephone: String,
     /// The board's e-mail address.
     pub email: String,
-    /// The privacy notice, by the code of a language.
+    /// The privacy notice, keyed by language code.
     pub privacy: BTreeMap<String, String>,
-    /// The portal's address, without a slash at its end.
+    /// The portal's address, without a trailing slash.
     pub portal_url: String,
 }
 
 impl CardContact {
-    /// The portal, its mock test, the telephone and the e-mail, each after its label.
+    /// Returns (label, value) pairs for the portal's address, its mock test, the telephone and the e-mail.
     pub(crate) fn labelled(&self, language: Language) -> [(&'static str, String); 4] {
         let phrases = phrases::of(language);
         let mock_test = (!self.portal_url.is_empty()).then(|| format!("{}/mock", self.portal_url));
@@ -35,7 +35,8 @@ impl CardContact {
         ]
     }
 
-    /// The privacy notice as one paragraph, in the card's language if the board wrote it so. English comes first among the other codes.
+    /// Returns the privacy notice as one paragraph, in `language` if the board wrote it in that language. Otherwise the
+    /// alphabetically first language code is used, which favours English.
     pub(crate) fn privacy_in(&self, language: Language) -> Option<String> {
         let text = self
             .privacy

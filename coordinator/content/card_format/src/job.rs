@@ -1,4 +1,5 @@
-//! A job as it goes through the pipe: a line of JSON for what all cards share, then one for each card.
+//! The format of a [`Job`] on the pipe to the typesetter: one JSON line with what all cards share, then one line per
+//! card.
 
 use std::{
     fmt,
@@ -9,18 +10,18 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use super::{Card, Sheet};
 
-/// Cards of one job: the state's whole roster, with room.
+/// The maximum number of cards in one job: enough for the whole state's roster, with headroom.
 pub const CARDS_MAX: usize = 1_000_000;
 
-/// Bytes of one line.
+/// The maximum length of one JSON line, in bytes.
 pub const LINE_BYTES_MAX: usize = 64 * 1024;
 
-/// Cards to be made.
+/// The cards of one sitting that are to be typeset.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Job {
     /// What all cards of the job have in common.
     pub sheet: Sheet,
-    /// In the order in which they are printed.
+    /// The cards, in the order in which they are printed.
     pub cards: Vec<Card>,
 }
 
@@ -33,17 +34,17 @@ impl fmt::Debug for Job {
 /// Why a job cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum JobError {
-    /// The pipe broke.
+    /// Reading from the pipe failed.
     #[error("the cards cannot be read: {0}")]
     Pipe(#[from] io::Error),
-    /// A line that is not what it should be. What is in it is not told: it may be a code.
+    /// A line is malformed or too long. The error omits the line's content, which may contain an access code.
     #[error(
         "line {line} of the cards is not what `parikshactl candidate cards` writes ({kind}); use both of one version"
     )]
     Line {
-        /// Which line, from 1.
+        /// The line number, counted from 1.
         line: usize,
-        /// What is wrong with it.
+        /// What is wrong with the line.
         kind: &'static str,
     },
     /// The job has no card.
@@ -61,7 +62,7 @@ impl Job {
         self.cards.iter().try_for_each(|card| line_out(out, card))
     }
 
-    /// Reads it to its end.
+    /// Reads a whole job from `from`, up to the end of the input.
     pub fn read(mut from: impl BufRead) -> Result<Self, JobError> {
         let sheet = line_in(&mut from, 1)?.ok_or(JobError::Empty)?;
         let mut cards = Vec::new();

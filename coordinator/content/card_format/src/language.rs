@@ -1,10 +1,10 @@
-//! Languages that a card can speak.
+//! The languages in which a card can be printed.
 
 use std::{fmt, str::FromStr};
 
 use serde::{Deserialize, Serialize};
 
-/// A language of cards.
+/// A language in which cards can be printed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Language {
     /// English, in Latin script.
@@ -19,16 +19,16 @@ pub enum Language {
     Hindi,
 }
 
-/// A language that cards do not speak.
+/// The error for a language tag that is not one of [`Language::ALL`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("cards are made in en (English), mr (Marathi) or hi (Hindi); write one of them")]
 pub struct UnknownLanguage;
 
 impl Language {
-    /// All of them.
+    /// All supported languages.
     pub const ALL: [Self; 3] = [Self::English, Self::Marathi, Self::Hindi];
 
-    /// Its tag, as BCP 47 has it.
+    /// Returns the language's BCP 47 tag.
     pub fn tag(self) -> &'static str {
         match self {
             Self::English => "en",

@@ -1,10 +1,13 @@
-//! Admit cards as values: what stands on a card, whatever typesets it. An [`AdmitCard`] has the facts, and a [`CardText`] the words.
-//! `parikshactl roster cards` hands cards to the program `pariksha-cards` with a [`CardWriter`]. A [`Job`] is the form of version 0.4,
-//! with one sitting for all its cards; a [`CardReader`] reads both.
+//! The data model of admit cards, independent of how they are typeset. An [`AdmitCard`] contains the data, and a
+//! [`CardText`] the wording. `parikshactl roster cards` sends cards to the program `pariksha-cards` with a
+//! [`CardWriter`]. A [`Job`] is the format of version 0.4, in which all cards share one sitting; a [`CardReader`] reads
+//! both formats.
 //!
-//! Cards hold access codes in the clear, so `Debug` prints none, and they go through a pipe, never over a disk or a command line.
+//! Cards contain access codes in plain text, so `Debug` prints no code, and cards are passed through a pipe, never on
+//! disk or on a command line.
 //!
-//! This crate uses no other of ours, because the workspace of `pariksha-cards` builds it and its dependencies a second time.
+//! This crate depends on no other Pariksha crate, because the workspace of `pariksha-cards` builds it and its
+//! dependencies a second time.
 
 mod admit_card;
 mod contact;
@@ -30,19 +33,19 @@ pub use self::{
     text::{CardText, ExamText, Fact},
 };
 
-/// What is the same on every card of a sitting.
+/// The data that all cards of a sitting share.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Sheet {
-    /// What people call the sitting.
+    /// The sitting's title.
     pub title: String,
-    /// In which language the card speaks; names stay as they are.
+    /// The language in which the cards are printed. Names are not translated.
     pub language: Language,
-    /// From when an attempt may be started, in milliseconds since 1970.
+    /// The earliest time at which an attempt may start, in milliseconds since the Unix epoch.
     pub opens_ms: i64,
     /// The end of the sitting's window, in milliseconds since the Unix epoch.
     pub closes_ms: i64,
-    /// Instructions instead of the ones that every card has; empty for those.
+    /// Custom instructions that replace the default ones. Empty to use the defaults.
     pub instructions: Vec<String>,
 }
 
@@ -50,27 +53,27 @@ pub struct Sheet {
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Card {
-    /// The number that they sign in with.
+    /// The candidate number, used to sign in.
     pub number: u32,
-    /// Name as it is shown.
+    /// The candidate's display name.
     pub name: String,
-    /// Roll number; empty for none, as all that follow up to the seat.
+    /// The roll number. This field and those that follow, up to `seat`, are empty if unknown.
     pub roll: String,
     /// The candidate's batch, as the roster names it.
     pub batch: String,
-    /// Which part of the day.
+    /// The part of the day in which the candidate sits.
     pub slot: String,
-    /// Where they are registered.
+    /// The district in which the candidate is registered.
     pub district: String,
-    /// The name of their exam centre.
+    /// The name of the candidate's venue.
     pub centre: String,
-    /// At which place there.
+    /// The candidate's seat at the venue.
     pub seat: String,
-    /// How long their attempt lasts, extra time in it.
+    /// The duration of the attempt in minutes, including extra time.
     pub minutes: u32,
-    /// The access code as it is printed.
+    /// The access code in its printed form.
     pub access_code: String,
-    /// Where they sign in: what the QR code holds.
+    /// The address at which the candidate signs in, which the QR code encodes.
     pub address: String,
 }
 

@@ -1,8 +1,8 @@
-//! What a card says of exams in each language, beside its [`super::words`].
+//! Translations of the labels and sentences about exams on a card. They supplement [`super::words`].
 
 use super::Language;
 
-/// `{…}` stands for a value.
+/// The phrases of one language. `{time}` and `{minutes}` are placeholders.
 pub(crate) struct Phrases {
     pub(crate) application: &'static str,
     pub(crate) date: &'static str,
@@ -40,7 +40,8 @@ pub(crate) fn of(language: Language) -> &'static Phrases {
     }
 }
 
-/// The name of a medium in the card's language, so that a card needs no further script. An unknown code stays as it is.
+/// Returns the name of the medium `code` in the card's language, so that the card needs no additional script. An
+/// unknown code is returned unchanged.
 pub(crate) fn medium(code: &str, language: Language) -> &str {
     let names = MEDIUMS
         .iter()

@@ -1,22 +1,23 @@
-//! An address as a QR code, drawn in lines and not in points, so that it prints sharply at any size.
+//! Renders an address as a QR code in vector graphics, so that it prints sharply at any size.
 
 use std::fmt::Write;
 
 use qrcode::{Color, EcLevel, QrCode};
 
-/// Bytes of an address: what a code of 46 mm still prints with modules that a cheap camera reads.
+/// The maximum length of an address in bytes. At this length, a 46 mm code still has modules large enough for a cheap
+/// camera.
 pub const ADDRESS_BYTES_MAX: usize = 250;
 
-/// White modules around the code, as its standard asks for.
+/// The width in modules of the white margin that the QR standard requires.
 const QUIET_ZONE: usize = 4;
 
-/// The code as SVG; `None` when the address is too long. Each run of dark modules is one bar: drawn module by module, the
-/// codes were about a tenth of the work of a card.
+/// Returns the QR code of `address` as SVG, or `None` if the address is empty or too long. Each run of dark modules is
+/// drawn as one bar, because drawing modules singly took about a tenth of the time per card.
 pub fn svg(address: &str) -> Option<String> {
     if address.is_empty() || address.len() > ADDRESS_BYTES_MAX {
         return None;
     }
-    // Up to a seventh of it may be soiled.
+    // Level M tolerates damage to about a seventh of the code.
     let code = QrCode::with_error_correction_level(address, EcLevel::M).ok()?;
     let across = code.width() + 2 * QUIET_ZONE;
     let mut drawn = format!(
@@ -26,7 +27,7 @@ pub fn svg(address: &str) -> Option<String> {
     for (y, row) in modules.chunks(code.width()).enumerate() {
         for (x, length) in bars(row) {
             let (x, y) = (x + QUIET_ZONE, y + QUIET_ZONE);
-            // A string takes what is written.
+            // Writing to a `String` cannot fail.
             let _ = write!(drawn, "M{x} {y}h{length}v1h-{length}z");
         }
     }
@@ -34,7 +35,7 @@ pub fn svg(address: &str) -> Option<String> {
     Some(drawn)
 }
 
-/// Where the runs of dark modules begin in a row, and how long they are.
+/// Returns the start and the length of each run of dark modules in `row`.
 fn bars(row: &[Color]) -> impl Iterator<Item = (usize, usize)> {
     let runs = row.chunk_by(|one, other| one == other);
     let placed = runs.scan(0, |at, run| {

@@ -1,5 +1,6 @@
-//! Cards on their way through the pipe, one at a time, so that neither end holds them all: a line of JSON for the [`Heading`], one for
-//! each card, and one that ends them. Without that last line the writer has failed, and the reader must keep nothing.
+//! Streams cards through a pipe one at a time, so that neither end keeps them all in memory. A stream has one JSON line
+//! for the [`Heading`], one per card, and an end marker. Without that last line the writer has failed, and the reader
+//! must keep nothing.
 
 use std::io::{self, BufRead, Write};
 
@@ -10,17 +11,18 @@ use super::{
     job::{line_in, line_out},
 };
 
-/// Which files the cards go into.
+/// How the cards are distributed over output files.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Filing {
-    /// All into one file, or into numbered ones.
+    /// All cards go into one file, or into a series of numbered files.
     #[default]
     Series,
-    /// Into a new folder. Successive cards with one name share a file, or numbered ones.
+    /// Cards go into a new folder. Successive cards with the same file name share a file, or a series of numbered
+    /// files.
     Groups,
-    /// Into a new folder, each into a file of its own.
+    /// Cards go into a new folder, one file per card.
     Each,
 }
 
@@ -29,11 +31,11 @@ pub enum Filing {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Heading {
-    /// In which language the cards speak.
+    /// The language in which the cards are printed.
     pub language: Language,
-    /// Instructions instead of the usual ones; empty for those.
+    /// Custom instructions that replace the default ones. Empty to use the defaults.
     pub instructions: Vec<String>,
-    /// Which files they go into.
+    /// How the cards are distributed over output files.
     pub filing: Filing,
 }
 
@@ -41,12 +43,12 @@ pub struct Heading {
 #[derive(Debug)]
 pub struct CardWriter<W>(W);
 
-/// Reads a stream, or a [`super::Job`] as if it were one.
+/// Reads a stream written by a [`CardWriter`], or a [`super::Job`] in the older format.
 #[derive(Debug)]
 pub struct CardReader<R> {
     from: R,
     heading: Heading,
-    /// Only a job has one.
+    /// `Some` only if the input is a `Job` in the older format.
     sheet: Option<Sheet>,
     cards: usize,
 }
@@ -66,7 +68,7 @@ enum Line {
 }
 
 impl Heading {
-    /// `instructions` may be empty.
+    /// Creates a heading. Empty `instructions` select the default instructions.
     pub fn new(language: Language, instructions: Vec<String>, filing: Filing) -> Self {
         Self {
             language,
@@ -84,12 +86,13 @@ impl<W: Write> CardWriter<W> {
         Ok(Self(out))
     }
 
-    /// `file` is a path within the folder, without `.pdf`. A [`Filing::Series`] has none, so there it is empty.
+    /// Writes one card. `file` is its path within the output folder, without `.pdf`, and is empty for
+    /// [`Filing::Series`].
     pub fn card(&mut self, file: String, card: AdmitCard) -> io::Result<()> {
         line_out(&mut self.0, &Line::Card(file, card.into()))
     }
 
-    /// Says that all cards were written.
+    /// Writes the end marker, which tells the reader that no card is missing, and flushes.
     pub fn finish(mut self) -> io::Result<()> {
         line_out(&mut self.0, &Line::End)?;
         self.0.flush()
@@ -114,12 +117,12 @@ impl<R: BufRead> CardReader<R> {
         })
     }
 
-    /// What all its cards share.
+    /// Returns the settings that all cards of the stream share.
     pub fn heading(&self) -> &Heading {
         &self.heading
     }
 
-    /// The next card with its file's name, or `None` once, at the end.
+    /// Returns the next card with its file name, or `None` at the end. Do not call it again after `None`.
     pub fn card(&mut self) -> Result<Option<(String, AdmitCard)>, JobError> {
         let line = self.cards + 2;
         let kind = "the cards break off there";

@@ -1,4 +1,5 @@
-//! An admit card in words. The console's page and the PDF both show exactly this, and only arrange it.
+//! The localised text of an admit card. The console's page and the PDF both show exactly this text, and only lay it
+//! out.
 
 use std::fmt;
 
@@ -12,17 +13,18 @@ use super::{
     words::{self, Words},
 };
 
-/// A value under its label.
+/// A labelled value on a card.
 #[derive(Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Fact {
-    /// In the card's language.
+    /// The label, in the card's language.
     pub label: String,
-    /// As it is printed.
+    /// The value in its printed form.
     pub value: String,
 }
 
-/// All that one card says, but for the instructions and the lines to sign on, which are in [`words`]. No list has an empty value.
+/// All text of one card, except the instructions and the signature lines, which are in [`words`]. Facts with an empty
+/// value are omitted from the lists.
 #[derive(Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct CardText {
@@ -32,35 +34,35 @@ pub struct CardText {
     pub heading: &'static str,
     /// The person's name.
     pub name: Fact,
-    /// Their application and roll numbers.
+    /// The person's application and roll numbers.
     pub identity: Vec<Fact>,
-    /// The number that they sign in with.
+    /// The candidate number, used to sign in.
     pub number: Fact,
-    /// The code that they sign in with.
+    /// The access code, used to sign in.
     pub access_code: Fact,
-    /// Where they sign in, each for a QR code. If there are several, each label names its district.
+    /// The sign-in addresses, each printed as a QR code. If there are several, each label names its district.
     pub sign_ins: Vec<Fact>,
     /// The person's exams, the earliest first.
     pub exams: Vec<ExamText>,
-    /// Says which clock the times are by.
+    /// The sentence that states the time zone of all times on the card.
     pub zone: &'static str,
-    /// Says that the card is the only key to the certificate. Empty for a sitting by batch.
+    /// The reminder that the card is the only key to the certificate. Empty for a sitting by batch.
     pub keep: &'static str,
     /// The portal, its mock test, and the board's telephone and e-mail.
     pub contact: Vec<Fact>,
     /// The board's privacy notice.
     pub privacy: Option<Fact>,
-    /// Stands in the photo's frame where cards have photos and this person has none.
+    /// The text shown in the photo frame if cards have photos but this person has none.
     pub paste_photo: &'static str,
 }
 
-/// What a card says of one exam.
+/// The text about one exam on a card.
 #[derive(Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct ExamText {
-    /// What candidates see it called.
+    /// The exam's title as candidates see it.
     pub title: String,
-    /// The day with its weekday, or that it will be announced.
+    /// The date with its weekday, or "To be announced".
     pub date: Fact,
     /// Reporting time, beginning, end and duration.
     pub times: Vec<Fact>,
@@ -68,7 +70,7 @@ pub struct ExamText {
     pub venue: Vec<Fact>,
     /// Hall, seat, batch, slot, medium and subjects.
     pub details: Vec<Fact>,
-    /// What a late start costs, and their extra time; may be empty.
+    /// A note on the effect of a late start and on the candidate's extra time; may be empty.
     pub note: String,
 }
 
@@ -79,7 +81,7 @@ fn fact(label: &str, value: impl Into<String>) -> Fact {
     }
 }
 
-/// Without empty values and repetitions.
+/// Collects `facts` without empty values and duplicates.
 fn distinct(facts: impl IntoIterator<Item = Fact>) -> Vec<Fact> {
     let mut kept = Vec::new();
     for fact in facts {
@@ -91,7 +93,7 @@ fn distinct(facts: impl IntoIterator<Item = Fact>) -> Vec<Fact> {
 }
 
 impl CardText {
-    /// `None` if the card has a time that no calendar has.
+    /// Renders `card` in `language`. Returns `None` if one of its timestamps is out of range.
     pub fn of(card: &AdmitCard, language: Language) -> Option<Self> {
         let (words, phrases) = (words::of(language), phrases::of(language));
         let applications = card
@@ -119,7 +121,7 @@ impl CardText {
         })
     }
 
-    /// Changes every text that may come from outside.
+    /// Applies `change` to every string that may contain text from outside this crate.
     pub fn edit(&mut self, mut change: impl FnMut(&mut String)) {
         change(&mut self.board);
         let mut facts = vec![&mut self.name, &mut self.number, &mut self.access_code];
@@ -200,7 +202,7 @@ impl ExamText {
     fn add_times(&mut self, times: &CardTimes, words: &Words, phrases: &Phrases) -> Option<()> {
         let opens = when::in_india(times.opens_ms)?;
         let day = |at: &Zoned| when::day(at, words);
-        // A time on another day than the opening says so.
+        // A time that is not on the opening day is printed with its date.
         let clock = |ms: i64| {
             let at = when::in_india(ms)?;
             let time = format!("{:02}:{:02}", at.hour(), at.minute());
@@ -266,7 +268,7 @@ mod tests {
     /// Sunday, 31 January 2027, 10:30 in India.
     const OPENS: i64 = 1_801_371_600_000;
 
-    /// The times of a sitting of 150 minutes, in one line.
+    /// Renders the times of a 150-minute sitting as one line.
     fn said(window_minutes: i64, extra_minutes: i64) -> String {
         let times = CardTimes {
             report_ms: Some(OPENS - 60 * MINUTE),

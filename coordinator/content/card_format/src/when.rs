@@ -1,4 +1,4 @@
-//! A moment as a card tells it: in India's time, wherever the cards are made.
+//! Formats timestamps for cards, always in Indian Standard Time, wherever the cards are made.
 
 use jiff::{Timestamp, Zoned, tz::TimeZone};
 
@@ -6,7 +6,7 @@ use crate::words::Words;
 
 const ZONE: &str = "Asia/Kolkata";
 
-/// Day, month by its name, year and time; `None` for a moment that no calendar has.
+/// Formats `ms` as in `31 January 2027, 09:00 IST`. Returns `None` if the timestamp is out of range.
 pub fn shown(ms: i64, words: &Words) -> Option<String> {
     let there = in_india(ms)?;
     Some(format!(
@@ -25,7 +25,7 @@ pub(crate) fn in_india(ms: i64) -> Option<Zoned> {
     )
 }
 
-/// Such as `31 January 2027`.
+/// Formats the date as in `31 January 2027`.
 pub(crate) fn day(at: &Zoned, words: &Words) -> Option<String> {
     let month = words
         .months

@@ -1,12 +1,12 @@
-//! What a card says in each language, in the words of the page on which candidates sign in.
+//! The labels and instructions of a card in each language. They use the same terms as the sign-in page.
 
 use crate::Language;
 use serde::Serialize;
 
-/// Instructions that every card has unless the job brings its own.
+/// The number of default instructions, which a card has unless the job supplies its own.
 const INSTRUCTIONS: usize = 6;
 
-/// A card's own words.
+/// The fixed texts of a card in one language.
 #[derive(Debug, Serialize)]
 #[allow(missing_docs, reason = "each label is named after what it says")]
 pub struct Words {
@@ -34,7 +34,7 @@ pub struct Words {
 }
 
 impl Words {
-    /// All of them, to be looked up in the fonts.
+    /// Returns every text, so that the caller can check that the fonts cover them.
     pub fn texts(&self) -> impl Iterator<Item = &'static str> {
         let labels = [
             self.admit_card,
@@ -60,7 +60,7 @@ impl Words {
     }
 }
 
-/// The words of a language.
+/// Returns the fixed texts in `language`.
 pub fn of(language: Language) -> &'static Words {
     match language {
         Language::English => &ENGLISH,

@@ -1,6 +1,7 @@
-//! Access codes that an import makes. They exist in the clear in three places only: the codes file, the request under TLS, and
-//! the printed card. The caller hands out the file before it sends anything, so that no candidate can have a code that nobody
-//! knows. The file is a roster itself, so that an import that broke off is finished by importing it.
+//! Generates access codes during an import, and writes the codes file. Codes exist in plain text in three places only:
+//! the codes file, the request under TLS, and the printed card. The caller delivers the file before it sends anything,
+//! so that no candidate can have a code that nobody knows. The file is itself a valid roster, so importing it completes
+//! an interrupted import.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +21,8 @@ use crate::{Error, sheet::Sheet};
 /// The columns of the codes file of an import into exams.
 const APPLICANTS: [&str; 4] = ["number", "application", "name", "access_code"];
 
-/// Gives a code to everybody who needs one; returns the numbers of those who got one.
+/// Generates a code for each row that has none and for which `needs` is true. Returns the candidate numbers that got a
+/// code.
 pub fn assign(rows: &mut [RosterRow], needs: impl Fn(CandidateId) -> bool) -> BTreeSet<u32> {
     let mut made = BTreeSet::new();
     for row in rows.iter_mut().filter(|row| row.access_code.is_none()) {
@@ -32,12 +34,13 @@ pub fn assign(rows: &mut [RosterRow], needs: impl Fn(CandidateId) -> bool) -> BT
     made
 }
 
-/// The codes file as CSV: everybody whose code is known, made here or brought by the roster.
+/// Returns the codes file as CSV. It lists everybody whose code is known, whether generated here or supplied by the
+/// roster.
 pub fn csv(rows: &[RosterRow], districts: &[DistrictRow]) -> Result<Vec<u8>, Error> {
     Ok(spreadsheet::rows(codes_table(rows, districts))?)
 }
 
-/// The codes file as a workbook, unless that would be too long to be read back.
+/// Returns the codes file as a workbook. Fails if it would have too many rows to be imported again.
 pub fn workbook(rows: &[RosterRow], districts: &[DistrictRow]) -> Result<Vec<u8>, Error> {
     if rows.iter().filter(|row| row.access_code.is_some()).count() > WORKBOOK_ROWS_MAX {
         return Err(Error::TooManyCodes(WORKBOOK_ROWS_MAX));
@@ -49,17 +52,17 @@ pub fn workbook(rows: &[RosterRow], districts: &[DistrictRow]) -> Result<Vec<u8>
     sheet.finish()
 }
 
-/// The codes file of an import into exams, as CSV. The plan must be prepared.
+/// Returns the codes file of an import into exams, as CSV. `plan` must already be prepared.
 pub fn applicants_csv(plan: &Plan) -> Result<Vec<u8>, Error> {
     applicants_csv_of(plan.codes())
 }
 
-/// The same as a workbook.
+/// Returns the codes file of an import into exams, as a workbook. `plan` must already be prepared.
 pub fn applicants_workbook(plan: &Plan) -> Result<Vec<u8>, Error> {
     applicants_workbook_of(plan.codes())
 }
 
-/// Such a file of any codes, as after a correction.
+/// Returns an exam's codes file as CSV for any `codes`, such as those issued by a correction.
 pub fn applicants_csv_of<'a>(codes: impl IntoIterator<Item = Code<'a>>) -> Result<Vec<u8>, Error> {
     let header = APPLICANTS.map(str::to_owned);
     Ok(spreadsheet::rows(
@@ -67,7 +70,7 @@ pub fn applicants_csv_of<'a>(codes: impl IntoIterator<Item = Code<'a>>) -> Resul
     )?)
 }
 
-/// The same as a workbook, unless that would be too long to be read back.
+/// Returns an exam's codes file as a workbook. Fails if it would have too many rows to be imported again.
 pub fn applicants_workbook_of<'a>(codes: impl IntoIterator<Item = Code<'a>>) -> Result<Vec<u8>, Error> {
     let codes: Vec<Code<'a>> = codes.into_iter().collect();
     if codes.len() > WORKBOOK_ROWS_MAX {
@@ -90,8 +93,8 @@ fn applicant(code: Code<'_>) -> [String; 4] {
     .map(str::to_owned)
 }
 
-/// The rows of a roster, with the columns' names. The columns `hall`, `needs`, `medium` and `electives` are there only if
-/// somebody has a value in them.
+/// Returns the header and the rows of a roster's codes file. The columns `hall`, `needs`, `medium` and `electives` are
+/// included only if somebody has a value in them.
 fn codes_table(rows: &[RosterRow], districts: &[DistrictRow]) -> impl Iterator<Item = Vec<String>> {
     let header = [
         "number",
@@ -145,7 +148,8 @@ fn codes_table(rows: &[RosterRow], districts: &[DistrictRow]) -> impl Iterator<I
         })
 }
 
-/// Thousandths of the duration as minutes an hour, exactly: one thousandth is 0.06 minutes.
+/// Formats extra time, given in thousandths of the duration, as minutes per hour. This is exact: one thousandth is 0.06
+/// minutes.
 fn extra_minutes(permille: u16) -> String {
     match u32::from(permille) * 6 {
         0 => String::new(),

@@ -5,12 +5,12 @@ use papers::analysis::ItemReport;
 
 use crate::{Error, sheet::Sheet};
 
-/// How many of the most frequent responses a workbook lists for an item.
+/// The maximum number of an item's most frequent responses that a workbook lists.
 const GIVEN_WRITTEN: usize = 100;
 
 const GIVEN: &str = "given (candidates, their mean total)";
 
-/// The names of the cells of a [`row`].
+/// The column names for the cells of a [`row`].
 pub const HEADER: [&str; 10] = [
     "item",
     "max",
@@ -24,7 +24,7 @@ pub const HEADER: [&str; 10] = [
     GIVEN,
 ];
 
-/// The table as a workbook, with a column that says why the scores are out of date, if they are.
+/// Returns the table as a workbook. An extra column gives the reason why the scores are out of date, if they are.
 pub fn workbook(report: &AnalysisRow) -> Result<Vec<u8>, Error> {
     let columns = HEADER.into_iter().map(|name| (name, name != GIVEN));
     let mut sheet = Sheet::new(columns.chain([("outdated", false)]))?;
@@ -40,7 +40,7 @@ pub fn workbook(report: &AnalysisRow) -> Result<Vec<u8>, Error> {
     sheet.finish()
 }
 
-/// An item's statistics, with at most so many of the responses that were given.
+/// Returns the cells of an item's statistics, listing at most `given_max` of the responses that candidates gave.
 pub fn row(item: &ItemReport, given_max: usize) -> Vec<String> {
     let or_dash = |value: &Option<String>| value.clone().unwrap_or_else(|| "-".to_owned());
     let given: Vec<String> = item

@@ -1,11 +1,14 @@
-//! Admit cards, by one set of rules for the console and for `parikshactl`. Names, seats and times come from the centre as they are now.
-//! Access codes come from codes files, and one is printed only if the centre confirms that it works.
+//! Assembles admit cards, by the same rules for the console and for `parikshactl`. Names, seats and times are the
+//! centre's current data. Access codes come from codes files, and a code is printed only if the centre confirms that it
+//! works.
 //!
 //! 1. Read the files into [`Codes`], and get the [`Addresses`].
-//! 2. [`CardRun::start`] gives the people by venue, hall and seat. For one venue, name it and its district in the selection.
-//! 3. [`CardRun::cards`] gives the cards of as many of them as the caller wants at a time. [`papers::cards::CardText::of`] puts a card
-//!    into words, and [`papers::cards::qr::svg`] draws each of its `sign_ins`.
-//! 4. Once the cards exist, [`CardRun::note`] tells the centre. [`CardRun::tally`] says who got none, and why.
+//! 2. [`CardRun::start`] returns the people, ordered by venue, hall and seat. For one venue, name it and its district
+//!    in the selection.
+//! 3. [`CardRun::cards`] returns their cards, in batches of the caller's choice. [`papers::cards::CardText::of`]
+//!    renders a card as text, and [`papers::cards::qr::svg`] draws each of its `sign_ins`.
+//! 4. Once the cards exist, [`CardRun::note`] records that at the centre. [`CardRun::tally`] reports who got no card,
+//!    and why.
 
 mod addresses;
 mod codes;
@@ -19,26 +22,26 @@ pub use self::{
     run::{CardRun, LeftOut, NAMED_MAX, ReadyCard, Tally},
 };
 
-/// Letters of an access code between dashes.
+/// The number of characters between dashes in a printed access code.
 const CODE_GROUP: usize = 4;
 
-/// Why no cards are made.
+/// Why cards cannot be made.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CardsError {
-    /// The district of this name has no address.
+    /// The named district has no sign-in address, because none of its nodes has joined.
     #[error("no exam server of {0} has joined yet, so that there is no address to sign in at")]
     NoAddress(String),
-    /// The venue of this name has nodes of its own, but they are only invited.
+    /// The named venue has its own nodes, but none of them has joined yet.
     #[error(
         "no exam server of {0} has joined yet, and the district's exam servers do not serve its candidates; let one join, or make the cards of other exam centres first"
     )]
     NoVenueAddress(String),
-    /// Candidates would send their codes in the clear.
+    /// The sign-in address is not HTTPS, so candidates would send their codes unencrypted.
     #[error("an address where candidates sign in begins with https://")]
     NotHttps,
 }
 
-/// The code as it is typed most easily: `ABCD-EFGH-JKLM-NPQR`.
+/// Formats an access code in groups that are easy to type: `ABCD-EFGH-JKLM-NPQR`.
 pub fn in_groups(code: &str) -> String {
     let letters: Vec<char> = code.chars().collect();
     let groups = letters.chunks(CODE_GROUP).map(|group| group.iter().collect());

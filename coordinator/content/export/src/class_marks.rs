@@ -1,4 +1,4 @@
-//! A class's marks as its teacher keeps them: a row for each person, with a column for each test or each question.
+//! A teacher's mark sheets for a class: a row for each person, with a column for each test or each question.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,10 +13,10 @@ use crate::Error;
 /// The columns before the marks.
 const PERSON: [&str; 2] = ["Roll number", "Name"];
 
-/// One workbook of several exams, each with its title and in the order of the columns.
+/// Returns one workbook with a column for each of `exams`, which are (title, results) pairs in column order.
 ///
-/// A person is known by their candidate number. Separate lists gave separate numbers, so the same name with the same roll number is
-/// one person too.
+/// People are matched by candidate number. Separate lists assign separate numbers, so entries with the same name and
+/// roll number also count as one person.
 pub fn term(exams: &[(String, Vec<ExamResult>)]) -> Result<Vec<u8>, Error> {
     let mut people: Vec<(&ExamResult, BTreeMap<u16, &ExamResult>)> = Vec::new();
     let (mut by_number, mut by_name) = (BTreeMap::new(), BTreeMap::new());
@@ -104,7 +104,7 @@ pub(crate) fn add_questions(workbook: &mut Workbook, marked: &[Explanation]) -> 
     Ok(())
 }
 
-/// A make-up's paper may have another maximum than the test's.
+/// Returns the median of the maximum marks, because a make-up's paper may have a different maximum from the test's.
 fn usual_maximum(results: &[ExamResult]) -> Option<Points> {
     let mut all: Vec<_> = results.iter().filter_map(|one| Some(one.marks?.max)).collect();
     all.sort_unstable();
@@ -131,7 +131,7 @@ fn begin<'a>(
         .set_freeze_panes(1, 2)
 }
 
-/// Somebody without marks gets their status, because a zero would count in an average.
+/// Writes the total, or the status for somebody without marks, because a zero would count in an average.
 fn write_total(
     sheet: &mut Worksheet,
     (row, column): (u32, u16),

@@ -1,30 +1,30 @@
-//! Splits CSV that arrives in chunks, cut anywhere, at the ends of its rows.
+//! Splits a CSV stream that arrives in arbitrary chunks at row boundaries.
 
 use crate::Error;
 
-/// A row's length beyond which the stream is not one of ours: a response and its escapes.
+/// The maximum length of a row: enough for one response with its escapes. A longer row cannot come from the centre.
 const ROW_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// The lowest bit of each byte of a word. Multiplying by it adds each byte to all higher ones.
+/// A word with the lowest bit of each byte set. Multiplying by it adds each byte to all higher bytes.
 const ONES: u64 = u64::from_le_bytes([1; 8]);
 
-/// What has come and is not a whole row yet.
+/// Buffers the incomplete last row of a CSV stream.
 #[derive(Default)]
 pub(crate) struct CsvStream {
     rest: Vec<u8>,
     /// Whether `rest` ends within quotes.
     is_quoted: bool,
-    /// The commas between the cells of `rest`.
+    /// The number of unquoted commas in `rest`.
     commas: usize,
 }
 
 impl CsvStream {
-    /// Takes a piece; gives the rows that are whole now.
+    /// Consumes the next chunk, and returns the bytes of the rows that are now complete.
     pub(crate) fn take(&mut self, piece: &[u8]) -> Result<Vec<u8>, Error> {
         self.take_counting(piece, |_| {})
     }
 
-    /// As [`Self::take`], and shows how many cells each of those rows has.
+    /// Like [`Self::take`], but also calls `show` with the number of cells in each completed row.
     pub(crate) fn take_counting(&mut self, piece: &[u8], show: impl FnMut(usize)) -> Result<Vec<u8>, Error> {
         let (ended, open) = piece.split_at(self.scan(piece, show));
         let mut whole = Vec::new();
@@ -39,13 +39,14 @@ impl CsvStream {
         Ok(whole)
     }
 
-    /// Returns where the piece's last row ends, or 0. It reads eight bytes at a time, because an export has gigabytes.
+    /// Returns the offset just after the last row end in `piece`, or 0 if there is none. Scans eight bytes at a time,
+    /// because an export has gigabytes.
     fn scan(&mut self, piece: &[u8], mut show: impl FnMut(usize)) -> usize {
         let (words, tail) = piece.as_chunks::<8>();
         let mut padded = [0; 8];
         padded[..tail.len()].copy_from_slice(tail);
         let (mut is_quoted, mut commas_in_row, mut end) = (self.is_quoted, self.commas, 0);
-        // One more word than `words` has: the padded tail.
+        // One extra iteration handles the padded tail.
         let count = words.len() + 1;
         for index in 0..count {
             let word = u64::from_le_bytes(*words.get(index).unwrap_or(&padded));
@@ -67,13 +68,13 @@ impl CsvStream {
         end
     }
 
-    /// Whether nothing of a row is left.
+    /// Returns whether no incomplete row is buffered.
     pub(crate) fn is_empty(&self) -> bool {
         self.rest.is_empty()
     }
 }
 
-/// A word whose bytes are 1 where `word` has this byte, and 0 elsewhere.
+/// Returns a word whose bytes are 1 where `word` contains `byte`, and 0 elsewhere.
 #[inline]
 fn flags(word: u64, byte: u8) -> u64 {
     const LOW_BITS: u64 = 0x7f * ONES;

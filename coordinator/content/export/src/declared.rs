@@ -1,4 +1,5 @@
-//! An exam's list of results as the board declares it: a workbook, and a page to print. Both only lay out what the centre has computed.
+//! An exam's list of results as the board declares it: a workbook, and a printable page. Both only lay out what the
+//! centre has computed.
 
 pub mod by_venue;
 mod list;

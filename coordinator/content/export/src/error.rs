@@ -1,46 +1,44 @@
-//! Why a file cannot be made.
+//! The crate's error type.
 
 use rust_xlsxwriter::XlsxError;
 
-/// Why a file cannot be made.
+/// Why an export file cannot be made.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The library that writes workbooks failed, for example for want of temporary space.
+    /// The library that writes workbooks failed, for example because temporary disk space ran out.
     #[error("the workbook cannot be made: {0}")]
     Workbook(#[from] XlsxError),
     /// The scripts do not fit into a marker's workbook.
     #[error("the workbook cannot be made ({0}); write a .csv file")]
     MarkerWorkbook(XlsxError),
-    /// The row with this number, from 1, is beyond the limits of a sheet.
+    /// The row with this number (counted from 1) exceeds the limits of a worksheet.
     #[error("row {0} cannot stand in a workbook ({1}); write a .csv file")]
     Row(u32, XlsxError),
-    /// Admit cards could not be made from a workbook with more rows than these.
+    /// There are more codes than this limit, so the workbook could not be read back to make admit cards.
     #[error("a workbook holds at most {0} access codes; write a .csv file")]
     TooManyCodes(usize),
-    /// The CSV has no line break where one must have come.
+    /// A CSV row exceeds the maximum length.
     #[error("a row is longer than any should be")]
     RowTooLong,
     /// The CSV ends before its header line or within a row.
     #[error("the table broke off; export it again")]
     Truncated,
-    /// A row has another number of cells than the header line, or is not UTF-8.
+    /// A row has a different number of cells from the header line, or is not UTF-8.
     #[error("a row of the table is damaged; export it again")]
     DamagedRow,
-    /// The header line of this table is not the one of [`ops_api::tables`].
+    /// The header line of the named table does not have the expected columns, such as those in [`ops_api::tables`].
     #[error(
         "the main server's table {0} has other columns than this program knows; use the main server's version of it"
     )]
     UnknownColumns(&'static str),
-    /// A list was asked for one district, and the exam has only these.
+    /// The requested district is not in the list. Contains the names of the exam's districts.
     #[error("the list has no such district; write one of: {0}")]
     UnknownDistrict(String),
-    /// This cell stands in a column of numbers.
+    /// The contained cell is in a numeric column, but is not a valid number.
     #[error("`{0}` is not a number")]
     NotANumber(String),
-    /// CSV cannot be read or written.
     #[error(transparent)]
     Csv(#[from] csv::Error),
-    /// Parquet cannot be written.
     #[error(transparent)]
     Parquet(#[from] parquet::errors::ParquetError),
     /// The caller's writer failed.

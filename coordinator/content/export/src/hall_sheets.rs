@@ -5,11 +5,11 @@ use papers::cards::{Language, qr, when, words};
 
 use crate::proof::html::escaped;
 
-/// What each [`document`] begins with.
+/// The prefix of every [`document`].
 pub const BEGINNING: &str =
     "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Hall sheets</title>";
 
-/// A file that needs nothing else.
+/// Renders `sheets` as one self-contained HTML file.
 pub fn document(sheets: &[HallSheet]) -> String {
     format!(
         "{BEGINNING}<style>{}</style>{}</html>\n",
@@ -18,7 +18,7 @@ pub fn document(sheets: &[HallSheet]) -> String {
     )
 }
 
-/// HTML for a page that has its own styles. Every text in it is escaped.
+/// Renders `sheets` as an HTML fragment, for a page that supplies its own styles. All text is escaped.
 pub fn pages(sheets: &[HallSheet]) -> String {
     sheets.iter().map(page).collect()
 }

@@ -1,4 +1,4 @@
-//! The sheet of invitations that a district works through, with a row for each node of its exam centres.
+//! The table of node invitations that a district works through, with a row for each node of its venues.
 
 use import::spreadsheet;
 use ops_api::NodeInvitation;
@@ -7,7 +7,6 @@ use crate::Error;
 
 const COLUMNS: [&str; 6] = ["district", "venue", "address", "node", "host", "invitation"];
 
-/// The sheet as CSV.
 pub fn csv(invitations: &[NodeInvitation]) -> Result<Vec<u8>, Error> {
     let rows = invitations.iter().cloned().map(|one| {
         let host = one.host.unwrap_or_default();

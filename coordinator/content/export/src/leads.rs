@@ -1,4 +1,5 @@
-//! The leads of a screening as a table for the committee. A pair takes two rows, so that their seats and answers stand above each other.
+//! The leads of a screening as a table for the committee. A pair of candidates takes two adjacent rows, so that their
+//! seats and answers line up.
 
 use import::spreadsheet;
 use ops_api::close::screening::{Finding, Lead, LeadCase, Screening, SeatedPerson};
@@ -30,7 +31,7 @@ const COLUMNS: [&str; 22] = [
     "answers",
 ];
 
-/// The file, with a header line also where there is no lead.
+/// Returns the table as CSV. It has a header line even if there are no leads.
 pub fn csv(screening: &Screening) -> Result<Vec<u8>, Error> {
     let mut rows = vec![COLUMNS.map(String::from)];
     for lead in &screening.leads {
@@ -90,7 +91,8 @@ fn row(
     ]
 }
 
-/// Tens are easier to count, and a spreadsheet does not take them for one huge number.
+/// Formats `choices` in brackets and in groups of ten, which are easier to count and which a spreadsheet does not
+/// mistake for one huge number.
 fn in_groups(choices: &str) -> String {
     let groups = choices.as_bytes().chunks(10).map(String::from_utf8_lossy);
     format!("[{}]", groups.collect::<Vec<_>>().join(" "))

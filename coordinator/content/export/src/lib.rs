@@ -1,5 +1,6 @@
-//! The files that the board hands out; the counterpart of the crate `import`. Values and the centre's CSV go in, bytes come out.
-//! Where they are stored or sent is the caller's business, and so is advice that names a command or a button.
+//! Writes the files that the board hands out; the counterpart of the `import` crate. The input is values or the
+//! centre's CSV, and the output is bytes. The caller decides where they are stored or sent, and adds any advice that
+//! names a command or a button.
 
 pub mod access_codes;
 pub mod analysis;

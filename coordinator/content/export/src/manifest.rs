@@ -6,60 +6,56 @@ use aws_lc_rs::digest::{Context, SHA256};
 use ops_api::ScoreWarning;
 use serde::{Deserialize, Serialize};
 
-/// BLAKE3 hashes several of its chunks at once only in input that begins at a multiple of their length.
+/// The size of the blocks that are hashed. BLAKE3 hashes several of its chunks in parallel only if the input begins at
+/// a multiple of their combined length.
 const BLOCK_BYTES: usize = 128 * 1024;
 
-/// What an export is of, and what its files must be.
+/// Describes an export: which scores it contains, and the expected size and hashes of each file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
-    /// The version of this form.
+    /// The version of the manifest format.
     pub version: u16,
-    /// The cluster's name.
     pub cluster: String,
-    /// The cluster's identity.
     pub cluster_id: String,
-    /// The sitting's number.
     pub sitting: u32,
-    /// By which version of the answer key it was scored.
+    /// The version of the answer key by which the sitting was scored.
     pub key_version: u16,
-    /// `in-time-only` or `count-late`.
+    /// The policy for late answers: `in-time-only` or `count-late`.
     pub policy: String,
-    /// When the scores were finished.
+    /// When scoring finished, in milliseconds since the Unix epoch.
     pub finished: i64,
     /// `csv`, `xlsx` or `parquet`.
     pub format: String,
-    /// One for each table.
+    /// One entry per table.
     pub files: Vec<FileEntry>,
     /// Why the scores were out of date when the last file was written; `null` if they were current.
     #[serde(default)]
     pub outdated: Option<String>,
-    /// All warnings about the scores at that time.
+    /// All warnings about the scores when the last file was written.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
 }
 
-/// One file of an export.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileEntry {
-    /// Its name within the export, with the ending.
+    /// The file's name within the export, with its extension.
     pub name: String,
-    /// Rows, without the header line.
+    /// The number of rows, excluding the header line.
     pub rows: u64,
-    /// The length of the whole file.
     pub bytes: u64,
-    /// BLAKE3 of its bytes, hexadecimal.
+    /// The file's BLAKE3 hash, in hexadecimal.
     pub blake3: String,
-    /// SHA-256 of its bytes, hexadecimal.
+    /// The file's SHA-256 hash, in hexadecimal.
     pub sha256: String,
 }
 
-/// Hashes and counts what passes through it, for a [`FileEntry`].
+/// A writer that hashes and counts the bytes written to `file`, to produce a [`FileEntry`].
 pub(crate) struct HashingWriter<W> {
     file: W,
-    /// What is neither hashed nor written yet.
+    /// Buffered bytes that are not yet hashed or written.
     block: Vec<u8>,
     blake3: blake3::Hasher,
-    /// Unlike `sha2`, this uses vector instructions on a processor that has none for SHA.
+    /// Unlike the `sha2` crate, this implementation uses vector instructions on a processor without SHA instructions.
     sha256: Context,
 }
 

@@ -1,15 +1,17 @@
-//! A paper as candidates will see it: the files of a page that shows all its questions with the modules of the exam page.
-//! They name each other relatively, so they can be served below any path. None holds a key.
+//! Previews a paper as candidates will see it: the files of a page that shows all questions using the exam page's
+//! modules. The files use relative URLs, so they can be served under any path. None contains an answer key.
 
 use protocol::paper::Paper;
 
 const PAPER: &str = "paper.json";
-/// The frame in which the page's own modules show the questions; the first is what the address itself gives.
+/// The (path, content) of the wrapper page and its script, which show the questions with the exam page's modules. The
+/// empty path is the index page.
 const FRAME: [(&str, &str); 2] = [
     ("", include_str!("preview/frame.html")),
     ("preview.js", include_str!("preview/preview.js")),
 ];
-/// The `Content-Security-Policy` to serve the files with: as a node has it, without the district's other nodes.
+/// The `Content-Security-Policy` to serve the files with. It is a node's policy, without access to the district's other
+/// nodes.
 pub const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self' blob:; \
                       img-src 'self' data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -17,19 +19,18 @@ pub const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self
 /// the centre's libraries.
 pub type PageFiles = fn(&str) -> Option<&'static [u8]>;
 
-/// The files of one paper's preview.
 pub struct PaperPreview {
     page: PageFiles,
     paper_json: Vec<u8>,
 }
 
 impl PaperPreview {
-    /// Encodes the paper for the page.
+    /// Encodes `paper` as the JSON that the preview page loads.
     pub fn new(paper: &Paper, page: PageFiles) -> serde_json::Result<Self> {
         serde_json::to_vec(paper).map(|paper_json| Self { page, paper_json })
     }
 
-    /// The content type and bytes of the file at a relative path; the empty path is the page itself.
+    /// Returns the content type and bytes of the file at the relative path `name`. The empty path is the page itself.
     pub fn file(&self, name: &str) -> Option<(&'static str, &[u8])> {
         if name == PAPER {
             Some((content_type(name), &self.paper_json))
@@ -39,7 +40,8 @@ impl PaperPreview {
     }
 }
 
-/// The files that are the same for every paper. Without a [`PaperPreview`], the page takes its paper from a `blob:` address after its `#`.
+/// Returns the content type and bytes of a file that is the same for every paper. Without a [`PaperPreview`], the page
+/// loads its paper from a `blob:` URL in the fragment of its address.
 pub fn page_file(page: PageFiles, name: &str) -> Option<(&'static str, &'static [u8])> {
     let bytes = match FRAME.iter().find(|(own, _)| *own == name) {
         Some((_, text)) => text.as_bytes(),

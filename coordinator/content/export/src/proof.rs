@@ -1,5 +1,5 @@
-//! A paper as a page to be printed and read by people: question by question, its languages side by side, options with letters, what is
-//! right on pages of its own.
+//! Renders a paper as a printable proof: question by question, with its languages side by side, lettered options, and
+//! the solutions on separate pages.
 
 mod direction;
 pub(crate) mod html;
@@ -17,15 +17,15 @@ use protocol::{
 
 use self::html::{Writer, escaped};
 
-/// How a proof begins.
+/// The prefix of every proof.
 pub const BEGINNING: &str = "<!doctype html>";
 
 const STYLE: &str = include_str!("proof/proof.css");
 
-/// Languages side by side; more would leave a few words to a line on A4.
+/// The maximum number of languages side by side. More would leave only a few words per line on A4.
 const COLUMNS_MAX: usize = 3;
 
-/// A line of a question: its letter, and what it says.
+/// One row of a printed question: the passage, the stem, a part, or an option with its letter.
 struct Line<'a> {
     letter: String,
     text: &'a Text,
@@ -42,8 +42,8 @@ impl<'a> Line<'a> {
     }
 }
 
-/// The whole page, with the solutions where that is wanted. Nothing in it comes from elsewhere. The key tells which letter an option
-/// has in the file that it came from.
+/// Renders the proof as one self-contained HTML page, with the solutions if `has_solutions` is set and there is a
+/// `key`. The key also supplies the letter that each option had in its source file.
 pub fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) -> String {
     let main = paper.languages.first().map_or("en", String::as_str);
     let title = paper
@@ -102,7 +102,7 @@ pub fn page(paper: &Paper, key: Option<&AnswerKey>, has_solutions: bool) -> Stri
     page + "</body></html>\n"
 }
 
-/// Makes one document of the proofs of a bank's parts.
+/// Joins the proofs of a bank's parts into one HTML document.
 pub fn joined(pages: impl Iterator<Item = String>) -> String {
     let join = |mut all: String, next: String| {
         all.truncate(all.rfind("</body>").unwrap_or(all.len()));
@@ -151,16 +151,16 @@ fn question(item: &Item, key: Option<&AnswerKey>, writer: &Writer<'_>) -> String
     html + &tables(&lines(writer.paper, item, key), writer) + "</article>"
 }
 
-/// A line of a question in one language.
+/// One row of a question, rendered in one language.
 #[non_exhaustive]
 pub struct ShownLine {
-    /// Of an option; empty for the passage and the question itself.
+    /// The option's letter. Empty for the passage and the stem.
     pub letter: String,
     /// A `<td>` with its language and direction. All text in it is escaped.
     pub cell: String,
 }
 
-/// One question for another page to show: its lines in each language of the paper.
+/// Renders one question for embedding in another page. Returns its rows for each language of the paper.
 pub fn shown(paper: &Paper, item: &Item) -> Vec<Vec<ShownLine>> {
     let (writer, lines) = (Writer { paper }, lines(paper, item, None));
     let in_language = |language: &String| {
@@ -173,7 +173,7 @@ pub fn shown(paper: &Paper, item: &Item) -> Vec<Vec<ShownLine>> {
     paper.languages.iter().map(in_language).collect()
 }
 
-/// The passage, the question, and what can be chosen.
+/// Returns the rows of a question: the passage, the stem, and the options.
 fn lines<'a>(paper: &'a Paper, item: &'a Item, key: Option<&AnswerKey>) -> Vec<Line<'a>> {
     static NOTHING: Text = Text::new();
     let about = item
@@ -195,14 +195,15 @@ fn lines<'a>(paper: &'a Paper, item: &'a Item, key: Option<&AnswerKey>) -> Vec<L
         for (line, letter) in answers.iter_mut().zip(letters) {
             line.letter = letter;
         }
-        // Numbered rows first, by their numbers, and then what has letters.
+        // Sort numbered rows first, in numeric order, and then the lettered rows.
         answers.sort_by_cached_key(|line| (line.letter.parse().unwrap_or(u16::MAX), line.letter.clone()));
     }
     lines.extend(answers);
     lines
 }
 
-/// A question's lines in all languages. Where these need several tables, each column names its language.
+/// Renders a question's rows in all languages. If the languages need several tables, each column is headed by its
+/// language.
 fn tables(lines: &[Line<'_>], writer: &Writer<'_>) -> String {
     let all = &writer.paper.languages;
     let mut html = String::new();
@@ -230,7 +231,7 @@ fn tables(lines: &[Line<'_>], writer: &Writer<'_>) -> String {
     html
 }
 
-/// How a question is answered.
+/// Returns a short instruction on how the question is answered, such as "choose one".
 fn asked(item: &Item) -> &'static str {
     match &item.kind {
         KindOf::Choice(_) | KindOf::Dropdown(_) => "choose one",
@@ -245,7 +246,8 @@ fn asked(item: &Item) -> &'static str {
     }
 }
 
-/// What each line of [`answers`] is called in its QTI file, where the paper has them in another order: by these a key is corrected.
+/// Returns the letter or number that each line of [`answers`] has in the QTI source file, if the paper reordered them.
+/// Key corrections refer to these labels.
 fn file_letters(item: &Item, key: &ItemKey) -> Option<Vec<String>> {
     let names = key.key.names()?;
     let letter = |name: &FileName| {
@@ -266,7 +268,7 @@ fn file_letters(item: &Item, key: &ItemKey) -> Option<Vec<String>> {
     letters.filter(|letters| letters.len() == answers(&item.kind).len())
 }
 
-/// What can be chosen, with its letters.
+/// Returns the question's options with their letters. A question in parts also gets a row for each part.
 fn answers(kind: &ItemKind) -> Vec<Line<'_>> {
     let KindOf::Parts(parts) = kind else {
         return listed(kind, "");
@@ -304,7 +306,7 @@ fn listed<'a, P>(kind: &'a KindOf<P>, before: &str) -> Vec<Line<'a>> {
     }
 }
 
-/// What is right, on pages of its own.
+/// Renders the answer key, on separate pages.
 fn solutions(paper: &Paper, key: &AnswerKey) -> String {
     let mut html = "<section class=\"key\"><h2>Answer key</h2><table>".to_owned();
     let mut row = |place: &str, letters: &str, right: &str| {
@@ -351,7 +353,7 @@ fn solutions(paper: &Paper, key: &AnswerKey) -> String {
     html + "</table></section>"
 }
 
-/// The letters of the right options, as they stand in this proof.
+/// Returns the letters of the correct options, as they are labelled in this proof.
 fn letters(item: &Item, key: &ItemKey) -> String {
     let own = file_letters(item, key);
     let letter = |option: &OptionId| {
@@ -370,8 +372,8 @@ fn letters(item: &Item, key: &ItemKey) -> String {
     }
 }
 
-/// The right pairs by their places in the paper's file, as a correction writes them. The question itself lists the answers in
-/// another order, because the file's would give the solution away.
+/// Formats the correct pairs by their positions in the paper's source file, as a key correction writes them. The
+/// question itself lists the answers in another order, because the file's order would give the solution away.
 fn pair_places(lines: &[PairLine], key: &ItemKey) -> String {
     let Key::Pairs(right) = &key.key else {
         return String::new();

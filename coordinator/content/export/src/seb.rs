@@ -11,12 +11,12 @@ const HEAD: &str = r#"<?xml version="1.0" encoding="UTF-8"?>
 <plist version="1.0">
 "#;
 
-/// The text of a `.seb` file: an XML property list, neither compressed nor encrypted.
+/// Returns the text of a `.seb` file: an XML property list, neither compressed nor encrypted.
 pub fn file(settings: &Settings) -> String {
     format!("{HEAD}{}</plist>\n", element(settings.value()))
 }
 
-/// Such as `tet-1-pune-2.seb`. Any file system takes it, and it names no folder.
+/// Returns a file name such as `tet-1-pune-2.seb`. It is valid on any file system, and contains no path separator.
 pub fn file_name(exam: &str, node: &str) -> String {
     let is_unsafe = |sign: char| sign.is_whitespace() || sign.is_control() || sign.is_ascii_punctuation();
     format!("{}.seb", format!("{exam}-{node}").replace(is_unsafe, "-"))

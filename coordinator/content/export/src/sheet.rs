@@ -1,14 +1,15 @@
-//! A plain table as a workbook for Excel or LibreOffice: names, roll numbers and scripts are text there, and come back as they were.
+//! Writes a plain table as a workbook for Excel or LibreOffice. Names, roll numbers and script identifiers are stored
+//! as text, so they survive a round trip unchanged.
 
 use import::spreadsheet;
 use rust_xlsxwriter::{Format, Workbook};
 
 use crate::Error;
 
-/// A longer text is cut on the screen, so that the next columns stay in sight.
+/// The maximum column width in characters. Longer text is clipped on screen, so that the next columns stay visible.
 const COLUMN_CHARS_MAX: usize = 50;
 
-/// A table under its header line. The columns called `numbers` hold numbers, and all others text.
+/// Returns a workbook with `header` and `rows`. The columns named in `numbers` are numeric, and all others are text.
 pub fn table(
     header: &[&str],
     numbers: &[&str],
@@ -34,22 +35,22 @@ pub fn table(
     sheet.finish()
 }
 
-/// A workbook that is being filled, row by row; what waits lies on the disk.
+/// A workbook that is written row by row. Finished rows are buffered on disk.
 pub(crate) struct Sheet {
     workbook: Workbook,
     text: Format,
     rows: u32,
-    /// For each column whether it holds numbers.
+    /// For each column, whether it is numeric.
     numbers: Vec<bool>,
 }
 
 impl Sheet {
-    /// Begins with the header line. Each name comes with whether its column holds numbers.
+    /// Creates the sheet and writes its header line. `names` yields each column's name and whether it is numeric.
     pub(crate) fn new<'a>(names: impl Iterator<Item = (&'a str, bool)>) -> Result<Self, Error> {
         let (names, numbers): (Vec<&str>, Vec<bool>) = names.unzip();
         let (mut workbook, text) = (Workbook::new(), Format::new().set_num_format("@"));
         let page = workbook.add_worksheet_with_constant_memory()?;
-        // Also what somebody types below the last row stays as it is typed.
+        // Format whole columns as text, so that values typed below the last row are not converted either.
         for (column, _) in (0..).zip(&numbers).filter(|(_, is_number)| !**is_number) {
             page.set_column_format(column, &text)?;
         }
@@ -64,7 +65,7 @@ impl Sheet {
         Ok(sheet)
     }
 
-    /// Adds a row, whose cells are as CSV files for people have them.
+    /// Adds a row. Cells are expected in the escaped form of CSV exports, which `spreadsheet::read` undoes.
     pub(crate) fn add<'a>(&mut self, cells: impl IntoIterator<Item = &'a str>) -> Result<(), Error> {
         let row = self.rows;
         let failed = |error| Error::Row(row + 1, error);
@@ -73,7 +74,7 @@ impl Sheet {
             let cell = spreadsheet::read(cell);
             let is_number = self.numbers.get(usize::from(column)) == Some(&true);
             match cell.parse::<f64>() {
-                // Of more digits a workbook keeps fifteen.
+                // A workbook keeps only 15 digits of a number, so longer ones are written as text.
                 Ok(number) if is_number && cell.len() <= 15 => sheet.write_number(row, column, number),
                 _ if is_number && cell.is_empty() => continue,
                 _ => sheet.write_string_with_format(row, column, cell, &self.text),
@@ -84,7 +85,7 @@ impl Sheet {
         Ok(())
     }
 
-    /// For the layout, and for further sheets. The rows are in the first one.
+    /// Gives access to the workbook, to adjust the layout or add sheets. The rows are in the first sheet.
     pub(crate) fn workbook(&mut self) -> &mut Workbook {
         &mut self.workbook
     }

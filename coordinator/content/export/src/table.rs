@@ -14,10 +14,10 @@ use crate::{
     sheet::Sheet,
 };
 
-/// What a table is written as.
+/// The file format of an exported table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Format {
-    /// Byte for byte what the centre gives.
+    /// The centre's CSV, byte for byte.
     Csv,
     /// A workbook in which names and roll numbers stay text.
     Xlsx,
@@ -27,7 +27,8 @@ pub enum Format {
 
 /// Writes a table while its CSV arrives, and checks its header line.
 ///
-/// It is not generic over its file, so that its loops are compiled here and not in the command line, which is optimised for size.
+/// It is not generic over the output writer, so that its loops are compiled in this crate and not in the command-line
+/// program, which is optimised for size.
 pub struct TableWriter<'t> {
     rows: Rows<'t>,
     sink: Sink<HashingWriter<&'t mut (dyn Write + Send)>>,
@@ -40,7 +41,7 @@ enum Sink<W: Write + Send> {
 }
 
 impl<'t> TableWriter<'t> {
-    /// The file is whole only after [`Self::finish`].
+    /// Creates a writer. `file` is complete only after [`Self::finish`].
     pub fn new(table: &'t Table, format: Format, file: &'t mut (dyn Write + Send)) -> Result<Self, Error> {
         let file = HashingWriter::new(file);
         let columns = table
@@ -56,7 +57,7 @@ impl<'t> TableWriter<'t> {
         Ok(Self { rows, sink })
     }
 
-    /// Takes the next chunk of CSV, which may end anywhere.
+    /// Consumes the next chunk of CSV, which may end in the middle of a row.
     pub fn write(&mut self, chunk: &[u8]) -> Result<(), Error> {
         match &mut self.sink {
             Sink::Csv(file) => {
@@ -68,7 +69,7 @@ impl<'t> TableWriter<'t> {
         }
     }
 
-    /// Ends the file, and describes it under this name.
+    /// Completes the file, and returns its manifest entry under `name`.
     pub fn finish(self, name: String) -> Result<FileEntry, Error> {
         let file = match self.sink {
             Sink::Csv(file) => file,

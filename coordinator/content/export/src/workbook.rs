@@ -12,7 +12,7 @@ use crate::{Error, csv_stream::CsvStream, sheet::Sheet};
 /// How the rows are laid out.
 #[derive(Debug)]
 pub enum Layout {
-    /// Cell for cell.
+    /// A plain table with the same cells as the CSV.
     Table,
     /// Scripts for a marker to read and mark, beside their question if there is one.
     Marker(Option<MarkedQuestion>),
@@ -32,7 +32,7 @@ enum Sink {
 }
 
 impl Converter {
-    /// The columns are those of the header line that comes first.
+    /// Creates a converter. The first line of the CSV will define the columns.
     pub fn new(layout: Layout) -> Self {
         Self {
             layout,
@@ -41,7 +41,7 @@ impl Converter {
         }
     }
 
-    /// Takes the next chunk of CSV, which may end anywhere.
+    /// Consumes the next chunk of CSV, which may end in the middle of a row.
     pub fn write(&mut self, chunk: &[u8]) -> Result<(), Error> {
         for record in records(&self.stream.take(chunk)?) {
             let record = record?;
@@ -61,7 +61,7 @@ impl Converter {
         Ok(())
     }
 
-    /// The bytes of the `.xlsx` file.
+    /// Returns the bytes of the `.xlsx` file, or an error if the CSV was truncated.
     pub fn finish(self) -> Result<Vec<u8>, Error> {
         match self.sink.filter(|_| self.stream.is_empty()) {
             Some(Sink::Table(sheet)) => sheet.finish(),
@@ -71,7 +71,8 @@ impl Converter {
     }
 }
 
-/// A table of [`import::template`] as a workbook. Every column is text, or a typed `1/2` would become a date.
+/// Converts a CSV template from [`import::template`] into a workbook. Every column is formatted as text, because
+/// otherwise a typed `1/2` would become a date.
 pub fn template(csv: &str) -> Result<Vec<u8>, Error> {
     let mut rows = records(csv.as_bytes());
     let header = rows.next().ok_or(Error::Truncated)??;
@@ -89,7 +90,7 @@ fn records(csv: &[u8]) -> impl Iterator<Item = csv::Result<StringRecord>> {
         .into_records()
 }
 
-/// Whether a column is one of numbers.
+/// Returns whether an exported table has a numeric column called `name`.
 fn is_number(name: &str) -> bool {
     let described = ops_api::tables::EXPORTED
         .iter()

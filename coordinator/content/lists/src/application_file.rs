@@ -1,12 +1,15 @@
-//! From an application site's export to registrations. The console and `parikshactl` both take these steps, and only word what they give:
+//! Imports an application site's export as registrations. The console and `parikshactl` both follow these steps, and
+//! only present the results:
 //!
-//! 1. [`Known::fetch`], then [`ApplicationFile::read`]. Reading computes for seconds on a long file.
-//! 2. While there are [`ApplicationFile::questions`], get [`Answer`]s: read again with them, or call [`ApplicationFile::answer`].
-//! 3. [`ApplicationFile::check`] gives a [`Plan`] with errors and a [`Summary`]. Nothing has changed so far.
-//! 4. [`Plan::prepare`] gives out numbers and makes access codes. **Hand out [`Plan::codes`] now.**
+//! 1. [`Known::fetch`], then [`ApplicationFile::read`]. Reading a long file takes seconds of CPU time.
+//! 2. While there are [`ApplicationFile::questions`], collect [`Answer`]s: read again with them, or call
+//!    [`ApplicationFile::answer`].
+//! 3. [`ApplicationFile::check`] returns a [`Plan`] with errors and a [`Summary`]. Nothing has changed so far.
+//! 4. [`Plan::prepare`] assigns candidate numbers and generates access codes. **Deliver [`Plan::codes`] to the user
+//!    now.**
 //! 5. [`Plan::import`].
 //!
-//! An import that broke off is finished by importing the same file again. Both codes files then count.
+//! To finish an interrupted import, import the same file again. The codes files of both runs are then needed.
 
 mod answers;
 mod check;
@@ -55,7 +58,7 @@ pub use self::{
     summary::{ChangedEntry, ExamSummary, OtherName, Summary},
 };
 
-/// The operations that an import needs. Whatever can [`Call`] them all has this trait.
+/// The operations that an import needs. It is implemented for every type that can [`Call`] them all.
 pub trait Centre<E>:
     Call<CheckRegistrations, E>
     + Call<ReserveNumbers, E>
@@ -74,71 +77,73 @@ impl<E, T> Centre<E> for T where
 {
 }
 
-/// Is told how many entries are done, and of how many.
+/// A progress callback, which receives the number of finished entries and the total.
 pub type Progress<'a> = &'a (dyn Fn(usize, usize) + Sync);
 
-/// What the centre has that a file's words may stand for.
+/// The centre's data against which a file's values are resolved.
 #[derive(Debug, Clone, Default)]
 pub struct Known {
-    /// All exams, also those that the import is not about.
+    /// The centre's exams, including those that this import does not target.
     pub exams: Vec<ExamRow>,
-    /// The districts that a file's values may stand for.
     pub districts: Vec<DistrictRow>,
     /// The answers to earlier imports' questions.
     pub meanings: Vec<Meaning>,
 }
 
-/// What the person says about a file.
+/// The user's choices on how to read and import a file.
 #[derive(Debug, Clone, Default)]
 pub struct Options {
-    /// The names of the exams that it is imported into.
+    /// The names of the exams to import into.
     pub exams: Vec<String>,
-    /// What its columns are. The names are [`applications::COLUMNS`].
+    /// The mapping from the file's columns to the fields in [`applications::COLUMNS`].
     pub columns: ColumnMapping,
-    /// Columns that hold for some exams only, as lines such as `Subject=tet-2`.
+    /// Columns that apply to some exams only, as lines such as `Subject=tet-2`.
     pub only: ColumnMapping,
-    /// Only rows with these values are taken. Each is one line such as `Status=Paid`, and those about one column are alternatives.
+    /// Filters that a row must match to be imported. Each is one line such as `Status=Paid`; filters on the same column
+    /// are alternatives.
     pub conditions: Vec<ColumnMapping>,
-    /// The district of rows that have none, by name.
+    /// The name of the default district, for rows that have none.
     pub district: Option<String>,
-    /// Of two answers about one value, the later counts.
+    /// The user's answers about the file's values. If two concern the same value, the later one wins.
     pub answers: Vec<Answer>,
-    /// Whether people who have an access code get a new one too.
+    /// Whether people who already have an access code get a new one.
     pub replace_codes: bool,
 }
 
-/// Options or answers that cannot be right, whatever the file's rows say.
+/// The error for options or answers that are invalid regardless of the file's rows.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct InvalidOptions(pub String);
 
-/// A list of applicants that was read.
+/// A parsed list of applicants.
 pub struct ApplicationFile {
-    /// Values that nobody has explained, the exams' first. Their rows count as errors until they are answered.
+    /// Questions about unrecognised values, with those about exams first. The affected rows count as errors until the
+    /// questions are answered.
     pub questions: Vec<Question>,
-    /// Further questions, without whose answers the import can go on. A second spelling is then taken as it is, and the rows with any
-    /// other such value are errors.
+    /// Optional questions, which do not block the import. Without an answer, a suspected second spelling is imported
+    /// unchanged, and rows with any other doubtful value are errors.
     pub doubts: Vec<Question>,
-    /// What is taken although the file speaks against it, as sentences in English.
+    /// Warnings in English about data that is accepted although the file seems to contradict it.
     pub warnings: Vec<String>,
-    /// The skipped columns that say something like `Failed`.
+    /// The skipped columns that contain an adverse status such as `Failed`.
     pub statuses: Vec<AdverseStatus>,
     /// What is wrong with the file itself, by line.
     pub errors: Vec<InputError>,
-    /// What was passed over or inferred, as sentences in English.
+    /// Notes in English on what was skipped or inferred.
     pub notes: Vec<String>,
-    /// A warning in English if its own access codes are easy to guess.
+    /// A warning in English if the access codes in the file are easy to guess.
     pub weak_codes: Option<String>,
     list: Applications,
     known: Known,
     options: Options,
     meant: Interpretation,
-    /// The file, while an answer may mean that it must be read again.
+    /// The raw file, kept only if an answer may require parsing it again. Otherwise empty.
     bytes: Vec<u8>,
 }
 
 impl Known {
-    /// Fetches the centre's districts, remembered meanings and recent exams. The exams of all years come only if `wanted` names another.
+    /// Fetches the centre's districts, remembered meanings and recent exams. All exams are fetched only if `wanted`
+    /// names one that is not recent.
     pub async fn fetch<E, C>(centre: &C, wanted: &[String]) -> Result<Self, E>
     where
         C: Call<ListExams, E> + Call<ListDistricts, E> + Call<ListMeanings, E>,
@@ -160,7 +165,7 @@ impl Known {
         })
     }
 
-    /// The exam of this name, whatever its case.
+    /// Finds the exam called `name`, ignoring case.
     pub fn exam(&self, name: &str) -> Result<&ExamRow, InvalidOptions> {
         const NAMED_MAX: usize = 20;
         let found = self
@@ -182,7 +187,7 @@ impl Known {
 }
 
 impl ApplicationFile {
-    /// Reads CSV or a workbook.
+    /// Parses a CSV file or a workbook.
     pub fn read(bytes: &[u8], known: Known, options: Options) -> Result<Self, InvalidOptions> {
         let mut glossary = Glossary::new(&known, &options.answers);
         let mut has_own_words = false;
@@ -227,7 +232,7 @@ impl ApplicationFile {
         })
     }
 
-    /// Takes further answers, and finds the questions that are left. If it fails, none of the answers is taken.
+    /// Applies further answers, and recomputes the remaining questions. On error, none of the answers is applied.
     pub fn answer(&mut self, answers: impl IntoIterator<Item = Answer>) -> Result<(), InvalidOptions> {
         let mut options = self.options.clone();
         options.answers.extend(answers);
@@ -247,7 +252,8 @@ impl ApplicationFile {
         Ok(())
     }
 
-    /// The errors of the file and of these rows, as [`Plan::faults`] has them.
+    /// Returns the file's errors and those in `refused` (row index to column and problem), condensed as in
+    /// [`Plan::faults`].
     fn faults(&self, refused: &BTreeMap<usize, (String, String)>) -> Vec<InputError> {
         let own = refused
             .iter()
@@ -265,24 +271,24 @@ impl ApplicationFile {
         faults
     }
 
-    /// The file's own errors, with a fault of the whole file only once.
+    /// Returns the errors found in the file itself. A fault that affects the whole file is reported only once.
     pub fn own_faults(&self) -> Vec<InputError> {
         self.faults(&BTreeMap::new())
     }
 
-    /// How many rows were read without an error.
+    /// Returns the number of rows that were read without an error.
     pub fn rows(&self) -> usize {
         self.list.rows.len()
     }
 
-    /// An error in a row, with its sheet.
+    /// Builds an error for the row at index `row`, identifying its sheet and line.
     fn error(&self, row: usize, column: &str, problem: String) -> InputError {
         self.list.error(&self.list.rows[row], column, problem).into()
     }
 }
 
-/// The patch that one person's fields make, each given as a column's name and a cell, by the rules for a file. The centre judges the
-/// electives. `exam` lets a sitting be named by its title.
+/// Builds the patch for one person from (column name, cell) pairs, by the same rules as for a file. Electives are
+/// validated later, by the centre. With `exam`, a sitting may be named by its title.
 pub fn patch_of(
     fields: &[(&str, &str)],
     known: &Known,
@@ -291,7 +297,7 @@ pub fn patch_of(
     answered_patch(fields, known, exam, &[])
 }
 
-/// As [`patch_of`], with what the person says that values mean.
+/// Like [`patch_of`], but applies the user's `answers` about what values mean.
 pub(crate) fn answered_patch(
     fields: &[(&str, &str)],
     known: &Known,
@@ -339,7 +345,7 @@ pub(crate) fn answered_patch(
         .map_err(|(column, problem)| vec![unlined(file.error(0, column, problem))])
 }
 
-/// Keeps a list of errors within [`ERRORS_MAX`], and counts the rest in a last one.
+/// Truncates `errors` to [`ERRORS_MAX`], and appends one error that counts the rest.
 fn bounded(errors: &mut Vec<InputError>) {
     if let Some(more) = errors.len().checked_sub(ERRORS_MAX).filter(|more| *more > 1) {
         errors.truncate(ERRORS_MAX);

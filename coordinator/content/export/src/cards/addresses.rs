@@ -1,4 +1,4 @@
-//! Where candidates sign in.
+//! The sign-in addresses that are printed on admit cards.
 
 use std::collections::BTreeMap;
 
@@ -6,16 +6,17 @@ use ops_api::{NodeRow, prepare::cards::VenueCards};
 
 use super::CardsError;
 
-/// The addresses of the exam page, by district. The centre itself gives that of a venue with its own nodes.
+/// The addresses of the exam page, by district. For a venue with its own nodes, the centre supplies the address
+/// instead.
 #[derive(Default)]
 pub struct Addresses {
     pub(super) everywhere: Option<String>,
-    /// The nodes' addresses by their district's name.
+    /// The nodes' addresses, keyed by district name.
     pub(super) of_nodes: BTreeMap<String, Vec<String>>,
 }
 
 impl Addresses {
-    /// One address for all districts.
+    /// Uses `address` for all districts. Fails unless it is an HTTPS address.
     pub fn everywhere(address: String) -> Result<Self, CardsError> {
         if !address.starts_with("https://") {
             return Err(CardsError::NotHttps);
@@ -26,7 +27,7 @@ impl Addresses {
         })
     }
 
-    /// A district's candidates are spread over those of its nodes that have joined.
+    /// Spreads each district's candidates over the district's nodes that have joined. Venues' own nodes are ignored.
     pub fn of_nodes(nodes: Vec<NodeRow>) -> Self {
         let mut all = Self::default();
         for node in nodes
@@ -39,7 +40,7 @@ impl Addresses {
         all
     }
 
-    /// Whether a venue's candidates have anywhere to sign in.
+    /// Checks that the candidates of `venue` have an address to sign in at.
     pub(super) fn check(&self, venue: &VenueCards) -> Result<(), CardsError> {
         match (venue.candidates.first(), venue.own_nodes) {
             (Some(first), None) => self.of_candidate(&venue.district, first.0).map(drop),
@@ -51,7 +52,7 @@ impl Addresses {
         }
     }
 
-    /// The page with the candidate's number in it.
+    /// Returns the URL of the exam page for one candidate, with the candidate number in its fragment.
     pub(super) fn of_candidate(&self, district: &str, number: u32) -> Result<String, CardsError> {
         let of_nodes = self.of_nodes.get(district).map_or(&[][..], Vec::as_slice);
         let place = number as usize % of_nodes.len().max(1);

@@ -1,4 +1,5 @@
-//! The access codes of several codes files. A number may stand in several, and only the centre knows which of its codes works.
+//! Merges the access codes of several codes files. A candidate number may appear in several files, and only the centre
+//! knows which of its codes works.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,7 @@ use protocol::{
     roster::normal_access_code,
 };
 
-/// The columns of the files that imports write, but for those of [`PLACE`].
+/// The columns of the codes files that imports write, except those in [`PLACE`].
 const WRITTEN: [&str; 11] = [
     "number",
     "access_code",
@@ -28,19 +29,20 @@ const WRITTEN: [&str; 11] = [
     "electives",
 ];
 
-/// The columns of a [`Place`], each with the characters that a roster allows.
+/// The columns of a [`Place`], each with the maximum number of characters that a roster allows.
 const PLACE: [(&str, usize); 4] = [("slot", 40), ("centre", 200), ("hall", 40), ("seat", 40)];
 
-/// What codes files say that the centre does not know. It takes about 70 bytes a line, and more for a line with a place.
+/// The data in codes files that the centre cannot supply: access codes and places. Uses about 70 bytes of memory per
+/// line, and more for a line with a place.
 #[derive(Default)]
 pub struct Codes {
-    /// By number; of one number, the file that was added last comes first.
+    /// Sorted by candidate number. Among lines with the same number, the most recently added file comes first.
     lines: Vec<CodeLine>,
 }
 
 pub(super) struct CodeLine {
     number: CandidateId,
-    /// In its normal form.
+    /// The normalised access code.
     pub(super) code: Option<Box<str>>,
     pub(super) place: Option<Box<Place>>,
 }
@@ -56,7 +58,8 @@ impl CodeLine {
 }
 
 impl Codes {
-    /// Adds a codes file of an exam or of a roster, as CSV or workbook. With an error it adds nothing. It may take seconds.
+    /// Adds the codes file of an exam or of a roster, as CSV or workbook. On error, nothing is added. This may take
+    /// seconds.
     pub fn add(
         &mut self,
         bytes: &[u8],
@@ -71,7 +74,7 @@ impl Codes {
         Ok(())
     }
 
-    /// How many different numbers the files have.
+    /// Returns the number of distinct candidate numbers in the files.
     pub fn people(&self) -> usize {
         self.lines.chunk_by(|one, next| one.number == next.number).count()
     }
@@ -82,7 +85,8 @@ impl Codes {
     }
 }
 
-/// Reads a CSV file as an import wrote it, line by line: a roster's rows would take ten times the memory. `None` for any other file.
+/// Parses a CSV file in exactly the form that an import writes, line by line, because full roster rows would take ten
+/// times the memory. Returns `None` for any other file.
 fn as_written(bytes: &[u8]) -> Option<Vec<CodeLine>> {
     let mut reader = csv::Reader::from_reader(bytes);
     let header = reader.headers().ok()?.clone();
@@ -120,7 +124,7 @@ fn as_written(bytes: &[u8]) -> Option<Vec<CodeLine>> {
     reader.into_records().map(|record| line(record.ok()?)).collect()
 }
 
-/// Reads whatever a roster may be, and words its errors.
+/// Parses the file with the general roster reader, which accepts every roster format and reports errors for the user.
 fn as_roster(
     bytes: &[u8],
     districts: &[DistrictRow],
@@ -141,7 +145,7 @@ fn as_roster(
             .any(|column| column.header.trim().eq_ignore_ascii_case("application"))
     };
     if !file.errors.is_empty() && has_applications() {
-        // An exam's codes file has this column, and a roster has not.
+        // An exam's codes file has an `application` column, which a roster lacks, so retry without that column.
         file = read(
             &"application=skip"
                 .parse()

@@ -1,14 +1,16 @@
-//! Names for the files of cards that every file system takes, and that never collide. They have no ending.
+//! Builds names for card files that are valid on every file system and never collide. The names have no extension.
 
 use std::{collections::BTreeSet, fmt::Write};
 
 use ops_api::prepare::cards::{CardRow, VenueCards};
 
-/// Leaves room for a number and an ending within the 255 bytes of a file's name.
+/// The maximum length of a district's or venue's name in a path. It leaves room for a number and an extension within
+/// the 255 bytes of a file name.
 const NAME_BYTES_MAX: usize = 150;
 
-/// A person's application number, or else their candidate number. `/` becomes `_`, and each byte of any other sign but `-` becomes `~`
-/// and its two hexadecimal digits, so that the board's site can work the name out, and no two numbers share one.
+/// Returns the file name for one person: the application number, or else the candidate number. `/` becomes `_`, and
+/// every other byte except ASCII letters, digits and `-` becomes `~` and two hexadecimal digits. The board's site can
+/// thus derive the name, and no two numbers share a name.
 pub(super) fn of_person(row: &CardRow) -> String {
     let Some(application) = row.card.application() else {
         let mark = if row.is_number_ambiguous { ".candidate" } else { "" };
@@ -18,14 +20,15 @@ pub(super) fn of_person(row: &CardRow) -> String {
         match byte {
             b'/' => name.push('_'),
             b'-' | b'0'..=b'9' | b'A'..=b'Z' | b'a'..=b'z' => name.push(byte.into()),
-            // A string takes what is written.
+            // Writing to a `String` cannot fail.
             _ => _ = write!(name, "~{byte:02X}"),
         }
         name
     })
 }
 
-/// `district/venue` for each venue. Names that would be equal, whatever their case, get `+2`, `+3` and so on.
+/// Returns the path `district/venue` for each venue. Paths that would be equal ignoring case get the suffixes `+2`,
+/// `+3` and so on.
 pub fn venue_files(venues: &[VenueCards]) -> Vec<String> {
     let mut taken = BTreeSet::new();
     let mut name = |one: &VenueCards| {
@@ -44,7 +47,7 @@ pub fn venue_files(venues: &[VenueCards]) -> Vec<String> {
     venues.iter().map(&mut name).collect()
 }
 
-/// The words of a name in any script, joined by `-`.
+/// Joins the words of `name`, in any script, with `-`. Returns `otherwise` if there are no words.
 fn safe(name: &str, otherwise: &str) -> String {
     let parts = |c: char| c.is_whitespace() || c.is_control() || c.is_ascii_punctuation();
     let mut safe = name

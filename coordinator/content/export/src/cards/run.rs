@@ -1,4 +1,4 @@
-//! One making of cards, from the plan to the note at the centre.
+//! One run of making admit cards, from requesting the plan to recording at the centre which cards were made.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +15,7 @@ use protocol::ids::{CandidateId, SittingId};
 
 use super::{Addresses, CardsError, Codes, codes::CodeLine, file_names, in_groups};
 
-/// People of one [`LeftOut`] whose names are known.
+/// The maximum number of people that a [`LeftOut`] lists by name.
 pub const NAMED_MAX: usize = CARDS_READ_MAX;
 
 /// Makes the cards of one selection.
@@ -24,7 +24,7 @@ pub struct CardRun {
     codes: Codes,
     addresses: Addresses,
     contact: CardContact,
-    /// By the exam's name.
+    /// The cards made but not yet recorded at the centre, keyed by exam name.
     made: BTreeMap<String, Vec<CardMade>>,
     tally: Tally,
 }
@@ -32,39 +32,40 @@ pub struct CardRun {
 /// A card that may be printed.
 #[derive(Debug)]
 pub struct ReadyCard {
-    /// With its access code and its addresses.
+    /// The card, completed with its access code and sign-in addresses.
     pub card: AdmitCard,
-    /// What a file with only this card is called, without an ending.
+    /// The name, without extension, for a file that contains only this card.
     pub file_name: String,
-    /// What the file of the person's photo may be called, in small letters and without an ending. The first that exists counts.
+    /// The possible file names of the person's photo, in lower case and without extension. The first that exists is
+    /// used.
     pub photo_names: Vec<String>,
 }
 
-/// What has come of a run so far.
+/// The outcome of a [`CardRun`] so far.
 #[derive(Debug, Clone, Default)]
 pub struct Tally {
-    /// How many cards were given out.
+    /// The number of cards returned to the caller.
     pub cards: u64,
-    /// How many of them lack a seat.
+    /// The number of returned cards that lack a seat.
     pub unseated: u64,
-    /// They have no sitting ahead of them.
+    /// People who have no upcoming sitting.
     pub without_sitting: LeftOut,
-    /// No file has a code of theirs.
+    /// People for whom no file has an access code.
     pub without_code: LeftOut,
-    /// The files have only codes of theirs that were replaced since.
+    /// People whose codes in the files have all been replaced since.
     pub replaced_code: LeftOut,
-    /// How many people of the files are not selected, or have no sitting.
+    /// The number of people in the codes files who are not selected, or have no sitting.
     pub not_selected: u64,
-    /// What all cards lack, as the centre words it.
+    /// The centre's warnings about information that is missing from all cards.
     pub warnings: Vec<String>,
 }
 
-/// People who get no card or no photo, for one reason.
+/// The people who get no card, or no photo, for one particular reason.
 #[derive(Debug, Clone, Default)]
 pub struct LeftOut {
     /// The candidate numbers of all who are left out for this reason.
     pub numbers: Vec<CandidateId>,
-    /// The first [`NAMED_MAX`], each as `100001 Asha Patil`.
+    /// The first [`NAMED_MAX`] of these people, each formatted as `100001 Asha Patil`.
     pub named: Vec<String>,
 }
 
@@ -79,7 +80,8 @@ impl LeftOut {
 }
 
 impl CardRun {
-    /// Asks the centre who is selected. Gives those of whom the files have a code, by venue, hall and seat; the others are in the tally.
+    /// Asks the centre who is in `selection`. Returns the people who have a code in `codes`, ordered by venue, hall and
+    /// seat; the others are added to the tally.
     pub async fn start<C, E>(
         centre: &C,
         selection: CardSelection,
@@ -109,7 +111,7 @@ impl CardRun {
                 without_code.extend((!has_code).then_some(*number));
                 has_code
             });
-            // Found now, and not after an hour of typesetting.
+            // Detect a missing address now, rather than after an hour of typesetting.
             run.addresses.check(venue)?;
             if venue.venue.is_empty() {
                 let place = |number: &CandidateId| {
@@ -147,7 +149,8 @@ impl CardRun {
         })
     }
 
-    /// The cards of these people as they are now, in this order. Whoever has no working code gets none, and is added to the tally.
+    /// Fetches the current cards of `people`, in that order. Anybody without a working code or a sitting gets no card,
+    /// and is added to the tally.
     pub async fn cards<E: From<CardsError>>(
         &mut self,
         centre: &impl Call<ReadCards, E>,
@@ -163,17 +166,17 @@ impl CardRun {
         Ok(cards)
     }
 
-    /// Keeps these people's cards from being noted, because they could not be made after all.
+    /// Excludes the cards of `people` from [`Self::note`], because they could not be made after all.
     pub fn forget(&mut self, people: &BTreeSet<CandidateId>) {
         for made in self.made.values_mut() {
             made.retain(|card| !people.contains(&card.number));
         }
     }
 
-    /// Tells the centre that the cards given out so far exist. Call it only once they do.
+    /// Records at the centre that the cards returned so far have been made. Call it only once they exist.
     pub async fn note<E>(&mut self, centre: &impl Call<NoteCards, E>) -> Result<(), E> {
         for (exam, mut made) in std::mem::take(&mut self.made) {
-            // The centre stores them in pages by number.
+            // The centre stores these records in pages by candidate number.
             made.sort_unstable_by_key(|card| card.number);
             for some in made.chunks(CARDS_NOTED_MAX) {
                 centre
@@ -187,7 +190,6 @@ impl CardRun {
         Ok(())
     }
 
-    /// What has come of it so far.
     pub fn tally(&self) -> &Tally {
         &self.tally
     }
@@ -207,7 +209,8 @@ impl CardRun {
         }
     }
 
-    /// Adds what the centre does not know.
+    /// Adds the access code, contact details, addresses and place to the centre's card. Returns `None` if the person
+    /// has no sitting or no working code.
     fn complete(&mut self, row: CardRow) -> Result<Option<ReadyCard>, CardsError> {
         let (file_name, mut card) = (file_names::of_person(&row), row.card);
         let number = CandidateId(card.number);
@@ -227,7 +230,7 @@ impl CardRun {
         if !card.opens_portal {
             contact.portal_url.clear();
         }
-        // Only an exam's card has fingerprints, and all of its places are the centre's.
+        // Only cards of exams have fingerprints. Their places always come from the centre, never from the codes file.
         let place = line.place.as_deref().filter(|_| row.fingerprints.is_empty());
         for exam in card.exams.iter_mut().filter(|exam| exam.times.is_some()) {
             if exam.sign_in_url.is_empty() {
@@ -258,7 +261,7 @@ impl CardRun {
     }
 }
 
-/// The codes of a number that the centre is asked about, each with its line.
+/// Returns the candidate's codes that are sent to the centre for checking, each with its line in the codes file.
 fn tried(codes: &Codes, number: CandidateId) -> impl Iterator<Item = (&str, &CodeLine)> {
     let lines = codes.of(number).iter();
     lines

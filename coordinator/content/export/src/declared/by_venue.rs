@@ -1,4 +1,5 @@
-//! The summary by exam centre as a file of its own. It has only counts, so that a board can hand it to the press or a court.
+//! The summary by venue as a separate file. It contains only counts, so that a board can hand it to the press or a
+//! court.
 
 use import::spreadsheet;
 use ops_api::publish::results::Summary;
@@ -9,10 +10,10 @@ use super::{
 };
 use crate::{Error, sheet};
 
-/// The columns that hold names. All others hold counts.
+/// The columns that contain names. All other columns contain counts.
 const NAMES: [&str; 2] = ["district", "venue"];
 
-/// The names of the columns of [`rows`].
+/// Returns the column names for [`rows`].
 pub fn header(summary: &Summary) -> Vec<String> {
     let fixed = NAMES.into_iter().chain(["registered"]).map(String::from);
     fixed
@@ -20,7 +21,7 @@ pub fn header(summary: &Summary) -> Vec<String> {
         .collect()
 }
 
-/// One row for each exam centre.
+/// Returns one row per venue.
 pub fn rows(summary: &Summary) -> impl Iterator<Item = Vec<String>> {
     summary.venues.iter().map(|one| {
         [
@@ -31,21 +32,19 @@ pub fn rows(summary: &Summary) -> impl Iterator<Item = Vec<String>> {
     })
 }
 
-/// The table as CSV.
 pub fn csv(summary: &Summary) -> Result<Vec<u8>, Error> {
     Ok(spreadsheet::rows(
         [header(summary)].into_iter().chain(rows(summary)),
     )?)
 }
 
-/// The table as a workbook of one sheet.
 pub fn workbook(summary: &Summary) -> Result<Vec<u8>, Error> {
     let header = header(summary);
     let header: Vec<_> = header.iter().map(String::as_str).collect();
     sheet::table(&header, &header[NAMES.len()..], rows(summary))
 }
 
-/// The table as a page to print, which says of which publication it is.
+/// Returns the table as a printable HTML page that identifies the publication.
 pub fn page(heading: &Heading, summary: &Summary) -> Vec<u8> {
     let table = summary_table(&overview::venue_table(summary));
     (opening(heading, &heading.facts(summary), "") + &table + "</html>\n").into_bytes()

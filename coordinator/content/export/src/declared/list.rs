@@ -1,11 +1,12 @@
-//! Reads the CSV of `ExportExamResults`. Columns count by their places, because a section may have any name.
+//! Parses the CSV of `ExportExamResults`. Columns are identified by position, because a section may have any name, even
+//! that of a fixed column.
 
 use csv::StringRecord;
 use ops_api::publish::results::{EXTENDED_COLUMNS, FIRST_COLUMNS, LAST_COLUMNS};
 
 use crate::Error;
 
-/// The fixed columns that hold numbers. Every section's does too.
+/// The fixed columns that contain numbers. All section columns contain numbers too.
 const NUMBERS: [&str; 9] = [
     "awarded",
     "number",
@@ -18,14 +19,15 @@ const NUMBERS: [&str; 9] = [
     "percentile",
 ];
 
-/// The header line, which has the columns that this version knows.
+/// The parsed header line, checked to have the columns that this version knows.
 pub(super) struct Columns {
     header: StringRecord,
-    /// The fixed columns after the sections. A main server of version 0.5 sends no extended ones.
+    /// The fixed columns after the sections. A centre of version 0.5 does not send the extended columns.
     last: Vec<&'static str>,
 }
 
-/// Every row is as long as the header, or an error.
+/// Checks the header, and returns it with an iterator over the rows. A row of a different length from the header yields
+/// an error.
 pub(super) fn read(csv: &[u8]) -> Result<(Columns, impl Iterator<Item = csv::Result<StringRecord>>), Error> {
     if !csv.ends_with(b"\n") {
         return Err(Error::Truncated);
@@ -47,14 +49,14 @@ pub(super) fn read(csv: &[u8]) -> Result<(Columns, impl Iterator<Item = csv::Res
 }
 
 impl Columns {
-    /// Each name, with whether its column holds numbers.
+    /// Returns each column's name, and whether the column contains numbers.
     pub(super) fn all(&self) -> impl Iterator<Item = (&str, bool)> {
         let sections = FIRST_COLUMNS.len()..self.header.len() - self.last.len();
         let names = self.header.iter().enumerate();
         names.map(move |(place, name)| (name, sections.contains(&place) || NUMBERS.contains(&name)))
     }
 
-    /// The place of one of the fixed columns.
+    /// Returns the index of the fixed column `name`.
     pub(super) fn place(&self, name: &str) -> Result<usize, Error> {
         let last = (self.header.len() - self.last.len()..).zip(self.last.iter().copied());
         let found = (0..).zip(FIRST_COLUMNS).chain(last).find(|(_, own)| *own == name);

@@ -1,4 +1,4 @@
-//! What stands above the list in both files: which publication it is, and its counts.
+//! The overview above the list of results, in both the workbook and the page: which publication it is, and its counts.
 
 use std::collections::BTreeMap;
 
@@ -11,14 +11,13 @@ use papers::{
     medium_names,
 };
 
-/// Whose list it is.
+/// Identifies the board, exam and publication that a list of results belongs to.
 #[derive(Debug, Clone)]
 pub struct Heading {
-    /// The board's name.
     pub board: String,
-    /// What candidates see the exam called.
+    /// The exam's title as candidates see it.
     pub title: String,
-    /// Its short name, such as `tet-1`.
+    /// The exam's short name, such as `tet-1`.
     pub exam: String,
     /// `None` marks the list as not published.
     pub publication: Option<PublicationRow>,
@@ -28,12 +27,13 @@ pub struct Heading {
 pub(super) struct Table {
     pub(super) caption: &'static str,
     pub(super) header: Vec<&'static str>,
-    /// A label, and numbers as decimal text.
+    /// Each row's label, and its numbers as decimal text.
     pub(super) rows: Vec<(String, Vec<String>)>,
 }
 
 impl Heading {
-    /// Short enough for the head of every page, and without anybody's own words.
+    /// Returns the publication's number and stage, or "NOT PUBLISHED". It is short enough for every page's header, and
+    /// contains no user-supplied text.
     pub(super) fn mark(&self) -> String {
         match &self.publication {
             Some(one) => format!("Publication {}: {}", one.number, one.stage),
@@ -41,7 +41,7 @@ impl Heading {
         }
     }
 
-    /// The lines below the mark.
+    /// Returns the lines printed below [`Self::mark`]: the exam, the publication's details and the awards.
     pub(super) fn facts(&self, summary: &Summary) -> Vec<String> {
         let mut lines = self.origin();
         lines.extend(summary.awards_in_words().map(|words| words + "."));
@@ -67,7 +67,7 @@ impl Heading {
     }
 }
 
-/// The number of the registered, and then a count for each status that somebody in the exam has.
+/// Returns the number of registered candidates, followed by a count for each status that occurs in the exam.
 pub(super) fn count_cells(summary: &Summary, counts: &Counts) -> Vec<String> {
     let each = summary
         .counts
@@ -98,7 +98,7 @@ fn counts_table<'a>(
     }
 }
 
-/// Whether anybody had a seat at a named venue.
+/// Returns whether anybody had a seat at a named venue.
 pub(super) fn has_venues(summary: &Summary) -> bool {
     summary.venues.iter().any(|one| !one.venue.is_empty())
 }
@@ -113,7 +113,7 @@ pub(super) fn venue_table(summary: &Summary) -> Table {
     counts_table(summary, ["By exam centre", "District and exam centre"], groups)
 }
 
-/// The tables that stand above every list.
+/// Returns the non-empty summary tables that are printed above the list of results.
 pub(super) fn tables(summary: &Summary) -> Vec<Table> {
     let by = |caption, first, groups: &BTreeMap<String, Counts>, shown: fn(&str) -> String| {
         counts_table(
@@ -147,7 +147,7 @@ pub(super) fn tables(summary: &Summary) -> Vec<Table> {
     all.into_iter().filter(|table| !table.rows.is_empty()).collect()
 }
 
-/// For a district, category or medium that is empty.
+/// Returns `name`, or "(none)" for an empty district, category or medium.
 pub(super) fn or_none(name: &str) -> &str {
     if name.is_empty() { "(none)" } else { name }
 }

@@ -1,5 +1,6 @@
-//! The list to print on A4. It may hang on a wall, so it has nobody's category or disability, and no reason of an order. The marks that
-//! somebody needs would show a category or disability too.
+//! The list of results as a printable A4 page. It may be posted on a wall, so it shows nobody's category or disability,
+//! and no reason given in an order. It also omits each candidate's pass mark, which would reveal a category or
+//! disability.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +14,10 @@ use super::{
 };
 use crate::{Error, proof::html::escaped};
 
-/// What each [`page`] begins with.
+/// The prefix of every [`page`].
 pub const BEGINNING: &str = "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Results: ";
 
-/// The columns that are printed, each with its head.
+/// The columns that are printed, as (CSV name, printed heading).
 const PRINTED: [(&str, &str); 11] = [
     ("number", "Number"),
     ("roll", "Application number"),
@@ -31,16 +32,17 @@ const PRINTED: [(&str, &str); 11] = [
     ("remark", "Remark"),
 ];
 
-/// What a [`page`] leaves out.
+/// Options that restrict what a [`page`] shows.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct PageOptions<'a> {
     /// Lists only this district's candidates. The summaries are still those of the whole exam.
     pub district: Option<&'a str>,
-    /// Lists candidates by their number alone. A name or roll number beside it would identify their sheet in the auditor's set.
+    /// Lists candidates by candidate number alone. A name or roll number beside it would identify their answer sheet in
+    /// the set of sheets given to auditors.
     pub without_names: bool,
 }
 
-/// One HTML file that needs nothing else. `csv` is the whole reply of `ExportExamResults`.
+/// Renders the list of results as one self-contained HTML file. `csv` is the whole reply of `ExportExamResults`.
 pub fn page(
     heading: &Heading,
     summary: &Summary,
@@ -71,7 +73,7 @@ pub fn page(
         ));
     }
     let mut html = opening(heading, &facts, &column_styles(&printed));
-    // Counts by category would tell the category of whoever is alone with their status.
+    // Counts by category would reveal the category of anybody who is the only candidate with their status.
     let public = Summary {
         categories: BTreeMap::new(),
         ..summary.clone()
@@ -79,7 +81,7 @@ pub fn page(
     html.extend(overview::tables(&public).iter().map(summary_table));
     let heads = row("th", heads);
     for (name, rows) in districts {
-        // In the table's head, so that every printed page says what it is.
+        // The district, title and publication go in the table's head, so that they repeat on every printed page.
         let above = format!(
             "<table class=\"list\"><thead><tr><th colspan=\"{}\">{} · {title} · {mark}</th></tr>{heads}</thead><tbody>\n",
             printed.len(),
@@ -91,7 +93,7 @@ pub fn page(
     Ok(html.into_bytes())
 }
 
-/// A page up to the end of its header. `styles` follow those that all pages have.
+/// Returns the HTML of a page up to the end of its header. `styles` is appended to the shared style sheet.
 pub(super) fn opening(heading: &Heading, facts: &[String], styles: &str) -> String {
     let (title, mark) = (escaped(&heading.title), heading.mark());
     let facts: Vec<_> = facts.iter().map(|line| escaped(line)).collect();
@@ -103,7 +105,7 @@ pub(super) fn opening(heading: &Heading, facts: &[String], styles: &str) -> Stri
     )
 }
 
-/// Styles the columns by their places, because a class on each cell would add megabytes to a state's list.
+/// Returns CSS that selects columns by position, because a class on each cell would add megabytes to a state's list.
 fn column_styles(printed: &[&str]) -> String {
     let rules = (1..).zip(printed).filter_map(|(place, name)| {
         let style = match *name {
@@ -114,13 +116,13 @@ fn column_styles(printed: &[&str]) -> String {
         };
         Some(format!(".list tr > :nth-child({place}) {{ {style}; }}\n"))
     });
-    // On an upright page, a school's name would make every row four lines high.
+    // In portrait orientation, a school's name would make every row four lines high.
     let landscape = "@page { size: A4 landscape; } body { max-width: 273mm; }";
     let page = printed.contains(&"venue").then(|| landscape.to_owned());
     rules.chain(page).collect()
 }
 
-/// Each district's rows as HTML, in the order of the list.
+/// Returns each district's rows as HTML, in the order of the list. With `only`, other districts are skipped.
 fn rows_by_district(
     csv: &[u8],
     printed: &[&str],
@@ -142,7 +144,8 @@ fn rows_by_district(
         let record = record?;
         let name = spreadsheet::read(&record[district]);
         if only.as_ref().is_none_or(|only| *only == fold(or_none(name))) {
-            // Their remark is a missed minimum. That of others may be the reason of an order.
+            // For a candidate who has not qualified, the remark names a missed minimum. Other remarks may contain an
+            // order's reason, so they are hidden.
             let has_remark = record[status] == *not_qualified;
             let cells = places.iter().map(|&place| {
                 if place == remark && !has_remark {

@@ -1,4 +1,5 @@
-//! The list for Excel. Its first sheet is a plain table, so that part of it can come back as the file of an order.
+//! The list of results as an Excel workbook. Its first sheet is a plain table, so that some of its rows can be imported
+//! again as the file of an order.
 
 use ops_api::publish::results::{Explanation, Summary};
 use rust_xlsxwriter::{Format, Worksheet, XlsxError};
@@ -9,12 +10,13 @@ use super::{
 };
 use crate::{Error, sheet::Sheet};
 
-/// The sheets `Results` and `Summary`. `csv` is the whole reply of `ExportExamResults`. Finished rows wait on the disk.
+/// Returns a workbook with the sheets `Results` and `Summary`. `csv` is the whole reply of `ExportExamResults`.
+/// Finished rows are buffered on disk.
 pub fn workbook(heading: &Heading, summary: &Summary, csv: &[u8]) -> Result<Vec<u8>, Error> {
     workbook_with_questions(heading, summary, csv, &[])
 }
 
-/// The same, followed by the marks by question of these candidates.
+/// Like [`workbook`], with additional sheets of marks by question for the candidates in `marked`.
 pub fn workbook_with_questions(
     heading: &Heading,
     summary: &Summary,

@@ -1,7 +1,7 @@
-//! Keeps arithmetic in its order within Urdu and Sindhi, where a browser would draw `15 - 3` as `3 - 15`. It works on the HTML that
-//! the proof itself wrote, in which `<`, `>` and `&` only belong to tags and entities.
+//! Keeps arithmetic in left-to-right order within Urdu and Sindhi text, where a browser would draw `15 - 3` as
+//! `3 - 15`. The input is HTML that the proof itself wrote, in which `<`, `>` and `&` occur only in tags and entities.
 
-/// Elements that belong to the expression around them.
+/// Inline elements that can be part of an arithmetic expression.
 const INLINE: [&str; 8] = ["math", "sup", "sub", "i", "em", "b", "strong", "u"];
 
 pub(super) fn is_arabic_letter(character: char) -> bool {
@@ -12,8 +12,8 @@ fn is_arabic(character: char) -> bool {
     matches!(character, '\u{600}'..='\u{6ff}' | '\u{750}'..='\u{77f}' | '\u{fb50}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
 }
 
-/// Forces each run of numbers, Latin letters and signs to go from left to right. Isolating it would not do: Arabic-Indic digits
-/// change places even then.
+/// Forces each run of digits, Latin letters and symbols to be drawn left to right, with `<bdo>`. Bidi isolation would
+/// not be enough, because numbers in Arabic-Indic digits are reordered even then.
 pub(super) fn isolated(html: &str) -> String {
     if !html.contains(is_arabic) {
         return html.to_owned();
@@ -32,7 +32,8 @@ pub(super) fn isolated(html: &str) -> String {
     written
 }
 
-/// The character, entity, tag or inline element at the beginning, and whether it can be part of an expression.
+/// Returns the first token of `html` (a character, entity, tag or inline element), and whether it can be part of an
+/// expression.
 fn token(html: &str) -> Option<(&str, bool)> {
     let through = |end: &str| html.find(end).map_or(html, |place| &html[..place + end.len()]);
     Some(match html.chars().next()? {
@@ -54,7 +55,8 @@ fn token(html: &str) -> Option<(&str, bool)> {
     })
 }
 
-/// The sentence's own punctuation stays outside, and so does a bracket whose partner is not in the run.
+/// Appends `run` to `html`, wrapping the expression in `<bdo>`. Sentence punctuation and unmatched brackets at either
+/// end stay outside.
 fn write_run(run: &[&str], html: &mut String) {
     let mut is_paired = vec![false; run.len()];
     let mut open = Vec::new();

@@ -1,4 +1,5 @@
-//! Content of a paper as HTML that stands by itself: pictures are in it, and nothing of it can do anything.
+//! Renders a paper's content as self-contained, inert HTML: pictures are embedded, and scripts and event handlers are
+//! dropped.
 
 use protocol::{
     language::is_right_to_left,
@@ -8,10 +9,10 @@ use qti::html::{ELEMENTS, MATH_ELEMENTS};
 
 use super::direction::{is_arabic_letter, isolated};
 
-/// Elements that have no end.
+/// Void elements, which have no end tag.
 const VOID: [&str; 2] = ["br", "hr"];
 
-/// Writes a paper's texts.
+/// Renders a paper's texts as HTML.
 pub(super) struct Writer<'a> {
     pub(super) paper: &'a Paper,
 }
@@ -22,14 +23,15 @@ pub(crate) fn escaped(text: &str) -> String {
 }
 
 impl Writer<'_> {
-    /// A text in one language as a cell.
+    /// Renders `body`, or else `text`, in `language` as a `<td>`.
     pub(super) fn cell(&self, language: &str, text: &Text, body: &Flow) -> String {
         let content = match (body.get(language), text.get(language)) {
             (Some(nodes), _) => self.nodes(nodes),
             (None, Some(text)) => escaped(text).replace('\n', "<br>"),
             (None, None) => String::new(),
         };
-        // An Urdu sentence may begin with a Latin word, and a question of English grammar may stand in its column.
+        // `dir="auto"` fails for an Urdu sentence that begins with a Latin word, and `rtl` fails for a question on
+        // English grammar in the Urdu column.
         let is_rtl = is_right_to_left(language) && content.contains(is_arabic_letter);
         let direction = if is_rtl { "rtl" } else { "auto" };
         format!(

@@ -1,4 +1,4 @@
-//! A table as Parquet: rows are gathered into groups of columns, so that what waits in memory is one group.
+//! Writes a table as Parquet, buffering only one row group in memory at a time.
 
 use std::{io::Write, sync::Arc};
 
@@ -15,15 +15,14 @@ use parquet::{
 
 use crate::Error;
 
-/// Rows of one group.
+/// The maximum number of rows in a row group.
 const GROUP_ROWS_MAX: usize = 65_536;
-/// Bytes of texts of one group.
+/// A row group is written once its cells add up to this many bytes.
 const GROUP_BYTES_MAX: usize = 32 * 1024 * 1024;
 
-/// Digits of a decimal that fit into 64 bits.
+/// The number of decimal digits that always fit into an `i64`.
 const DIGITS_MAX: i32 = 18;
 
-/// A table that is being written.
 pub(super) struct ParquetWriter<W: Write + Send> {
     writer: SerializedFileWriter<W>,
     group: Vec<ColumnBuffer>,
@@ -31,10 +30,11 @@ pub(super) struct ParquetWriter<W: Write + Send> {
     bytes: usize,
 }
 
-/// One column of the group that is being gathered.
+/// One column of the row group that is being buffered.
 enum ColumnBuffer {
     Text(Vec<ByteArray>),
-    /// The numbers, and for each row whether it has one. Decimals have so many places, and are kept without their point.
+    /// The non-null values, a definition level for each row (1 if it has a value), and the number of decimal places.
+    /// Decimals are stored as scaled integers.
     Numbers(Vec<i64>, Vec<i16>, u8),
 }
 
@@ -59,11 +59,11 @@ impl<W: Write + Send> ParquetWriter<W> {
         })
     }
 
-    /// Takes a row of as many cells as there are columns.
+    /// Adds a row, which must have one cell per column.
     pub(super) fn add(&mut self, row: &csv::StringRecord) -> Result<(), Error> {
         for (cell, column) in row.iter().zip(&mut self.group) {
             match column {
-                // What keeps a text one in a spreadsheet is no part of it.
+                // Strip the escaping that makes a spreadsheet treat the cell as text.
                 ColumnBuffer::Text(texts) => texts.push(ByteArray::from(spreadsheet::read(cell))),
                 ColumnBuffer::Numbers(_, present, _) if cell.is_empty() => present.push(0),
                 ColumnBuffer::Numbers(numbers, present, places) => {
@@ -104,7 +104,7 @@ impl<W: Write + Send> ParquetWriter<W> {
         Ok(())
     }
 
-    /// Writes what is left, and the end of the file.
+    /// Writes the last row group and the file's footer.
     pub(super) fn finish(mut self) -> Result<W, Error> {
         if self.rows > 0 {
             self.write_group()?;
@@ -113,7 +113,8 @@ impl<W: Write + Send> ParquetWriter<W> {
     }
 }
 
-/// A number as so many of its smallest part: `2.5` with 4 places is 25000.
+/// Parses a decimal as an integer scaled by 10^`places`: `2.5` with 4 places is 25000. Returns `None` if `cell` is not
+/// a number or has more places.
 fn without_point(cell: &str, places: u8) -> Option<i64> {
     let (whole, decimals) = cell.split_once('.').unwrap_or((cell, ""));
     let missing = usize::from(places).checked_sub(decimals.len())?;

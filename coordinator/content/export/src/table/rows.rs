@@ -1,14 +1,14 @@
-//! The rows of a table in CSV that comes in pieces, cut anywhere.
+//! Parses the rows of a table from CSV that arrives in arbitrary chunks.
 
 use ops_api::tables::Table;
 
 use crate::{Error, csv_stream::CsvStream};
 
-/// The rows of a table so far.
+/// An incremental parser that checks a table's header and counts its rows.
 pub(super) struct Rows<'t> {
     table: &'t Table,
     stream: CsvStream,
-    /// The cells of the header line, once it has come.
+    /// The number of cells in the header line. `None` until that line has arrived.
     columns: Option<usize>,
     count: u64,
 }
@@ -23,7 +23,7 @@ impl<'t> Rows<'t> {
         }
     }
 
-    /// Takes a piece; gives each row that is whole now.
+    /// Consumes a chunk, and calls `give` with each data row that is now complete.
     pub(super) fn take(
         &mut self,
         piece: &[u8],
@@ -48,7 +48,8 @@ impl<'t> Rows<'t> {
         Ok(())
     }
 
-    /// Takes a piece whose cells nobody needs: counts its rows, and checks their length and encoding.
+    /// Consumes a chunk without parsing its cells: only counts the rows, and checks their number of cells and their
+    /// encoding.
     pub(super) fn check(&mut self, piece: &[u8]) -> Result<(), Error> {
         let Some(columns) = self.columns else {
             return self.take(piece, |_| Ok(()));
@@ -65,7 +66,7 @@ impl<'t> Rows<'t> {
         Ok(())
     }
 
-    /// A centre of an earlier version lacks the last columns; they stay empty.
+    /// Checks the header against the table's columns. An older centre may lack the last columns, which then stay empty.
     fn check_header(&mut self, row: &csv::StringRecord) -> Result<(), Error> {
         let expected = self.table.columns.iter().map(|(name, _)| *name);
         if !row.iter().eq(expected.take(row.len())) {
@@ -75,7 +76,7 @@ impl<'t> Rows<'t> {
         Ok(())
     }
 
-    /// How many rows there were.
+    /// Returns the number of data rows, or an error if the CSV was truncated.
     pub(super) fn finish(self) -> Result<u64, Error> {
         if self.columns.is_some() && self.stream.is_empty() {
             Ok(self.count)

@@ -1,5 +1,6 @@
 //! The workbook that a marker reads and fills in. It has the columns of the CSV file and, beside the response, the
-//! question. A long response goes on in further rows, which repeat its script so that the mark may stand in any of them.
+//! question. A long response continues in further rows, which repeat the script's identifier so that the mark may be
+//! entered in any of them.
 
 use csv::StringRecord;
 use import::spreadsheet;
@@ -12,38 +13,41 @@ use rust_xlsxwriter::{
 use super::wrapping::pieces;
 use crate::Error;
 
-/// Widths in digits. Marks, response and question fit beside each other on a screen of 1366 pixels.
+/// Column widths, in units of a digit's width. Marks, response and question fit side by side on a screen 1366 pixels
+/// wide.
 const RESPONSE_WIDTH: u16 = 84;
 const QUESTION_WIDTH: u16 = 36;
 
-/// Characters of the question beside each response. The second sheet has all of it.
+/// The maximum number of characters of the question shown beside each response. The second sheet has the whole
+/// question.
 const QUESTION_CHARS_MAX: usize = 240;
 
 const QUESTION_SHEET: &str = "Question";
 
-/// What a column holds, which decides how it looks.
+/// The kind of content in a column, which determines its format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Column {
     Marks,
     Response,
     Question,
-    /// Repeated in every row of a response.
+    /// A numeric value that is repeated in every row of a response.
     Number,
-    /// A script or a name: likewise, and it must not become a number.
+    /// A script's identifier or a name. It is repeated in every row of a response, and must stay text.
     Name,
-    /// What one of the two markers gave, for the moderator.
+    /// The mark awarded by one of the two markers, shown to the moderator.
     GivenMark,
 }
 
 /// A workbook that is being filled, script by script.
 pub(super) struct MarkerWorkbook {
     workbook: Workbook,
-    /// Each column with its place in the CSV file; the question has none.
+    /// Each column with its index in the CSV file. The index is `None` for the question.
     columns: Vec<(Column, Option<usize>)>,
     question: Option<MarkedQuestion>,
-    /// What stands beside each response.
+    /// The abbreviated question that is shown beside each response.
     short_question: String,
-    /// The place of the item's worth in the CSV file, and that worth once a row has named it.
+    /// The index of the `max` column (the item's maximum marks) in the CSV file. `max` is its value once a row has been
+    /// read.
     max_place: Option<usize>,
     max: Option<f64>,
     rows: u32,
@@ -70,7 +74,7 @@ impl Column {
         }
     }
 
-    /// The format of a cell in the `part`th row of a response, from 0.
+    /// Returns the cell format for row `part` of a response, counted from 0.
     fn format(self, part: usize) -> Format {
         let mut format = Format::new().set_align(FormatAlign::Top);
         if part == 0 {
@@ -80,7 +84,7 @@ impl Column {
         match self {
             Self::Marks if part == 0 => centred.set_bold().set_background_color(Color::RGB(0x00ff_f2cc)),
             Self::Marks | Self::GivenMark => centred.set_bold(),
-            // Not the number format `@`, under which some versions of Excel show a long text as ####.
+            // Avoid the text format `@`, under which some versions of Excel show a long text as ####.
             Self::Response => format.set_text_wrap(),
             Self::Question => format.set_text_wrap().set_font_color(Color::RGB(0x001f_4e79)),
             Self::Number => centred.set_font_color(Color::RGB(0x0059_5959)),
@@ -182,7 +186,8 @@ impl MarkerWorkbook {
         Ok(())
     }
 
-    /// Lets the spreadsheet refuse what the import would refuse, while the marker still has the response in front of them.
+    /// Makes the spreadsheet reject marks that the import would reject, while the marker still has the response in
+    /// front of them.
     fn validate_marks(&mut self) -> Result<(), XlsxError> {
         let marks = (0..)
             .zip(&self.columns)
@@ -219,7 +224,7 @@ fn write_header<'a>(sheet: &mut Worksheet, names: impl Iterator<Item = &'a str>)
     Ok(())
 }
 
-/// The whole question and its passage, in every language.
+/// Writes the whole question and its passage to `sheet`, in every language.
 fn write_question(sheet: &mut Worksheet, question: &MarkedQuestion) -> Result<(), XlsxError> {
     sheet
         .set_name(QUESTION_SHEET)?
@@ -237,7 +242,8 @@ fn write_question(sheet: &mut Worksheet, question: &MarkedQuestion) -> Result<()
     Ok(())
 }
 
-/// The question in the paper's main language as far as it fits beside a response, and where the rest is.
+/// Returns the question in the paper's main language, truncated to fit beside a response. Adds a pointer to the
+/// question sheet if that has more.
 fn shortened(question: &MarkedQuestion) -> String {
     let whole = question.question.first().map_or("", String::as_str);
     let words = whole.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -259,7 +265,8 @@ mod tests {
         "sitting", "item", "max", "script", "marks", "response", "marker", "revision",
     ];
 
-    /// A long essay with a mark, and a short one that looks like a formula and whose script looks like a number.
+    /// Builds a workbook with two scripts: a long essay with a mark, and a short response that looks like a formula and
+    /// whose identifier looks like a number.
     fn workbook(question: &str) -> Result<Vec<u8>, Error> {
         let question = MarkedQuestion {
             question: vec![question.to_owned()],

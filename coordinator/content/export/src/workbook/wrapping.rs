@@ -1,9 +1,9 @@
-//! How a text is spread over rows so that all of it shows. A spreadsheet makes no row higher than 409 points and cannot
-//! scroll within one, so a long text is cut, between words, into pieces that each fit on a laptop's screen.
+//! Splits a long text over several rows so that all of it is visible. A spreadsheet limits a row's height to 409 points
+//! and cannot scroll within a row, so the text is cut, between words, into pieces that each fit on a laptop's screen.
 //!
-//! The reader's fonts are not known here. Widths are estimated on the wide side, and every row gets a spare line.
+//! The reader's fonts are not known here. Widths are estimated generously, and every row gets a spare line.
 
-/// Lines of text in one row. With the spare one they take 336 points.
+/// The maximum number of text lines in one row. With the spare line, they take at most 336 points.
 const LINES_PER_ROW: usize = 15;
 
 /// The height of a line in points: fonts for Indian scripts need room above and below their letters.
@@ -13,14 +13,15 @@ const OTHER_LINE_POINTS: f64 = 21.0;
 /// Widths are in tenths of a digit's width, which is the unit of a column's width.
 const DIGIT: usize = 10;
 
-/// The part of a text that stands in one row.
+/// The part of a text that goes into one row.
 #[derive(Debug, PartialEq)]
 pub(super) struct Piece<'a> {
     pub(super) text: &'a str,
     pub(super) height_points: f64,
 }
 
-/// Cuts a text for a column of this width. There is at least one piece, and together they are the text.
+/// Splits `text` into rows for a column of `column_width`. Returns at least one piece, and the pieces concatenate to
+/// `text`.
 pub(super) fn pieces(text: &str, column_width: u16) -> Vec<Piece<'_>> {
     let starts = line_starts(text, usize::from(column_width) * DIGIT);
     let ends = starts.iter().skip(LINES_PER_ROW).step_by(LINES_PER_ROW);
@@ -42,7 +43,7 @@ pub(super) fn pieces(text: &str, column_width: u16) -> Vec<Piece<'_>> {
     rows.map(piece).collect()
 }
 
-/// The byte at which each line begins when the text is wrapped.
+/// Returns the byte offset at which each line begins when `text` is wrapped to the width `room`.
 fn line_starts(text: &str, room: usize) -> Vec<usize> {
     let mut starts = vec![0];
     // The widths of the line and of its last word so far, and where that word begins.
@@ -69,7 +70,7 @@ fn line_starts(text: &str, room: usize) -> Vec<usize> {
     starts
 }
 
-/// Whether it is a Devanagari sign that belongs to the letter before it.
+/// Returns whether `letter` is a Devanagari sign or joiner that attaches to the preceding letter.
 fn is_sign(letter: char) -> bool {
     matches!(letter, '\u{900}'..='\u{903}' | '\u{93a}'..='\u{94f}' | '\u{200c}' | '\u{200d}')
 }

@@ -1,4 +1,5 @@
-//! Questions about a file's values, their answers, and the lookup of one value: by an answer, by what is remembered, or by its spelling.
+//! Questions about a file's unrecognised values, and their answers. A value is resolved by the user's answer, by a
+//! meaning that the centre remembers, or by its spelling.
 
 mod fixed_values;
 
@@ -20,7 +21,7 @@ use serde::Serialize;
 
 use super::{InvalidOptions, Known, suggest};
 
-/// The answer that a value stands for no district, medium, exam or elective.
+/// The answer that says a value means no district, medium, exam or elective.
 pub const NONE: &str = "none";
 
 const TOPICS: [(Topic, &str); 10] = [
@@ -36,62 +37,63 @@ const TOPICS: [(Topic, &str); 10] = [
     (Topic::Sitting, "sitting"),
 ];
 
-/// A value that the centre does not know.
+/// A question to the user about a value in the file that the centre does not recognise.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Question {
-    /// The kind of column that it stands in.
+    /// The kind of column in which the value appears.
     pub topic: Topic,
-    /// For electives and sittings the exam's name, and otherwise empty.
+    /// The exam's name for questions about electives and sittings; otherwise empty.
     pub exam: String,
-    /// As the file first has it.
+    /// The value, spelt as in its first occurrence in the file.
     pub value: String,
-    /// How many rows have it.
+    /// The number of rows that contain the value.
     pub rows: usize,
-    /// The first of them.
+    /// The line of the first row that contains the value.
     pub line: u64,
-    /// What it may mean, besides [`NONE`]: names of districts, exams or electives, or codes of languages. Exams and electives may be
-    /// several, with commas between them. Without any choices, every name of an elective is allowed.
+    /// The possible meanings besides [`NONE`], such as names of districts, exams or electives, or language codes. An
+    /// answer may list several exams or electives, separated by commas. If there are no choices, any elective name is
+    /// allowed.
     pub choices: Vec<String>,
-    /// The answer to offer first, guessed from the value's words; never taken without asking.
+    /// The answer to offer first, guessed from the value's words. It is never applied without asking.
     pub suggestion: Option<String>,
 }
 
-/// What the person says that a value means. As text it is `[TOPIC[@EXAM]:]VALUE=MEANS`.
+/// The user's statement of what a value means. Its text form is `[TOPIC[@EXAM]:]VALUE=MEANS`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
-    /// `None` stands for each kind of column that has the value, and for which the answer makes sense.
+    /// `None` applies the answer to every kind of column that contains the value and for which the answer is valid.
     pub topic: Option<Topic>,
-    /// Limits an answer about electives to one exam; empty for all.
+    /// Limits an answer about electives or sittings to one exam. Empty for all exams.
     pub exam: String,
-    /// Case and spaces do not count.
+    /// The value in the file. Case and spaces are ignored.
     pub value: String,
-    /// One of the question's choices, several with commas between them, or [`NONE`].
+    /// One of the question's choices, several of them separated by commas, or [`NONE`].
     pub means: String,
 }
 
-/// A text that is no [`Answer`].
+/// The error for text that cannot be parsed as an [`Answer`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "`{0}` does not say what a value means; write VALUE=MEANING, such as \"Both=tet-1,tet-2\" or \"Semi-English=none\""
 )]
 pub struct InvalidAnswer(String);
 
-/// Looks values up, and collects what should be remembered.
+/// Resolves a file's values, and collects the new meanings that the centre should remember.
 pub(crate) struct Glossary<'a> {
     known: &'a Known,
     answers: &'a [Answer],
     remembered: BTreeMap<(Topic, String, String), &'a str>,
-    /// The places of the answers that were used.
+    /// The indices in `answers` of the answers that were used.
     used: BTreeSet<usize>,
-    /// Why the others did not fit where their value stands.
+    /// For each answer that matched a value but was invalid for its column, by index, the reason.
     misfits: BTreeMap<usize, String>,
     learnt: BTreeMap<(Topic, String, String), Meaning>,
-    /// The questions that need no answer, by topic, exam and folded value.
+    /// The optional questions, keyed by topic, exam and folded value.
     doubts: BTreeMap<(Topic, String, String), Question>,
 }
 
 impl Question {
-    /// The answer that it means this.
+    /// Builds the answer that this question's value means `means`.
     pub fn answer(&self, means: &str) -> Answer {
         Answer {
             topic: Some(self.topic),
@@ -101,27 +103,28 @@ impl Question {
         }
     }
 
-    /// The name of its kind of column.
+    /// Returns the name of the question's topic, such as `district`.
     pub fn column(&self) -> &'static str {
         column(self.topic)
     }
 
-    /// Whether the value can be imported as it stands, and only looks like another spelling of one of the choices.
+    /// Returns whether the value can be imported unchanged, and merely looks like another spelling of one of the
+    /// choices.
     pub fn is_about_spelling(&self) -> bool {
         matches!(self.topic, Topic::Category | Topic::Gender)
     }
 
-    /// Whether [`NONE`] is an answer besides the choices.
+    /// Returns whether [`NONE`] is a valid answer besides the choices.
     pub fn offers_none(&self) -> bool {
         !matches!(self.topic, Topic::Disability | Topic::YesNo)
     }
 
-    /// Whether an answer may settle the errors in this column.
+    /// Returns whether answering this question may resolve the errors in `column`.
     pub(crate) fn settles(&self, column: &str) -> bool {
         fixed_values::topic_of(column) == Some(self.topic)
     }
 
-    /// The question for somebody who cannot be asked.
+    /// Converts the question into an error, for callers that cannot ask the user.
     pub fn as_error(&self) -> InputError {
         let choices = match self.choices[..] {
             [] => String::new(),
@@ -135,13 +138,14 @@ impl Question {
         }
     }
 
-    /// A file's errors and then its open questions, for a step that cannot ask.
+    /// Returns `errors` followed by `questions` as errors, for callers that cannot ask the user.
     pub(crate) fn after_errors(errors: &[InputError], questions: &[Self]) -> Vec<InputError> {
         let asked = questions.iter().map(Self::as_error);
         errors.iter().cloned().chain(asked).collect()
     }
 
-    /// A question about no rows yet, with its choices and its suggestion. `exams` are those of the import, or the one of an elective.
+    /// Creates a question with its choices and suggestion, and a row count of 0. `exams` are the import's exams, or the
+    /// single exam that an elective or sitting belongs to.
     pub(crate) fn new(topic: Topic, value: &str, line: u64, known: &Known, exams: &[&ExamRow]) -> Self {
         let choices: Vec<String> = match topic {
             Topic::District => known
@@ -256,7 +260,8 @@ impl<'a> Glossary<'a> {
         }
     }
 
-    /// The district that a value names: one or none. `None` if the value is not known.
+    /// Resolves `value` to one district, or to an empty list if it means "none". Returns `None` if the value is not
+    /// recognised.
     pub(crate) fn district(&mut self, value: &str) -> Option<Vec<DistrictId>> {
         let known = self.known;
         let read = |means: &str| match district_named(&known.districts, means) {
@@ -286,7 +291,8 @@ impl<'a> Glossary<'a> {
         )
     }
 
-    /// The code of a language, or an empty text for none.
+    /// Resolves `value` to a language code, or to an empty string if it means "none". Returns `None` if the value is
+    /// not recognised.
     pub(super) fn medium(&mut self, value: &str) -> Option<String> {
         let read =
             |means: &str| applications::medium(means).ok_or_else(|| format!("`{means}` names no language"));
@@ -299,7 +305,7 @@ impl<'a> Glossary<'a> {
             .or_else(|| applications::medium(value))
     }
 
-    /// The places of those among `exams` that a value stands for.
+    /// Resolves `value` to indices into `exams`. Returns `None` if the value is not recognised.
     pub(super) fn exams(&mut self, value: &str, exams: &[&ExamRow]) -> Option<Vec<usize>> {
         let known = self.known;
         let read = |means: &str| -> Result<Vec<&str>, String> {
@@ -344,7 +350,8 @@ impl<'a> Glossary<'a> {
         Some(places.filter(|place| all[*place]).collect())
     }
 
-    /// The electives that a value stands for in an exam. What is remembered counts only while the exam's papers offer it.
+    /// Resolves `value` to electives of `exam`. A remembered meaning is used only while the exam's papers offer those
+    /// electives.
     pub(super) fn electives(&mut self, value: &str, exam: &ExamRow) -> Option<Electives> {
         let read = |means: &str| {
             let names = means.split(',').filter(|name| !is_nothing(name));
@@ -369,7 +376,8 @@ impl<'a> Glossary<'a> {
         offered.or_else(|| read(self.recall(Topic::Electives, &exam.name, value)?).ok())
     }
 
-    /// What should be remembered, and a note for each answer whose value was not met. Fails for one that fitted nowhere.
+    /// Returns the new meanings to remember, and a note for each answer whose value did not occur. Fails if an answer
+    /// was invalid everywhere its value occurred.
     pub(crate) fn finish(self) -> Result<(Vec<Meaning>, Vec<String>), InvalidOptions> {
         let mut notes = Vec::new();
         for (place, answer) in self
@@ -403,7 +411,7 @@ impl<'a> Glossary<'a> {
         ))
     }
 
-    /// The last answer about a value that `read` accepts.
+    /// Finds the last answer about `value` that `read` accepts, marks it as used, and returns what `read` made of it.
     fn answered<T>(
         &mut self,
         topic: Topic,
@@ -413,7 +421,8 @@ impl<'a> Glossary<'a> {
     ) -> Option<T> {
         let value = fold(value);
         for (place, answer) in self.answers.iter().enumerate().rev() {
-            // Any word can be a category or a gender. They are looked up last, and get only the answers that no other column took.
+            // Any word is a valid category or gender. These topics are therefore resolved last, and get only the
+            // answers that no other column used.
             let is_free = !(matches!(topic, Topic::Category | Topic::Gender) && self.used.contains(&place));
             let is_meant = answer.topic.map_or(is_free, |own| own == topic)
                 && (answer.exam.is_empty() || answer.exam.eq_ignore_ascii_case(exam))
@@ -447,7 +456,7 @@ impl<'a> Glossary<'a> {
     }
 }
 
-/// By any of its names, whatever their case.
+/// Finds a district by any of its names, ignoring case.
 fn district_named<'a>(districts: &'a [DistrictRow], name: &str) -> Option<&'a DistrictRow> {
     let name = fold(&name.to_lowercase());
     districts

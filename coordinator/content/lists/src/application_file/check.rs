@@ -1,4 +1,4 @@
-//! Checks a whole file before any of it is imported: who its people are, and what the centre says about each entry.
+//! Checks a whole file before any of it is imported: identifies its people, and has the centre validate each entry.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
@@ -14,10 +14,10 @@ use protocol::ids::CandidateId;
 
 use super::{AdverseStatus, ApplicationFile, Centre, Progress, Question, Summary, bounded, patch::Fault};
 
-/// Changes and other spellings of one exam that are kept whole, as examples.
+/// The maximum number of changes, and of differently spelt names, that are kept in full as examples for each exam.
 pub(super) const EXAMPLES_MAX: usize = 50;
 
-/// The fields by which a registration can come to clash with another.
+/// The fields whose change can make a registration clash with another.
 const PLACE: [&str; 6] = [
     "district",
     "sitting",
@@ -27,39 +27,41 @@ const PLACE: [&str; 6] = [
     "extra minutes an hour",
 ];
 
-/// A checked file: what its good rows would do, and what is wrong with the others.
+/// A checked file: what importing its valid rows would do, and what is wrong with the others.
 pub struct Plan {
-    /// By line. An import leaves these rows out in all exams, so go on only if the person wants a part.
+    /// The errors, ordered by line. An import skips these rows in all exams, so proceed only if the user wants a
+    /// partial import.
     pub errors: Vec<InputError>,
-    /// The errors as a refusal lists them: a fault of the whole file once, and none that one of [`Self::doubts`] is about.
+    /// The errors in the condensed form shown when the file is refused. A fault of the whole file appears once, and
+    /// errors that one of [`Self::doubts`] covers are omitted.
     pub faults: Vec<InputError>,
-    /// Whether the file itself has errors, whatever the centre says.
+    /// Whether the file had errors before the centre was consulted.
     pub is_malformed: bool,
-    /// What an import of the good rows would do.
+    /// What importing the valid rows would do.
     pub summary: Summary,
     pub(super) file: ApplicationFile,
-    /// In the order of the file.
+    /// The people that the file names, in file order.
     pub(super) people: Vec<Person>,
-    /// By exam, then in the order of the file.
+    /// Sorted by exam, then in file order.
     pub(super) entries: Vec<Entry>,
-    /// The first problem of each row that is left out.
+    /// The first (column, problem) of each refused row, keyed by row index.
     pub(super) refused: BTreeMap<usize, (String, String)>,
-    /// The names of the fields that change. An entry has a bit for each.
+    /// The names of the fields that change. Index `i` corresponds to bit `i` of `Entry::changed_fields`.
     pub(super) fields: Vec<String>,
 }
 
-/// Somebody whom one or more rows name.
+/// A person named by one or more rows.
 #[derive(Default)]
 pub(super) struct Person {
     pub(super) first_row: usize,
     pub(super) number: Option<CandidateId>,
-    /// From the file, or made here.
+    /// The access code, from the file or newly generated.
     pub(super) code: Option<String>,
     pub(super) has_code: bool,
     pub(super) replaces_code: bool,
 }
 
-/// One row in one exam.
+/// One row's registration in one exam.
 #[derive(Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct Entry {
@@ -71,34 +73,34 @@ pub(super) struct Entry {
     pub(super) outdates_card: bool,
     pub(super) has_other_name: bool,
     pub(super) keeps_correction: bool,
-    /// Whether it is new, or changes a field of [`PLACE`].
+    /// Whether the entry is new, or changes a field in [`PLACE`].
     pub(super) moves: bool,
-    /// Whether the row's district only repeats where they sit.
+    /// Whether the stored district preferences are kept, because the row's district only repeats where the person sits.
     pub(super) keeps_preferences: bool,
-    /// Whether another entry takes their present seat.
+    /// Whether another entry takes this person's current seat, so that it must be vacated first.
     pub(super) gives_way: bool,
     pub(super) changed_fields: u32,
     pub(super) stay: Option<Stay>,
     pub(super) seat: Option<Box<str>>,
     pub(super) seat_label: Option<Box<str>>,
     pub(super) seat_holders: Vec<(String, CandidateId)>,
-    /// The changes and the other name, for the first few.
+    /// The field changes and the differently spelt name. Kept only for the first [`EXAMPLES_MAX`] entries.
     pub(super) example: Option<Box<(Vec<FieldChange>, Option<String>)>>,
-    /// The sanctions and the duplicates that the centre has found, if any.
+    /// The matching sanctions and the suspected duplicate candidates that the centre found, if any.
     pub(super) matches: Option<Box<(Vec<String>, Vec<CandidateId>)>>,
 }
 
-/// People by the keys that rows have.
+/// Indexes that find a person by application number or candidate number.
 #[derive(Default)]
 struct Keys<'a> {
     applications: HashMap<&'a str, usize>,
     numbers: HashMap<CandidateId, usize>,
-    /// The row that puts a person into an exam.
+    /// The row that registers a person for an exam, keyed by (person, exam).
     rows: HashMap<(usize, usize), usize>,
 }
 
 impl ApplicationFile {
-    /// Asks the centre about every row, and compares the rows with each other. Changes nothing.
+    /// Has the centre check every row, and compares the rows with each other. Changes nothing.
     pub async fn check<E>(mut self, centre: &impl Centre<E>, progress: Progress<'_>) -> Result<Plan, E> {
         let errors = std::mem::take(&mut self.errors);
         let (summary, people, entries, refused, fields) = Default::default();
@@ -130,7 +132,7 @@ impl ApplicationFile {
             }
             progress(chunk[0] + chunk.len(), all.len());
         }
-        plan.spare_other_exams();
+        plan.drop_registrations_from_codes_files();
         plan.find_clashes();
         plan.sum_up();
         plan.name_people();
@@ -152,7 +154,7 @@ impl ApplicationFile {
         self.list.cell(&self.list.rows[row], field).unwrap_or_default()
     }
 
-    /// Such as `line 7`, for an error in another row.
+    /// Describes where `row` is, such as `line 7`, for use in another row's error.
     pub(super) fn place(&self, row: usize) -> String {
         let row = &self.list.rows[row];
         match &self.list.sheets[..] {
@@ -161,7 +163,8 @@ impl ApplicationFile {
         }
     }
 
-    /// The person whom a row names, who is added if no earlier row does.
+    /// Returns the index in `people` of the person that `row` names, adding them if no earlier row did. Fails if the
+    /// row contradicts an earlier row about that person.
     fn identify<'a>(
         &'a self,
         row: usize,
@@ -235,7 +238,7 @@ impl ApplicationFile {
         Ok(place)
     }
 
-    /// A row's entries; none if it is for other exams.
+    /// Returns one entry for each exam that `row` is for. Empty if the row is only for exams outside this import.
     fn entries<'a>(
         &'a self,
         row: usize,
@@ -285,32 +288,32 @@ impl ApplicationFile {
 }
 
 impl Plan {
-    /// Whether no row is left to import.
+    /// Returns whether no row is left to import.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// What is taken although something speaks against it.
+    /// Returns the warnings about data that is accepted although it looks wrong.
     pub fn warnings(&self) -> &[String] {
         &self.file.warnings
     }
 
-    /// The skipped columns that say something like `Failed`.
+    /// Returns the skipped columns that contain an adverse status such as `Failed`.
     pub fn statuses(&self) -> &[AdverseStatus] {
         &self.file.statuses
     }
 
-    /// The questions that nobody has answered; see [`ApplicationFile::doubts`].
+    /// Returns the optional questions that are still unanswered; see [`ApplicationFile::doubts`].
     pub fn doubts(&self) -> &[Question] {
         &self.file.doubts
     }
 
-    /// What was passed over or inferred.
+    /// Returns the notes on what was skipped or inferred.
     pub fn notes(&self) -> &[String] {
         &self.file.notes
     }
 
-    /// A warning in English if the file's own access codes are easy to guess.
+    /// Returns a warning in English if the access codes in the file are easy to guess.
     pub fn weak_codes(&self) -> Option<&str> {
         self.file.weak_codes.as_deref()
     }
@@ -327,22 +330,22 @@ impl Plan {
         self.entries.sort_by_key(|entry| entry.exam);
     }
 
-    /// Splits places of entries into those of one request.
+    /// Splits entry indices into chunks that each fit one request: one exam, and at most `CHUNK_MAX` entries.
     pub(super) fn chunks<'a>(&self, places: &'a [usize]) -> Vec<&'a [usize]> {
         let exams = places.chunk_by(|one, other| self.entries[*one].exam == self.entries[*other].exam);
         exams.flat_map(|places| places.chunks(CHUNK_MAX)).collect()
     }
 
-    /// The exam's name, and these entries of it.
+    /// Builds the request for the entries in `chunk`. Returns their exam's name and the request body.
     pub(super) fn request(&self, chunk: &[usize]) -> (String, RegistrationChunk) {
         let sent = |place: &usize| {
             let entry = &self.entries[*place];
             let person = &self.people[entry.person];
-            // `gather` has made it once without a fault.
+            // `gather` has already built this patch successfully, so this cannot fail.
             let mut patch = self.file.patch(entry.row, entry.exam).unwrap_or_default();
             patch.preferences.take_if(|_| entry.keeps_preferences);
             if entry.gives_way && patch.seat.is_none() {
-                // They move to another hall or sitting under the label that they had to give up for a moment.
+                // The person vacated their seat earlier in the import, and keeps its label in the new hall or sitting.
                 patch.seat = entry.seat_label.as_deref().map(str::to_owned);
             }
             RegistrationEntry {
@@ -360,7 +363,8 @@ impl Plan {
         )
     }
 
-    /// `examples` counts the changes and the other names that were kept whole.
+    /// Records the centre's verdict on the entry at index `place`. `examples` counts the exam's changed entries and
+    /// differently spelt names, to limit how many are kept in full.
     fn take(&mut self, place: usize, mut checked: EntryChecked, examples: &mut [usize; 2]) {
         let entry = &mut self.entries[place];
         let person = &mut self.people[entry.person];
@@ -377,7 +381,7 @@ impl Plan {
         if checked.is_new {
             checked.changes.clear();
         }
-        // A seating list has one district for each person, and is not about their further preferences.
+        // A seating list has one district per person, and must not erase their further preferences.
         let sheet = &self.file.list.sheets[self.file.list.rows[entry.row].sheet];
         let is_seating =
             sheet.place_of(Field::Venue).is_some() && sheet.place_of(Field::Preference).is_none();
@@ -424,8 +428,9 @@ impl Plan {
         entry.example = is_example.then(|| Box::new((checked.changes, checked.other_name)));
     }
 
-    /// A codes file does not say who is in which exam. So it adds nobody to one, unless it has the only exam of a new person.
-    fn spare_other_exams(&mut self) {
+    /// Drops entries that would register somebody from a codes file, which does not say who is in which exam. A new
+    /// person is still registered if the import has only one exam.
+    fn drop_registrations_from_codes_files(&mut self) {
         let (file, has_several) = (&self.file, self.file.meant.exams.len() > 1);
         let is_codes = |row: usize| {
             file.list.sheets[file.list.rows[row].sheet].is_codes() && file.meant.default_district.is_none()

@@ -1,4 +1,4 @@
-//! What no single entry shows: one seat for two people, and one person in two places at once.
+//! Finds conflicts between entries: one seat for two people, and one person in two places at once.
 
 use std::collections::HashMap;
 
@@ -7,7 +7,7 @@ use protocol::ids::CandidateId;
 use super::check::{Entry, Plan};
 
 impl Plan {
-    /// Refuses the rows that clash, and marks those who must give up their seat before others can take it.
+    /// Refuses the rows that clash, and marks the entries that must vacate their seat before others can take it.
     pub(super) fn find_clashes(&mut self) {
         let by_number = self.find_people_twice();
         self.find_seats_twice();
@@ -24,7 +24,9 @@ impl Plan {
         !self.refused.contains_key(&self.entries[entry].row)
     }
 
-    /// Gives the entries by exam and number. Only the centre knows that an application in one row and a number in another are one person.
+    /// Refuses rows that register a person twice for one exam, or for overlapping sittings. Returns the entry indices
+    /// by exam and candidate number. This runs after the centre's check, because only the centre knows that an
+    /// application number in one row and a candidate number in another are the same person.
     fn find_people_twice(&mut self) -> HashMap<(usize, CandidateId), usize> {
         let mut by_number = HashMap::new();
         let mut by_person: HashMap<Result<CandidateId, usize>, Vec<usize>> = HashMap::new();
@@ -56,7 +58,9 @@ impl Plan {
         by_number
     }
 
-    /// Those who stay come first, so that the error is the newcomer's. Two who both stay are not this file's doing.
+    /// Refuses rows that take a seat which another row uses at the same time. Entries that do not move are placed
+    /// first, so that the newcomer gets the error. A clash between two entries that do not move is not caused by this
+    /// file, and is ignored.
     fn find_seats_twice(&mut self) {
         let mut places: Vec<usize> = (0..self.entries.len())
             .filter(|place| self.is_good(*place))
@@ -89,7 +93,8 @@ impl Plan {
         }
     }
 
-    /// A holder gives way only if the file moves them. A row that is refused moves nobody, which may refuse the next.
+    /// Refuses rows that take a seat whose current holder the file does not move. A refused row moves nobody, so
+    /// refusals can cascade.
     fn find_held_seats(&mut self, by_number: &HashMap<(usize, CandidateId), usize>) {
         let mut waiting: HashMap<usize, Vec<(usize, usize)>> = HashMap::new();
         let mut kept = Vec::new();

@@ -1,4 +1,5 @@
-//! What a list says against its own rows: exam centres that are cities, and applications whose status is `Failed`.
+//! Detects signs that a list does not mean what it seems to: venues that are really cities, and applications whose
+//! status is `Failed`.
 
 use std::collections::HashMap;
 
@@ -10,14 +11,14 @@ use import::{
 
 use super::{Glossary, Known, Options, suggest};
 
-/// A skipped column that speaks against some of the rows that are taken.
+/// A skipped column whose values suggest that some of the imported rows should be left out.
 #[derive(Debug, Clone)]
 pub struct AdverseStatus {
-    /// The column, as a condition names it.
+    /// The column's header, as used in a filter condition.
     pub header: String,
-    /// Its values and their lines, as a sentence in English.
+    /// A warning in English that lists the adverse values and their lines.
     pub warning: String,
-    /// The other values that seem good; empty if there are too many to offer.
+    /// The column's other values, which seem acceptable. Empty if there are too many to offer.
     pub others: Vec<String>,
 }
 
@@ -37,7 +38,7 @@ impl AdverseStatus {
         }
     }
 
-    /// The lines for [`Options::conditions`] that take only the rows with those values.
+    /// Returns the lines for [`Options::conditions`] that keep only rows with one of the values in `others`.
     pub fn conditions(&self) -> Vec<String> {
         self.others
             .iter()
@@ -46,13 +47,14 @@ impl AdverseStatus {
     }
 }
 
-/// Forms call the city of choice `Exam Centre`. Where most of that column names districts, and nothing speaks for real exam centres, it is
-/// read as the preference. Gives a warning for that, or else for rows whose exam centre is named like another district.
+/// Detects venue columns that really contain the preferred city, which application forms often call `Exam Centre`. If
+/// most of the column names districts, and nothing suggests a seating list, it is read as the district preference.
+/// Returns a warning about that, or else about rows whose venue is named like a district other than their own.
 pub(super) fn find_cities(list: &mut Applications, known: &Known, options: &Options) -> Vec<String> {
     let (mut glossary, mut districts) = (Glossary::new(known, &options.answers), HashMap::new());
     let mut district = |cell: &str| {
         *districts.entry(cell.to_owned()).or_insert_with(|| {
-            // Only a name in another script goes by its sound: `Pune College` is no city.
+            // Match by sound only single words in a non-Latin script: `Pune College` is not a city.
             let sounding =
                 (!cell.is_ascii() && !cell.contains(' ')).then(|| suggest::district(cell, &known.districts));
             glossary

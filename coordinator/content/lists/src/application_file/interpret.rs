@@ -1,4 +1,4 @@
-//! Finds what each different value of a file means, once, and which columns hold for which exam.
+//! Resolves each distinct value of a file once, and determines which columns apply to which exam.
 
 mod elective_columns;
 
@@ -14,7 +14,7 @@ use super::{
     interpretation::{ExamSource, Interpretation, Meant, SheetMeaning},
 };
 
-/// More unknown values than these are a column that was taken for another.
+/// The maximum number of unknown values. More than this suggests that a column was mapped to the wrong field.
 const QUESTIONS_MAX: usize = 500;
 
 const SEPARATORS: [char; 5] = [',', ';', '،', '|', '\n'];
@@ -25,7 +25,7 @@ struct Interpreter<'a> {
     exams: Vec<&'a ExamRow>,
     glossary: Glossary<'a>,
     meant: Interpretation,
-    /// By topic, exam and folded value.
+    /// The open questions, keyed by topic, exam index and folded value.
     questions: BTreeMap<(Topic, usize, String), Question>,
     notes: Vec<String>,
 }
@@ -126,7 +126,7 @@ impl Interpreter<'_> {
                 .district(&sheet.name)
                 .is_some_and(|found| !found.is_empty());
             let is_exam = self.glossary.exams(&sheet.name, &self.exams).is_some();
-            // With one exam, sheets such as `Page 2` are all for it.
+            // In an import of one exam, sheets with names such as `Page 2` all belong to that exam.
             let names = || self.list.sheets.iter().map(|sheet| &sheet.name);
             let are_exams =
                 has_several || names().any(|name| self.glossary.exams(name, &self.exams).is_some());
@@ -193,7 +193,8 @@ impl Interpreter<'_> {
         Ok(())
     }
 
-    /// While the question about a row's exams is open, its suggestion stands in, so that all questions come at once.
+    /// Returns the indices of the exams that `row` is for. While the question about its exam is open, the suggested
+    /// answer is assumed, so that all questions can be asked at once.
     fn likely_exams(&self, row: &ApplicationRow) -> Vec<usize> {
         self.meant.exams_of(self.list, row).unwrap_or_else(|| {
             let value = self.meant.exam_value(self.list, row).unwrap_or_default();
@@ -242,7 +243,8 @@ impl Interpreter<'_> {
             .try_for_each(|(about, value)| self.ask(about, value, row))
     }
 
-    /// This and the next two look a cell up, and give its unknown values.
+    /// Resolves a cell of districts, and returns its unknown values. [`Self::medium`] and [`Self::electives`] do the
+    /// same for their columns.
     fn districts<'c>(&mut self, cell: &'c str) -> Vec<&'c str> {
         look_up(&mut self.meant.districts, cell, |value| {
             self.glossary.district(value)
@@ -263,7 +265,8 @@ impl Interpreter<'_> {
     }
 
     fn electives<'c>(&mut self, cell: &'c str, column: &Column, exam: usize) -> Vec<&'c str> {
-        // Before the paper is planned, nobody can say what it calls them, so they are matched later. Our own header has our own names.
+        // Until a sitting is planned, the paper's names for electives are unknown, so values are accepted literally and
+        // matched later. A column with our own header, `electives`, is assumed to use the right names.
         let own = self.exams[exam];
         let is_literal =
             own.electives.is_empty() && (own.sittings.is_empty() || fold(&column.header) == "electives");
@@ -335,7 +338,8 @@ impl Interpreter<'_> {
     }
 }
 
-/// Looks a cell up as a whole, and else as a list. Gives its unknown values.
+/// Resolves `cell` as a single value or, failing that, as a list, and caches the result in `meant`. Returns its unknown
+/// values.
 fn look_up<'c, T, Item>(
     meant: &mut Meant<T>,
     cell: &'c str,

@@ -1,4 +1,5 @@
-//! What a file's values and columns were found to mean. The later steps of an import read rows through it, and look nothing up again.
+//! The resolved meaning of a file's values and columns. The later steps of an import read rows through it, and repeat
+//! no lookups.
 
 use std::collections::HashMap;
 
@@ -7,13 +8,13 @@ use import::roster::applications::{ApplicationRow, Applications, Column, Field};
 use ops_api::prepare::exams::ExamRow;
 use protocol::{choices::Electives, ids::DistrictId};
 
-/// Cells as the file has them, with what they stand for. `None` while a question about one is open.
+/// Maps the raw text of cells to their meaning. The meaning is `None` while a question about the cell is open.
 pub(super) type Meant<T> = HashMap<String, Option<T>>;
 
 /// What a file's values and columns mean for one import.
 #[derive(Default)]
 pub(super) struct Interpretation {
-    /// The import's exams. Everything else names one by its place here.
+    /// The import's exams. The other fields refer to an exam by its index in this list.
     pub(super) exams: Vec<ExamRow>,
     pub(super) sheets: Vec<SheetMeaning>,
     pub(super) default_district: Option<DistrictId>,
@@ -22,24 +23,24 @@ pub(super) struct Interpretation {
     pub(super) mediums: Meant<String>,
     /// One map for each exam, because each paper names its own electives.
     pub(super) electives: Vec<Meant<Electives>>,
-    /// The board's spellings, by folded value.
+    /// The board's spelling of each category, keyed by folded value. `genders` works likewise.
     pub(super) categories: HashMap<String, String>,
     pub(super) genders: HashMap<String, String>,
-    /// The number or title that a cell stands for, by exam and cell.
+    /// The sitting number or title that a cell means, keyed by exam index and cell text.
     pub(super) sittings: HashMap<(usize, String), String>,
-    /// What the centre does not remember yet.
+    /// New meanings that the centre does not remember yet.
     pub(super) learnt: Vec<Meaning>,
 }
 
 pub(super) struct SheetMeaning {
     pub(super) exams: ExamSource,
-    /// Whether the sheet's name stands for a district.
+    /// Whether the sheet's name identifies the district of its rows.
     pub(super) names_district: bool,
-    /// For each column and exam, whether the one holds for the other.
+    /// `holds[column][exam]` is whether the column applies to the exam.
     pub(super) holds: Vec<Vec<bool>>,
 }
 
-/// What says which exams a row is for.
+/// Where a sheet specifies which exams a row is for.
 #[derive(Clone, Copy)]
 pub(super) enum ExamSource {
     All,
@@ -48,7 +49,7 @@ pub(super) enum ExamSource {
 }
 
 impl Interpretation {
-    /// The text that says which exams a row is for; `None` if it is for all.
+    /// Returns the cell or sheet name that specifies the row's exams, or `None` if the row is for all exams.
     pub(super) fn exam_value<'a>(&self, list: &'a Applications, row: &'a ApplicationRow) -> Option<&'a str> {
         match self.sheets[row.sheet].exams {
             ExamSource::All => None,
@@ -57,7 +58,7 @@ impl Interpretation {
         }
     }
 
-    /// `None` if a row does not say, or a question about it is open.
+    /// Returns the indices of the row's exams. `None` if its exam cell is empty, or a question about it is open.
     pub(super) fn exams_of(&self, list: &Applications, row: &ApplicationRow) -> Option<Vec<usize>> {
         match self.exam_value(list, row) {
             None => Some((0..self.exams.len()).collect()),
@@ -65,7 +66,7 @@ impl Interpretation {
         }
     }
 
-    /// The cells of a row that count for an exam.
+    /// Returns the cells of `row` that apply to `exam`, each with its column.
     pub(super) fn cells<'a>(
         &self,
         list: &'a Applications,
@@ -81,7 +82,8 @@ impl Interpretation {
             .filter(|(_, holds)| holds[exam])
             .map(|(cell, _)| cell)
             .collect();
-        // Beside preferences, a plain district is that of the seat, or else where they live.
+        // If there are preference columns, the district column is the seat's district when the row has a venue.
+        // Otherwise it is the home district, and is ignored.
         if cells.iter().any(|(column, _)| column.field == Field::Preference) {
             let is_filled = |field| {
                 cells

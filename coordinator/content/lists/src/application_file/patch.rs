@@ -1,4 +1,5 @@
-//! One row as the patch of one exam. Patches are made when a chunk is sent, because a row takes a third of their memory.
+//! Converts one row into the registration patch for one exam. Patches are built only when a chunk is sent, because a
+//! row takes a third of a patch's memory.
 
 use std::collections::HashMap;
 
@@ -10,7 +11,7 @@ use protocol::ids::{DistrictId, SittingId};
 use super::{ApplicationFile, interpretation::Meant};
 use crate::roster_file::district_name;
 
-/// A column, and what is wrong in it.
+/// A column's name, and the problem found in it.
 pub(super) type Fault = (&'static str, String);
 
 impl ApplicationFile {
@@ -54,7 +55,7 @@ impl ApplicationFile {
                 Field::Venue => patch.venue = text(),
                 Field::Hall => patch.hall = text(),
                 Field::Seat => patch.seat = text(),
-                // These are about the person, or chose the exam.
+                // The remaining fields identify the person or select the exam, and are not part of a patch.
                 _ => {}
             }
         }
@@ -69,7 +70,8 @@ impl ApplicationFile {
         Ok(patch)
     }
 
-    /// The district of a row that names none. An exam centre needs one, so it is in the only district that there is.
+    /// Returns the district for a row that names none: the sheet's, or the default. A row with a venue needs a
+    /// district, so it falls back to the only one if there is just one.
     fn implied_district(&self, sheet: usize, patch: &Patch) -> Result<Option<DistrictId>, Fault> {
         let name = self.meant.sheets[sheet]
             .names_district
@@ -87,7 +89,8 @@ impl ApplicationFile {
             .or(only))
     }
 
-    /// By its number, or by a title that only one of the exam's sittings in that district has. The centre checks a number.
+    /// Resolves `cell` to a sitting, by number or by a title or label that only one of the exam's sittings in
+    /// `district` has. A number is validated later, by the centre.
     fn sitting(&self, cell: &str, exam: usize, district: Option<DistrictId>) -> Result<SittingId, Fault> {
         let cell = self
             .meant

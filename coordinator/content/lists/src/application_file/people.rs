@@ -1,4 +1,5 @@
-//! Names the applicants of a checked file who match a sanction, or who seem to have applied twice. Their rows are imported all the same.
+//! Lists the applicants in a checked file who match a sanction, or who seem to have applied twice. Their rows are still
+//! imported.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -8,11 +9,12 @@ use protocol::wording::first_few;
 
 use super::check::{Entry, Plan};
 
-/// The most applications of one person that a warning names.
+/// The maximum number of one person's other applications that a warning lists.
 const NAMED_MAX: usize = 10;
 
 impl Plan {
-    /// Call it once the refused rows are dropped. A row that is for several exams is named once.
+    /// Fills in the summary's `sanctioned` and `applied_twice`. Call it after the refused rows are dropped. A row for
+    /// several exams is listed once.
     pub(super) fn name_people(&mut self) {
         let (mut sanctioned, mut twice) = (BTreeSet::new(), BTreeMap::<_, BTreeSet<_>>::new());
         for entries in self.entries.chunk_by(|one, next| one.exam == next.exam) {
@@ -20,7 +22,8 @@ impl Plan {
             let compared: Vec<_> = active()
                 .filter_map(|entry| Some((self.likeness(entry)?, entry)))
                 .collect();
-            // The file replaces these people's details, so the centre has compared outdated ones.
+            // The file replaces these people's details, so the centre's duplicate matches for them are based on
+            // outdated data.
             let in_file: HashSet<_> = compared
                 .iter()
                 .filter_map(|(_, entry)| self.people[entry.person].number)
@@ -68,7 +71,7 @@ impl Plan {
         )
     }
 
-    /// Returns words like `A977 (line 4)`.
+    /// Describes a row's application, as in `A977 (line 4)`.
     fn application(&self, row: usize) -> String {
         let number = match self.file.cell(row, Field::Application) {
             "" => self.file.cell(row, Field::Number),

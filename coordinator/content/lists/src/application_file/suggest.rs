@@ -1,15 +1,17 @@
-//! Likely meanings of unknown values. A suggestion is only shown: nothing is imported by it until a person has agreed.
+//! Guesses the meaning of unknown values. A suggestion is only shown, and is never applied until a person has accepted
+//! it.
 
 use any_ascii::any_ascii;
 use ops_api::{DistrictRow, prepare::exams::ExamRow};
 use protocol::{choices::Elective, language::Language};
 
-/// What forms write for all papers.
+/// The words that application forms use for "all papers".
 const ALL: [&str; 5] = ["both", "all", "दोन्ही", "दोनों", "सर्व"];
 
 const ROMAN: [&str; 5] = ["i", "ii", "iii", "iv", "v"];
 
-/// Categories and genders, each with its other usual spellings without signs and spaces.
+/// The canonical name of each category and gender, with its other common spellings. These are space-separated, and
+/// stripped of punctuation and spaces.
 const SPELLINGS: [(&str, &str); 8] = [
     ("sc", "scheduledcaste scheduledcastes अनुसूचितजाती अनुसूचितजाति अजा"),
     ("st", "scheduledtribe scheduledtribes अनुसूचितजमाती अनुसूचितजनजाति अज"),
@@ -24,11 +26,12 @@ const SPELLINGS: [(&str, &str); 8] = [
     ("female", "f स्त्री महिला"),
 ];
 
-/// Letters in which two words must agree to count as one stem.
+/// The number of leading letters that two words must share to have the same stem.
 const STEM_CHARS: usize = 4;
 
-/// The places of those among `exams` that a value names outright: by name, by title, by the end of a title, or as a list of such. A name
-/// of another exam among `all` gives no place.
+/// Returns the indices of the `exams` that `value` names explicitly: by name, by title, by the end of a title, or as a
+/// list of these. The name of another exam in `all` is recognised, but adds no index. Returns `None` if the value is
+/// unknown or ambiguous.
 pub(super) fn spelt_exams(value: &str, exams: &[&ExamRow], all: &[ExamRow]) -> Option<Vec<usize>> {
     let one = |part: &str| {
         let part = words(part);
@@ -53,7 +56,8 @@ pub(super) fn spelt_exams(value: &str, exams: &[&ExamRow], all: &[ExamRow]) -> O
     })
 }
 
-/// All exams for `Both`, and the exam whose name or title ends in the same number for `P2`.
+/// Suggests exams for `value`: all of them for a word such as `Both`, or for `P2` the exam whose name or title ends in
+/// the same number.
 pub(super) fn exams(value: &str, exams: &[&ExamRow]) -> Option<String> {
     let own = words(value);
     let is_all = own.iter().any(|word| ALL.contains(&word.as_str()));
@@ -71,7 +75,7 @@ pub(super) fn exams(value: &str, exams: &[&ExamRow]) -> Option<String> {
     (!names.is_empty()).then(|| names.join(","))
 }
 
-/// The only district that sounds like the value, or like one of its words.
+/// Suggests the district that sounds like `value` or like one of its words, if there is exactly one.
 pub(super) fn district(value: &str, districts: &[DistrictRow]) -> Option<String> {
     let sounding = |key: String| {
         let is_like =
@@ -81,7 +85,7 @@ pub(super) fn district(value: &str, districts: &[DistrictRow]) -> Option<String>
     sounding(sound(value)).or_else(|| only(words(value).iter().filter_map(|word| sounding(sound(word)))))
 }
 
-/// The only language that one of the value's words names.
+/// Suggests the code of the language that a word of `value` names, if there is exactly one.
 pub(super) fn medium(value: &str) -> Option<String> {
     let words = words(value);
     let is_named = |language: &&Language| {
@@ -91,8 +95,8 @@ pub(super) fn medium(value: &str) -> Option<String> {
     only(Language::all().iter().filter(is_named)).map(|language| language.code.to_owned())
 }
 
-/// The offered elective that shares the most word stems with the value. Of equals, the one whose stem comes first: `Social Science` is
-/// `social`. Where nothing is offered yet, the value itself.
+/// Suggests the offered elective that shares the most word stems with `value`. On a tie, the stem that comes first in
+/// `value` wins: `Social Science` is `social`. If nothing is offered yet, suggests the value itself.
 pub fn elective(value: &str, offered: &[String]) -> Option<String> {
     if offered.is_empty() {
         return value.parse::<Elective>().ok().map(|name| name.to_string());
@@ -116,7 +120,7 @@ pub fn elective(value: &str, offered: &[String]) -> Option<String> {
     only(offered.iter().filter(|name| score(name) == Some(best))).cloned()
 }
 
-/// Forms name the kind of a disability, or deny it.
+/// Suggests "no" if `value` contains a denial, and otherwise "yes", because forms name the kind of disability.
 pub(super) fn disability(value: &str) -> &'static str {
     let denials = ["no", "not", "non", "none", "nil", "null", "normal", "नाही", "नहीं"];
     if words(value).iter().any(|word| denials.contains(&word.as_str())) {
@@ -126,7 +130,7 @@ pub(super) fn disability(value: &str) -> &'static str {
     }
 }
 
-/// What the spellings of one category or gender have in common.
+/// Returns a canonical form that is equal for all known spellings of one category or gender.
 pub(super) fn plain_spelling(value: &str) -> String {
     let letters = words(value).concat();
     let usual = SPELLINGS
@@ -139,7 +143,7 @@ fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
     all.next().filter(|_| all.next().is_none())
 }
 
-/// In lower case. Signs and the step from a letter to a digit divide them.
+/// Splits `text` into lower-case words, at spaces, punctuation and boundaries between letters and digits.
 fn words(text: &str) -> Vec<String> {
     let (mut spaced, mut last) = (String::new(), ' ');
     for letter in text.to_lowercase().chars() {
@@ -165,12 +169,13 @@ fn number(word: &str) -> Option<usize> {
     })
 }
 
-/// The consonants of a name in any script, without what transliterations differ in. A state has few enough districts for so coarse a key.
+/// Returns a phonetic key for a name in any script: its consonants, without the distinctions in which transliterations
+/// differ. A state has few enough districts for so coarse a key.
 fn sound(text: &str) -> String {
     let latin = any_ascii(text).to_ascii_lowercase();
     let consonants = latin.chars().filter_map(|letter| match letter {
         'a' | 'e' | 'i' | 'o' | 'u' | 'y' | 'h' => None,
-        // The anusvara is written as either.
+        // The anusvara is transliterated as either `m` or `n`.
         'm' => Some('n'),
         'w' => Some('v'),
         'z' => Some('j'),

@@ -6,53 +6,54 @@ use ops_api::{NamedCandidates, prepare::registrations::FieldChange};
 use protocol::ids::CandidateId;
 use serde::Serialize;
 
-/// What the good rows of a file would do.
+/// What importing the valid rows of a file would do.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct Summary {
-    /// In the order in which the import names them.
+    /// One summary per exam, in the order in which the import names them.
     pub exams: Vec<ExamSummary>,
-    /// How many different people the rows are about.
+    /// The number of distinct people in the rows.
     pub people: usize,
-    /// How many of them get an access code that is made now. With none, there is no codes file.
+    /// The number of people who get a newly generated access code. If it is 0, there is no codes file.
     pub codes_needed: usize,
-    /// Those whose present access code stops working.
+    /// The people whose current access code stops working.
     pub replaced_codes: NamedCandidates,
-    /// Rows that are skipped, because they are for none of the import's exams.
+    /// The number of rows that are skipped because they are for none of the import's exams.
     pub for_other_exams: usize,
-    /// Each match of a row with the debarred or with a disqualification, in English. The row is imported all the same.
+    /// A message in English for each row that matches a debarment or a disqualification. The row is still imported.
     pub sanctioned: Vec<String>,
-    /// Each person who seems to have several applications for one exam, in the file or registered; in English.
+    /// A message in English for each person who seems to have several applications for one exam, in the file or already
+    /// registered.
     pub applied_twice: Vec<String>,
 }
 
-/// The same in one exam.
+/// What the import would do in one exam.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct ExamSummary {
     /// The exam's short name, such as `tet-1`.
     pub exam: String,
     /// The exam's title as candidates read it.
     pub title: String,
-    /// Not registered in it yet.
+    /// The number of people who are not yet registered for the exam.
     pub new: usize,
-    /// Registered with other data.
+    /// The number of registrations whose data changes.
     pub changed: usize,
-    /// Registered as the file says, but perhaps for their access code.
+    /// The number of registrations that already match the file, except perhaps for the access code.
     pub unchanged: usize,
-    /// Registered, and not named by the file. They stay as they are.
+    /// The number of registered people who are not in the file. Their registrations are left unchanged.
     pub not_in_file: u64,
-    /// For how many each field changes.
+    /// The number of registrations that change, by field name.
     pub fields: BTreeMap<String, usize>,
     /// The first 50 changes.
     pub examples: Vec<ChangedEntry>,
-    /// Those who were removed from this exam, and stay so.
+    /// The people in the file who were removed from this exam, and remain removed.
     pub removed: NamedCandidates,
-    /// How many have a name that is spelt otherwise in another exam or in the roster.
+    /// The number of people whose name is spelt differently in another exam or in the roster.
     pub other_names: usize,
-    /// The first 50 of them.
+    /// The first 50 differently spelt names.
     pub other_name_examples: Vec<OtherName>,
-    /// Those for whom the file has a value that was corrected by hand since. The corrections stay.
+    /// The people for whom the file has a value that has since been corrected by hand. The corrections are kept.
     pub kept_corrections: NamedCandidates,
-    /// Those whose admit card is no longer right afterwards.
+    /// The people whose admit card the import makes out of date.
     pub outdated_cards: NamedCandidates,
 }
 
@@ -74,8 +75,8 @@ pub struct OtherName {
     pub line: u64,
     /// The number of the candidate whom the row is about.
     pub number: CandidateId,
-    /// As the file has it.
+    /// The name as the file spells it.
     pub name: String,
-    /// As another exam or the roster has it.
+    /// The name as another exam or the roster spells it.
     pub other: String,
 }

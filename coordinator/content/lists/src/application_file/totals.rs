@@ -1,4 +1,4 @@
-//! Adds a checked file up to its [`Summary`](super::Summary).
+//! Computes the [`Summary`](super::Summary) of a checked file.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ use super::{
 };
 
 impl Plan {
-    /// Also drops the entries of refused rows.
+    /// Computes the summary, and drops the entries of refused rows.
     pub(super) fn sum_up(&mut self) {
         let mut registered = vec![0; self.file.meant.exams.len()];
         for entry in self
@@ -45,7 +45,7 @@ impl Plan {
         (self.summary.people, self.summary.replaced_codes) = (people.len(), replaced.into());
     }
 
-    /// The places of the people of good rows, in the order of the file.
+    /// Returns the indices in `people` of everybody who has a valid row, in file order.
     pub(super) fn taken_people(&self) -> BTreeSet<usize> {
         self.entries.iter().map(|entry| entry.person).collect()
     }

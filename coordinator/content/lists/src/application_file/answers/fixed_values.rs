@@ -1,5 +1,6 @@
-//! The values of categories, genders, disabilities, needs, sittings and other columns of yes or no. Their questions are doubts: without an
-//! answer, a category or a gender is taken as it is spelt, and any other unknown value is an error of its rows.
+//! Resolves the values of categories, genders, disabilities, needs, sittings and other yes/no columns. Questions about
+//! them are optional ("doubts"): without an answer, a category or gender is imported as it is spelt, and any other
+//! unknown value is an error in its rows.
 
 use std::{
     cmp::Reverse,
@@ -13,20 +14,21 @@ use ops_api::prepare::exams::ExamRow;
 use super::{Glossary, Question};
 use crate::application_file::suggest;
 
-/// The most doubts that are raised at once, and the most different values of a column that has fixed ones.
+/// The maximum number of doubts that are raised at once. A column with more distinct values than this is not checked
+/// for second spellings.
 const DOUBTS_MAX: usize = 100;
 
-/// The centre's bound for a category and a gender.
+/// The centre's limit on the length of a category or gender.
 const WORD_BYTES_MAX: usize = 64;
 
-/// One value of a column, as its first row spells it.
+/// One distinct value of a column: its spelling and line in the first row that has it, and its number of rows.
 struct Tally<'a> {
     value: &'a str,
     line: u64,
     rows: usize,
 }
 
-/// The topic of a column in which an unknown value is an error.
+/// Returns the topic of `column` if unknown values in that column are errors.
 pub(super) fn topic_of(column: &str) -> Option<Topic> {
     match column {
         "disability" => Some(Topic::Disability),
@@ -37,7 +39,8 @@ pub(super) fn topic_of(column: &str) -> Option<Topic> {
     }
 }
 
-/// The labels of the sittings that a list may name.
+/// Returns the labels (or else the numbers) of the sittings that a list may name: all but reserve, resit and cancelled
+/// sittings.
 pub(super) fn sittings(exam: &ExamRow) -> BTreeSet<String> {
     let planned = exam
         .sittings
@@ -55,7 +58,7 @@ pub(super) fn sittings(exam: &ExamRow) -> BTreeSet<String> {
 }
 
 impl Glossary<'_> {
-    /// What a value means that the importer does not know; see [`values::Explain`].
+    /// Resolves a value that the importer does not recognise, or else records a doubt; see [`values::Explain`].
     pub(crate) fn explain(&mut self, column: &'static str, value: &str, line: u64) -> Option<String> {
         let topic = topic_of(column)?;
         let means = self.word(topic, "", value, |means| values::is_known(column, means));
@@ -65,7 +68,8 @@ impl Glossary<'_> {
         means
     }
 
-    /// The number or title that a cell stands for, unless it is one itself.
+    /// Resolves `value` to a sitting's number or title. Returns `None` if it needs no translation, or if it is unknown,
+    /// in which case a doubt is recorded.
     pub(crate) fn sitting(&mut self, value: &str, exam: &ExamRow, line: u64) -> Option<String> {
         let is_sitting = |text: &str| {
             let mut names = exam.sittings.iter().flat_map(|row| [&row.title, &row.label]);
@@ -81,9 +85,9 @@ impl Glossary<'_> {
         means
     }
 
-    /// Takes the cells of a category or a gender with their lines, and gives the board's spelling by folded value. Doubts each other value
-    /// that looks like a second spelling.
-    /// Values are compared within this file and with the board's remembered answers, but not with earlier registrations.
+    /// Maps the folded values of a category or gender column to the board's spellings. `cells` yields each cell with
+    /// its line. Records a doubt for every other value that looks like a second spelling. Values are compared within
+    /// this file and with the board's remembered answers, but not with earlier registrations.
     pub(crate) fn spellings<'c>(
         &mut self,
         topic: Topic,
@@ -119,14 +123,16 @@ impl Glossary<'_> {
         meant
     }
 
-    /// The doubts so far, by topic and line.
+    /// Returns the doubts recorded so far, sorted by topic and line.
     pub(crate) fn doubts(&self) -> Vec<Question> {
         let mut all: Vec<Question> = self.doubts.values().cloned().collect();
         all.sort_by_key(|question| (question.topic, question.line));
         all
     }
 
-    /// `choices` are the spellings that the board has agreed to. Of the others, the plainest and then the most frequent joins them.
+    /// Records a doubt for each value in `open` that looks like a second spelling. `choices` starts as the spellings
+    /// that the board has agreed to. From each new group of similar values, the plainest and then the most frequent is
+    /// added to it.
     fn doubt_spellings(&mut self, topic: Topic, mut open: Vec<Tally<'_>>, mut choices: Vec<String>) {
         open.sort_by_key(|one| {
             (
@@ -162,7 +168,8 @@ impl Glossary<'_> {
         }
     }
 
-    /// What was answered or is remembered about a value, if that `fits`. It is empty for "none".
+    /// Returns the answered or remembered meaning of `value`, if `fits` accepts it. For a category, gender or sitting,
+    /// "none" yields an empty string.
     fn word(&mut self, topic: Topic, exam: &str, value: &str, fits: impl Fn(&str) -> bool) -> Option<String> {
         let read = |means: &str| match topic {
             Topic::Category | Topic::Gender | Topic::Sitting if is_nothing(means) => Ok(String::new()),

@@ -1,4 +1,4 @@
-//! Infers which exams a column of subjects is not for, where the board has not said so.
+//! Infers which exams a column of electives does not apply to, where the board has not said so.
 
 use std::collections::BTreeMap;
 
@@ -8,11 +8,13 @@ use super::Interpreter;
 use crate::application_file::suggest;
 
 impl Interpreter<'_> {
-    /// A form asks only those for a subject who applied for the paper that has subjects. Somebody who applied for both has one too.
+    /// Excludes a column of electives from the exams that it evidently does not apply to. An application form asks for
+    /// a subject only from those who applied for the paper that has subjects, which includes those who applied for both
+    /// papers.
     pub(super) fn infer_electives(&mut self) {
         let list = self.list;
         let is_open = |column: &Column| column.field == Field::Electives && column.only.is_empty();
-        // By header and exam value: whether any row has the cell filled.
+        // Whether any row fills the column, keyed by header and by the row's exam value.
         let mut filled: BTreeMap<&str, BTreeMap<Option<&str>, bool>> = BTreeMap::new();
         for row in &list.rows {
             let value = self.meant.exam_value(list, row);
@@ -64,7 +66,7 @@ impl Interpreter<'_> {
                 .iter()
                 .filter_map(|(value, is_filled)| Some((value.filter(|value| is_own(value))?, *is_filled)))
         };
-        // In an import of one exam, `Both` stands for it alone too, and says nothing.
+        // In an import of one exam, a value such as `Both` also resolves to that exam alone, so it proves nothing.
         let is_telling =
             |value: &str| self.exams.len() > 1 || suggest::spelt_exams(value, &self.exams, &[]).is_some();
         if own().any(|(value, is_filled)| is_filled && is_telling(value)) {

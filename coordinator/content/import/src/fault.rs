@@ -1,5 +1,5 @@
-//! What can be wrong with an imported file, where, and what to do. The importers collect these; the ops API sends
-//! [`RowError`] as JSON and `parikshactl` prints it.
+//! The errors of an import: what is wrong with a file, where, and what to do. The importers collect them. The
+//! operators' API sends [`RowError`] as JSON, and `parikshactl` prints it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,20 +10,21 @@ use protocol::wording::{and_more, first_few};
 use qti::{Refusal, Refusals, Remark};
 use serde::{Deserialize, Serialize};
 
-/// Errors that one import lists; more are only counted.
+/// The maximum number of errors that one import lists. Further errors are only counted.
 pub const ERRORS_MAX: usize = 10_000;
 
 /// One fault of an imported file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("{}{problem}", said_before(*line, column, place))]
 pub struct RowError {
-    /// The line in the file on which the row begins, from 1.
+    /// The line of the file on which the row begins, from 1. 0 if the error concerns the whole file.
     pub line: u64,
-    /// The column's name; empty where the whole row or file is meant.
+    /// The column's name. Empty if the error concerns the whole row or file.
     pub column: String,
     /// What is wrong and what to do.
     pub problem: String,
-    /// Where it is as the person's program names it, e.g. `Sheet "Final", D7`; empty for text files.
+    /// The location as the author's program shows it, such as `Sheet "Final", D7`. Empty if `line` says it all, as in a
+    /// CSV file.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub place: String,
 }
@@ -39,7 +40,7 @@ fn said_before(line: u64, column: &str, place: &str) -> String {
 }
 
 impl RowError {
-    /// Something that is said of a whole row, or with line 0 of the whole file.
+    /// Creates an error about a whole row, or about the whole file if `line` is 0.
     pub(crate) fn whole(line: u64, problem: String) -> Self {
         Self {
             line,
@@ -77,12 +78,12 @@ impl From<Remark> for RowError {
     }
 }
 
-/// Everything that is wrong with a file; never empty.
+/// Everything that is wrong with a file. Never empty when it is returned as an error.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ImportErrors {
-    /// By line, at most [`ERRORS_MAX`].
+    /// At most [`ERRORS_MAX`] errors, in the order of their lines.
     pub errors: Vec<RowError>,
-    /// How many more there are.
+    /// The number of further errors that are not listed.
     pub more: usize,
 }
 
@@ -106,7 +107,7 @@ impl ImportErrors {
         }
     }
 
-    /// Gives the value if nothing is wrong.
+    /// Returns `Ok(value)` if there are no errors, and otherwise `Err(self)`.
     pub(crate) fn or<T>(self, value: T) -> Result<T, Self> {
         if self.is_empty() { Ok(value) } else { Err(self) }
     }
@@ -115,7 +116,7 @@ impl ImportErrors {
         self.errors.len() + self.more
     }
 
-    /// Whether nothing is wrong.
+    /// Returns whether there are no errors.
     pub fn is_empty(&self) -> bool {
         self.errors.is_empty()
     }
@@ -149,10 +150,10 @@ impl fmt::Display for ImportErrors {
 
 impl std::error::Error for ImportErrors {}
 
-/// A kind of fault, in the words of whoever made the file.
+/// A kind of fault, with a message worded for the author of the file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Problem {
-    // The file.
+    // Faults of the file and its layout.
     #[error("the file has {bytes} bytes, at most {max} are read; split it")]
     FileTooLarge { bytes: usize, max: usize },
     #[error("the file is empty; nothing to import")]
@@ -221,7 +222,7 @@ pub(crate) enum Problem {
         "has a sign that programs make of (C) or (R) while one types (`{0}`); undo that (Ctrl+Z) if the letter is meant"
     )]
     SignInstead(String),
-    // What was lost before.
+    // Data that was damaged before the import, and files that are malformed or too large.
     #[error(
         "is question marks alone: the text was lost when the file was saved; save the workbook as `CSV UTF-8`, or import the workbook itself"
     )]
@@ -270,7 +271,7 @@ pub(crate) enum Problem {
     TooManyWorkbookRows(usize),
     #[error("the names of the columns are repeated too often; keep them in the first line only")]
     RepeatedHeader,
-    // The header.
+    // Faults of the header row.
     #[error("the first line must name the columns ({0})")]
     NoHeader(&'static str),
     #[error("the column is missing; the first line must name it ({0})")]
@@ -281,7 +282,7 @@ pub(crate) enum Problem {
     BlueprintCount,
     #[error("the column is missing, and this candidate is not registered yet; add it")]
     NewWithoutColumn,
-    // Rows.
+    // Faults of rows and cells.
     #[error("the row has {held} columns, at most {max} are read; check its commas")]
     RowTooWide { held: usize, max: usize },
     #[error("the row has {held} columns, the first line names {named}; check its commas and quotes")]
@@ -302,7 +303,7 @@ pub(crate) enum Problem {
     },
     #[error("{0}")]
     Marks(#[from] qti::marks::NotMarks),
-    // Items.
+    // Faults of questions and keys.
     #[error("option {0} is empty but option {1} is not; options follow each other without a gap from A")]
     OptionGap(char, char),
     #[error(
@@ -411,7 +412,7 @@ pub(crate) enum Problem {
     Message(String),
     #[error("options {0} and {1} say the same; check that the question is meant so")]
     SameOptions(char, char),
-    // Rosters.
+    // Faults of rosters and other lists.
     #[error("the district `{given}` is not known; known are: {known}. Add it first or correct its name")]
     UnknownDistrict { given: String, known: String },
     #[error(
@@ -455,8 +456,8 @@ impl Problem {
     }
 }
 
-/// Reports a fault of the whole file once, on its first line: a wrong encoding, or the same fault in most rows. `good_rows` counts the
-/// rows without an error.
+/// Merges errors that affect the whole file into one, on the first affected line. These are a wrong encoding, and the
+/// same fault in most rows. `good_rows` is the number of rows without an error.
 pub fn condensed(errors: Vec<RowError>, good_rows: usize) -> Vec<RowError> {
     let encoding = [Problem::NotUtf8, Problem::WrongLetters].map(|problem| problem.to_string());
     let rows = good_rows
@@ -465,7 +466,7 @@ pub fn condensed(errors: Vec<RowError>, good_rows: usize) -> Vec<RowError> {
             .map(|error| error.line)
             .collect::<BTreeSet<_>>()
             .len();
-    // The errors of a long file are cut off, so they never reach half of its rows.
+    // The threshold is capped, because a long file's errors are truncated and would never reach half of its rows.
     let most = (rows / 2).clamp(2, ERRORS_MAX / 10);
     let key = |error: &RowError| (error.column.clone(), error.problem.clone());
     let mut lines: BTreeMap<_, Vec<u64>> = BTreeMap::new();
@@ -482,13 +483,13 @@ pub fn condensed(errors: Vec<RowError>, good_rows: usize) -> Vec<RowError> {
     once.collect()
 }
 
-/// Such as `line 3`, or `lines 3, 4, 9`. Those beyond the tenth are only counted.
+/// Formats line numbers as `line 3` or `lines 3, 4, 9`. Lines beyond the tenth are only counted.
 pub fn lines_in_words(lines: &[u64]) -> String {
     let word = if lines.len() == 1 { "line" } else { "lines" };
     format!("{word} {}", first_few(lines, 10))
 }
 
-/// The beginning of a cell, short enough to stand in a sentence.
+/// Truncates `cell` so that it can be quoted in a message.
 pub(crate) fn excerpt(cell: &str) -> String {
     const CHARS: usize = 30;
     let mut text: String = cell.chars().take(CHARS).collect();

@@ -1,4 +1,5 @@
-//! Files before any format is read: their bytes as text, the pictures beside them, and a folder as one archive.
+//! File handling that is independent of the format: decoding text, finding the pictures next to a file, and packing a
+//! folder into an archive.
 
 pub mod beside;
 pub mod folder;

@@ -1,5 +1,5 @@
-//! A file of any format: which format it is, the paper that it makes, and what a person is told of it. The importers are chosen here, and
-//! none of them calls back.
+//! The entry points for a file of any format: detecting the format, building the paper, and reporting on it. These
+//! modules choose the importer, and no importer calls back into them.
 
 pub mod bank;
 mod document_set;

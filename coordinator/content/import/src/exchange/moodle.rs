@@ -1,6 +1,6 @@
-//! Questions in Moodle's XML. `parikshactl paper check` and [`crate::paper`] call it. Read are multichoice, truefalse,
-//! shortanswer, numerical, matching, essay, description and category; every other type is refused by its name. Files
-//! within the questions are kept, for the pictures that a text shows.
+//! Parses questions in Moodle XML. `parikshactl paper check` and [`crate::paper`] call it. The supported types are
+//! multichoice, truefalse, shortanswer, numerical, matching, essay, description and category. Any other type is refused
+//! with an error that names it. Embedded files are kept, because texts may show them as pictures.
 
 mod answers;
 mod texts;
@@ -20,10 +20,10 @@ use crate::{
     files::text_file,
 };
 
-/// Tags of one question.
+/// The maximum number of tags kept for one question.
 const TAGS_MAX: usize = 50;
 
-/// Reads a file; its texts are in this language.
+/// Parses a Moodle XML file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     text_file::check_markup(bytes)?;
     let root =
@@ -62,14 +62,16 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     drafts.not_empty()
 }
 
-/// The exercise in a name such as `R2 Q1 : speed`, by which R/exams calls its second version.
+/// Returns the category and exercise of a question that R/exams generated. A name such as `R2 Q1 : speed` means version
+/// 2 of that exercise.
 fn exercise(draft: &Draft) -> Option<(Option<String>, String)> {
     let (version, name) = draft.title.as_deref()?.strip_prefix('R')?.split_once(" Q")?;
     let is_version = version.parse::<u16>().is_ok() && name.split_once(" : ")?.0.parse::<u16>().is_ok();
     is_version.then(|| (draft.category.clone(), name.to_owned()))
 }
 
-/// In Moodle a student gets one version of an exercise, so a paper must not have them all.
+/// Keeps only the first version of each R/exams exercise. In Moodle a student gets one version, so a paper must not ask
+/// them all.
 fn keep_first_versions(drafts: &mut Vec<Draft>) {
     const ADVICE: &str = "and the others are left out; rename them to ask them all";
     let mut counts = BTreeMap::new();
@@ -87,7 +89,7 @@ fn keep_first_versions(drafts: &mut Vec<Draft>) {
     });
 }
 
-/// The trimmed text of an element inside, cut where no name is longer.
+/// Returns the trimmed text of the child element `name`, truncated to [`PASSAGE_CHARS_MAX`] characters.
 fn own_text(element: &Element, name: &str) -> String {
     let text = element.first(name).map(Element::text).unwrap_or_default();
     text.trim().chars().take(PASSAGE_CHARS_MAX).collect()
@@ -134,13 +136,14 @@ fn interaction(element: &Element, language: &str) -> Result<Interaction, Reason>
     }
 }
 
-/// Moodle's `penalty` is taken for another try, which there is not here; only the grade counts.
+/// Reads the question's `defaultgrade`. Moodle's `penalty` is ignored, because it applies to repeated tries, which
+/// Pariksha does not have.
 fn marks(element: &Element) -> Result<Marks, Reason> {
     let text = own_text(element, "defaultgrade");
     if text.is_empty() {
         return Ok(Marks::ONE);
     }
-    // Moodle writes seven places.
+    // Moodle writes seven decimal places, so trim the trailing zeros.
     let shortened = match text.split_once('.') {
         Some((whole, places)) => format!("{whole}.{}", places.trim_end_matches('0')),
         None => text,

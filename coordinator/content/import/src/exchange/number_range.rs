@@ -1,4 +1,4 @@
-//! Ranges of accepted numbers from their texts.
+//! Parses ranges of accepted numbers.
 
 use qti::number::Number;
 
@@ -8,7 +8,7 @@ pub(crate) fn exactly(text: &str) -> Result<NumberRange, Reason> {
     number(text).map(NumberRange::Exactly)
 }
 
-/// A number and how far it may be off.
+/// Parses a number with its tolerance.
 pub(crate) fn within(text: &str, tolerance: &str) -> Result<NumberRange, Reason> {
     let range = NumberRange::Within {
         number: number(text)?,
@@ -19,12 +19,11 @@ pub(crate) fn within(text: &str, tolerance: &str) -> Result<NumberRange, Reason>
     if is_negative {
         return Err(Reason::EmptyRange(text.trim().to_owned()));
     }
-    // Computed once here, so that it is known to be computable.
+    // Compute the bounds once here, so that later code can rely on them being computable.
     range.bounds().ok_or_else(|| Reason::number(text))?;
     Ok(range)
 }
 
-/// From one number to another.
 pub(crate) fn between(from: &str, to: &str) -> Result<NumberRange, Reason> {
     let (least, greatest) = (number(from)?, number(to)?);
     if least > greatest {

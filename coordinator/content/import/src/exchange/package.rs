@@ -1,5 +1,5 @@
-//! A QTI package, or one item alone, becomes a paper and its answer key: whole ([`paper`]), or without the items that cannot be
-//! delivered ([`paper_partly`]). What a package is made of is [`qti`]'s.
+//! Converts a QTI package or a single item into a paper and its answer key. [`paper`] imports all of it or nothing, and
+//! [`paper_partly`] leaves out the items that cannot be delivered. The [`qti`] crate parses the package itself.
 
 #[cfg(test)]
 mod right_answer_tests;
@@ -17,17 +17,17 @@ use crate::{
     question::questions::{Imported, sections_of},
 };
 
-/// What could be imported, and what was not.
+/// The result of a partial import.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartlyImported {
-    /// The items that can be delivered.
+    /// The paper and key of the items that can be delivered.
     pub imported: Imported,
-    /// The others; none for a faultless package.
+    /// The items that were refused. Empty for a faultless package.
     pub refused: Refusals,
 }
 
-/// Imports a package whole, or not at all. The language is that of the files; the given one where they name none. Without a
-/// title it has the test's.
+/// Imports a package whole, or not at all. `language` applies where the files name none. If `title` is empty, the QTI
+/// test's own title is used.
 pub fn paper(package: &Package, language: &str, title: &str) -> Result<Imported, Refusals> {
     let partly = paper_partly(package, language, title)?;
     if partly.refused.is_empty() {
@@ -37,7 +37,8 @@ pub fn paper(package: &Package, language: &str, title: &str) -> Result<Imported,
     }
 }
 
-/// Imports the items that can be delivered and lists the others. Fails when there is none, or the test is wrong as a whole.
+/// Imports the items that can be delivered, and lists the others. Fails if none can be delivered, or if the test as a
+/// whole is invalid.
 pub fn paper_partly(package: &Package, language: &str, title: &str) -> Result<PartlyImported, Refusals> {
     let assembled = assemble(package, language, title)?;
     let key = AnswerKey {
@@ -63,7 +64,7 @@ pub fn paper_partly(package: &Package, language: &str, title: &str) -> Result<Pa
     })
 }
 
-/// The key of an item that is judged so.
+/// Builds an item's key from its scoring rules. An item without rules is marked by hand.
 fn item_key(judged: Judged) -> ItemKey {
     let key = judged.rules.map_or(Key::ByHand, Key::Program);
     ItemKey::new(key, judged.marks, Marks::ZERO)

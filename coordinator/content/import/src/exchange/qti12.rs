@@ -1,5 +1,6 @@
-//! Questions in QTI 1.2, as Canvas and text2qti write it. [`crate::paper`] and [`crate::report`] call it. The format shares only its
-//! name with QTI 2 and 3, so its items become drafts like those of Moodle. Scoring rules that a draft cannot express are refused.
+//! Parses questions in QTI 1.2, as Canvas and text2qti write it. [`crate::paper`] and [`crate::report`] call it. The
+//! format shares only its name with QTI 2 and 3, so its items become drafts, as Moodle's do. Scoring rules that a draft
+//! cannot express are refused.
 
 mod answers;
 mod fault;
@@ -19,7 +20,7 @@ use crate::{
     files::text_file,
 };
 
-/// Elements beside the items that change nothing of what a question shows or brings.
+/// Sibling elements of items that affect neither what a question shows nor how it is scored.
 const IGNORED: [&str; 10] = [
     "assessmentmetadata",
     "sectionmetadata",
@@ -36,10 +37,10 @@ const IGNORED: [&str; 10] = [
 const BLACKBOARD: &str =
     ". Of a Blackboard pool only plain choices are read; for the rest, export it as a QTI 2.1 package";
 
-/// What a question group says of its items: the points that replace their own, or why they are refused.
+/// The effect of a question group on its items: marks that replace their own, or the reason why they are refused.
 type Group = Result<Option<qti::marks::Marks>, Fault>;
 
-/// Reads a file; its texts are in this language.
+/// Parses a QTI 1.2 file whose texts are in `language`.
 pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     text_file::check_markup(bytes)?;
     let root = xml::parse(bytes).map_err(|error| Refusal {
@@ -63,7 +64,7 @@ pub fn read(bytes: &[u8], language: &str) -> Result<Drafts, Refusal> {
     drafts.not_empty()
 }
 
-/// Adds the items below an element. The XML reader's limit on depth bounds the recursion.
+/// Adds the items below `parent` to `drafts`. The XML reader's depth limit bounds the recursion.
 fn collect(parent: &Element, group: &Group, language: &str, drafts: &mut Drafts) -> Result<(), Refusal> {
     for element in parent
         .elements()

@@ -1,4 +1,4 @@
-//! Pictures that lie beside a file of questions: in its folder, or in the archive that it was packed in.
+//! Finds the pictures stored next to a file of questions, in its folder or in the archive that contains it.
 
 use std::collections::BTreeMap;
 
@@ -6,14 +6,14 @@ use qti::archive::Archive;
 
 use crate::draft::{AttachedFile, Draft, Passage};
 
-/// Finds a file by the name that a text has for it: a plain name or a path below the folder of the questions' file.
-/// Only the reader of QTI 1.2 asks for `../name`, because its packages keep their pictures there.
+/// Looks up a file by the name that a question uses for it: a plain name, or a path below the folder of the questions'
+/// file. Only the QTI 1.2 reader asks for `../name`, because its packages keep their pictures there.
 pub type Beside<'a> = &'a dyn Fn(&str) -> Option<Vec<u8>>;
 
-/// How the names of pictures end.
+/// The file extensions of pictures.
 const PICTURES: [&str; 6] = [".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg"];
 
-/// Whether a word is the name of a picture.
+/// Returns whether `name` has the file extension of a picture.
 pub(crate) fn is_picture(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     PICTURES
@@ -21,7 +21,8 @@ pub(crate) fn is_picture(name: &str) -> bool {
         .any(|ending| name.len() > ending.len() && name.ends_with(ending))
 }
 
-/// A file of an archive by its name in a folder (`paper/`); capitals do not matter, as on the machines where such files are made.
+/// Looks up `name` in `folder` (such as `paper/`) of an archive. Falls back to ignoring case, as the computers on which
+/// such files are made do.
 pub(crate) fn held_beside<'a>(archive: &'a Archive, folder: &str, name: &str) -> Option<&'a [u8]> {
     let path = match name.strip_prefix("../") {
         Some(name) => format!(
@@ -36,12 +37,13 @@ pub(crate) fn held_beside<'a>(archive: &'a Archive, folder: &str, name: &str) ->
         .or_else(|| like_it().map(|(_, content)| content))
 }
 
-/// Nothing lies beside a file that stands alone.
+/// The [`Beside`] lookup for a standalone file. It never finds anything.
 pub(crate) fn nothing(_: &str) -> Option<Vec<u8>> {
     None
 }
 
-/// Gives questions the pictures that they show and do not bring with them. One that many of them show is held once.
+/// Attaches to each draft the pictures that it refers to but does not embed. A picture that many drafts show is stored
+/// only once.
 pub(crate) fn attach<'a>(drafts: impl IntoIterator<Item = &'a mut Draft>, beside: Beside<'_>) {
     let mut found: BTreeMap<String, Option<AttachedFile>> = BTreeMap::new();
     for draft in drafts {

@@ -1,5 +1,5 @@
-//! A folder's files as one archive, to be sent or read as a package. `parikshactl` packs with it what it imports; nothing
-//! here touches a disk.
+//! Packs a folder's files into one archive, to be sent or read as a package. `parikshactl` uses it for the folders that
+//! it imports. Nothing here accesses the disk.
 
 use std::{
     collections::BTreeMap,
@@ -8,7 +8,7 @@ use std::{
 
 use zip::{CompressionMethod, ZipWriter, write::SimpleFileOptions};
 
-/// Packs files by their paths, which use `/`. The same files give the same bytes.
+/// Builds a zip archive from files keyed by their `/`-separated paths. The same files always produce the same bytes.
 pub fn packed(files: &BTreeMap<String, Vec<u8>>) -> std::io::Result<Vec<u8>> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     let options = SimpleFileOptions::default().compression_method(CompressionMethod::Deflated);

@@ -1,17 +1,17 @@
-//! A text file's bytes as text, within a bound and with its encoding known. The importers of text formats begin here.
+//! Decodes a text file, after checking its size and its encoding. The importers of text formats begin here.
 
 use std::borrow::Cow;
 
 use crate::drafts::{Reason, Refusal, refused_file};
 
-/// The greatest text file of questions: ten thousand long ones. Pictures are not in these formats.
+/// The maximum size of a text file of questions, enough for ten thousand long ones. These formats contain no pictures.
 pub const TEXT_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// Tags of one file, its own and those in its texts: what they cost is not seen in the file's size. Twenty in each of five
-/// thousand questions' ten texts.
+/// The maximum number of XML and HTML tags in one file, including escaped ones. Their parsing cost is not apparent from
+/// the file's size. The limit allows five thousand questions with ten texts of twenty tags each.
 const TAGS_MAX: usize = 1_000_000;
 
-/// Refuses a file with more markup than questions have, before any of it is read.
+/// Refuses a file with more than [`TAGS_MAX`] tags, before any of it is parsed.
 pub(crate) fn check_markup(bytes: &[u8]) -> Result<(), Refusal> {
     let plain = bytes.split(|byte| *byte == b'<').skip(1).count();
     let escaped = bytes.windows(4).filter(|window| window == b"&lt;").count();
@@ -21,7 +21,7 @@ pub(crate) fn check_markup(bytes: &[u8]) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// The text without a byte order mark, lines ended by `\n`.
+/// Decodes UTF-8 text, removes the byte order mark, and normalises line ends to `\n`.
 pub(crate) fn text(bytes: &[u8]) -> Result<Cow<'_, str>, Refusal> {
     if bytes.len() > TEXT_BYTES_MAX {
         return Err(refused_file(&Reason::TooLarge {

@@ -1,4 +1,4 @@
-//! A file as a bank to draw papers from: its questions with their tags, in as many papers as they need.
+//! Imports a file as a question bank. Its questions keep their tags, and are split over as many papers as they need.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,13 +17,13 @@ use crate::{
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Bank {
-    /// At least one part, in the file's order. The first has the file's warnings.
+    /// At least one part, in the file's order. The first part has the file's warnings.
     pub parts: Vec<Part>,
-    /// Why the other questions were left out; empty for a faultless file.
+    /// The errors of the questions that were left out. Empty for a faultless file.
     pub errors: ImportErrors,
 }
 
-/// As many of a bank's questions as make a valid paper.
+/// A share of a bank's questions that is small enough to form a valid paper.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Part {
@@ -33,7 +33,8 @@ pub struct Part {
     pub tags: BTreeMap<ItemNo, BTreeSet<(String, String)>>,
 }
 
-/// Reads up to [`DRAFTS_MAX`] questions. A file that fits one paper gives the paper and errors of [`paper::read_with_decisions`].
+/// Reads up to [`DRAFTS_MAX`] questions. For a file that fits into one paper, the paper and errors are the same as from
+/// [`paper::read_with_decisions`].
 pub fn read(
     source: paper::Source<'_>,
     options: &Options,
@@ -42,7 +43,7 @@ pub fn read(
     read_with_files(source, &beside::nothing, options, decisions)
 }
 
-/// Like [`read`], for a file whose pictures lie beside it.
+/// Like [`read`], but also looks up pictures through `beside`.
 pub fn read_with_files(
     source: paper::Source<'_>,
     beside: beside::Beside<'_>,
@@ -66,7 +67,7 @@ pub fn read_with_files(
 }
 
 impl Bank {
-    /// The parts, if no question was left out.
+    /// Returns the parts, or the errors if any question was left out.
     pub fn whole(self) -> Result<Vec<Part>, ImportErrors> {
         if self.errors.is_empty() {
             Ok(self.parts)

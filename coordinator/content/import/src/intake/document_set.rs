@@ -1,5 +1,5 @@
-//! The documents that make one paper, and that paper. `paper` and `report` both come here, so that a check joins and compares
-//! exactly as an import does.
+//! Collects the documents that make up one paper, and builds that paper. Both `paper` and `report` use this module, so
+//! that a check joins and compares documents exactly as an import does.
 
 use protocol::{ids::ItemNo, limits::ITEMS_MAX};
 use qti::archive::{Archive, ArchiveLimits};
@@ -18,15 +18,15 @@ use crate::{
     },
 };
 
-/// Why decisions are refused with a file of another format.
+/// The error message for decisions that are given with a file that is not a document.
 pub(crate) const NO_DOCUMENT: &str =
     "decisions apply only to a paper in Word or plain text; leave them out for this file";
 
 pub(crate) struct DocumentSet<'a> {
     pub(crate) files: Vec<(File<'a>, Format)>,
-    /// What the documents may unpack to.
+    /// The maximum total size of the documents after decompression.
     unpacked_bytes: usize,
-    /// Documents beside them in formats that are not read.
+    /// The paths of other documents in the archive whose formats are not supported.
     unread: Vec<&'a str>,
 }
 
@@ -56,7 +56,8 @@ impl<'a> DocumentSet<'a> {
         }
     }
 
-    /// The documents of an archive with their files of keys; `None` if it has none, or has questions in another format.
+    /// Collects the documents of an archive and their key files. Returns `None` if it has no documents, or has
+    /// questions in another format.
     pub(crate) fn of_archive(archive: &'a Archive) -> Option<Self> {
         let (mut files, mut unread) = (Vec::new(), Vec::new());
         for (path, bytes) in archive.files() {
@@ -80,7 +81,7 @@ impl<'a> DocumentSet<'a> {
                 .iter()
                 .all(|(file, format)| *format == Format::Aiken && language_of(file.name).is_some());
         let has_documents = are_translations || files.iter().any(|(_, format)| format.is_document());
-        // Each workbook unpacks within a bound of its own, so there is only one.
+        // Each workbook has its own decompression limit, so at most one is allowed.
         let mut tables = files
             .iter()
             .filter(|(file, _)| file.container == Container::Table);
@@ -97,7 +98,8 @@ impl<'a> DocumentSet<'a> {
         })
     }
 
-    /// Whether the files are rather several papers: more than one holds questions, and their names say no different languages.
+    /// Returns whether the files are several papers rather than one: there are too many, or several contain questions
+    /// and their names do not give different languages.
     pub(crate) fn is_bank(&self) -> bool {
         if self.files.len() > FILES_MAX {
             return true;
@@ -159,7 +161,7 @@ impl<'a> DocumentSet<'a> {
         }
     }
 
-    /// The questions with their headings as tags; `None` if the documents are no paper.
+    /// Returns the questions with their headings as tags. `None` if the documents do not form a paper.
     pub(crate) fn tagged_drafts(&self, language: &str, options: &Options) -> Option<Drafts> {
         let mut joined = self.read(language, options, &Decisions::default()).ok()?;
         let mut drafts = std::mem::take(&mut joined.drafts);
@@ -215,7 +217,7 @@ impl<'a> DocumentSet<'a> {
     }
 }
 
-/// Whether items can have the document's numbers, by which corrections of the key name them.
+/// Returns whether the items can keep the document's question numbers. Key corrections refer to items by those numbers.
 pub(crate) fn keeps_numbers(joined: &Joined) -> bool {
     let numbers = || joined.origins.iter().map(|origin| usize::from(origin.number));
     numbers().is_sorted_by(|one, next| one < next)
@@ -230,7 +232,7 @@ pub(crate) fn item_no(origin: &Origin, line: u64, keeps_numbers: bool) -> ItemNo
     })
 }
 
-/// Checks the drafts and makes items of them. The errors and warnings name drafts by their lines.
+/// Validates the drafts and converts them to items. The errors and warnings refer to drafts by their `line`.
 pub(crate) fn questions(joined: &Joined) -> Questions {
     let mut questions = Questions::default();
     let mut findings = check::of_documents(&joined.drafts);
@@ -269,7 +271,7 @@ pub(crate) fn questions(joined: &Joined) -> Questions {
     questions
 }
 
-/// The reader's own notes, then the later ones about its drafts.
+/// Returns the document reader's notes `own`, followed by the errors in `later` converted to notes.
 pub(crate) fn notes<'a>(
     joined: &'a Joined,
     own: &'a [Note],
@@ -282,12 +284,14 @@ pub(crate) fn notes<'a>(
     own.iter().cloned().chain(later)
 }
 
-/// Whether a finding makes sense for a document, which says itself how far a passage reaches.
+/// Returns whether a finding applies to a document. The advice about lone passages does not, because a document states
+/// which questions a passage covers.
 pub(crate) fn applies(finding: &Finding) -> bool {
     !finding.problem.ends_with(check::LONE_PASSAGE_ADVICE)
 }
 
-/// A message about a draft, with places in the documents instead of the drafts' lines.
+/// Converts a message about the draft with this `line` to a note, replacing draft lines with locations in the
+/// documents.
 pub(crate) fn located(joined: &Joined, line: u64, message: &str) -> Note {
     let place = joined
         .origin(line)

@@ -1,5 +1,5 @@
-//! Which format a file has, from its name and its first bytes; or what it is instead, or what could not be told. Importers
-//! are chosen by it; it never says that a file is good.
+//! Detects a file's format from its name and its first bytes, or explains why it is not a file of questions. The result
+//! selects the importer, and does not mean that the file is valid.
 
 use std::str::FromStr;
 
@@ -14,16 +14,16 @@ use crate::{
 };
 use qti::xml::{qti_name, root_name};
 
-/// How many bytes from a file's beginning are looked at.
+/// The number of bytes at the beginning of a file that are used to detect its format.
 pub const HEAD_BYTES: usize = 64 * 1024;
 
 const MOODLE_BACKUP: &str = "this is a Moodle backup, which is not read; in Moodle, open the question bank, choose Export, and save it as Moodle XML";
 
-/// A format of questions.
+/// A file format for questions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Format {
-    /// Rows and columns as text.
+    /// A table as delimited text.
     Csv,
     /// Moodle's text format with answers in braces, read by [`crate::gift`].
     Gift,
@@ -35,46 +35,47 @@ pub enum Format {
     Qti12,
     /// One QTI item.
     QtiItem,
-    /// A QTI test: which items, in which order.
+    /// A QTI test, which lists its items in order.
     QtiTest,
-    /// The list of a QTI package's files.
+    /// The manifest that lists a QTI package's files.
     QtiManifest,
-    /// Another QTI file: a section, a stimulus, a fragment.
+    /// Any other QTI file, such as a section, a stimulus or a fragment.
     QtiPart,
-    /// A zip archive: a QTI package, or something else.
+    /// A zip archive, which may be a QTI package or a packed folder.
     Package,
     /// An Excel workbook.
     Xlsx,
-    /// A paper that a centre gave back.
+    /// A paper that a centre exported.
     Exported,
     /// A paper typed in Word.
     Docx,
-    /// A paper typed as plain text, in the same layouts.
+    /// A paper typed as plain text, in the same layouts as in Word.
     Text,
-    /// A document of Word 97 to 2003; it is refused with advice.
+    /// A Word 97 to 2003 document. It is refused with advice on converting it.
     Doc,
-    /// A document of LibreOffice; it is refused with advice.
+    /// A LibreOffice document. It is refused with advice on converting it.
     Odt,
 }
 
-/// What a file is.
+/// The result of detecting a file's format.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Recognised {
-    /// Questions in this format.
+    /// A file of questions in this format.
     Questions(Format),
-    /// Something else, in words.
+    /// A known kind of file that cannot be imported, with an explanation.
     Other(String),
-    /// What could not be told, and what to do.
+    /// A file whose format could not be detected, with advice on what to do.
     Unknown(String),
 }
 
 impl Format {
-    /// Whether it is a typed paper, which may be one of several files.
+    /// Returns whether this is a format of typed papers. Such a paper may consist of several files.
     pub fn is_document(self) -> bool {
         matches!(self, Self::Docx | Self::Text | Self::Doc | Self::Odt)
     }
 
-    /// The format once the whole file is known. Aiken and a typed paper cannot be told apart by their beginnings.
+    /// Returns the final format, given the whole file. Aiken and a typed paper cannot be told apart from their first
+    /// bytes alone.
     #[must_use]
     pub fn refined(self, bytes: &[u8]) -> Self {
         if self == Self::Aiken && document::is_beyond_aiken(bytes) {
@@ -84,12 +85,13 @@ impl Format {
         }
     }
 
-    /// The language that the name of a document says, as in `paper-mr.docx`. Callers that send a file without its name need it.
+    /// Returns the language given in a document's file name, as in `paper-mr.docx`. `None` for formats that are not
+    /// documents. Callers need it if they send a file without its name.
     pub fn language_of(self, name: &str) -> Option<&'static str> {
         document::language_of(name).filter(|_| self.is_document())
     }
 
-    /// The format's name as people know it.
+    /// Returns the format's name for display.
     pub fn name(self) -> &'static str {
         match self {
             Self::Csv => "CSV",
@@ -112,7 +114,7 @@ impl Format {
     }
 }
 
-/// A text that names no format.
+/// The error for a text that is not the name of a format.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "`{0}` is not a format; write docx, text, csv, xlsx, gift, aiken, moodle-xml, qti12, qti-item, exported or package (a zip)"
@@ -122,7 +124,7 @@ pub struct UnknownFormat(String);
 impl FromStr for Format {
     type Err = UnknownFormat;
 
-    /// As people write it, and as reports do.
+    /// Accepts the names used in reports, and common alternatives such as `word` and `zip`.
     fn from_str(text: &str) -> Result<Self, UnknownFormat> {
         Ok(match text.to_ascii_lowercase().as_str() {
             "csv" => Self::Csv,
@@ -144,7 +146,7 @@ impl FromStr for Format {
 }
 
 impl Format {
-    /// The name that [`Format::from_str`] reads, where a paper can be made of the format.
+    /// Returns the name that [`Format::from_str`] parses. `None` for formats from which no paper can be made.
     pub fn id(self) -> Option<&'static str> {
         Some(match self {
             Self::Csv => "csv",
@@ -165,7 +167,7 @@ impl Format {
     }
 }
 
-/// Recognises a file by its name and its first bytes (at most [`HEAD_BYTES`] are looked at).
+/// Detects a file's format from its name and at most the first [`HEAD_BYTES`] of its content.
 pub fn recognise(name: &str, head: &[u8]) -> Recognised {
     let head = &head[..head.len().min(HEAD_BYTES)];
     let ending = match name.rsplit_once('.') {
@@ -191,7 +193,7 @@ pub fn recognise(name: &str, head: &[u8]) -> Recognised {
         return Recognised::Other(save_as_docx("a Rich Text document (.rtf)"));
     }
     if head.starts_with(b"PK\x03\x04") {
-        // Whoever reads a table says what a document of another program is.
+        // An `.ods` file is passed to the table reader, which explains why it is not supported.
         return Recognised::Questions(match ending.as_str() {
             "xlsx" | "xlsm" | "ods" => Format::Xlsx,
             "docx" | "docm" | "doc" => Format::Docx,
@@ -211,13 +213,13 @@ pub fn recognise(name: &str, head: &[u8]) -> Recognised {
     }
     match ending.as_str() {
         "csv" => Recognised::Questions(Format::Csv),
-        // Even if it is damaged: a paper must not lose a language unnoticed.
+        // Treat even a damaged `.docx` as a document, so that a paper cannot lose a language unnoticed.
         "docx" => Recognised::Questions(Format::Docx),
         "doc" => Recognised::Other(save_as_docx("an old Word document (.doc)")),
         "gift" => Recognised::Questions(Format::Gift),
         "aiken" => Recognised::Questions(Format::Aiken),
         "xml" | "qti" => xml(head),
-        // Blackboard gives its pools this ending.
+        // Blackboard uses this extension for its question pools.
         "dat" if root_name(head).is_some_and(|root| root == "questestinterop") => xml(head),
         "txt" | "" => by_content(head, &ending),
         "zip" | "xlsx" => Recognised::Unknown(format!(
@@ -227,7 +229,7 @@ pub fn recognise(name: &str, head: &[u8]) -> Recognised {
     }
 }
 
-/// How to get the questions out of a file that may well have some, but is not read.
+/// Returns advice on getting the questions out of a file type that may contain some but is not supported.
 fn export_advice(ending: &str) -> Option<&'static str> {
     Some(match ending {
         "mbz" => MOODLE_BACKUP,
@@ -276,7 +278,7 @@ fn by_content(head: &[u8], ending: &str) -> Recognised {
     };
     let has_answers = |line: &str| {
         let line = line.trim();
-        // Braces alone say little of a file whose name says nothing.
+        // Braces alone are weak evidence of GIFT, so they count only in a `.txt` file.
         let has_braces = ending == "txt" && line.contains('{') && !line.starts_with("//");
         line.starts_with("::") || line.starts_with("$CATEGORY:") || has_braces
     };
@@ -294,7 +296,7 @@ fn by_content(head: &[u8], ending: &str) -> Recognised {
     }
 }
 
-/// The text at a file's beginning, whose last character may be cut.
+/// Decodes the beginning of a file as UTF-8, dropping a truncated last character.
 fn text_of(head: &[u8]) -> Result<&str, std::str::Utf8Error> {
     match std::str::from_utf8(head) {
         Err(error) if error.error_len().is_none() => std::str::from_utf8(&head[..error.valid_up_to()]),

@@ -1,5 +1,6 @@
-//! A paper from a file of any format: the one entry for whoever publishes, previews or tries out. What cannot be delivered
-//! as the file means it is an error; with a part of the errors, the rest is a paper all the same, if the caller wants it.
+//! Imports a paper from a file of any format. This is the single entry point for publishing, previewing and trying out
+//! a paper. Anything that cannot be delivered as the file intends is an error. If the errors affect only some
+//! questions, the caller may still take the rest as a paper.
 
 use protocol::{ids::ItemNo, limits::ITEMS_MAX};
 use qti::{
@@ -31,22 +32,22 @@ use crate::{
 /// A file of questions.
 #[derive(Clone, Copy)]
 pub struct Source<'a> {
-    /// Its name, which may say its format; empty where nobody knows it.
+    /// The file's name, which may indicate its format. Empty if it is unknown.
     pub name: &'a str,
     /// The whole file, not yet decoded.
     pub bytes: &'a [u8],
-    /// Its format, where somebody said it.
+    /// The file's format, or `None` to detect it.
     pub format: Option<Format>,
-    /// The language of formats that name none.
+    /// The language to assume if the file does not state one.
     pub language: &'a str,
     /// The paper's title.
     pub title: &'a str,
 }
 
-/// What was read of a file.
+/// The result of reading a file.
 pub(super) enum Content {
     Questions(Box<Collected>),
-    /// The format describes a whole paper.
+    /// A finished paper, from a format that describes whole papers.
     Paper(Box<PartlyImported>),
 }
 
@@ -67,17 +68,19 @@ pub fn read(source: Source<'_>) -> Result<Imported, ImportErrors> {
     read_partly(source)?.whole()
 }
 
-/// Imports the questions without a fault and lists the others. Fails when there is none, or the file is wrong as a whole.
+/// Imports the faultless questions, and lists the errors of the others. Fails if no question is faultless, or if the
+/// file as a whole is invalid.
 pub fn read_partly(source: Source<'_>) -> Result<PartlyImported, ImportErrors> {
     read_with_options(source, &beside::nothing, &Options::default())
 }
 
-/// Imports a file whole with the pictures that lie beside it, as its folder would be imported if it held no other questions.
+/// Like [`read`], but also looks up pictures through `beside`. The result is the same as importing the file's folder,
+/// if that had no other questions.
 pub fn read_with(source: Source<'_>, beside: Beside<'_>) -> Result<Imported, ImportErrors> {
     read_with_options(source, beside, &Options::default())?.whole()
 }
 
-/// As [`read_partly`], with the pictures beside the file and with what the person says about it.
+/// Like [`read_partly`], but with a lookup for pictures and with import options.
 pub fn read_with_options(
     source: Source<'_>,
     beside: Beside<'_>,
@@ -86,7 +89,8 @@ pub fn read_with_options(
     read_with_decisions(source, beside, options, &Decisions::default())
 }
 
-/// As [`read_with_options`], with what the setter decided about the lines of a document. A decision that does not fit is an error.
+/// Like [`read_with_options`], but applies the setter's decisions about the lines of a document. A decision that
+/// matches no line is an error.
 pub fn read_with_decisions(
     source: Source<'_>,
     beside: Beside<'_>,
@@ -99,7 +103,7 @@ pub fn read_with_decisions(
     }
 }
 
-/// Reads a file of any format. A table may have `rows_max` questions.
+/// Reads a file of any format. A table may have at most `rows_max` questions.
 pub(super) fn content(
     source: Source<'_>,
     beside: Beside<'_>,
@@ -161,7 +165,7 @@ pub(super) fn format_of(source: &Source<'_>) -> Result<Format, ImportErrors> {
     }
 }
 
-/// A code such as `mr`: it becomes a name in the paper.
+/// Checks that `language` is a code such as `mr`, because it becomes a key in the paper's texts.
 fn check_language(language: &str) -> Result<(), ImportErrors> {
     let is_code = (2..=3).contains(&language.len()) && language.bytes().all(|byte| byte.is_ascii_lowercase());
     if is_code {
@@ -208,7 +212,8 @@ fn of_drafts(read: Result<Drafts, Refusal>, source: &Source<'_>) -> Result<Colle
     })
 }
 
-/// A QTI package; or one file of another format with the pictures that it shows.
+/// Reads a zip archive. It may contain a paper's documents, a QTI package, or one file of another format with its
+/// pictures.
 fn of_package(
     source: &Source<'_>,
     options: &Options,
@@ -233,11 +238,11 @@ fn of_package(
         })
         .collect();
     if found.iter().any(|(_, format)| *format == Format::Qti12) {
-        // Its manifest only lists the quiz.
+        // The manifest of a QTI 1.2 package only lists the quiz.
         found.retain(|(_, format)| *format != Format::QtiManifest);
     }
     if found.iter().any(|(_, format)| *format != Format::Text) {
-        // Beside questions in another format, plain text is a note or a copy to print.
+        // Next to questions in another format, plain text is a note or a copy for printing.
         found.retain(|(_, format)| *format != Format::Text);
     }
     let is_qti = |format: Format| {

@@ -1,5 +1,5 @@
-//! What one file is worth, in the shape that `parikshactl paper check --json` prints: imported or refused and why, how
-//! many questions of which kind, what can be delivered today, and what a person should look at.
+//! The report on one file, as `parikshactl paper check --json` prints it. It says whether the file was imported and why
+//! not, how many questions of each kind it has, which of them can be delivered, and what a person should check.
 
 pub mod files;
 mod of_documents;
@@ -34,50 +34,51 @@ use crate::{
     tables::table::legacy_font,
 };
 
-/// The greatest archive that is opened, in bytes as it is stored.
+/// The maximum size of an archive before decompression.
 const PACKAGE_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// What became of a file. The names are part of the JSON that `parikshactl paper check` prints.
+/// The outcome of checking a file. The variant names are part of the JSON that `parikshactl paper check` prints.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
     /// Every question was read.
     Imported,
-    /// Some questions were refused by name.
+    /// Some questions were read, and the others are listed as refused.
     PartlyImported,
     /// Nothing was read.
     Refused,
-    /// It is no file of questions.
+    /// The file is not a file of questions.
     Skipped,
 }
 
-/// What is said of one file.
+/// The result of checking one file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct FileReport {
-    /// Its format, where one was recognised.
+    /// The file's format, if one was recognised.
     pub format: Option<Format>,
-    /// What became of it.
+    /// Whether the file was read wholly, partly or not at all.
     pub outcome: Outcome,
-    /// How many questions were read.
+    /// The number of questions that were read.
     pub items: usize,
-    /// How many of each kind.
+    /// The number of questions of each kind, by the kind's name.
     pub interactions: BTreeMap<String, usize>,
-    /// How many of them nodes can deliver today.
+    /// The number of questions that nodes can deliver.
     pub deliverable: usize,
-    /// What was not read; at most 200 are listed.
+    /// The questions or parts that were not read, with the reasons. At most 200 are listed.
     pub refused: Vec<Refusal>,
-    /// How many more were not read.
+    /// The number of further refusals that are not listed.
     pub more_refused: usize,
-    /// What was read and cannot be delivered today, by line; at most 200.
+    /// The questions that were read but cannot be delivered, by line. At most 200 are listed.
     pub undeliverable: Vec<Refusal>,
-    /// What a person should look at, by line.
+    /// The things that a person should check, by line.
     pub findings: Vec<Finding>,
-    /// Files that it names and cannot do without, as it names them: relative to its own folder, and never outside of it.
+    /// The other files that this file requires, as it names them. The paths are relative to its folder, and never lead
+    /// outside it.
     pub references: Vec<String>,
 }
 
 impl Format {
-    /// Gives the drafts of a file what belongs to them of the files around it.
+    /// Attaches the pictures stored next to the file to its drafts. For QTI 1.2 it also applies the quiz's settings.
     pub(crate) fn attach(self, drafts: &mut [Draft], beside: Beside<'_>) {
         if self == Self::Qti12 {
             qti12::attach(drafts, beside);
@@ -86,7 +87,7 @@ impl Format {
         }
     }
 
-    /// The greatest file of this format that is read, in bytes; nothing of a larger one needs to be read to refuse it.
+    /// Returns the maximum size of a file in this format. A larger file can be refused without reading any of it.
     pub fn bytes_max(self) -> usize {
         match self {
             Self::Csv | Self::Xlsx | Self::Docx | Self::Doc | Self::Odt => IMPORT_BYTES_MAX,
@@ -102,12 +103,12 @@ impl Format {
     }
 }
 
-/// Reads a file of this format and says what it is worth. Its texts are in this language, where the format names none.
+/// Checks a file in the given format. `language` is assumed if the file does not state one.
 pub fn report(format: Format, bytes: &[u8], language: &str) -> FileReport {
     report_beside(format, bytes, language, &beside::nothing)
 }
 
-/// The same for a file beside which others lie, such as its pictures.
+/// Like [`report`], but looks up neighbouring files such as pictures through `beside`.
 pub fn report_beside(format: Format, bytes: &[u8], language: &str, beside: Beside<'_>) -> FileReport {
     report_with_options(
         format,
@@ -154,7 +155,7 @@ fn report_with_options(
     }
 }
 
-/// Whether questions of this format can have tags.
+/// Returns whether questions in this format can have tags.
 pub(crate) fn has_tags(format: Format) -> bool {
     matches!(
         format,
@@ -162,7 +163,7 @@ pub(crate) fn has_tags(format: Format) -> bool {
     )
 }
 
-/// The questions of a file whose format makes drafts of them; the others are refused.
+/// Parses a file into drafts. Fails for formats whose importer does not produce drafts directly.
 pub(crate) fn drafts_of(
     format: Format,
     bytes: &[u8],
@@ -188,7 +189,8 @@ pub(crate) fn drafts_of(
     }
 }
 
-/// Warns of questions that were typed for a legacy font whose name an editor has removed. Tables refuse them column by column.
+/// Warns about questions that seem to be typed for a legacy font whose name an editor has removed. The table importer
+/// refuses such text itself, column by column.
 fn remark_on_fonts(mut read: Drafts) -> Drafts {
     let stem = |draft: &Draft| draft.stem.values().map(Passage::text).collect();
     let stems: Vec<String> = read.drafts.iter().map(stem).collect();
@@ -199,13 +201,14 @@ fn remark_on_fonts(mut read: Drafts) -> Drafts {
     read
 }
 
-/// Whether a [packed](crate::folder::packed) folder holds the documents of one paper, which must be checked together.
+/// Returns whether a [packed](crate::folder::packed) folder contains the documents of one paper, which must be checked
+/// together.
 pub fn is_one_paper(folder: &[u8]) -> bool {
     let archive = Archive::open(folder, ArchiveLimits::default());
     archive.is_ok_and(|archive| DocumentSet::of_archive(&archive).is_some_and(|set| !set.is_bank()))
 }
 
-/// Opens an archive and reads what is in it: a report for each file, by its path in the archive.
+/// Checks the files of a zip archive. Returns a report for each, with its path in the archive.
 pub fn package(bytes: &[u8], language: &str) -> Result<Vec<(String, FileReport)>, Refusal> {
     package_with_options(bytes, language, &Options::default(), &Decisions::default())
 }
@@ -234,7 +237,7 @@ fn package_with_options(
             .unwrap_or_default();
         let beside = |name: &str| held_beside(&archive, &folder, name);
         let mut report = match recognise(path, content) {
-            // Beside other formats a document is no part of the paper, and is not unpacked.
+            // Next to other formats a document is not part of the paper, so it is not unpacked.
             Recognised::Questions(format) if format.is_document() => {
                 FileReport::empty(Some(format), Outcome::Skipped)
             }
@@ -254,7 +257,7 @@ fn package_with_options(
 }
 
 impl FileReport {
-    /// A report without questions or findings.
+    /// Creates a report without questions or findings.
     pub fn empty(format: Option<Format>, outcome: Outcome) -> Self {
         Self {
             format,
@@ -270,14 +273,14 @@ impl FileReport {
         }
     }
 
-    /// A file that is refused whole.
+    /// Creates the report for a file that is refused as a whole.
     pub fn refused(format: Option<Format>, refusal: Refusal) -> Self {
         let mut report = Self::empty(format, Outcome::Refused);
         report.refused.push(refusal);
         report
     }
 
-    /// A file that was not read because it is larger than its format's bound.
+    /// Creates the report for a file that exceeds its format's size limit.
     pub fn too_large(format: Format, bytes: u64) -> Self {
         let reason = Reason::TooLarge {
             bytes: usize::try_from(bytes).unwrap_or(usize::MAX),
@@ -286,7 +289,7 @@ impl FileReport {
         Self::refused(Some(format), refused_file(&reason))
     }
 
-    /// A file of no known format: passed over where a folder is walked through.
+    /// Creates the report for a file of no known format. Such files are skipped when a folder is checked.
     pub fn skipped(recognised: Recognised) -> Self {
         let mut report = Self::empty(None, Outcome::Skipped);
         if let Recognised::Other(why) | Recognised::Unknown(why) = recognised {
@@ -334,7 +337,8 @@ impl FileReport {
         }
     }
 
-    /// Adds a finding for each named file that is not there. `is_there` is asked by the name without percent signs.
+    /// Adds a finding for each referenced file that is missing. `is_there` is called with the name as written, and then
+    /// percent-decoded.
     pub fn check_references(&mut self, is_there: impl Fn(&str) -> bool) {
         let missing = self.references.iter().filter(|name| {
             !is_there(name) && !qti::resolve_path("", name).is_some_and(|path| is_there(&path))
@@ -348,7 +352,8 @@ impl FileReport {
         self.findings.extend(found);
     }
 
-    /// Adds why an import refuses the file. Where its questions were read, they stay read and cannot be delivered.
+    /// Records the errors with which an import refused the file. If all its questions had been read, the errors are
+    /// listed as undeliverable instead of refused.
     pub fn refuse(&mut self, errors: ImportErrors) {
         self.more_refused += errors.more + errors.errors.len().saturating_sub(REFUSALS_MAX);
         let refusal = |error: RowError| Refusal {
@@ -366,7 +371,8 @@ impl FileReport {
         }
     }
 
-    /// Whether all of it can be delivered, and no finding blocks.
+    /// Returns whether nothing is refused or undeliverable, and no finding blocks the import. A skipped file counts as
+    /// good.
     pub fn is_good(&self) -> bool {
         let is_read = matches!(self.outcome, Outcome::Imported | Outcome::Skipped);
         is_read

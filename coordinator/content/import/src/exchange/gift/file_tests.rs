@@ -1,4 +1,4 @@
-//! The importer against parses of the same files by another program, compared field by field in meaning.
+//! Compares the importer's results, field by field, with another program's parses of the same files.
 
 use serde_json::{Value, json};
 
@@ -19,7 +19,7 @@ fn every_file_means_what_its_expected_parse_says() {
         }
         let expected = std::fs::read(path.with_extension("expected.json")).unwrap();
         let expected: Vec<Value> = serde_json::from_slice(&expected).unwrap();
-        // A category is a line of its own there; here each draft carries the one that it stands in.
+        // In the expected parse a category is a node of its own, whereas each draft carries its category.
         let categories: Vec<&Value> = expected
             .iter()
             .filter(|node| node["type"] == "Category")
@@ -48,8 +48,8 @@ fn every_file_means_what_its_expected_parse_says() {
     assert!(equal > 0 && differing.is_empty(), "{}", differing.join("\n"));
 }
 
-/// The fields that are compared: id, tags, type, title, stem (text and markup), whether the answer stands within it,
-/// general feedback, and the answers with fraction, text, markup and feedback.
+/// Returns the fields that are compared: id, tags, type, title, stem (text and markup), whether the answer is embedded
+/// in the stem, general feedback, and the answers with their fraction, text, markup and feedback.
 fn meaning(draft: &Draft) -> Value {
     let (kind, answers) = answers(&draft.interaction);
     json!({
@@ -184,7 +184,7 @@ fn expected_meaning(node: &Value) -> Value {
     })
 }
 
-/// A weight is what the answer brings; without one a right answer brings everything and another nothing.
+/// Converts an answer of the expected parse. Without a weight, a right answer earns 100 % and any other 0 %.
 fn expected_answer(choice: &Value, answer: &Value) -> Value {
     let percent = match &choice["weight"] {
         Value::Null if choice["isCorrect"] == true => "100".to_owned(),
@@ -216,7 +216,7 @@ fn expected_range(range: &Value) -> Value {
 
 fn expected_pair(pair: &Value) -> Value {
     let prompt = &pair["subquestion"];
-    // No text is no prompt.
+    // An empty text means that the pair has no prompt.
     let prompt = if prompt["text"] == "" {
         &Value::Null
     } else {

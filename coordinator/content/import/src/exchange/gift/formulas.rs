@@ -1,17 +1,19 @@
-//! TeX in GIFT. Both give a meaning to braces, `=` and backslashes. Moodle's exports escape them (`\\frac\{1\}\{2\}`), and people
-//! mostly do not. Each formula is brought to the escaped form before a line is read.
+//! Handles TeX in GIFT, where both give a meaning to braces, `=` and backslashes. Moodle's exports escape these
+//! characters (`\\frac\{1\}\{2\}`), but people mostly do not. Each formula is normalised to the escaped form before its
+//! line is parsed.
 
 use super::{rich::unescaped, starts::opens_answers};
 use crate::markup::tex;
 
-/// Commands after which `\{` is the bracket of a set, and begins no argument.
+/// Commands after which `\{` is the brace of a set, and not the start of an argument.
 const BEFORE_SETS: &str = "left big Big bigg bigl in notin cup cap subset subseteq supset supseteq setminus times div cdot ne neq to \
     rightarrow min max quad";
 
-/// Dollar signs and backslashes of a line that is searched for formulas; no question that can be shown has more.
+/// The maximum number of dollar signs and backslashes in a line that is searched for formulas. No question that can be
+/// shown has more.
 const SIGNS_MAX: usize = 100_000;
 
-/// The line with GIFT's escapes in its formulas.
+/// Returns `line` with GIFT's escapes added to its formulas.
 pub(super) fn escape(line: &str) -> String {
     if line.matches(['$', '\\']).count() > SIGNS_MAX {
         return line.to_owned();
@@ -29,7 +31,8 @@ pub(super) fn escape(line: &str) -> String {
     escaped + &line[from..]
 }
 
-/// Whether the signs in what looks like a formula are GIFT's own: `{=$5 =5$}`, `$x = {=3 ~4}$`.
+/// Returns whether the special characters in an apparent formula are really GIFT syntax, as in `{=$5 =5$}` and
+/// `$x = {=3 ~4}$`.
 fn crosses_answers(source: &str) -> bool {
     let mut depth = 0_usize;
     let has_commands = source.contains('\\');
@@ -59,7 +62,7 @@ fn escape_formula(formula: &str, escaped: &mut String) {
     let has_bare_commands =
         unescaped(formula).any(|(place, sign)| sign == '\\' && begins_word(&formula[place + 1..]));
     let is_doubled = formula.contains("\\\\") && !has_bare_commands;
-    // For each open `\{`, whether it is seen.
+    // For each unclosed `\{`, whether it is a visible set brace.
     let mut are_sets = Vec::new();
     let mut signs = formula.char_indices();
     while let Some((place, sign)) = signs.next() {
@@ -90,12 +93,14 @@ fn escape_formula(formula: &str, escaped: &mut String) {
     }
 }
 
-/// Whether this `\\` is half of an escaped one.
+/// Returns whether the `\\` between `before` and `after` is half of `\\\\`, which is TeX's row end already escaped for
+/// GIFT.
 fn is_half_of_row_end(before: &str, after: &str) -> bool {
     before.ends_with("\\\\") || after.starts_with("\\\\")
 }
 
-/// Whether a `\{` is meant to be seen, as in `A = \{1, 2\}`. As GIFT's escape it would be an invisible group.
+/// Returns whether a `\{` is meant as a visible brace, as in `A = \{1, 2\}`. Read as a GIFT escape, it would open an
+/// invisible TeX group.
 fn opens_set(before: &str, after: &str) -> bool {
     let before = before.trim_end();
     let stem = before.trim_end_matches(|letter: char| letter.is_ascii_alphabetic());

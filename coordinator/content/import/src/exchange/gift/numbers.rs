@@ -1,4 +1,4 @@
-//! The numeric answers of GIFT: `#3`, `#3:0.5`, `#1..5`, or several of them with weights and feedback.
+//! Parses the numeric answers of GIFT: `#3`, `#3:0.5`, `#1..5`, or several of them with weights and feedback.
 
 use super::rich::{Misplaced, find, unescaped};
 use crate::{
@@ -8,11 +8,11 @@ use crate::{
     gift::answer::{feedback, split},
 };
 
-/// Reads what stands behind the first `#`.
+/// Parses the text after the first `#`.
 pub(super) fn read(text: &str, markup: Markup) -> Result<Vec<AcceptedNumber>, Misplaced> {
     let body = text.trim();
     let is_listed = body.starts_with(['=', '~']);
-    // `3:0~#…`: the first number may stand without its sign before others, or before feedback to them.
+    // The first number may omit its `=` even if other answers or their feedback follow, as in `3:0~#…`.
     if !is_listed && unescaped(body).any(|(_, sign)| matches!(sign, '=' | '~')) {
         return read(&format!("={body}"), markup);
     }
@@ -30,7 +30,7 @@ pub(super) fn read(text: &str, markup: Markup) -> Result<Vec<AcceptedNumber>, Mi
     }
     let mut accepted = Vec::new();
     for answer in split(text)? {
-        // `~#…` is only feedback to every other number.
+        // `~#…` is not an answer, only the feedback for all other numbers.
         if !answer.is_right && answer.text.trim().is_empty() {
             continue;
         }

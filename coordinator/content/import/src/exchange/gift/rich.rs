@@ -1,25 +1,25 @@
-//! GIFT's texts: escapes, markups, and where a question's parts begin and end. All places are bytes from the beginning of
-//! the text that was given.
+//! Low-level parsing of GIFT text: escapes, markups, and the boundaries of a question's parts. All positions are byte
+//! offsets into the text that was passed in.
 
 use crate::{draft::Markup, drafts::Reason};
 
-/// What a backslash may stand before; before anything else it is a backslash.
+/// The characters that a backslash escapes. Before any other character, a backslash is literal.
 const ESCAPED: [char; 8] = ['~', '=', '#', '{', '}', ':', '\\', 'n'];
 
-/// A fault and its place.
+/// The byte offset of a fault, and the fault.
 pub(super) type Misplaced = (usize, Reason);
 
-/// A question without its name.
+/// A question without its name, split around its answers.
 pub(super) struct Cut<'a> {
     /// The stem before the answers.
     pub(super) before: &'a str,
-    /// Where the answers begin, and they; without the braces.
+    /// The byte offset of the answers and their text, without the braces.
     pub(super) answers: Option<(usize, &'a str)>,
-    /// What follows the answers.
+    /// The text after the answers.
     pub(super) after: &'a str,
 }
 
-/// The characters that no backslash stands before, each with its place.
+/// Returns the characters that are not escaped, each with its byte offset.
 pub(super) fn unescaped(text: &str) -> impl Iterator<Item = (usize, char)> {
     let mut characters = text.char_indices().peekable();
     std::iter::from_fn(move || {
@@ -34,14 +34,15 @@ pub(super) fn unescaped(text: &str) -> impl Iterator<Item = (usize, char)> {
     })
 }
 
-/// Where a sequence begins in which no character is escaped.
+/// Returns the offset of the first occurrence of `sequence` that does not begin with an escaped character.
 pub(super) fn find(text: &str, sequence: &str) -> Option<usize> {
     unescaped(text)
         .map(|(place, _)| place)
         .find(|place| text[*place..].starts_with(sequence))
 }
 
-/// The name between colons, and where what follows begins; `None` where it is not closed.
+/// Parses an optional `::name::`, and returns it with the offset of the text after it. Returns `None` if the name is
+/// not closed.
 pub(super) fn title(text: &str) -> Option<(Option<String>, usize)> {
     let start = text.len() - text.trim_start().len();
     let Some(named) = text[start..].strip_prefix("::") else {
@@ -53,7 +54,7 @@ pub(super) fn title(text: &str) -> Option<(Option<String>, usize)> {
     Some((title, start + 2 + end + 2))
 }
 
-/// Finds the answers from this place on.
+/// Splits the text from offset `from` around the braces of its answers.
 pub(super) fn cut(text: &str, from: usize) -> Result<Cut<'_>, Misplaced> {
     let body = &text[from..];
     let mut braces = unescaped(body).filter(|(_, character)| matches!(character, '{' | '}'));
@@ -83,7 +84,8 @@ pub(super) fn cut(text: &str, from: usize) -> Result<Cut<'_>, Misplaced> {
     })
 }
 
-/// A text with its markup: the one that it names, or else this one.
+/// Returns the markup and the unescaped text. The markup is `default` unless the text declares its own, such as
+/// `[html]`.
 pub(super) fn rich(text: &str, default: Markup) -> (Markup, String) {
     let text = text.trim();
     let named = [
@@ -102,7 +104,8 @@ pub(super) fn rich(text: &str, default: Markup) -> (Markup, String) {
     (markup, written(text, markup))
 }
 
-/// Whether a line is one of a list that was typed: `1. The Tapi …`, `(ii) …`, `b) …`. Lists keep their lines.
+/// Returns whether `line` is an item of a typed list: `1. The Tapi …`, `(ii) …`, `b) …`. Such lists keep their line
+/// breaks.
 fn is_listed(line: &str) -> bool {
     let mark = line.split_whitespace().next().unwrap_or_default();
     let sign = mark.trim_start_matches('(').trim_end_matches(['.', ')']);
@@ -113,7 +116,7 @@ fn is_listed(line: &str) -> bool {
     mark.ends_with(['.', ')']) && !sign.is_empty() && (is_number || is_roman || sign.chars().count() == 1)
 }
 
-/// The text that is meant: escapes resolved; in Moodle's own markup a line's end in the file is a space.
+/// Resolves the escapes in `text`. In Moodle's own markup, a line break in the file becomes a space.
 pub(super) fn written(text: &str, markup: Markup) -> String {
     let text = text.trim();
     let mut meant = String::with_capacity(text.len());

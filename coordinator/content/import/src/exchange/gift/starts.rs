@@ -1,19 +1,20 @@
-//! Where questions begin in a text that should hold one. GIFT needs a blank line between two, and people forget it.
+//! Finds the starts of further questions in a block that should contain only one. GIFT needs a blank line between
+//! questions, and people forget it.
 
 use super::rich::unescaped;
 
-/// What begins the line of a category.
 const CATEGORY: &str = "$CATEGORY";
-/// Characters after `::` in which the end of a name is looked for.
+/// The maximum number of characters after `::` that are searched for the end of a name.
 const NAME_CHARS_MAX: usize = 300;
-/// Characters before `::` that tell whether a question can begin there.
+/// The number of characters before `::` that are examined to decide whether a question can begin there.
 const PREFIX_CHARS: usize = 16;
 
-/// The places at which further questions begin: at each `::name::`, and before each further set of answers on a later line.
+/// Returns the byte offsets at which further questions begin: at each `::name::`, and before each further set of
+/// answers on a later line.
 pub(super) fn later_starts(text: &str) -> Vec<usize> {
     let mut starts = Vec::new();
     let mut name_end = 0;
-    // Where the last answers of the question that is being read open, or close once they do.
+    // The offset of the current question's latest opening brace, or of its closing brace once that is seen.
     let mut answers: Option<usize> = None;
     let mut is_open = false;
     let first = text.len() - text.trim_start().len();
@@ -47,12 +48,12 @@ pub(super) fn later_starts(text: &str) -> Vec<usize> {
     starts
 }
 
-/// Whether a line begins with a name.
+/// Returns whether `line` begins with a `::name::`.
 pub(crate) fn begins_with_name(line: &str) -> bool {
     name_at(line.trim_start(), 0).is_some()
 }
 
-/// Whether a line holds a question, or the name of one.
+/// Returns whether `line` contains a question's answers or its `::name::`.
 pub(super) fn has_question(line: &str) -> bool {
     unescaped(line).any(|(place, character)| match character {
         ':' => name_at(line, place).is_some(),
@@ -61,20 +62,21 @@ pub(super) fn has_question(line: &str) -> bool {
     })
 }
 
-/// Where `$CATEGORY:` stands in a text.
+/// Returns the byte offset of `$CATEGORY:` in `text`.
 pub(crate) fn category_in(text: &str) -> Option<usize> {
     let mut places = text.match_indices('$').map(|(place, _)| place);
     places.find(|place| after_category(&text[*place..]).is_some())
 }
 
-/// What follows `$CATEGORY:` at the beginning of a text, in capitals or not.
+/// Returns the text after a leading `$CATEGORY:`, which is matched case-insensitively.
 pub(super) fn after_category(text: &str) -> Option<&str> {
     let (word, rest) = text.split_at_checked(CATEGORY.len())?;
     let name = rest.trim_start_matches(' ').strip_prefix(':');
     name.filter(|_| word.eq_ignore_ascii_case(CATEGORY))
 }
 
-/// The end of the name that begins here. Colons within a sentence are mostly no name: `cat : kitten :: dog : ?`, `std::cout`.
+/// If a `::name::` begins at offset `place`, returns its end. Colons within a sentence are usually not a name, as in
+/// `cat : kitten :: dog : ?` and `std::cout`.
 fn name_at(text: &str, place: usize) -> Option<usize> {
     let rest = text[place..].strip_prefix("::")?;
     if text[..place].ends_with(char::is_alphanumeric) || rest.starts_with(":::") {
@@ -105,7 +107,7 @@ fn name_at(text: &str, place: usize) -> Option<usize> {
     (is_first || stands_apart).then_some(end)
 }
 
-/// Whether answers follow a brace, and not the members of a set.
+/// Returns whether `after`, the text after an opening brace, looks like answers rather than the members of a set.
 pub(super) fn opens_answers(after: &str) -> bool {
     let after = after.trim_start();
     let is_truth = ["TRUE", "FALSE", "T", "F"]

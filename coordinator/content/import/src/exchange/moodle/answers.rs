@@ -1,4 +1,4 @@
-//! The answers of each type of Moodle question that is read.
+//! Parses the answers of each supported type of Moodle question.
 
 use qti::xml::Element;
 
@@ -13,7 +13,7 @@ use crate::{
     fault::excerpt,
 };
 
-/// `answer` elements, bounded.
+/// Returns the child elements called `name`. Fails if there are more than [`ANSWERS_MAX`].
 fn listed<'a>(question: &'a Element, name: &'a str) -> Result<Vec<&'a Element>, Reason> {
     let found: Vec<&Element> = question.elements_named(name).take(ANSWERS_MAX + 1).collect();
     if found.len() > ANSWERS_MAX {
@@ -26,7 +26,7 @@ fn fraction(answer: &Element) -> Result<Fraction, Reason> {
     Ok(answer.attribute("fraction").unwrap_or("0").trim().parse()?)
 }
 
-/// A switch such as `<single>true</single>`.
+/// Reads a boolean element such as `<single>true</single>`.
 fn is_on(question: &Element, name: &'static str, when_absent: bool) -> Result<bool, Reason> {
     let Some(element) = question.first(name) else {
         return Ok(when_absent);
@@ -81,7 +81,7 @@ pub(super) fn short_text(question: &Element) -> Result<Interaction, Reason> {
         let part = "an answer";
         let written = own_text(answer, "text");
         Ok(AcceptedText {
-            // What is typed is compared as it stands, whatever the format says.
+            // A typed answer is compared as plain text, whatever the `format` attribute says.
             text: Passage::new(Markup::Plain, &written).map_err(|fault| Reason::Passage { part, fault })?,
             fraction: fraction(answer)?,
             feedback: texts::feedback(answer, "feedback")?,
@@ -104,7 +104,7 @@ pub(super) fn numbers(question: &Element) -> Result<Interaction, Reason> {
     for answer in listed(question, "answer")? {
         let number = own_text(answer, "text");
         let fraction = fraction(answer)?;
-        // `*` is every other number; it brings nothing and is there for its feedback.
+        // `*` matches every other number. It earns nothing, and exists only for its feedback.
         if number == "*" && fraction == Fraction::NONE {
             continue;
         }

@@ -9,17 +9,17 @@ use crate::{
     fault::excerpt,
 };
 
-/// Bytes of one file within a question.
+/// The maximum size of one file embedded in a question.
 const FILE_BYTES_MAX: usize = 8 * 1024 * 1024;
-/// Files of one question.
+/// The maximum number of files embedded in one question.
 const FILES_MAX: usize = 50;
 
-/// One language's text.
 pub(super) fn of(language: &str, passage: Passage) -> Passages {
     Passages::from([(language.to_owned(), passage)])
 }
 
-/// The text of an element such as `questiontext` or `answer`, in the markup that it names.
+/// Reads the text of an element such as `questiontext` or `answer`, in the markup that its `format` names. Appends its
+/// embedded files to `files`.
 pub(super) fn passage(
     part: &'static str,
     element: &Element,
@@ -49,7 +49,8 @@ pub(super) fn passage(
     Passage::new(markup, text.trim()).map_err(|fault| Reason::Passage { part, fault })
 }
 
-/// Files that are written by hand have HTML and MathML as elements of the XML itself.
+/// Returns the content of a `text` element. Hand-written files have HTML and MathML as child elements rather than as
+/// escaped text.
 fn written(text: &Element, markup: Markup) -> String {
     let mut written = String::new();
     for child in &text.children {
@@ -62,7 +63,7 @@ fn written(text: &Element, markup: Markup) -> String {
     written
 }
 
-/// Feedback is kept where it can be, and is nobody's fault where it cannot.
+/// Reads the feedback element `name`. Returns `None` if it is absent or empty.
 pub(super) fn feedback(element: &Element, name: &str) -> Result<Option<Passage>, Reason> {
     let Some(element) = element.first(name) else {
         return Ok(None);
@@ -71,7 +72,8 @@ pub(super) fn feedback(element: &Element, name: &str) -> Result<Option<Passage>,
     Ok(Some(passage).filter(|passage| !passage.is_empty()))
 }
 
-/// Files of everything in the question but its text, which has been read.
+/// Appends the files of all the question's children to `files`, except those of `questiontext`, which were already
+/// read.
 pub(super) fn count_files(question: &Element, files: &mut Vec<AttachedFile>) -> Result<(), Reason> {
     for inner in question.elements().filter(|inner| inner.name != "questiontext") {
         files_of(inner, files)?;
@@ -107,13 +109,13 @@ fn files_of(element: &Element, files: &mut Vec<AttachedFile>) -> Result<(), Reas
     Ok(())
 }
 
-/// The bytes of a base64 text; `None` where it is none.
+/// Decodes base64, ignoring white space.
 fn decoded(text: &str) -> Option<Vec<u8>> {
     let packed: String = text.split_ascii_whitespace().collect();
     STANDARD.decode(packed).ok()
 }
 
-/// How many bytes a base64 text stands for; `None` where it is none.
+/// Returns the decoded size of a base64 text without decoding it. `None` if the text is not valid base64.
 fn decoded_length(text: &str) -> Option<usize> {
     let mut characters: usize = 0;
     let mut padding: usize = 0;

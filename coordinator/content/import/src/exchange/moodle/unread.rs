@@ -1,12 +1,12 @@
-//! What a Moodle question has and no paper can: nothing of it is dropped without a word.
+//! Reports the features of a Moodle question that a paper cannot have, so that none is dropped silently.
 
 use qti::xml::Element;
 
 use super::own_text;
 use crate::drafts::Reason;
 
-/// Elements that are read, or that say nothing of the question itself: how Moodle shows it, what it says afterwards, what it does
-/// between tries.
+/// Elements that need no remark. They are either read, or do not affect the question itself: how Moodle displays it,
+/// its feedback, and what happens between tries.
 const KNOWN: [&str; 36] = [
     "name",
     "questiontext",
@@ -46,7 +46,7 @@ const KNOWN: [&str; 36] = [
     "maxbytes",
 ];
 
-/// Words by which a question speaks of colours.
+/// Words that suggest that a question refers to colours.
 const COLOURS: [&str; 9] = [
     " in red",
     " in blue",
@@ -59,7 +59,7 @@ const COLOURS: [&str; 9] = [
     "रंग के",
 ];
 
-/// A remark for each thing that is not read.
+/// Returns a remark for each feature of `question` that is not imported.
 pub(super) fn remarks(question: &Element) -> Vec<String> {
     let mut remarks = Vec::new();
     if own_value(question, "hidden") == "1" {
@@ -99,7 +99,7 @@ pub(super) fn remarks(question: &Element) -> Vec<String> {
     remarks
 }
 
-/// Refuses an essay that asks for more than a text.
+/// Refuses an essay that asks for attachments or has a response template.
 pub(super) fn essay(question: &Element) -> Result<(), Reason> {
     let asks_for_files = !matches!(own_value(question, "attachmentsrequired").as_str(), "" | "0");
     if asks_for_files || own_value(question, "responseformat") == "noinline" {

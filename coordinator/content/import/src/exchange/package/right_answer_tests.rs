@@ -1,4 +1,4 @@
-//! What the portal shows as the key of a QTI item, against what the item's own rules give for it.
+//! Checks the key that the portal shows for a QTI item against the score that the item's own rules give for it.
 
 use std::{
     fs,
@@ -28,7 +28,8 @@ fn files(path: &Path) -> Vec<PathBuf> {
     }
 }
 
-/// A page could send each, and it brings what it says.
+/// Returns the item's right answers, after asserting that each is a valid response and earns the percentage that it
+/// states.
 fn checked(imported: &Imported, item: &Item, name: &str) -> Vec<RightAnswer> {
     let key = &imported.key.items[&item.no];
     let all = right_answers(item, key);

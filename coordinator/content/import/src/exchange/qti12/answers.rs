@@ -1,4 +1,4 @@
-//! Options, accepted texts and pairs, with what the item's rules give for each.
+//! Reads options, accepted texts and pairs, with the score that the item's rules give to each.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +21,7 @@ use crate::{
 
 const TOO_MANY: Fault = Fault::Other(Reason::TooManyAnswers(ANSWERS_MAX));
 
-/// The options of a `render_choice`.
+/// Returns the options of a `render_choice` element.
 fn labels(list: &Element) -> Result<Vec<&Element>, Fault> {
     let labels = contents(list);
     if labels.len() > ANSWERS_MAX {
@@ -40,7 +40,7 @@ fn labels(list: &Element) -> Result<Vec<&Element>, Fault> {
     Ok(labels)
 }
 
-/// The place of the option that a test names.
+/// Returns the index in `labels` of the option that `test` compares with.
 fn place_of(test: &Element, field: &Element, labels: &[&Element]) -> Result<usize, Fault> {
     let ident = equal_to(test, field)?;
     let place = labels
@@ -82,7 +82,8 @@ fn single(field: &Element, labels: &[&Element], rules: &Rules<'_>) -> Result<Vec
     Ok(fractions)
 }
 
-/// One rule must require or forbid every option. One that it left open could be chosen for free, which no key says.
+/// Returns each option's fraction for a multiple-response item. A single rule must require or forbid every option. An
+/// option that it left open could be chosen without effect, which a key cannot express.
 fn exact_set(field: &Element, labels: &[&Element], rules: &Rules<'_>) -> Result<Vec<Fraction>, Fault> {
     let rule = match rules.first_match()?[..] {
         [] => return Ok(vec![Fraction::NONE; labels.len()]),
@@ -118,7 +119,7 @@ pub(super) fn short_text(field: &Element, rules: &Rules<'_>) -> Result<Interacti
             if accepted.len() == ANSWERS_MAX {
                 return Err(TOO_MANY);
             }
-            // A star is a wildcard in a draft, and a sign in QTI.
+            // `*` is a wildcard in a draft but a literal character in QTI, so escape it.
             let text = equal_to(test, field)?.replace('*', r"\*");
             let text = Passage::new(Markup::Plain, &text).map_err(|fault| Reason::Passage {
                 part: "an answer",
@@ -139,7 +140,8 @@ pub(super) fn short_text(field: &Element, rules: &Rules<'_>) -> Result<Interacti
     })
 }
 
-/// Canvas writes a field for each prompt, all with the same options, and a rule that adds its part of the points.
+/// Reads a matching question. Canvas writes one field for each prompt, all with the same options, and one rule for each
+/// that adds its share of the points.
 pub(super) fn matching(rows: &[&Element], rules: &Rules<'_>) -> Result<Interaction, Fault> {
     if rows.len() > ANSWERS_MAX {
         return Err(TOO_MANY);
@@ -177,7 +179,8 @@ pub(super) fn matching(rows: &[&Element], rules: &Rules<'_>) -> Result<Interacti
     Ok(Interaction::Matching(pairs))
 }
 
-/// The test of each pair. Canvas rounds the parts to two places, and adds them up although it writes no `continue`.
+/// Returns the test of each pair. Canvas rounds the shares to two decimal places, and adds them up although its rules
+/// have no `continue`.
 fn pair_tests<'a>(rows: usize, rules: &Rules<'a>) -> Result<Vec<&'a Element>, Fault> {
     let part = Decimal::ONE_HUNDRED / Decimal::from(rows.max(1));
     let mut tests = Vec::new();

@@ -1,4 +1,4 @@
-//! One `item`: its type and points from Canvas's metadata, its text, and the field in which it is answered.
+//! Reads one `item`: its type and points from Canvas's metadata, its text, and its response field.
 
 use qti::{marks::Marks, xml::Element};
 
@@ -9,7 +9,7 @@ use crate::{
     fault::excerpt,
 };
 
-/// What an item may hold. Feedback is never shown, so it is not read.
+/// The child elements that an item may have. Feedback is never shown to candidates, so it is not read.
 const PARTS: [&str; 6] = [
     "itemmetadata",
     "presentation",
@@ -23,7 +23,7 @@ const ALL_OR_NOTHING: &str =
     "only exactly the right options bring marks, as the file says; Canvas itself gives a part for each";
 
 enum Kind {
-    /// The one field and the rules say all.
+    /// The question's type follows from its single response field and its rules.
     Field,
     TrueFalse,
     Number,
@@ -32,7 +32,7 @@ enum Kind {
     Description,
 }
 
-/// Reads an item. The marks of its group replace its own.
+/// Reads an item. `group_marks`, if set, replace the item's own marks.
 pub(super) fn draft(item: &Element, group_marks: Option<Marks>, language: &str) -> Result<Draft, Fault> {
     let kind = kind(item)?;
     if let Some(unknown) = item.elements().find(|part| !PARTS.contains(&part.name.as_str())) {
@@ -82,13 +82,13 @@ pub(super) fn marks(points: &str) -> Result<Marks, Fault> {
     Ok(points.trim().parse().map_err(Reason::Marks)?)
 }
 
-/// How a message names an item: by its title, else by its text.
+/// Returns the item's name for messages: its title, or else its text.
 pub(super) fn name(item: &Element) -> String {
     let text = || Some(material::passage("", &presentation(item).0).ok()?.text());
     title(item).map(str::to_owned).or_else(text).unwrap_or_default()
 }
 
-/// Canvas calls every question `Question` until somebody names it.
+/// Returns the item's title, unless it is empty or Canvas's default `Question`.
 fn title(item: &Element) -> Option<&str> {
     item.attribute("title")
         .filter(|title| !matches!(title.trim(), "" | "Question"))
@@ -133,7 +133,7 @@ fn metadata(item: &Element, label: &str) -> Option<String> {
     Some(field.first("fieldentry")?.text().trim().to_owned()).filter(|entry| !entry.is_empty())
 }
 
-/// What an item shows before its first field, and from there on.
+/// Splits an item's presentation at its first response field, into the elements before it and the rest.
 fn presentation(item: &Element) -> (Vec<&Element>, Vec<&Element>) {
     let mut texts: Vec<&Element> = item
         .elements_named("presentation")
@@ -150,7 +150,8 @@ fn is_field(element: &Element) -> bool {
     )
 }
 
-/// Whether a field for typing takes a number. It must be one blank with nothing around it.
+/// Returns whether a text entry field accepts a number. Fails unless the field is a single blank with nothing around
+/// it.
 fn is_numeric(field: &Element) -> Result<bool, Fault> {
     let blank = material::rendering(field, "render_fib")?;
     let mut inner = material::contents(blank).into_iter().enumerate();

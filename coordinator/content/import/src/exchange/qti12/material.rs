@@ -1,5 +1,5 @@
-//! The texts of an item. Canvas's images are rewritten before the sanitiser sees them: an equation becomes MathML, and the address
-//! of a picture becomes its path in the package.
+//! Reads the texts of an item. Canvas's images are rewritten before the sanitiser sees them: an equation becomes
+//! MathML, and a picture's URL becomes its path in the package.
 
 use qti::xml::Element;
 use quick_xml::{
@@ -16,7 +16,7 @@ use crate::{
     markup::entities,
 };
 
-/// What stands for the package's folder of files in an address.
+/// The URL prefixes that refer to the package's folder of files.
 const FILE_BASES: [&str; 5] = [
     "$IMS-CC-FILEBASE$/",
     "%24IMS-CC-FILEBASE%24/",
@@ -25,7 +25,7 @@ const FILE_BASES: [&str; 5] = [
     "../",
 ];
 
-/// The elements within one, without the wrappers that only lay them out.
+/// Returns the children of `parent`, with layout wrappers replaced by their content.
 pub(super) fn contents(parent: &Element) -> Vec<&Element> {
     let mut found = Vec::new();
     for element in parent.elements() {
@@ -41,7 +41,7 @@ pub(super) fn contents(parent: &Element) -> Vec<&Element> {
     found
 }
 
-/// The element of this name that draws a field, which must hold nothing else.
+/// Returns the rendering element `name` of a response field. Fails if the field contains anything else.
 pub(super) fn rendering<'a>(field: &'a Element, name: &str) -> Result<&'a Element, Fault> {
     match contents(field)[..] {
         [only] if only.name == name => Ok(only),
@@ -51,7 +51,7 @@ pub(super) fn rendering<'a>(field: &'a Element, name: &str) -> Result<&'a Elemen
     }
 }
 
-/// The text of the one `mattext` among these elements.
+/// Converts `elements`, which must be empty or a single `mattext`, to a passage.
 pub(super) fn passage(part: &'static str, elements: &[&Element]) -> Result<Passage, Fault> {
     let (markup, text) = written(elements)?;
     let text = if markup == Markup::Html {
@@ -62,7 +62,7 @@ pub(super) fn passage(part: &'static str, elements: &[&Element]) -> Result<Passa
     Ok(Passage::new(markup, &text).map_err(|fault| Reason::Passage { part, fault })?)
 }
 
-/// The same as the file has it.
+/// Like [`passage`], but returns the markup and the text as written in the file.
 pub(super) fn written(elements: &[&Element]) -> Result<(Markup, String), Fault> {
     let element = match elements {
         [] => return Ok((Markup::Plain, String::new())),
@@ -125,7 +125,7 @@ fn with_plain_images(html: &str) -> Result<String, Fault> {
     Ok(plain + rest)
 }
 
-/// An attribute's value with its entities unresolved.
+/// Returns an attribute's value without resolving its entities.
 fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
     let mut attributes = tag.html_attributes();
     let found = attributes
@@ -135,7 +135,8 @@ fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
     Some(found.value.into_owned())
 }
 
-/// The TeX of an image that Canvas's server draws. Older exports have it only as the title.
+/// Returns the TeX of an equation image that Canvas's server renders. Older exports have it only in the `title`
+/// attribute.
 fn equation(image: &BytesStart<'_>) -> Option<String> {
     attribute(image, "class")?
         .split_whitespace()
@@ -143,7 +144,8 @@ fn equation(image: &BytesStart<'_>) -> Option<String> {
     attribute(image, "data-equation-content").or_else(|| attribute(image, "title"))
 }
 
-/// Canvas may repeat an equation for screen readers.
+/// Skips the copy of an equation that Canvas may add for screen readers. Returns `None` if `html` does not begin with
+/// one.
 fn after_spoken_copy(html: &str) -> Option<&str> {
     let copy = html.strip_prefix("<span class=\"hidden-readable\"")?;
     let end = copy.find("span")?;
@@ -152,7 +154,7 @@ fn after_spoken_copy(html: &str) -> Option<&str> {
         .filter(|_| copy[..end].ends_with("</"))
 }
 
-/// The path that an address means, fit to stand in an attribute; `None` for an address outside the package.
+/// Converts a URL to a path in the package, escaped for use in an attribute. `None` for a URL outside the package.
 fn path_of(address: &str) -> Option<String> {
     let below = FILE_BASES
         .iter()

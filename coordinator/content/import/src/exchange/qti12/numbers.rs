@@ -1,4 +1,5 @@
-//! The accepted numbers of an item: exact, with a margin, in a range, or to a precision, for which Canvas leaves one end open.
+//! Reads the accepted numbers of an item: exact, with a margin, in a range, or to a precision. For a precision, Canvas
+//! writes a half-open range.
 
 use std::ops::{Bound, RangeBounds};
 
@@ -14,13 +15,13 @@ use crate::{
     drafts::Reason,
 };
 
-/// Characters of a number with an exponent; with no more, none of its digits is rounded away.
+/// The maximum length of a number with an exponent. Within this length, no digit is lost to rounding.
 const SCIENTIFIC_CHARS_MAX: usize = 28;
 
 struct Interval {
     from: Number,
     to: Number,
-    /// The same ends, each open or closed.
+    /// `from` and `to` again, each as an inclusive or exclusive bound.
     bounds: (Bound<Number>, Bound<Number>),
     fraction: Fraction,
 }
@@ -30,7 +31,7 @@ pub(super) fn accepted(field: &Element, rules: &Rules<'_>) -> Result<Interaction
     for rule in rules.first_match()? {
         for condition in alternatives(rule.condition) {
             let next = interval(condition, field, rule.fraction)?;
-            // Canvas writes the exact number, and then the margin around it.
+            // Canvas writes the exact number and then the margin around it. Keep only the margin.
             intervals.pop_if(|last| {
                 last.from == last.to && last.fraction == next.fraction && next.bounds.contains(&last.from)
             });
@@ -40,7 +41,8 @@ pub(super) fn accepted(field: &Element, rules: &Rules<'_>) -> Result<Interaction
             }
         }
     }
-    // A key's ranges are closed and the first that fits counts, so each open end goes first, with what it really brings.
+    // A key's ranges are inclusive, and the first match counts. So each exclusive end is listed first as an exact
+    // number, with the fraction that it really earns.
     let mut ranges = Vec::new();
     for one in &intervals {
         for end in [&one.from, &one.to]
@@ -95,7 +97,7 @@ fn interval(condition: &Element, field: &Element, fraction: Fraction) -> Result<
     })
 }
 
-/// Ruby and Python write small and large numbers with an exponent: `1.0e-05`.
+/// Parses a number, which may have an exponent: Ruby and Python write small and large numbers like `1.0e-05`.
 fn number(text: &str) -> Result<Number, Reason> {
     let scientific = || {
         let (_, exponent) = text.split_once(['e', 'E'])?;

@@ -1,4 +1,5 @@
-//! What lies around a quiz in Canvas's package: its settings beside it, and its pictures one folder above.
+//! Reads the other files of a quiz in Canvas's package: its settings in the same folder, and its pictures one folder
+//! above.
 
 use qti::xml::{self, Element};
 
@@ -9,7 +10,8 @@ use crate::{
 
 const SETTINGS_NAMESPACE: &[u8] = b"canvas.instructure.com/xsd/";
 
-/// Whether a file with the root `quiz` holds Canvas's settings. Moodle's questions have the same root.
+/// Returns whether a file with the root element `quiz` contains Canvas's settings. Moodle XML has the same root
+/// element.
 pub(crate) fn is_settings(head: &[u8]) -> bool {
     let root = head
         .split(|byte| *byte == b'<')
@@ -20,7 +22,8 @@ pub(crate) fn is_settings(head: &[u8]) -> bool {
     })
 }
 
-/// Gives the questions their pictures, and applies the quiz's settings. The folder above is searched only if it is a package's.
+/// Attaches the pictures to the questions, and applies the quiz's settings. The parent folder is searched only if it
+/// has a package manifest.
 pub(crate) fn attach(drafts: &mut [Draft], beside: Beside<'_>) {
     let mut folders = vec!["", "web_resources/"];
     if beside("../imsmanifest.xml").is_some() {

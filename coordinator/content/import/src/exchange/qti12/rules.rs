@@ -1,4 +1,4 @@
-//! An item's `resprocessing` as a list of conditions, each with the part of the points that it brings.
+//! Parses an item's `resprocessing` into a list of conditions, each with the fraction of the points that it earns.
 
 use qti::xml::Element;
 use rust_decimal::Decimal;
@@ -6,7 +6,7 @@ use rust_decimal::Decimal;
 use super::fault::Fault;
 use crate::draft::Fraction;
 
-/// Decimal places to which a percentage is kept, as Moodle writes a third.
+/// The number of decimal places kept in a percentage. It matches how Moodle writes a third.
 const PERCENT_PLACES: u32 = 5;
 
 pub(super) struct Rules<'a> {
@@ -15,12 +15,12 @@ pub(super) struct Rules<'a> {
     full: Decimal,
 }
 
-/// One `respcondition`.
+/// One `respcondition` element.
 pub(super) struct Rule<'a> {
-    /// Its `conditionvar`.
+    /// The rule's `conditionvar` element.
     pub(super) condition: &'a Element,
     pub(super) fraction: Fraction,
-    /// Whether the fraction replaces the score so far; else it is added.
+    /// Whether `fraction` replaces the score so far instead of being added to it.
     pub(super) replaces: bool,
     continues: bool,
 }
@@ -59,7 +59,8 @@ impl<'a> Rules<'a> {
         Ok(Self { all, full })
     }
 
-    /// What an item without points brings. A score out of 100 is a percentage.
+    /// Returns the marks of an item whose metadata gives no points. A maximum score of 100 is taken for a percentage,
+    /// and gives one mark.
     pub(super) fn points(&self) -> Decimal {
         if self.full == Decimal::ONE_HUNDRED {
             Decimal::ONE
@@ -68,7 +69,8 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// The rules that decide the score, of which the first that fits counts. Fails where a later rule could change its score.
+    /// Returns the rules that decide the score, of which the first match counts. Fails if a later rule could change the
+    /// score of an earlier match.
     pub(super) fn first_match(&self) -> Result<Vec<&Rule<'a>>, Fault> {
         let mut deciding: Vec<&Rule<'a>> = Vec::new();
         let mut is_open = false;
@@ -133,7 +135,8 @@ impl<'a> Rule<'a> {
     }
 }
 
-/// The tests of which one must hold. Canvas lists accepted texts without an `or`: one answer cannot equal them all.
+/// Returns the tests in `condition` of which any one must hold. Canvas lists accepted texts without an `or`, but they
+/// must be alternatives, because one answer cannot equal them all.
 pub(super) fn alternatives(condition: &Element) -> Vec<&Element> {
     let is_list = match condition.name.as_str() {
         "or" => true,
@@ -148,7 +151,7 @@ pub(super) fn alternatives(condition: &Element) -> Vec<&Element> {
     }
 }
 
-/// The tests that must all hold.
+/// Returns the tests in `condition` that must all hold.
 pub(super) fn conjuncts(condition: &Element) -> Vec<&Element> {
     match condition.name.as_str() {
         "conditionvar" | "and" => condition.elements().flat_map(conjuncts).collect(),
@@ -156,7 +159,7 @@ pub(super) fn conjuncts(condition: &Element) -> Vec<&Element> {
     }
 }
 
-/// What a test compares this field's answer with.
+/// Returns the value with which `test` compares the response to `field`.
 pub(super) fn operand(test: &Element, field: &Element) -> Result<String, Fault> {
     if test.attribute("respident") != field.attribute("ident") || test.attribute("index").is_some() {
         return Err(Fault::scoring(test));
@@ -164,7 +167,7 @@ pub(super) fn operand(test: &Element, field: &Element) -> Result<String, Fault> 
     Ok(test.text().trim().to_owned())
 }
 
-/// The same for a test that must be one of equality.
+/// Like [`operand`], but fails unless `test` is a `varequal`.
 pub(super) fn equal_to(test: &Element, field: &Element) -> Result<String, Fault> {
     if test.name != "varequal" {
         return Err(Fault::scoring(test));

@@ -1,8 +1,8 @@
-//! A partial import names every question that it leaves out.
+//! Tests that a partial import reports every question that it leaves out.
 
 use super::{Format, Source, read_partly};
 
-/// How many questions are imported, and the errors.
+/// Imports `file` partly. Returns the number of imported questions, and the errors.
 fn partly(format: Format, file: &str) -> (usize, Vec<String>) {
     let source = Source {
         name: "",

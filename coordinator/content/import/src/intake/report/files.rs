@@ -1,4 +1,4 @@
-//! The check of the files that somebody brings, before anything is imported. A path only names a file here: the caller opens it.
+//! Checks files before anything is imported. A path here is only a file's name: the caller opens the file.
 
 use std::{
     io::{self, Read},
@@ -16,22 +16,22 @@ use crate::{
     format::{Format, HEAD_BYTES, Recognised, recognise},
 };
 
-/// The reports of all files, with their sums.
+/// The reports of all checked files, with totals.
 #[derive(Debug, Serialize)]
 pub struct Checked {
-    /// In the order in which they were checked.
+    /// The files, in the order in which they were checked.
     pub files: Vec<CheckedFile>,
-    /// Files of which every question was read.
+    /// The number of files of which every question was read.
     pub imported: usize,
-    /// Files of which some questions were refused.
+    /// The number of files of which some questions were refused.
     pub partly_imported: usize,
-    /// Files of which nothing was read.
+    /// The number of files of which nothing was read.
     pub refused: usize,
-    /// Files that hold no questions.
+    /// The number of files that contain no questions.
     pub skipped: usize,
-    /// Questions that were read.
+    /// The number of questions that were read.
     pub items: usize,
-    /// Of these, questions that nodes can deliver today.
+    /// The number of questions that nodes can deliver.
     pub deliverable: usize,
 }
 
@@ -40,22 +40,22 @@ pub struct Checked {
 pub struct CheckedFile {
     /// The path that was given, followed by the path within an archive.
     pub path: PathBuf,
-    /// What was found in it.
+    /// The result of checking the file.
     #[serde(flatten)]
     pub report: FileReport,
 }
 
-/// The files that a file of questions may name, by paths relative to its folder.
+/// Access to the files that a file of questions may refer to, by paths relative to its folder.
 #[derive(Clone, Copy)]
 pub struct Siblings<'a> {
-    /// Gives the bytes of a picture.
+    /// Returns the bytes of a picture.
     pub read: Beside<'a>,
-    /// Says whether a file is there, without reading it.
+    /// Returns whether a file exists, without reading it.
     pub exists: &'a dyn Fn(&str) -> bool,
 }
 
 impl Checked {
-    /// Sums up the reports.
+    /// Computes the totals of `files`.
     pub fn of(files: Vec<CheckedFile>) -> Self {
         let count = |outcome| files.iter().filter(|file| file.report.outcome == outcome).count();
         Self {
@@ -70,7 +70,8 @@ impl Checked {
     }
 }
 
-/// Checks a file of `length` bytes, and reads no more of it than its format allows. An archive has a report for each file in it.
+/// Checks a file of `length` bytes, reading no more of it than its format allows. For an archive, returns a report for
+/// each file in it.
 pub fn check(
     path: &Path,
     file: impl Read,
@@ -81,7 +82,7 @@ pub fn check(
     check_with_options(path, file, length, language, siblings, &Options::default())
 }
 
-/// As [`check`], with what the person says about the file.
+/// Like [`check`], but with import options.
 pub fn check_with_options(
     path: &Path,
     file: impl Read,
@@ -101,7 +102,7 @@ pub fn check_with_options(
     )
 }
 
-/// As [`check_with_options`], with what the setter decided about the lines of a document.
+/// Like [`check_with_options`], but applies the setter's decisions about the lines of a document.
 pub fn check_with_decisions(
     path: &Path,
     mut file: impl Read,
@@ -124,7 +125,7 @@ pub fn check_with_decisions(
         return alone(FileReport::too_large(format, length));
     }
     bytes.reserve_exact((length as usize).saturating_sub(bytes.len()));
-    // One more: a file that grows meanwhile is too large.
+    // Read one byte more than the limit, to detect a file that has grown past it in the meantime.
     let rest = (format.bytes_max() + 1).saturating_sub(bytes.len());
     file.take(rest as u64).read_to_end(&mut bytes)?;
     if format != Format::Package {
@@ -141,7 +142,8 @@ pub fn check_with_decisions(
     }
 }
 
-/// Refuses a lone file that holds no questions: whoever names a file means it, while a folder may hold others.
+/// Turns a skipped file into a refused one if it is the only file. Somebody who names a single file expects questions
+/// in it, whereas a folder may contain other files.
 pub fn refuse_if_skipped(files: &mut [CheckedFile]) {
     if let [file] = files
         && file.report.outcome == Outcome::Skipped
@@ -150,7 +152,7 @@ pub fn refuse_if_skipped(files: &mut [CheckedFile]) {
     }
 }
 
-/// Passes over the files of keys in a folder whose questions were read without them.
+/// Marks the key files of a folder as skipped instead of refused, if its questions were read without them.
 pub fn skip_unused_keys(files: &mut [CheckedFile]) {
     if files.iter().all(|file| file.report.items == 0) {
         return;
@@ -164,8 +166,8 @@ pub fn skip_unused_keys(files: &mut [CheckedFile]) {
     }
 }
 
-/// Tries the import of the paper at a path if all its reports are good, and adds what it refuses. So the check cannot pass
-/// what the import refuses, whichever rules either of them has.
+/// If all reports under the path `paper` are good, runs `import` and adds its errors to them. The check therefore never
+/// passes a paper that the import refuses, even if their rules differ.
 pub fn confirm(
     files: &mut Vec<CheckedFile>,
     paper: &Path,

@@ -1,4 +1,5 @@
-//! The reports of a paper's documents. A question counts once, for the file of the main language; a fault stands with the file that has it.
+//! Builds the reports for a paper's documents. A question is counted once, for the file of the main language. A fault
+//! is reported for the file that contains it.
 
 use super::{FileReport, Outcome};
 use crate::{
@@ -38,7 +39,7 @@ fn finding(severity: Severity, Note { place, text }: Note) -> Finding {
     }
 }
 
-/// One report for each file of the set, in its order.
+/// Returns one report for each file of `set`, in the same order.
 pub(super) fn reports(
     set: &DocumentSet<'_>,
     language: &str,

@@ -1,4 +1,4 @@
-//! The report of a paper that a centre gave back.
+//! Builds the report for a paper that a centre exported.
 
 use super::{FileReport, Outcome};
 use crate::{drafts::Refusal, exported_paper, format::Format};

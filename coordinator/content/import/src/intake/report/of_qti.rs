@@ -1,4 +1,5 @@
-//! What a QTI file is worth, by [`qti`]: read or refused, and whether what was read can be delivered as it is meant.
+//! Builds the report for a QTI file, using [`qti`]: whether it can be read, and whether it can be delivered as
+//! intended.
 
 use qti::{Deliverable, Examined, Faults, Kind, Remark, deliverable_item, examine};
 

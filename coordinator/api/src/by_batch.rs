@@ -1,3 +1,3 @@
-//! What only sittings by batch use. New operations do not belong here.
+//! Operations that only sittings by batch use. New operations do not belong here.
 
 pub mod roster;

@@ -1,13 +1,14 @@
-//! `ops.json`: how an operator's tool finds the cluster, whom it trusts and what it shows. Written by `init`, kept up to
-//! date with the cluster's URLs by the coordinator beside whose data it lies, read by `parikshactl`. Holds a secret:
-//! always mode 0600.
+//! `ops.json`: the cluster's URLs, its CA certificate and the operators' token, which a client needs to call the API.
+//!
+//! `init` writes the file, the coordinator in whose data directory it is stored keeps its URLs up to date, and
+//! `parikshactl` reads it. It contains a secret, so it always has mode 0600.
 
 use std::{io, path::Path};
 
 use serde::{Deserialize, Serialize};
 use store::whole_file;
 
-/// Its name in a data directory.
+/// The name of the context file in a data directory.
 pub const CONTEXT_FILE: &str = "ops.json";
 
 /// Where `pariksha-coordinator setup` puts a copy, and where `parikshactl` looks last.
@@ -26,18 +27,18 @@ pub struct ContextFile {
 }
 
 impl ContextFile {
-    /// Writes it whole, readable by its owner only.
+    /// Atomically writes [`CONTEXT_FILE`] in `directory`, readable by its owner only.
     pub fn write(&self, directory: &Path) -> io::Result<()> {
         self.write_to(&directory.join(CONTEXT_FILE))
     }
 
-    /// The same under another name.
+    /// Atomically writes the context to `path`, readable by its owner only.
     pub fn write_to(&self, path: &Path) -> io::Result<()> {
         let text = serde_json::to_string_pretty(self).map_err(io::Error::other)?;
         whole_file::replace(path, text.as_bytes())
     }
 
-    /// Reads it, if there is one.
+    /// Reads [`CONTEXT_FILE`] in `directory`. Returns `None` if the file does not exist.
     pub fn read(directory: &Path) -> io::Result<Option<Self>> {
         match std::fs::read(directory.join(CONTEXT_FILE)) {
             Ok(bytes) => serde_json::from_slice(&bytes).map(Some).map_err(io::Error::other),

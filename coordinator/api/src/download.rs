@@ -20,16 +20,17 @@ pub const TEXT: &str = "text/plain; charset=utf-8";
 /// Metrics for Prometheus.
 pub const OPENMETRICS: &str = "application/openmetrics-text";
 
-/// Why a chunk could not be made.
+/// An error in producing a chunk of a [`Download`].
 pub type ChunkError = Box<dyn std::error::Error + Send + Sync>;
 
-/// A file that may be too long to be held in memory, and is sent while it is made.
+/// A file that may be too large for memory, and is streamed while it is generated.
 pub struct Download {
     /// For the `Content-Type` header.
     pub media_type: &'static str,
-    /// The warnings about the scores from which it is made.
+    /// The warnings about the scores from which the file is generated.
     pub warnings: Vec<(SittingId, WarningKind)>,
-    /// Taking a chunk may block on the disk. After an error the file must not be taken for whole.
+    /// The file's content. Fetching a chunk may block on disk I/O. After an error the file must be treated as
+    /// incomplete.
     pub chunks: Box<dyn Iterator<Item = Result<Vec<u8>, ChunkError>> + Send>,
 }
 
@@ -37,12 +38,10 @@ pub struct Download {
 pub struct Document {
     /// For the `Content-Type` header.
     pub media_type: &'static str,
-    /// All of the file.
     pub bytes: Vec<u8>,
 }
 
 impl Document {
-    /// Takes text or bytes.
     pub fn new(media_type: &'static str, bytes: impl Into<Vec<u8>>) -> Self {
         let bytes = bytes.into();
         Self { media_type, bytes }
@@ -50,7 +49,7 @@ impl Document {
 }
 
 impl Download {
-    /// A download without warnings.
+    /// Creates a download without warnings.
     pub fn new(
         media_type: &'static str,
         chunks: impl Iterator<Item = Result<Vec<u8>, ChunkError>> + Send + 'static,

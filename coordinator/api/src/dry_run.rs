@@ -18,7 +18,8 @@ use crate::{
 /// The last segment of a dry run's path.
 pub const SEGMENT: &str = "dry-run";
 
-/// The operations that have a dry run. The first command that each proposes must decide the whole of it.
+/// The operations that have a dry run. For each of them, the first command that it proposes must decide the outcome of
+/// the whole operation.
 pub const OPERATIONS: [Spec; 18] = [
     accounts::RemoveAccount::SPEC,
     accounts::RemoveToken::SPEC,
@@ -45,7 +46,7 @@ pub const OPERATIONS: [Spec; 18] = [
 pub struct Forecast {
     /// When the operation would take effect.
     pub effect: Effect,
-    /// The act in words, if it is one that officers approve.
+    /// The act's description in English, if the operation is an act that officers approve.
     pub what: Option<String>,
     /// The risks that the second officer would be shown.
     pub warnings: Vec<String>,

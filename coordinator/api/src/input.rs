@@ -1,10 +1,10 @@
-//! What is wrong with a file that somebody brought, by line.
+//! The errors in an uploaded file, by line.
 
 use import::{ImportErrors, RowError};
 use protocol::wording::and_more;
 use serde::{Deserialize, Serialize};
 
-/// A line of an input file that cannot be taken.
+/// An error in one line of an input file.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct InputError {
@@ -17,7 +17,7 @@ pub struct InputError {
     pub problem: String,
 }
 
-/// The importer's list as the API shows it.
+/// Converts the importer's errors for the API. If the importer omitted errors, a last entry reports how many.
 pub fn input_errors(errors: ImportErrors) -> Vec<InputError> {
     let more = errors.more;
     let mut list: Vec<InputError> = errors.errors.into_iter().map(InputError::from).collect();

@@ -1,6 +1,8 @@
-//! The one bound on the instants in requests. A time in the wrong unit would otherwise be stored, and some times can never be moved back.
+//! Checks that every instant in a request is plausible. A time in the wrong unit would otherwise be stored, and some
+//! times can never be moved back.
 //!
-//! The service checks each request before its handler runs. A test sends wrong units to every instant that the OpenAPI document has.
+//! The service checks each request before its handler runs. A test sends wrong units to every instant that the OpenAPI
+//! document has.
 
 use protocol::time::Instant;
 
@@ -12,7 +14,8 @@ use crate::{
     publish::portal::NewTiming,
 };
 
-/// Zero passes: it is the same in every unit, and programs send it for "from the beginning".
+/// Refuses a time outside [`Instant::PLAUSIBLE`]. Zero is accepted: it is the same in every unit, and programs send it
+/// for "from the beginning".
 fn check(field: &str, ms: impl Into<Option<i64>>) -> Result<(), BadRequest> {
     match ms.into() {
         Some(ms) if ms != 0 && !Instant::PLAUSIBLE.contains(&Instant(ms)) => Err(BadRequest(format!(
@@ -57,7 +60,7 @@ impl ScheduleRequest {
 
 impl NewTime {
     pub(crate) fn check_instants(&self) -> Result<(), BadRequest> {
-        // Here zero would set the time to 1970.
+        // Zero would set the time to 1970 here, so it is replaced by a value that `check` refuses.
         check("at", self.at.map(|ms| if ms == 0 { 1 } else { ms }))
     }
 }

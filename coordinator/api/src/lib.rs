@@ -88,10 +88,10 @@ pub use prepare::{
 };
 pub use problem::ProblemBody;
 
-/// The longest file that is taken as a body: a roster, a paper, a part of a log.
+/// The maximum size of a file in a request body, such as a roster, a paper or a part of a log.
 pub const UPLOAD_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// The longest JSON body: a chunk of a roster with the longest names.
+/// The maximum size of a JSON body. It fits a chunk of a roster with the longest names.
 pub const JSON_BYTES_MAX: usize = 2 * 1024 * 1024;
 
 /// The header that carries an officer's token, beside the operators' token in `Authorization`.

@@ -16,7 +16,7 @@ use crate::{
 
 const REFERENCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference");
 
-/// What a declaration says beyond its [`Spec`].
+/// The documentation and schemas of a declared operation, which its [`Spec`] does not contain.
 pub(crate) struct Docs {
     /// The doc comment, as one line.
     pub(crate) text: &'static str,
@@ -46,7 +46,8 @@ impl Schema for Upload {
     }
 }
 
-/// Parameters that many operations have are described here, once.
+/// Describes a parameter for the OpenAPI document. Parameters that many operations share get their description here,
+/// unless they have their own.
 pub(crate) fn parameter<T: Parameter + JsonSchema>(
     name: &'static str,
     description: &'static str,
@@ -84,7 +85,7 @@ fn declarations() -> Vec<(Spec, Docs)> {
 }
 
 impl Docs {
-    /// The first sentence, and the rest.
+    /// Splits the doc comment into its first sentence and the rest.
     fn summary_and_description(&self) -> (&str, &str) {
         let text = self.text.trim();
         text.split_at(text.find(". ").map_or(text.len(), |end| end + 1))

@@ -22,22 +22,23 @@ pub enum Method {
 /// What the body of a request is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BodyKind {
-    /// At most [`crate::JSON_BYTES_MAX`].
+    /// A JSON document of at most [`crate::JSON_BYTES_MAX`].
     Json,
     /// A file of at most [`crate::UPLOAD_BYTES_MAX`].
     Upload,
-    /// A file of at most [`import::roster::ROSTER_BYTES_MAX`]. Only the console takes one.
+    /// A file of at most [`import::roster::ROSTER_BYTES_MAX`]. Only the console accepts such a body.
     Roster,
 }
 
-/// What an operation does with candidates' personal data. The audit log cannot forget, so it keeps the words of an error only for `None`.
+/// What an operation does with candidates' personal data. Entries of the audit log cannot be erased, so it records the
+/// text of an error only for `None`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PersonalData {
     /// It names candidates by number at most.
     None,
     /// It checks or makes a change, and its reply or error may quote the data of those concerned.
     Quotes,
-    /// It looks personal data up or exports it. The audit log records each reading under these words.
+    /// It looks personal data up or exports it. The audit log records each read, with this text as its description.
     Shows(&'static str),
 }
 
@@ -46,11 +47,11 @@ pub enum PersonalData {
 pub struct Spec {
     /// The name of the request's type, and the `operationId` of the OpenAPI document.
     pub name: &'static str,
-    /// Several operations may share a path and differ in this.
+    /// The HTTP method. Several operations may share a path and differ only in their method.
     pub method: Method,
-    /// With parameters in braces: `/api/v1/sittings/{sitting}/score`.
+    /// The path, with parameters in braces: `/api/v1/sittings/{sitting}/score`.
     pub path: &'static str,
-    /// Checked before the body is read.
+    /// The permission that the caller needs. It is checked before the body is read.
     pub permission: Permission,
     /// Decides what the audit log records of a reading or a refusal.
     pub personal_data: PersonalData,
@@ -66,7 +67,7 @@ pub trait Operation: Sized + Send + 'static {
     /// Its method, path and permission.
     const SPEC: Spec;
 
-    /// The parameters of its path and query.
+    /// Returns the parameters of the request's path and query.
     fn parameters(&self) -> Parameters;
 
     /// Refuses a body with an instant outside [`protocol::time::Instant::PLAUSIBLE`].
@@ -82,11 +83,11 @@ pub trait Operation: Sized + Send + 'static {
 /// Carries out one operation: over HTTPS for `parikshactl`, and within the process for the console. Work that takes several operations is
 /// written once against this, and both adapters share it.
 pub trait Call<O: Operation, E> {
-    /// Gives the operation's result, or the adapter's own error.
+    /// Runs the operation, and returns its result or the adapter's own error.
     fn run(&self, request: O) -> impl Future<Output = Result<O::Output, E>> + Send;
 }
 
-/// Does something for one operation. See [`crate::operations::visit`].
+/// A visitor's action for one operation type. See [`crate::operations::visit`].
 pub trait Visit<O: Operation> {
     /// Called once for `O`.
     fn visit(&mut self);
@@ -101,7 +102,7 @@ pub trait Body: Sized {
     /// Decides the media type and the size limit.
     const KIND: BodyKind;
 
-    /// The bytes that are sent.
+    /// Encodes the body for sending.
     fn encode(self) -> Result<Bytes, serde_json::Error>;
 
     /// The inverse of [`Self::encode`].
@@ -110,7 +111,7 @@ pub trait Body: Sized {
 
 /// The result of an operation: any JSON type, `()`, a [`Document`] or a [`Download`].
 pub trait Output: Send + 'static {
-    /// The result without its type, for an adapter to send.
+    /// Encodes the result as a type-erased [`Reply`] for an adapter to send.
     fn into_reply(self) -> Result<Reply, serde_json::Error>;
 }
 
@@ -128,7 +129,8 @@ pub enum Reply {
     Download(Download),
 }
 
-/// The check of a body without instants. Rust prefers the inherent methods in `instants.rs` to this one.
+/// Provides a `check_instants` that accepts everything, for bodies without instants. A body with instants has an
+/// inherent method in `instants.rs`, which Rust prefers to this trait's.
 pub(crate) trait WithoutInstants {
     fn check_instants(&self) -> Result<(), BadRequest> {
         Ok(())
@@ -140,7 +142,7 @@ impl<T: Body> WithoutInstants for T {}
 // === impl ===
 
 impl Method {
-    /// As HTTP writes it.
+    /// Returns the method's name in HTTP.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Get => "GET",
@@ -151,7 +153,7 @@ impl Method {
 }
 
 impl Spec {
-    /// Whether the parameter of this name stands in the path. All others stand in the query.
+    /// Returns whether `name` is a parameter of the path. All other parameters belong to the query.
     pub fn has_path_parameter(&self, name: &str) -> bool {
         self.path.contains(&format!("{{{name}}}"))
     }
@@ -293,7 +295,7 @@ macro_rules! operations {
 
         /// Visits the operations of this module.
         pub trait Visitor: $($crate::Visit<$name> +)+ Sized {
-            /// In the order of their declarations.
+            /// Visits each operation, in the order of declaration.
             fn visit_all(&mut self) {
                 $($crate::Visit::<$name>::visit(self);)+
             }

@@ -79,7 +79,7 @@ where
     audit::Visitor::visit_all(visitor);
 }
 
-/// The method, path and permission of each operation.
+/// Returns the [`Spec`] of every operation.
 pub fn specs() -> Vec<Spec> {
     let mut specs = Vec::new();
     visit(&mut specs);

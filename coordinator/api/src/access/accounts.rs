@@ -1,4 +1,5 @@
-//! People's accounts and sessions, and programs' tokens. `{account}` is the person's name, whatever its capitals.
+//! Accounts and sessions for people, and named tokens for programs. In paths, `{account}` is the person's name, in any
+//! letter case.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -8,15 +9,17 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, operation::operations};
 
 operations! {
-    /// Signs a person in for 12 hours. An officer who sends no `code` gets no session. Wrong tries are rate-limited.
+    /// Signs a person in for 12 hours. An officer who sends no `code` gets no session. Failed attempts are
+    /// rate-limited.
     Post "/api/v1/accounts/{account}/sign-in", Anyone,
     SignIn { account: String } with SignInForm => SignedIn;
 
-    /// Sets the first password, and signs the person in. An officer first gets `totp_uri`, and sends the same again with a `code`.
+    /// Sets the first password, and signs the person in. An officer first gets `totp_uri`, and then repeats the request
+    /// with a `code`.
     Post "/api/v1/accounts/{account}/activate", Anyone,
     ActivateAccount { account: String } with Activation => SignedIn;
 
-    /// Says who the caller is.
+    /// Returns the caller's profile.
     Get "/api/v1/me", SignedIn,
     GetCaller {} => CallerRow;
 
@@ -32,11 +35,12 @@ operations! {
     Get "/api/v1/accounts", Records,
     ListAccounts {} => Vec<AccountRow>;
 
-    /// Makes an account.
+    /// Creates an account.
     Post "/api/v1/accounts", Officers,
     AddAccount {} with Profile => Decided;
 
-    /// Changes an account's phone, roles or districts. Somebody who becomes an officer must activate it again.
+    /// Changes an account's phone, roles or districts. Somebody who becomes an officer must activate their account
+    /// again.
     Post "/api/v1/accounts/{account}", Officers,
     EditAccount { account: String } with ProfileEdit => Decided;
 
@@ -44,11 +48,12 @@ operations! {
     Post "/api/v1/accounts/{account}/reset", Officers,
     ResetAccount { account: String } => Decided;
 
-    /// Removes an account for good.
+    /// Removes an account permanently.
     Post "/api/v1/accounts/{account}/remove", Officers,
     RemoveAccount { account: String } => Decided;
 
-    /// Gives the caller's part of an invitation. An officer's has one part for each officer who approved it.
+    /// Returns the caller's part of an invitation. The invitation of a new officer has one part for each officer who
+    /// approved the account.
     Get "/api/v1/accounts/{account}/invitation", Officers,
     GetInvitation { account: String } => InvitationPart;
 
@@ -56,18 +61,19 @@ operations! {
     Get "/api/v1/tokens", Records,
     ListTokens {} => Vec<AccountRow>;
 
-    /// Adds a named token for a program. The caller makes its secret, and sends only the hash.
+    /// Adds a named token for a program. The caller generates the token's secret, and sends only its hash.
     Post "/api/v1/tokens", Officers,
     AddToken {} with NewToken => Decided;
 
     /// Revokes a named token.
     Post "/api/v1/tokens/{token}/remove", Officers,
     RemoveToken {
-        /// Its name, not its secret.
+        /// The token's name, not its secret.
         token: String,
     } => Decided;
 
-    /// Switches strict mode on or off. In it the operators' token has only the role `engineer`, and officers must sign in.
+    /// Switches strict mode on or off. In strict mode the operators' token has only the role `engineer`, and officers
+    /// must sign in.
     Post "/api/v1/strict", Officers,
     SetStrict {} with Strict => Decided;
 }
@@ -84,48 +90,49 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// What a person signs in with.
+/// The credentials with which a person signs in.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SignInForm {
-    /// As the person chose it.
+    /// The account's password.
     pub password: Secret,
     /// The six digits of an officer's authenticator app. Each code works once.
     pub code: Option<Secret>,
 }
 
-/// What activates an account.
+/// The invitation and the first password, which together activate an account.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Activation {
-    /// All parts of the invitation, in any order. An officer who was added by a secret gives that secret.
+    /// All parts of the invitation, in any order. An officer who was added with an officer's secret sends that secret
+    /// instead.
     pub invitation: Secret,
-    /// At least 12 characters.
+    /// The first password, of at least 12 characters.
     pub password: Secret,
     /// For an officer, the six digits that their app makes from `totp_uri`.
     pub code: Option<Secret>,
 }
 
-/// A password and its successor.
+/// A request to change the caller's password.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewPassword {
-    /// The one that holds now.
+    /// The current password.
     pub old: Secret,
-    /// At least 12 characters.
+    /// The new password, of at least 12 characters.
     pub new: Secret,
 }
 
-/// How far a sign-in has come.
+/// The result of a sign-in, which is incomplete until an officer has sent a code.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SignedIn {
-    /// Null while an officer's code is missing.
+    /// The new session. Null if an officer has not yet sent a code.
     pub session: Option<Session>,
-    /// For an officer who has yet to set up an authenticator app, its `otpauth` address.
+    /// The `otpauth` URI for an officer who has not yet set up an authenticator app.
     pub totp_uri: Option<Secret>,
 }
 
@@ -133,40 +140,40 @@ pub struct SignedIn {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Session {
-    /// To be sent as a bearer token.
+    /// The session's secret, to be sent as a bearer token.
     pub token: Secret,
     /// When the person must sign in again.
     pub expires: i64,
-    /// Who has signed in.
+    /// The profile of the person who signed in.
     pub profile: Profile,
 }
 
-/// Who an account or token stands for, and what it may do.
+/// The identity and permissions of an account or token.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Profile {
-    /// At most 64 bytes. It stands in the audit log, and cannot be changed.
+    /// The name that appears in the audit log. It has at most 64 bytes, and cannot be changed.
     pub name: String,
-    /// Where colleagues reach the person.
+    /// The phone number at which colleagues reach the person.
     #[serde(default)]
     pub phone: String,
-    /// There is at least one.
+    /// The roles, of which there is at least one.
     pub roles: BTreeSet<Role>,
-    /// For the role `district`: names or numbers.
+    /// The districts to which the role `district` applies, by name or number.
     #[serde(default)]
     pub districts: Vec<String>,
 }
 
-/// What changes of a profile. What is left out stays.
+/// Changes to a profile. An omitted field keeps its value.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ProfileEdit {
-    /// Empty for none.
+    /// The new phone number. An empty string removes it.
     pub phone: Option<String>,
-    /// All roles from now on.
+    /// The roles that replace the current roles.
     pub roles: Option<BTreeSet<Role>>,
-    /// All districts from now on.
+    /// The districts that replace the current districts.
     pub districts: Option<Vec<String>>,
 }
 
@@ -174,39 +181,39 @@ pub struct ProfileEdit {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct AccountRow {
-    /// With its districts by name.
+    /// The profile, whose districts are given by name.
     #[serde(flatten)]
     pub profile: Profile,
-    /// When it was made.
+    /// When the account or token was created.
     pub since: i64,
-    /// Whether it can be used: an account has been activated, and was not removed.
+    /// Whether it can be used: it was not removed and, if it is an account, has been activated.
     pub active: bool,
-    /// Whether it was removed for good.
+    /// Whether it was removed permanently.
     pub removed: bool,
 }
 
-/// Whom the centre takes the caller for.
+/// The identity as which the centre has authenticated the caller.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CallerRow {
-    /// The operators' token is called `ops`.
+    /// The caller's profile. The operators' token has the name `ops`.
     #[serde(flatten)]
     pub profile: Profile,
     /// Whether strict mode is on.
     pub strict: bool,
 }
 
-/// What one officer tells an invited person.
+/// The part of an invitation that one officer passes on to the invited person.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct InvitationPart {
-    /// The name under which they activate the account.
+    /// The name of the account that the invited person activates.
     pub account: String,
-    /// Sixteen letters and digits.
+    /// This part of the invitation: sixteen letters and digits.
     pub code: Secret,
-    /// The officer who has the other part; null if this is the whole.
+    /// The officer who has the other part. Null if the invitation has only this part.
     pub other_part: Option<String>,
-    /// After this, the account must be reset.
+    /// When the invitation expires. After that, the account must be reset.
     pub expires: i64,
 }
 
@@ -215,9 +222,9 @@ pub struct InvitationPart {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewToken {
-    /// Even with the role `officer`, a token approves nothing.
+    /// The token's name and roles. A token cannot approve anything, even with the role `officer`.
     pub profile: Profile,
-    /// BLAKE3 of the secret, in hexadecimal digits.
+    /// The BLAKE3 hash of the token's secret, in hexadecimal.
     pub secret_hash: String,
 }
 
@@ -226,6 +233,6 @@ pub struct NewToken {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Strict {
-    /// Switching it on needs two officers with activated accounts.
+    /// Whether strict mode should be on. Switching it on needs two officers with activated accounts.
     pub on: bool,
 }

@@ -1,8 +1,9 @@
-//! How replies name an act of two officers, so that no client has to read its words.
+//! Machine-readable kinds of the acts that need two officers, so that no client has to parse an act's English
+//! description.
 
 use serde::{Deserialize, Serialize};
 
-/// What an act does. Later versions add kinds.
+/// The kind of an act that officers approve. Later versions add kinds.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -11,17 +12,17 @@ pub enum ActKind {
     Release,
     /// Sets the time of a paper's release.
     Schedule,
-    /// Takes the time of a release back.
+    /// Cancels the scheduled release of a paper.
     Unschedule,
     /// Withdraws a paper.
     Withdrawal,
-    /// Deals a paper's key in shares.
+    /// Splits a paper's key into shares.
     Shares,
     /// Draws papers from a bank.
     Draw,
     /// Changes officers, accounts, tokens or strict mode.
     Access,
-    /// Plans a sitting of an exam on a paper that somebody could know.
+    /// Plans a sitting of an exam on a paper that somebody may already know.
     Plan,
     /// Changes a sitting, or sends a notice to it.
     Change,
@@ -35,7 +36,7 @@ pub enum ActKind {
     WriteOff,
     /// Dismisses cases.
     Dismissal,
-    /// Takes sittings by batch into an exam.
+    /// Moves sittings by batch into an exam.
     Adoption,
     /// Closes an exam or a resit.
     Closing,
@@ -51,15 +52,16 @@ pub enum ActKind {
     Order,
     /// Publishes an exam's key or result.
     Publication,
-    /// Changes the list of the debarred.
+    /// Changes the list of debarred people.
     Debarment,
-    /// The centre is older and names no kind, or newer and names one that this program lacks.
+    /// The centre is older and sends no kind, or is newer and sends a kind that this client does not know.
     #[default]
     #[serde(other)]
     Unknown,
 }
 
-/// The requests that a call has become, where its own result has no place for them.
+/// The approval requests that a call created instead of taking effect, for operations whose result has no other field
+/// for them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Awaited {
@@ -67,6 +69,6 @@ pub struct Awaited {
     pub kind: ActKind,
     /// Why the caller cannot do it alone, in English.
     pub why: String,
-    /// The ids that an officer must approve. A large file of marks makes several.
+    /// The ids of the requests that an officer must approve. A large file of marks creates several.
     pub requests: Vec<String>,
 }

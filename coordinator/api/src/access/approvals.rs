@@ -21,11 +21,12 @@ operations! {
     Get "/api/v1/approvals", Records,
     ListRequests {} => Vec<PendingRequest>;
 
-    /// Gives one request that waits. Only this has its preview.
+    /// Returns one pending request. Unlike the list, this includes the request's preview.
     Get "/api/v1/approvals/{request}", Records [Shows("preview of a request")],
     GetRequest { request: String } => PendingRequest;
 
-    /// Approves another officer's request, and carries it out. `shares` is empty unless the request deals a key.
+    /// Approves another officer's request, and carries it out. `shares` is empty unless the request splits a key into
+    /// shares.
     Post "/api/v1/approvals/{request}/approve", Officers,
     ApproveRequest { request: String } => SharesMade;
 
@@ -38,7 +39,7 @@ operations! {
     RejectRequest { request: String } with Reason => Decided;
 }
 
-/// Why somebody does something.
+/// The reason for an action.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -47,46 +48,47 @@ pub struct Reason {
     pub reason: String,
 }
 
-/// What one officer has asked for, with everything that the second agrees to.
+/// A request that waits for a second officer, with everything that this officer needs to decide on it.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PendingRequest {
-    /// Names this request alone. Asking for the same again gives another id.
+    /// The request's unique id. Requesting the same act again gives another id.
     pub id: String,
     /// What the act does.
     #[serde(default)]
     pub kind: ActKind,
-    /// The act in words.
+    /// A description of the act, in English.
     pub what: String,
-    /// The ids of the cases that it dismisses.
+    /// The ids of the cases that the act dismisses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cases: Vec<String>,
-    /// The officer who asked, or the engineer for the removal of a node.
+    /// The officer who made the request. For the removal of a node, it may be an engineer.
     pub by: String,
-    /// When they asked.
+    /// When the request was made.
     pub at: i64,
-    /// From when it can no longer be approved.
+    /// When the request expires, and can no longer be approved.
     pub lapses: i64,
-    /// The paper's version, where it is about one.
+    /// The paper's version, if the request concerns a paper.
     pub paper: Option<String>,
-    /// The title of the sitting that it is about, or else of that paper.
+    /// The title of the sitting that the request concerns, or else of the paper.
     pub title: Option<String>,
-    /// The name of the exam that it concerns.
+    /// The name of the exam that the request concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exam: Option<String>,
     /// For a schedule, the time of the release.
     pub release_at: Option<i64>,
-    /// Why it is asked for. Candidates read that of a withdrawal or a change.
+    /// The reason given for the request. Candidates see the reason for a withdrawal or for a change to a sitting.
     pub reason: Option<String>,
-    /// For shares, how many of them open the paper.
+    /// For splitting a key, the number of shares that are needed to open the paper.
     pub shares_needed: Option<u8>,
-    /// For a change or a resit, what it would do now.
+    /// For a change to a sitting or a resit, the effect that it would have now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preview: Option<Box<AmendmentPreview>>,
-    /// For a corrected key, what changes. It shows nothing of the key until the paper's last sitting is over.
+    /// For a key correction, the changes to the key. They reveal nothing of the key until the paper's last sitting is
+    /// over.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_changes: Vec<KeyChange>,
-    /// Who gains and loses by those changes.
+    /// For a key correction, who gains and loses marks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub key_effects: Vec<KeyEffect>,
     /// For a corrected key, the whole preview. `key_changes` and `key_effects` repeat two of its fields.
@@ -98,13 +100,13 @@ pub struct PendingRequest {
     /// For a write-off, the site and who could be affected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub write_off: Option<Box<OutstandingSite>>,
-    /// For a closing, what it would find now.
+    /// For a closing, its preview as of now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closing: Option<Box<ClosingPreview>>,
     /// For an exception, the sheets that it changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exception: Option<Box<ExceptionPreview>>,
-    /// For an exam's rules, what they would do.
+    /// For an exam's rules, the effect that they would have on the result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rules: Option<Box<RulesPreview>>,
     /// For an order to withhold, disqualify or reinstate, whom it concerns.
@@ -113,25 +115,25 @@ pub struct PendingRequest {
     /// For an annulment, an award or a revocation, whom it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub adjustment: Option<Box<AdjustmentPreview>>,
-    /// For a publication, what it declares and how that differs from the one before.
+    /// For a publication, what it declares and how that differs from the previous publication.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub publication: Option<Box<PublicationPreview>>,
-    /// For another person's marks: each script with the mark that stands and the new one.
+    /// For marks entered under another person's name, each script with its current mark and the new mark.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub marks: Vec<crate::ChangedMark>,
-    /// Whether an officer with an account approves it with a fresh code, by `ConfirmRequest`.
+    /// Whether an officer with an account needs a fresh authenticator code to approve it, through `ConfirmRequest`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_code: bool,
-    /// The account that gets an invitation by it.
+    /// The account for which approval creates an invitation.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invites: Option<String>,
-    /// The name of the node that it removes.
+    /// The name of the node that the act removes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
     /// A risk that the second officer should weigh.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warning: Option<String>,
-    /// For a change of the debarred, whom it concerns.
+    /// For a change to the list of debarred people, whom it concerns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub debarment: Option<Box<crate::prepare::debarments::DebarmentPreview>>,
 }

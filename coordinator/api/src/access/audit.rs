@@ -8,19 +8,19 @@ operations! {
     /// Lists the latest entries of the audit log. The oldest of them comes first.
     Get "/api/v1/audit", Records,
     ListAudit {
-        /// Only entries whose `by` contains this, whatever the capitals.
+        /// Lists only entries whose `by` contains this text, ignoring case.
         by: Option<String>,
         /// Only entries that have these words in their operation, subject, outcome, reason or changes.
         find: Option<String>,
         /// Only entries from this time on.
         since: Option<u64>,
-        /// Only entries with a lower number, for the page before.
+        /// Lists only entries with a lower number than this. Use it to fetch the previous page.
         before: Option<u64>,
-        /// At most 1,000. Without it, 50.
+        /// The maximum number of entries, up to 1,000. The default is 50.
         limit: Option<u16>,
     } => Vec<AuditEntry>;
 
-    /// Gives the whole audit log. Each line is an `AuditEntry`.
+    /// Exports the whole audit log. Each line is an `AuditEntry`.
     Get "/api/v1/audit/export", Records,
     ExportAudit {} => Download as [NDJSON];
 }

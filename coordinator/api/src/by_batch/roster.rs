@@ -6,10 +6,10 @@ use serde::{Deserialize, Serialize};
 use crate::{Concerned, InputError, PastSitting, operation::operations, prepare::candidates::CandidateRow};
 
 operations! {
-    /// Lists the candidates, without access codes. A page has 5,000.
+    /// Lists the candidates, without access codes. A page has up to 5,000 candidates.
     Get "/api/v1/candidates", Records [Shows("list of candidates")],
     ListCandidates {
-        /// The `next_after` of the page before.
+        /// The `next_after` of the previous page.
         after: Option<u32>,
         /// Include their needs. Clients of version 0.1 may refuse that field.
         needs: bool,
@@ -17,11 +17,12 @@ operations! {
         seats: bool,
     } => Registered;
 
-    /// Registers or changes up to 500 candidates. It takes all or none. In `errors`, `line` is the place in the list, from 1.
+    /// Registers or changes up to 500 candidates. It accepts all entries or none. In `errors`, `line` is the position
+    /// in the list, from 1.
     Post "/api/v1/roster", Manage [Quotes],
     ImportRoster {} with RosterChunk => RosterTaken;
 
-    /// Says whose open exam a roster would concern. Changes nothing.
+    /// Reports whose open exams an import would affect. Changes nothing.
     Post "/api/v1/roster/preview", Manage [Quotes],
     PreviewRoster {} with RosterChunk => RosterTaken;
 
@@ -38,7 +39,8 @@ operations! {
 pub struct RosterEntry {
     /// The number on the admit card.
     pub number: u32,
-    /// Name as shown. This and what follows may be left out of a registered candidate, who then keeps what they have.
+    /// The name as shown. For a registered candidate, this and the following fields may be omitted, and then keep their
+    /// values.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Roll number as shown.
@@ -56,19 +58,19 @@ pub struct RosterEntry {
     /// All needs beside extra time; empty for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needs: Option<Needs>,
-    /// The school or college where they sit; empty for none. A change of district empties it.
+    /// The school or college where the candidate sits; empty for none. A change of district clears it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub centre: Option<String>,
-    /// The room in it; empty for none. A change of district empties it.
+    /// The room in that school or college; empty for none. A change of district clears it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hall: Option<String>,
-    /// The seat there, such as `D7`; empty for none. A change of district empties it.
+    /// The seat in the hall, such as `D7`; empty for none. A change of district clears it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seat: Option<String>,
     /// The code of the language that their questions open in, such as `ur`; empty for none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub medium: Option<String>,
-    /// All electives that they chose, at most 8. An attempt keeps those that it began with.
+    /// All electives that the candidate chose, at most 8. An attempt keeps the electives that it began with.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub electives: Option<Electives>,
     /// The access code in the clear; the centre keeps only its keyed hash. Left out: a registered candidate keeps the
@@ -77,43 +79,43 @@ pub struct RosterEntry {
     pub access_code: Option<String>,
 }
 
-/// A chunk of a roster, at most 500 candidates; taken whole or not at all.
+/// A chunk of a roster, with at most 500 candidates. It is imported completely or not at all.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RosterChunk {
-    /// What an entry leaves out of a registered candidate stays.
+    /// The entries. For a registered candidate, an omitted field keeps its value.
     pub candidates: Vec<RosterEntry>,
 }
 
-/// What stands against importing a chunk.
+/// The errors and risks that a check found in a chunk of a roster.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RosterChecked {
-    /// `line` is the place in the chunk, from 1.
+    /// The entries that an import would refuse. `line` is the position in the chunk, from 1.
     pub errors: Vec<InputError>,
-    /// Removed candidates whose numbers it would register again.
+    /// The removed candidates whose numbers the chunk would register again.
     pub removed: Vec<CandidateRow>,
-    /// How many new candidates the cluster can still take.
+    /// How many more candidates the cluster has room for.
     pub room: usize,
-    /// Registered candidates for whom it has another access code than the one that works now.
+    /// The registered candidates whose access code in the chunk differs from their current code.
     #[serde(default)]
     pub other_codes: Vec<u32>,
-    /// Those who are new to the roster, and have an access code from an exam.
+    /// The candidates who are new to the roster, but already have an access code from an exam.
     #[serde(default)]
     pub have_codes: Vec<u32>,
 }
 
-/// What became of a chunk.
+/// The result of importing or previewing a chunk of a roster.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RosterTaken {
-    /// How many entries were taken; 0 in a preview.
+    /// How many entries were imported; 0 in a preview.
     pub imported: u64,
-    /// Whose open exam it concerns, as far as the centre has heard.
+    /// The candidates whose open exams the chunk affects, as far as the centre knows.
     #[serde(default)]
     pub concerned: Vec<Concerned>,
-    /// The past sittings of those whose name or roll number changes.
+    /// The past sittings of the candidates whose name or roll number changes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub past: Vec<PastSitting>,
 }
@@ -122,11 +124,12 @@ pub struct RosterTaken {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Registered {
-    /// At most 5,000; never with an access code.
+    /// Up to 5,000 candidates, always without access codes.
     pub candidates: Vec<RosterEntry>,
-    /// Where the next page begins (`?after=`); none after the last.
+    /// The value of `after` for the next page. Null on the last page.
     pub next_after: Option<u32>,
-    /// Whether a roster may have centres, halls, seats, mediums and electives. They wait until the upgrade to 0.4.0 is finished.
+    /// Whether a roster may have centres, halls, seats, mediums and electives. It is false until the upgrade to 0.4.0
+    /// is finished.
     #[serde(default)]
     pub keeps_seats: bool,
     /// How many candidates all pages have. Centres before version 0.4 leave it out.
@@ -134,11 +137,11 @@ pub struct Registered {
     pub total: Option<u64>,
 }
 
-/// Candidates in a page of the registered.
+/// The maximum number of candidates in one page of [`Registered`].
 pub const REGISTERED_PAGE: usize = 5_000;
 
 impl RosterTaken {
-    /// Adds the answer to a further chunk of the same roster.
+    /// Merges the reply to a further chunk of the same roster into this reply.
     pub fn add(&mut self, chunk: Self) {
         self.imported += chunk.imported;
         self.concerned.extend(chunk.concerned);

@@ -1,4 +1,5 @@
-//! Closing an exam, and changing its answer sheets afterwards. The closing and each exception is a numbered edition of the sheets.
+//! Closing an exam, and changing its answer sheets afterwards. The closing and each exception create a numbered edition
+//! of the sheets.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, Download, NamedCandidates, Upload, operation::operations};
 
 operations! {
-    /// Says what a closing would find, and whether it is possible now. It reads every attempt.
+    /// Previews a closing, and reports whether it is possible now. It reads every attempt.
     Get "/api/v1/exams/{exam}/closing", Records [Shows("preview of a closing")],
     PreviewClosing { exam: String } => ClosingPreview;
 
@@ -16,7 +17,8 @@ operations! {
     Post "/api/v1/exams/{exam}/closing", Officers,
     CloseExam {
         exam: String,
-        /// The `differences.count` of the preview that the officer has read. The approval is refused if there are more by now.
+        /// The `differences.count` of the preview that the officer has read. The approval is refused if there are more
+        /// differences by now.
         differences: Option<u64>,
     } with Confirmation => Decided;
 
@@ -24,7 +26,7 @@ operations! {
     Get "/api/v1/exams/{exam}/editions", Records,
     ListEditions { exam: String } => Vec<EditionRow>;
 
-    /// Gives one file of a signed closing or exception.
+    /// Downloads one file of a signed closing or exception.
     Get "/api/v1/exams/{exam}/editions/{number}/{file}", Records [Shows("file of a closing")],
     ExportClosing {
         exam: String,
@@ -33,11 +35,12 @@ operations! {
         file: String,
     } => Download as [TEXT, NDJSON];
 
-    /// Lists the answers that are kept and do not count, because they came after the closing or after the end.
+    /// Lists the answers that are stored but do not count. They came after the closing, or after the candidate's time
+    /// had ended.
     Get "/api/v1/exams/{exam}/arrivals", Records [Shows("arrivals after a closing")],
     ListArrivals { exam: String } => Arrivals;
 
-    /// Says which sheets an exception would change. Changes nothing.
+    /// Reports which sheets an exception would change. Changes nothing.
     Post "/api/v1/exams/{exam}/exceptions/preview", Manage [Shows("preview of an exception")],
     PreviewException { exam: String } with NewException => ExceptionPreview;
 
@@ -45,19 +48,23 @@ operations! {
     Post "/api/v1/exams/{exam}/exceptions", Officers [Quotes],
     AdmitException { exam: String } with NewException => Decided;
 
-    /// Makes sittings by batch that are over an exam's. Their reserves, their resits and all sittings of their papers come with them.
+    /// Moves finished sittings by batch into an exam. Their reserves, their resits and all sittings of their papers
+    /// move with them.
     Post "/api/v1/exams/{exam}/adopt", Officers,
     AdoptSittings { exam: String } with Adoption => Decided;
 
-    /// Begins to take an edition back that a restored centre lacks. The body is its observer's file. One that the centre has stays as it is.
+    /// Begins to recover an edition that a restored centre lacks. The body is the edition's file for observers. An
+    /// edition that the centre already has stays unchanged.
     Post "/api/v1/exams/{exam}/take-back", Manage,
     TakeBackEdition { exam: String } with Upload => EditionRow;
 
-    /// Takes some sheets of that edition. The body has each sheet's line, followed by the line of its name.
+    /// Uploads some sheets of the edition that is being recovered. The body has each sheet's line, followed by the line
+    /// of its name.
     Post "/api/v1/exams/{exam}/take-back/{number}/sheets", Manage,
     TakeBackSheets { exam: String, number: u32 } with Upload => EditionRow;
 
-    /// Takes a part of that edition's list of differences, and drops what was sent beyond it.
+    /// Uploads a part of the recovered edition's list of differences. Anything uploaded earlier beyond this part is
+    /// discarded.
     Post "/api/v1/exams/{exam}/take-back/{number}/differences/{offset}", Manage,
     TakeBackDifferences {
         exam: String,
@@ -66,52 +73,55 @@ operations! {
         offset: u64,
     } with Upload => EditionRow;
 
-    /// Checks those sheets against the signed root, and makes them count.
+    /// Checks the uploaded sheets against the signed root, and makes them count.
     Post "/api/v1/exams/{exam}/take-back/{number}/finish", Manage,
     FinishTakeBack { exam: String, number: u32 } => EditionRow;
 }
 
-/// Shows that the officer is at the screen now.
+/// Proof that the officer is at the screen now.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Confirmation {
-    /// The code that their app shows. An officer without an account, and the operators' token, have none.
+    /// The code that the officer's authenticator app shows. Null for an officer without an account, and for the
+    /// operators' token.
     pub code: Option<crate::access::accounts::Secret>,
 }
 
-/// What a closing would find now.
+/// What a closing would contain if it were made now.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ClosingPreview {
-    /// Why it is not possible now; null if it is.
+    /// Why the closing is not possible now. Null if it is possible.
     pub refusal: Option<String>,
-    /// Whether the only reason is that everything is closed and signed already.
+    /// Whether the only reason for `refusal` is that everything is already closed and signed.
     #[serde(default)]
     pub is_closed: bool,
     /// The sittings that it would close, reserves and resits too.
     pub sittings: Vec<SittingId>,
-    /// The exam's candidates.
+    /// The number of the exam's candidates.
     pub registered: u64,
-    /// The attempts in those sittings that the centre has.
+    /// The number of attempts that the centre has for the sittings to be closed.
     pub attempts: u64,
-    /// Who has begun and not handed in. Their answers so far count.
+    /// The candidates who have begun and not handed in. Their answers so far count.
     pub open: NamedCandidates,
-    /// Who has an answer on which two devices disagree. The sheet keeps both, and two officers decide later.
+    /// The candidates with an answer on which two devices disagree. The sheet keeps both answers, and two officers
+    /// decide later.
     pub disputed: NamedCandidates,
-    /// Who saved answers after the end. Those count only by an exception.
+    /// The candidates who saved answers after the end. Such answers count only by an exception.
     pub late: NamedCandidates,
     /// Nodes that may hold more answers.
     pub nodes: Vec<MissingNode>,
     /// The sites that the closing would sign as waiting or written off.
     #[serde(default)]
     pub outstanding: Vec<crate::OutstandingSite>,
-    /// What one person did alone that may bend a result, in English.
+    /// Changes that one person made alone and that could influence a result, in English.
     pub irregularities: Vec<String>,
     /// Everything that changed since anybody could begin, or since the last closing.
     #[serde(default)]
     pub differences: crate::close::differences::Differences,
-    /// How many cases from the halls are open, in English; null if none is. They do not hold up the closing.
+    /// An English sentence on how many cases from the halls are open. Null if none is open. Open cases do not block the
+    /// closing.
     #[serde(default)]
     pub cases: Option<String>,
     /// For a resit's closing, what it would sign differently from the editions before it, besides the new attempts; in English.
@@ -122,7 +132,7 @@ pub struct ClosingPreview {
     pub people: crate::prepare::namesakes::PeopleToCheck,
 }
 
-/// A node that is not heard, or has not delivered everything.
+/// A node that is not connected, or has not delivered all its records.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MissingNode {
@@ -132,7 +142,7 @@ pub struct MissingNode {
     pub district: String,
     /// Whether it is connected now.
     pub is_heard: bool,
-    /// The records that it is known to have and the centre lacks.
+    /// The number of records that the node is known to have and the centre lacks.
     pub undelivered: u64,
 }
 
@@ -140,9 +150,9 @@ pub struct MissingNode {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct EditionRow {
-    /// From 1 within the exam.
+    /// The edition's number within the exam, from 1.
     pub number: u32,
-    /// Whether it is an exception, and no closing.
+    /// True for an exception, and false for a closing.
     pub is_exception: bool,
     /// The sittings that it closes, or what it admits, in English.
     pub what: String,
@@ -150,11 +160,11 @@ pub struct EditionRow {
     pub reason: Option<String>,
     /// The officers who approved it.
     pub by: String,
-    /// When the second of them did.
+    /// When the second officer approved it.
     pub at: i64,
-    /// How far it is.
+    /// The edition's progress.
     pub stage: EditionStage,
-    /// The sheets that it has, or has so far.
+    /// The number of the edition's sheets. Until it is signed, this counts the sheets written so far.
     pub sheets: u64,
     /// Whether it has a list of changes during the exam.
     #[serde(default)]
@@ -163,36 +173,38 @@ pub struct EditionRow {
     pub root: Option<String>,
     /// How many entries of the audit log the signature covers.
     pub audit_entries: u64,
-    /// The hash of the last of them.
+    /// The hash of the last audit entry that the signature covers.
     pub audit_hash: String,
-    /// How many logs' heads it covers.
+    /// The number of node logs whose heads the signature covers.
     pub logs: u64,
     /// The board's public key, as a C2SP verifier key.
     pub key: String,
 }
 
-/// How far an edition is.
+/// The progress of an edition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum EditionStage {
     /// The centre is writing its sheets.
     Writing,
-    /// Its sheets are being taken back from the board's copy.
+    /// The sheets are being recovered from the board's copy, after the centre was restored.
     TakingBack,
-    /// Its sheets count.
+    /// The edition is signed, and its sheets count.
     Signed,
 }
 
-/// What is kept of a closed exam and does not count.
+/// The records of a closed exam that are stored but do not count.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Arrivals {
-    /// What was recorded before the closing, and delivered after it. An exception for the district admits it.
+    /// Records that were made before the closing and delivered after it, by district. An exception for the district
+    /// admits them.
     pub districts: Vec<DistrictArrival>,
-    /// What was recorded after the closing, when the key could be read. Only an exception for the candidate admits it.
+    /// Attempts with records made after the closing, when the key could be read. Only an exception for the candidate
+    /// admits them.
     pub attempts: Vec<AttemptArrival>,
-    /// Whose sheets leave out answers that were saved after the end.
+    /// The candidates whose sheets omit answers that were saved after the end.
     pub late: Vec<CandidateId>,
 }
 
@@ -202,9 +214,9 @@ pub struct Arrivals {
 pub struct DistrictArrival {
     /// The district's name.
     pub district: String,
-    /// How many candidates they concern.
+    /// The number of candidates whom the logs concern.
     pub candidates: u64,
-    /// How many saved answers they hold.
+    /// The number of saved answers in the logs.
     pub answers: u64,
 }
 
@@ -214,17 +226,17 @@ pub struct DistrictArrival {
 pub struct AttemptArrival {
     /// Whose attempt it is.
     pub candidate: CandidateId,
-    /// In which sitting.
+    /// The attempt's sitting.
     pub sitting: SittingId,
     /// The name of the district whose node recorded it.
     pub district: String,
     /// Whether it was opened again.
     pub is_reopened: bool,
-    /// The answers that were saved in time, by the attempt's deadline.
+    /// The number of answers that were saved by the attempt's deadline.
     pub answers: u64,
-    /// Those that were saved after it.
+    /// The number of answers that were saved after the attempt's deadline.
     pub late_answers: u64,
-    /// The node's time of the last of them.
+    /// When the last of these answers was saved, by the node's clock.
     pub last: i64,
 }
 
@@ -233,7 +245,7 @@ pub struct AttemptArrival {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewException {
-    /// What counts from then on.
+    /// The records or details that the exception makes count.
     pub admit: Admit,
     /// One line of at most 390 bytes. It leaves the board with the observer's file, so name candidates by number.
     pub reason: String,
@@ -251,52 +263,52 @@ pub enum Admit {
     Logs(String),
     /// All that was recorded of these candidates, also after the closing.
     Attempts(BTreeSet<CandidateId>),
-    /// The same, with their answers from after the end.
+    /// All that was recorded of these candidates, including the answers that they saved after the end.
     LateAnswers(BTreeSet<CandidateId>),
-    /// Other personal details, for up to 500 candidates.
+    /// Corrected personal details, for up to 500 candidates.
     Details(Vec<NewDetails>),
 }
 
-/// What is null stays as it is.
+/// New personal details of one candidate. A field that is null keeps its value.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewDetails {
     /// Whose details change.
     pub candidate: CandidateId,
-    /// As results and certificates show it.
+    /// The name as results and certificates show it.
     pub name: Option<String>,
     /// A roll number other than the application number.
     pub roll: Option<String>,
-    /// Any word of the board's.
+    /// The candidate's category, as any word that the board uses.
     pub category: Option<String>,
     /// Whether they have a disability.
     pub disability: Option<bool>,
-    /// Any word of the board's.
+    /// The candidate's gender, as any word that the board uses.
     pub gender: Option<String>,
     /// Such as `1980-01-31`.
     pub date_of_birth: Option<String>,
-    /// As their certificate prints it.
+    /// The mother's name, as the certificate prints it.
     pub mothers_name: Option<String>,
     /// The code of a language, such as `mr`.
     pub medium: Option<String>,
 }
 
-/// What an exception would do. It says nothing of right and wrong.
+/// What an exception would change. It does not reveal which answers are right or wrong.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ExceptionPreview {
-    /// What it does to the result. Null until the exam has published one.
+    /// The exception's effect on the result. Null until the exam has published a result.
     #[serde(default)]
     pub result: Option<crate::publish::results::ResultDifference>,
-    /// What the halls changed in the records that it admits.
+    /// The changes made in the halls that are part of the admitted records.
     #[serde(default)]
     pub differences: crate::close::differences::Differences,
     /// What it admits, in English.
     pub what: String,
     /// How many sheets change.
     pub changed: u64,
-    /// The unusual ones, and then the first 1,000 of the others.
+    /// The changed sheets: all that change in an unusual way, and then the first 1,000 of the others.
     pub sheets: Vec<SheetChange>,
     /// How many sheets a district's logs change in an unusual way, such as a sheet of another district or an attempt that was handed in.
     #[serde(default)]
@@ -315,7 +327,7 @@ pub struct ExceptionPreview {
 pub struct SheetChange {
     /// Whose sheet it is.
     pub candidate: CandidateId,
-    /// Their name until now.
+    /// The candidate's name before the exception.
     pub name: String,
     /// Each difference, in English.
     pub changes: Vec<String>,
@@ -326,6 +338,7 @@ pub struct SheetChange {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Adoption {
-    /// The numbers of the sittings; those that belong with them are added.
+    /// The numbers of the sittings. Their reserves, their resits and the other sittings of their papers are adopted
+    /// too.
     pub sittings: BTreeSet<SittingId>,
 }

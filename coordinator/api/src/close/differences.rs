@@ -10,11 +10,11 @@ use serde::{Deserialize, Serialize};
 pub struct Differences {
     /// The exam's short name.
     pub exam: String,
-    /// How many there are, with those that were undone.
+    /// The number of changes, including changes that were undone.
     pub count: u64,
-    /// Every change that needs a look of its own, the most important first. It is never cut off.
+    /// Every change that should be reviewed individually, the most important first. This list is never truncated.
     pub unusual: Vec<DifferenceRow>,
-    /// All other changes by what they change, the rarest first.
+    /// All other changes, grouped by what they change. The smallest group comes first.
     pub groups: Vec<DifferenceGroup>,
 }
 
@@ -22,13 +22,13 @@ pub struct Differences {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DifferenceRow {
-    /// Why it is listed here.
+    /// Why the change needs attention.
     pub attention: Attention,
     /// When the change was made.
     pub at: i64,
     /// The account, token or invigilator that made it.
     pub by: String,
-    /// Null for a change to a sitting or to the exam.
+    /// The candidate concerned. Null for a change to a sitting or to the exam.
     pub candidate: Option<CandidateId>,
     /// The candidate's present name, or else the sitting or the exam, in English.
     pub subject: String,
@@ -46,24 +46,24 @@ pub struct DifferenceGroup {
     pub attention: Attention,
     /// What they change, in English.
     pub title: String,
-    /// How many changes it has.
+    /// The number of changes in the group.
     pub count: u64,
-    /// Everybody who made one of them.
+    /// Everybody who made one of the changes.
     pub by: std::collections::BTreeSet<String>,
-    /// Everybody whom they touch.
+    /// All candidates whom the changes affect.
     pub candidates: std::collections::BTreeSet<CandidateId>,
     /// The first 500 changes.
     pub first: Vec<DifferenceRow>,
 }
 
 impl Differences {
-    /// The unusual changes, in runs that need the same attention.
+    /// Splits `unusual` into sections of consecutive rows with the same [`Attention`].
     pub fn unusual_sections(&self) -> impl Iterator<Item = (Attention, &[DifferenceRow])> {
         let runs = self.unusual.chunk_by(|one, next| one.attention == next.attention);
         runs.map(|run| (run[0].attention, run))
     }
 
-    /// The groups, in runs that need the same attention.
+    /// Splits `groups` into sections of consecutive groups with the same [`Attention`].
     pub fn grouped_sections(&self) -> impl Iterator<Item = (Attention, &[DifferenceGroup])> {
         let runs = self.groups.chunk_by(|one, next| one.attention == next.attention);
         runs.map(|run| (run[0].attention, run))

@@ -8,7 +8,7 @@ use crate::{
     operation::operations,
 };
 
-/// The most false leads that a request may accept.
+/// The largest `false_leads` that a screening request may specify.
 pub const FALSE_LEADS_MAX: u32 = 100;
 
 operations! {
@@ -16,30 +16,32 @@ operations! {
     Get "/api/v1/exams/{exam}/screening", Records [Shows("leads of a screening")],
     ScreenExam {
         exam: String,
-        /// Looks wider: accepts so many false leads, from 1 to 100. Without it, an honest exam names nobody in 19 of 20 cases.
+        /// Widens the screening to accept this many false leads, from 1 to 100. By default, an honest exam gives no
+        /// lead in 19 of 20 cases.
         false_leads: Option<u32>,
     } => Screening;
 
-    /// Screens an exam, and opens a case for those candidates of each lead who have none.
+    /// Screens an exam, and opens cases for the leads. A lead's candidates who already have a case for it get no new
+    /// case.
     Post "/api/v1/exams/{exam}/screening", Manage [Shows("leads of a screening")],
     OpenCasesForLeads { exam: String, false_leads: Option<u32> } => Screening;
 }
 
-/// What was compared, and what stands out.
+/// The result of a screening: what was compared, and the leads that were found.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Screening {
-    /// Those with an attempt that counts.
+    /// The number of candidates with an attempt that counts.
     pub candidates: u64,
-    /// The pairs who shared a hall.
+    /// The number of pairs of candidates who shared a hall.
     pub pairs_in_halls: u64,
-    /// The pairs who shared an exam centre, and no hall.
+    /// The number of pairs of candidates who shared an exam centre, but not a hall.
     pub pairs_across_halls: u64,
-    /// Those whose working time was compared.
+    /// The number of candidates whose working time was compared.
     pub timed: u64,
-    /// How many leads an honest exam of this shape gives on average, at most.
+    /// An upper bound on the average number of leads in an honest exam of the same size and seating.
     pub false_leads: f64,
-    /// Up to 1,000 of each kind in each sitting, the strongest first.
+    /// The leads, the strongest first: up to 1,000 of each kind in each sitting.
     pub leads: Vec<Lead>,
     /// Who was not compared, and which leads are not listed.
     pub warnings: Vec<String>,
@@ -51,17 +53,18 @@ pub struct Screening {
 pub struct Lead {
     /// `agreement` or `speed`.
     pub kind: CaseKind,
-    /// Each of its candidates is in one of them. There are several where a wider screening has linked further candidates.
+    /// The lead's cases. Each of its candidates belongs to one case. There are several cases if a wider screening has
+    /// linked further candidates.
     pub cases: Vec<LeadCase>,
-    /// The one that they sat.
+    /// The sitting that the lead's candidates sat.
     pub sitting: SittingId,
     /// The district's name.
     pub district: String,
-    /// The figures, in one sentence.
+    /// One sentence with the statistics behind the lead.
     pub text: String,
-    /// One for speed. For agreement, all who are linked by pairs.
+    /// For `speed`, one candidate. For `agreement`, all candidates who are linked by pairs with similar answers.
     pub candidates: Vec<CandidateId>,
-    /// One for speed. For agreement, each candidate's strongest pair, and at most 50.
+    /// For `speed`, one finding. For `agreement`, each candidate's strongest pair, up to 50 pairs.
     pub findings: Vec<Finding>,
 }
 
@@ -69,39 +72,40 @@ pub struct Lead {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct LeadCase {
-    /// Such as `7-2-s5e1ca07b33d0`.
+    /// The case's id, such as `7-2-s5e1ca07b33d0`.
     pub id: String,
-    /// Those of the lead whom it names.
+    /// The candidates of the lead whom the case names.
     pub candidates: Vec<CandidateId>,
-    /// Whether it was opened.
+    /// Whether the case has been opened.
     pub exists: bool,
-    /// Null until it is decided.
+    /// The decision on the case. Null until it is decided.
     pub outcome: Option<CaseOutcome>,
 }
 
-/// One pair, or one working time.
+/// The evidence on one pair with similar answers, or on one candidate's short working time.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Finding {
-    /// One for speed, and two for agreement. The figures do not say who copied from whom.
+    /// One person for `speed`, and two for `agreement`. The statistics do not show who copied from whom.
     pub people: Vec<SeatedPerson>,
-    /// The probability of such a figure for one honest pair or candidate.
+    /// The probability of so extreme a value for one honest pair or candidate.
     pub p_value: f64,
-    /// How many leads at least this strong an honest exam of this shape gives on average, at most.
+    /// An upper bound on the average number of leads at least this strong in an honest exam of the same size and
+    /// seating.
     pub false_leads: f64,
-    /// Null for speed.
+    /// The comparison of the pair's answers. Null in a lead of kind `speed`.
     pub agreement: Option<Agreement>,
-    /// Null for agreement.
+    /// The candidate's working time. Null in a lead of kind `agreement`.
     pub speed: Option<Speed>,
 }
 
-/// A candidate as their answer sheet has them.
+/// A candidate, with the details on their answer sheet.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SeatedPerson {
     /// The number on the admit card.
     pub number: CandidateId,
-    /// As the exam's list had it.
+    /// The name in the candidate's registration.
     pub name: String,
     /// Exam centre, hall and seat; each may be empty.
     pub seat: [String; 3],
@@ -113,28 +117,28 @@ pub struct SeatedPerson {
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Agreement {
-    /// The questions of single choice that both answered.
+    /// The number of single-choice questions that both answered.
     pub compared: u32,
-    /// How many of them have the same answer.
+    /// The number of those questions to which both gave the same answer.
     pub equal: u32,
-    /// How many would, on average, if the first had worked alone.
+    /// The expected value of `equal` if the first candidate had worked alone.
     pub expected: f64,
-    /// Wollack's index: the difference of the two, in standard deviations.
+    /// Wollack's index: the difference between `equal` and `expected`, in standard deviations.
     pub omega: f64,
 }
 
-/// How fast somebody was.
+/// A candidate's working time, and the usual time for comparison.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Speed {
-    /// From their start to their last answer.
+    /// The time from the candidate's start to their last answer.
     pub seconds: u32,
-    /// The median in the better half of their medium.
+    /// The median working time of the better half of the candidates with the same medium.
     pub usual_seconds: u32,
 }
 
 impl LeadCase {
-    /// Such as `open` or `withheld`.
+    /// Returns the case's status for display, such as `open` or `withheld`.
     pub fn status(&self) -> &'static str {
         match self.outcome {
             None if self.exists => "open",

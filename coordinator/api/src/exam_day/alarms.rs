@@ -1,5 +1,5 @@
-//! Alarms as values. The centre's rules raise them and programs decide by their kind. `text` words them for any reader, and `advice`
-//! names the commands for a terminal.
+//! Alarms as structured values. The centre's rules raise them, and programs branch on their kind. The `text` module
+//! describes them for any reader, and `advice` adds the commands for a terminal.
 
 mod advice;
 #[cfg(test)]
@@ -36,7 +36,7 @@ pub struct Alarm {
 pub enum Severity {
     /// Nothing is broken, but somebody should know.
     Info,
-    /// Exams go on, with less to spare.
+    /// Exams continue, but with less redundancy or margin.
     Warning,
     /// Candidates or their answers are affected, or will be unless somebody acts now.
     Critical,
@@ -78,46 +78,47 @@ pub struct Named {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum AlarmKind {
-    /// An incident: a node's log arrived in a way that it should not.
+    /// An incident: the centre found a fault in a node's log as it arrived.
     LogIncident {
-        /// The id by which it is marked as seen.
+        /// The incident's id, which is used to mark it as seen.
         incident: String,
         /// What was wrong with the log.
         fault: LogFault,
         /// The log's id, `<node>-<incarnation>`.
         log: String,
-        /// The latest occurrence, in the words that the centre stored then.
+        /// A description of the latest occurrence, as the centre stored it then.
         detail: String,
         /// How often it happened.
         count: u64,
     },
     /// An incident: a node recorded what staff did there, such as unlocking an exam or giving more time.
     NodeIncident {
-        /// The id by which it is marked as seen.
+        /// The incident's id, which is used to mark it as seen.
         incident: String,
         /// The node's own words. They may name candidates and quote what invigilators typed.
         text: String,
     },
-    /// An incident: one person alone changed something that may bend a sitting's results, or answers came after its key could be read.
-    /// Without a sitting, one person changed what the portals show or take.
+    /// An incident: one person alone changed something that could influence a sitting's results, or answers came after
+    /// its key could be read. If the alarm has no sitting, one person changed what the portals show or accept.
     Irregularity {
-        /// The id by which it is marked as seen.
+        /// The incident's id, which is used to mark it as seen.
         incident: String,
         /// What happened, in English. It names candidates by number.
         text: String,
     },
-    /// Follows the incidents that nobody has seen.
+    /// A reminder that there are incidents that nobody has marked as seen. It comes after the alarms of those
+    /// incidents.
     UnseenIncidents {
-        /// How many of them the status leaves out.
+        /// The number of unseen incidents that the status omits.
         omitted: u64,
     },
     /// The centre's state nears one of its bounds.
     NearLimit {
         /// What is counted, such as `candidates`.
         what: String,
-        /// How many there are.
+        /// The current number of the things that `what` names.
         count: u64,
-        /// How many the centre accepts.
+        /// The maximum number that the centre accepts.
         max: u64,
     },
     /// The centre was restored from a backup that lacks sittings which nodes have, or changes to them.
@@ -125,8 +126,8 @@ pub enum AlarmKind {
         /// The numbers of those sittings.
         sittings: Vec<u32>,
     },
-    /// The centre was restored from a backup that lacks a signed edition of an exam's answer sheets. Until that is taken back, the exam can
-    /// neither be closed nor get an exception.
+    /// The centre was restored from a backup that lacks a signed edition of an exam's answer sheets. Until that edition
+    /// is recovered, the exam can neither be closed nor get an exception.
     ClosingLost {
         /// The exam's name. Null if the backup lacks the exam too.
         exam: Option<String>,
@@ -137,14 +138,15 @@ pub enum AlarmKind {
     PortalTrouble {
         /// The portal's address.
         url: String,
-        /// In English, each with what to do.
+        /// The problems in English, each with its remedy.
         problems: Vec<String>,
     },
-    /// The portals show a result that officers have corrected since. Certificates that the correction cancels still stand there.
+    /// The portals show a result that officers have since corrected. Certificates that the correction cancels still
+    /// appear valid there.
     CorrectionNotScheduled {
         /// The exam's name.
         exam: String,
-        /// The number of the correction.
+        /// The number of the publication that corrects the result.
         publication: u32,
     },
     /// A machine is registered at a wildcard address, which nobody can dial.
@@ -178,12 +180,12 @@ pub enum AlarmKind {
     DiskNearlyFull {
         /// What is left on the disk.
         free_bytes: u64,
-        /// What must be free for the alarm to end.
+        /// The free space that is needed to clear the alarm.
         needed_bytes: u64,
     },
     /// A coordinator's continuous backup is behind, or cannot be relied on.
     BackupTrouble {
-        /// The folder that was named for it.
+        /// The backup's configured folder.
         folder: String,
         /// Says in English what is wrong, and what to do.
         problem: String,
@@ -195,7 +197,7 @@ pub enum AlarmKind {
     },
     /// Files of a coordinator's archive are damaged or missing.
     ArchiveDamaged {
-        /// The newest twenty of the sittings whose recorded answers this coordinator cannot read.
+        /// The sittings whose recorded answers this coordinator cannot read. Only the newest twenty are listed.
         sittings: Vec<u32>,
     },
     /// A coordinator runs but stays behind the others.
@@ -205,28 +207,28 @@ pub enum AlarmKind {
     },
     /// The clock of a coordinator's machine contradicts the coordinators' time.
     ClockSkew {
-        /// By how much it is ahead; negative if it is behind.
+        /// How far the machine's clock is ahead; negative if it is behind.
         ahead_ms: i64,
         /// Whether that coordinator gives the wrong time to its nodes.
         is_served: bool,
     },
-    /// A machine's certificate ends soon, or has ended.
+    /// A machine's certificate expires soon, or has expired.
     CertificateEnds {
-        /// Negative once it has ended.
+        /// The days until the certificate expires; negative once it has expired.
         days_left: i64,
-        /// Why no new one is in use.
+        /// Why no new certificate is in use.
         cause: CertificateCause,
     },
     /// The cluster's CA is being replaced, and steps are left.
     CaBeingReplaced,
-    /// The cluster's CA ends within a year, or has ended.
+    /// The cluster's CA expires within a year, or has expired.
     CaEnds {
-        /// Negative once it has ended.
+        /// The days until the CA expires; negative once it has expired.
         days_left: i64,
     },
-    /// A node's certificate for browsers ends soon, or has ended.
+    /// A node's certificate for browsers expires soon, or has expired.
     WebCertificateEnds {
-        /// Negative once it has ended.
+        /// The days until the certificate expires; negative once it has expired.
         days_left: i64,
     },
     /// Some features wait until the upgrade is declared finished.
@@ -235,44 +237,44 @@ pub enum AlarmKind {
     NoLeader {
         /// How many coordinators answer.
         answering: u64,
-        /// How many there are.
+        /// The number of coordinators in the cluster.
         members: u64,
     },
-    /// The centre stops when one coordinator fails.
+    /// There are so few coordinators that the centre stops if one fails.
     TooFewCoordinators {
         /// How many coordinators vote.
         voters: u64,
-        /// How many should.
+        /// The recommended number of voting coordinators.
         recommended: u64,
     },
     /// A coordinator does not answer.
     CoordinatorSilent {
-        /// Where it was asked.
+        /// The address at which it does not answer.
         address: String,
     },
     /// Some candidates of a sitting that has not closed could reach another total than the others.
     OtherMaximum(OtherMaximum),
     /// A district is connected, but nobody there has begun a sitting that has been open for a while.
     NobodyBegan {
-        /// How many should sit there.
+        /// The number of candidates who should sit in the district.
         expected: u64,
         /// How long the sitting has been open.
         open_minutes: i64,
     },
     /// A district is cut off, and nobody there is known to have begun a sitting that has been open for a while.
     CutBeforeStart {
-        /// How many should sit there.
+        /// The number of candidates who should sit in the district.
         expected: u64,
         /// How long the sitting has been open.
         open_minutes: i64,
-        /// Null if no coordinator remembers hearing the district.
+        /// The time since the district was last in contact. Null if no coordinator remembers any contact.
         silent_seconds: Option<f64>,
     },
     /// A district was cut off while candidates were sitting.
     CutWhileSitting {
-        /// How many attempts were open when it was heard last.
+        /// The number of attempts that were open at the last contact.
         open: u64,
-        /// Null if no coordinator remembers hearing the district.
+        /// The time since the district was last in contact. Null if no coordinator remembers any contact.
         silent_seconds: Option<f64>,
     },
     /// Candidates are sitting, but none of them has answered for a long time.
@@ -282,9 +284,9 @@ pub enum AlarmKind {
         /// How old the district's last record is.
         quiet_minutes: i64,
     },
-    /// A node is not heard, though another of its district is.
+    /// A node is out of contact, though another node of its district is connected.
     NodeSilent {
-        /// How long ago it was heard last.
+        /// The time since the node was last in contact.
         silent_seconds: f64,
         /// The name of a node where candidates can go on.
         connected_node: String,
@@ -305,34 +307,35 @@ pub enum AlarmKind {
     DistrictNotKnown,
     /// Only in the overview: candidates depend on a district's own nodes within a day, and none has joined.
     NoNode {
-        /// How many cannot begin.
+        /// The number of candidates who cannot begin.
         expected: u64,
     },
     /// Only in the overview: a node cannot serve candidates, and a sitting there is open or opens within 30 minutes.
     NodeNotReady {
-        /// In the node's own words.
+        /// The reasons, as the node reports them.
         reasons: Vec<String>,
     },
-    /// Only in the overview: the paper of such a sitting will not be released in time.
+    /// Only in the overview: a sitting is open or opens within 30 minutes, and its paper will not be released in time.
     PaperNotReleased {
         /// The paper's version, such as `1v1`.
         paper: String,
     },
-    /// Venues of one district that have their own nodes and the same trouble. Of the other kinds, only incidents concern such nodes.
+    /// Venues of one district that have their own nodes and share a problem. Apart from incidents, no other kind of
+    /// alarm concerns a venue's own nodes.
     Venues {
-        /// What they have in common.
+        /// The problem that the venues have in common.
         cause: VenueCause,
-        /// By name. There is at least one.
+        /// The affected venues, sorted by name. There is at least one.
         venues: Vec<TroubledVenue>,
     },
     /// A sitting has ended, and a district's own nodes have not confirmed that they have delivered all answers.
     AnswersOutstanding {
-        /// How many could be affected.
+        /// The number of candidates who could be affected.
         candidates: u64,
         /// An English sentence that names the nodes that have not delivered, and the candidates who could be affected.
         detail: String,
     },
-    /// A kind of a later version, with its fields as they came.
+    /// A kind from a later version, with its fields as they were received.
     #[serde(untagged)]
     #[cfg_attr(test, schemars(skip))]
     Unknown(serde_json::Map<String, serde_json::Value>),
@@ -357,7 +360,7 @@ pub enum LogFault {
     AfterRemoval,
 }
 
-/// Why a machine still uses a certificate that ends soon.
+/// Why a machine still uses a certificate that expires soon.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -366,12 +369,12 @@ pub enum CertificateCause {
     NotRenewed,
     /// Its HTTPS certificate comes from another CA, so a person must replace it.
     ExternalIssuer,
-    /// Its new HTTPS certificate waits until nobody sits.
+    /// Its new HTTPS certificate is not used until no candidate is sitting.
     AwaitsIdle,
 }
 
 impl Alarm {
-    /// An alarm with the severity of its kind and no known beginning.
+    /// Creates an alarm with the severity of its kind and no start time.
     pub fn new(kind: AlarmKind, place: AlarmPlace) -> Self {
         Self {
             severity: kind.severity(),
@@ -381,7 +384,7 @@ impl Alarm {
         }
     }
 
-    /// Sets the beginning, if it is known.
+    /// Sets when the alarm began. `None` means that this is unknown.
     #[must_use]
     pub fn since(self, since: impl Into<Option<Instant>>) -> Self {
         let since = since.into().map(|since| since.0);

@@ -16,7 +16,7 @@ operations! {
     Get "/api/v1/sittings/{sitting}", Status,
     GetSitting { sitting: SittingId } => SittingDetail;
 
-    /// Says what a change or notice would do. Changes nothing.
+    /// Previews a change or notice. Changes nothing.
     Post "/api/v1/sittings/{sitting}/changes/preview", Manage,
     PreviewChange { sitting: SittingId } with ChangeRequest => AmendmentPreview;
 
@@ -28,11 +28,11 @@ operations! {
     Get "/api/v1/sittings/{sitting}/codes", Manage,
     ListCodes {
         sitting: SittingId,
-        /// Only where a node is not heard.
+        /// Lists only the districts and exam centres in which a node is not connected.
         cut_off: Option<bool>,
     } => Vec<TelephoneCode>;
 
-    /// Says whom a resit would be for. Changes nothing.
+    /// Previews a resit, and reports whom it would be for. Changes nothing.
     Post "/api/v1/sittings/{sitting}/resits/preview", Manage,
     PreviewResit { sitting: SittingId } with ResitRequest => AmendmentPreview;
 
@@ -48,14 +48,14 @@ operations! {
 pub struct ChangeRequest {
     /// What happens to the sitting.
     pub change: Change,
-    /// Names or numbers. Without any, all in which it is not cancelled.
+    /// The districts to change, by name or number. The default is all districts in which the sitting is not cancelled.
     #[serde(default)]
     pub districts: Vec<String>,
-    /// Instead of districts: exam centres that have their own nodes, as `Modern College` or `Pune/Modern College`. Their delay and their
-    /// more time add to their district's.
+    /// Instead of `districts`: exam centres that have their own nodes, written as `Modern College` or
+    /// `Pune/Modern College`. An exam centre's delay and added time are added to its district's.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub venues: Vec<String>,
-    /// Candidates read it. A cancellation needs one.
+    /// The reason, which candidates see. It is required for a cancellation.
     #[serde(default)]
     pub reason: String,
 }
@@ -72,12 +72,12 @@ pub enum Change {
     },
     /// Closes the window later, so that those who begin late get the full time. Before the opening, it also opens later.
     StartLate {
-        /// In all, and at most 12 hours.
+        /// The total delay, at most 12 hours.
         seconds: u32,
     },
-    /// Makes every attempt longer, beside what a hall or the roster gives.
+    /// Makes every attempt longer, in addition to extra time from a hall or the roster.
     MoreTime {
-        /// In all, and at most 12 hours.
+        /// The total added time, at most 12 hours.
         seconds: u32,
     },
     /// Whoever has not begun sits another paper, under a sitting number of its own. Possible before the opening, and after a late start.
@@ -87,13 +87,14 @@ pub enum Change {
     },
     /// Nobody begins any more, and merit lists leave these candidates out. All answers are kept.
     Cancel,
-    /// Shows a message to those who sit, until the end.
+    /// Shows a message to the sitting's candidates until the sitting ends.
     Notice {
-        /// The question's number in the paper's own order. Each page shows its candidate's number for it.
+        /// The question that the notice concerns, by its number in the paper's own order. Each exam page shows the
+        /// number that the question has for its candidate.
         question: Option<ItemNo>,
         /// One line of at most 900 bytes.
         text: String,
-        /// The same for pages in `en`, `hi`, `mr` or `ur`.
+        /// Translations of `text`, keyed by the exam page's language: `en`, `hi`, `mr` or `ur`.
         #[serde(default)]
         translations: BTreeMap<String, String>,
     },
@@ -104,52 +105,55 @@ pub enum Change {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResitRequest {
-    /// Each must be a candidate of the original.
+    /// The candidates to include. Each must be a candidate of the original sitting.
     #[serde(default)]
     pub candidates: BTreeSet<CandidateId>,
-    /// Also all its candidates in these districts, by name or number, or `all`.
+    /// Also includes all of the original sitting's candidates in these districts, given by name or number, or as `all`.
     #[serde(default)]
     pub districts: Vec<String>,
-    /// Also all who are seated at these exam centres, as `Modern College` or `Pune/Modern College`. They need no nodes of their own.
+    /// Also includes all candidates seated at these exam centres, written as `Modern College` or `Pune/Modern College`.
+    /// The exam centres need no nodes of their own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub venues: Vec<String>,
-    /// Keeps `venues` to the hall of this name.
+    /// Restricts `venues` to the hall of this name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hall: Option<String>,
-    /// Keeps `districts` and `venues` to those with this status. Without either, it takes all of the sitting who have it.
-    /// Until the exam is closed, only `absent` is known.
+    /// Restricts `districts` and `venues` to candidates with this status. If both are empty, it selects all of the
+    /// sitting's candidates with this status. Until the exam is closed, only `absent` is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<results::Status>,
     /// The paper's version, such as `2v1`.
     pub paper: String,
-    /// Without it, the original's title with `(resit)`.
+    /// The resit's title. The default is the original's title followed by `(resit)`.
     pub title: Option<String>,
     /// From when attempts may start.
     pub opens: i64,
     /// Until when attempts may start.
     pub closes: i64,
-    /// It stays in the audit log.
+    /// The reason, which is recorded in the audit log.
     pub reason: String,
 }
 
-/// What a change or a resit would do now. Counts are of what the nodes have delivered.
+/// What a change or a resit would do now. Its counts cover only the records that the nodes have delivered.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Preview"))]
 pub struct AmendmentPreview {
-    /// The request in words.
+    /// A description of the request, in English.
     pub what: String,
     /// The sitting that is changed, or that the resit replaces.
     pub sitting: SittingId,
     /// The districts in which something changes, as they would be.
     pub districts: Vec<DistrictState>,
-    /// The same for exam centres that are named, or have changes of their own. Both lists are empty if it is all so already.
+    /// The exam centres that the request names or that have changes of their own, as they would be. Both this list and
+    /// `districts` are empty if the request would change nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub venues: Vec<DistrictState>,
     /// The new times of release, by paper. Null ends the schedule of a paper that nobody will sit.
     pub releases: BTreeMap<String, Option<i64>>,
-    /// Those whom a resit is for.
+    /// The candidates whom a resit is for.
     pub named: BTreeSet<CandidateId>,
-    /// The name of the exam in which an order can annul their first attempts, if any of those still counts.
+    /// The name of the exam in which an order can annul the first attempts of the resit's candidates. Absent if none of
+    /// these attempts still counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub annul_in: Option<String>,
     /// What the officers should know before they approve.
@@ -157,12 +161,12 @@ pub struct AmendmentPreview {
 }
 
 impl AmendmentPreview {
-    /// The districts, and then the exam centres.
+    /// Returns the affected districts, and then the affected exam centres.
     pub fn places(&self) -> impl Iterator<Item = &DistrictState> {
         self.districts.iter().chain(&self.venues)
     }
 
-    /// Whether it is all so already.
+    /// Returns whether the request would change nothing in any district or exam centre.
     pub fn changes_nothing(&self) -> bool {
         self.places().next().is_none()
     }
@@ -172,24 +176,24 @@ impl AmendmentPreview {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictState {
-    /// Its times and paper there.
+    /// The sitting's times and paper in this district or exam centre.
     #[serde(flatten)]
     pub terms: DistrictTerms,
-    /// On the original's paper and on reserves together.
+    /// The numbers of candidates, for the original paper and reserve papers together.
     pub counts: SittingCounts,
-    /// The earliest deadline of those who can go on; null if there are none.
+    /// The earliest deadline among the candidates who can still continue. Null if there are none.
     pub first_deadline: Option<i64>,
-    /// The latest of them.
+    /// The latest deadline among the candidates who can still continue.
     pub last_deadline: Option<i64>,
 }
 
-/// Something that does not forbid a change.
+/// A risk that officers should know of, but that does not prevent the change.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PreviewWarning {
     /// What it is about, for programs.
     pub kind: PreviewWarningKind,
-    /// The same for a person.
+    /// The warning as an English text.
     pub text: String,
 }
 
@@ -200,11 +204,11 @@ pub struct PreviewWarning {
 pub enum PreviewWarningKind {
     /// Another sitting needs the same candidates or halls then.
     Clash,
-    /// Nodes run a version that cannot follow.
+    /// Some nodes run a version that cannot apply the change.
     NodesTooOld,
-    /// Nodes follow only when their line is back.
+    /// Some nodes are cut off, and apply the change only when their line is back.
     NodesNotHeard,
-    /// Some candidates gain nothing from it.
+    /// Some candidates do not benefit from the change.
     NotReached,
     /// The questions or their answers may be known.
     PaperKnown,
@@ -212,11 +216,11 @@ pub enum PreviewWarningKind {
     NotReleased,
     /// Whoever begins gets less than the full time.
     ShortWindow,
-    /// It cannot be undone.
+    /// The change cannot be undone.
     Final,
     /// A notice's text has a question's number, which differs for each candidate.
     NumberInText,
-    /// The paper's file numbers a notice's question otherwise, so another may be meant.
+    /// The paper's source file numbers the notice's question differently, so another question may be meant.
     OtherNumbering,
     /// Results are hidden until a resit is over.
     ResultsHidden,
@@ -227,27 +231,28 @@ pub enum PreviewWarningKind {
     Unknown,
 }
 
-/// A sitting with all that happened to it.
+/// A sitting with all its changes and notices.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingDetail {
-    /// For a reserve, this is its original.
+    /// The sitting. If a reserve was requested, this is its original.
     pub sitting: SittingRow,
-    /// In the order of their numbers.
+    /// The sitting's state in each district, ordered by district number.
     pub districts: Vec<DistrictState>,
     /// The exam centres that have changes of their own.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub venues: Vec<DistrictState>,
-    /// The sites at which it has ended, and which have not delivered it.
+    /// The sites at which the sitting has ended, and which have not delivered all its answers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outstanding: Vec<crate::OutstandingSite>,
-    /// Those whom a resit is for.
+    /// For a resit, the candidates whom it is for.
     pub named: BTreeSet<CandidateId>,
-    /// The oldest comes first.
+    /// The approved changes, the oldest first.
     pub revisions: Vec<RevisionRow>,
-    /// The oldest comes first.
+    /// The notices, the oldest first.
     pub notices: Vec<SittingNoticeRow>,
-    /// What can be done with it now in at least one place, whoever asks.
+    /// The actions that the sitting's state now allows in at least one district or exam centre, regardless of the
+    /// caller's permissions.
     #[serde(default)]
     pub possible: BTreeSet<SittingAction>,
 }
@@ -287,7 +292,7 @@ pub enum SittingAction {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct RevisionRow {
-    /// When it took effect.
+    /// When the change took effect.
     pub at: i64,
     /// Who asked for it and who approved it.
     pub by: String,
@@ -303,28 +308,28 @@ pub struct RevisionRow {
 pub struct SittingNoticeRow {
     /// When it was sent.
     pub at: i64,
-    /// In the paper's own order.
+    /// The question that the notice concerns, by its number in the paper's own order.
     pub question: Option<ItemNo>,
-    /// Without its translations.
+    /// The notice's text, without its translations.
     pub text: String,
     /// How many candidates' pages have shown it.
     pub reached: u64,
-    /// Those who began the exam and whose page has not said so.
+    /// The candidates who began the exam, and whose page has not confirmed that it showed the notice.
     pub not_reached: Vec<CandidateId>,
 }
 
-/// What to read out to one district, or to one exam centre.
+/// The code of a change, to be read out by telephone to one district or exam centre.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct TelephoneCode {
-    /// No other district's nodes accept it.
+    /// The district whose nodes accept the code. No other district's nodes do.
     pub district: String,
-    /// The exam centre whose own nodes alone accept it. Absent for the district's own.
+    /// The exam centre whose own nodes alone accept the code. Absent if the code is for the district's own nodes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub venue: Option<String>,
-    /// Whether all its nodes are heard, so that nobody needs the code.
+    /// Whether all nodes that the code is for are connected, so that nobody needs it.
     pub connected: bool,
-    /// What the code says of the sitting.
+    /// A description of the change that the code carries.
     pub change: String,
     /// Sixteen digits in four groups.
     pub code: String,

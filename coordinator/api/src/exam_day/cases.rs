@@ -1,6 +1,7 @@
-//! What the halls report that the board must decide on. `{case}` is a case's `id`.
+//! Cases: what the halls report that the board must decide on. In paths, `{case}` is a case's `id`.
 //!
-//! A resit or a withholding is asked for as always, with the case's `unsettled` candidates. The case is decided once two officers approve.
+//! A resit or a withholding is requested through its usual operation, for the case's `unsettled` candidates. The case
+//! is decided once two officers approve.
 
 use std::fmt;
 
@@ -12,30 +13,31 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Decided, operation::operations};
 
-/// The cases of one page of the list, and of one dismissal.
+/// The maximum number of cases in one page of the list, and in one dismissal.
 pub const CASES_AT_ONCE: usize = 200;
 
 operations! {
     /// Lists the open cases, the gravest first. Without an exam or a sitting, it covers the sittings of the last 180 days.
     Get "/api/v1/cases", Candidates [Shows("list of cases")],
     ListCases {
-        /// Only this exam's.
+        /// Lists only the cases of this exam.
         exam: Option<String>,
-        /// Only this sitting's.
+        /// Lists only the cases of this sitting.
         sitting: Option<SittingId>,
-        /// Only those that name this candidate.
+        /// Lists only the cases that name this candidate.
         candidate: Option<CandidateId>,
-        /// The decided ones too, after the open ones.
+        /// Also lists the decided cases, after the open ones.
         all: bool,
-        /// Leaves so many out. A page has 200.
+        /// The number of cases to skip. A page has up to 200.
         skip: Option<u32>,
     } => CaseList;
 
-    /// Gives one case with all that the hall wrote.
+    /// Returns one case with everything that the hall wrote.
     Get "/api/v1/cases/{case}", Candidates [Shows("one case")],
     GetCase { case: String } => Case;
 
-    /// Decides that nothing follows from some cases. It takes two officers for a report of unfair means, a lead, or a start at two places.
+    /// Dismisses cases, so that no action follows. It needs two officers for a report of unfair means, a lead, or a
+    /// start at two places.
     Post "/api/v1/cases/dismissals", Officers,
     DismissCases {} with Dismissal => Decided;
 }
@@ -44,13 +46,13 @@ operations! {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaseList {
-    /// How many are open, on all pages.
+    /// The number of open cases on all pages.
     pub open: u64,
-    /// How many are decided, whether they are listed or not.
+    /// The number of decided cases, whether they are listed or not.
     pub decided: u64,
-    /// Each has the first three of its `people`.
+    /// The cases of this page. In each, `people` has only the first three candidates.
     pub cases: Vec<Case>,
-    /// Why the list may lack some.
+    /// The reasons why the list may be incomplete.
     pub warnings: Vec<String>,
 }
 
@@ -58,11 +60,11 @@ pub struct CaseList {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Case {
-    /// Such as `7-2-5e1ca07b33d0`.
+    /// The case's id, such as `7-2-5e1ca07b33d0`.
     pub id: String,
     /// What it is about.
     pub kind: CaseKind,
-    /// For a reserve, its original.
+    /// The case's sitting. For a reserve, this is its original.
     pub sitting: SittingId,
     /// The sitting's title.
     pub title: String,
@@ -70,27 +72,28 @@ pub struct Case {
     pub exam: Option<String>,
     /// The district's name.
     pub district: String,
-    /// When it was written down. For `not-begun`, the close.
+    /// When the case was recorded. For the kind `not-begun`, this is when the sitting closed.
     pub at: i64,
     /// The invigilator who wrote it down or who marked the candidate present, or the officer who opened it for a lead.
     pub by: String,
-    /// As the candidate's slip has it; null for a case that nobody wrote down.
+    /// The reference that is printed on the candidate's slip. Null for a case that no invigilator wrote down.
     pub reference: Option<String>,
-    /// What happened, whole and in the invigilator's words; may be empty.
+    /// The invigilator's complete account of what happened. It may be empty.
     pub text: String,
-    /// Null unless the kind is `unfair-means`.
+    /// The details of a report of unfair means. Null unless the kind is `unfair-means`.
     pub report: Option<CaseReport>,
-    /// Everybody whom it names, in ascending order.
+    /// The numbers of all candidates whom the case names, in ascending order.
     pub candidates: Vec<CandidateId>,
-    /// The first 200 of them.
+    /// The details of the first 200 of `candidates`.
     pub people: Vec<CasePerson>,
-    /// Those of them whom no resit and no order covers.
+    /// The case's candidates whom no resit and no order covers yet.
     pub unsettled: Vec<CandidateId>,
-    /// Null while it is open.
+    /// The board's decision. Null while the case is open.
     pub decision: Option<CaseDecision>,
 }
 
-/// What a case is about: what the halls report, the gravest first, then the leads, and last the leaves.
+/// What a case is about. The halls' reports are listed first, from the gravest down, then the leads from screening, and
+/// last the permissions to depart from a rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -105,17 +108,17 @@ pub enum CaseKind {
     Illness,
     /// A power cut.
     Power,
-    /// A fault of the network that hit five or more.
+    /// A network fault that affected five or more candidates.
     Network,
-    /// A fault of computers that hit five or more.
+    /// A computer fault that affected five or more candidates.
     Computer,
-    /// Marked present, and not begun at the close.
+    /// A candidate was marked present, but had not begun when the sitting closed.
     NotBegun,
     /// A lead from screening: answers that agree too well.
     Agreement,
     /// A lead from screening: a good score in implausibly little time.
     Speed,
-    /// The exam needs locked computers, and an invigilator allowed another. `text` is their reason.
+    /// The exam needs locked computers, and an invigilator allowed an unlocked one. `text` is the invigilator's reason.
     Unlocked,
     /// An attempt was begun at another exam centre than the registered one. `text` names both.
     SatElsewhere,
@@ -124,7 +127,7 @@ pub enum CaseKind {
     Unknown,
 }
 
-/// What a report of unfair means says beside what happened.
+/// The details that a report of unfair means has besides the account of what happened.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaseReport {
@@ -132,9 +135,9 @@ pub struct CaseReport {
     pub found: String,
     /// What the candidate says.
     pub statement: String,
-    /// Each one's name and position.
+    /// The name and position of each witness.
     pub witnesses: Vec<String>,
-    /// Who crossed it out in the hall. That does not end the case.
+    /// Who crossed the report out in the hall. That does not close the case.
     pub crossed_out_by: Option<String>,
 }
 
@@ -144,15 +147,15 @@ pub struct CaseReport {
 pub struct CasePerson {
     /// The number on the admit card.
     pub number: CandidateId,
-    /// Empty for a number that no list has.
+    /// The candidate's name. Empty if the number is in no list of candidates.
     pub name: String,
     /// Exam centre and hall, after the hall's corrections; may be empty.
     pub hall: String,
-    /// The seat there; may be empty.
+    /// The seat in the hall; may be empty.
     pub seat: String,
 }
 
-/// What the board did about a case. Of several candidates, it is what happened to the first.
+/// The board's decision on a case. If the case has several candidates, this is the decision for the first.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaseDecision {
@@ -160,11 +163,11 @@ pub struct CaseDecision {
     pub outcome: CaseOutcome,
     /// The resit's number; null for any other outcome.
     pub resit: Option<SittingId>,
-    /// Null for a resit: the audit log has its reason, officers and time.
+    /// The reason for the decision. Null for a resit, whose reason, officers and time are in the audit log.
     pub reason: Option<String>,
-    /// The officers; null for a resit.
+    /// The officers who decided. Null for a resit.
     pub by: Option<String>,
-    /// Null for a resit.
+    /// When the case was decided. Null for a resit.
     pub at: Option<i64>,
 }
 
@@ -173,29 +176,29 @@ pub struct CaseDecision {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum CaseOutcome {
-    /// A resit names them, and is not cancelled.
+    /// The case's candidates are named in a resit that is not cancelled.
     Resit,
-    /// An order withholds their result.
+    /// An order withholds the candidates' results.
     Withheld,
-    /// An order disqualifies them.
+    /// An order disqualifies the candidates.
     Disqualified,
-    /// An order has ended either of those.
+    /// An order has ended the withholding or disqualification.
     Reinstated,
-    /// Nothing follows, or nothing more.
+    /// The case was dismissed: no action follows, or no further action.
     Dismissed,
     /// An outcome of a newer version.
     #[serde(other)]
     Unknown,
 }
 
-/// Cases from which nothing follows.
+/// A request to dismiss cases.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Dismissal {
     /// The ids of at most 200 open cases.
     pub cases: Vec<String>,
-    /// One line of at most 390 bytes. It stays in the audit log, so name candidates by number.
+    /// The reason, as one line of at most 390 bytes. It is recorded in the audit log, so name candidates by number.
     pub reason: String,
 }
 
@@ -203,20 +206,21 @@ pub struct Dismissal {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OpenCases {
-    /// For a reserve, its original.
+    /// The sitting. For a reserve, this is its original.
     pub sitting: SittingId,
     /// The district's name.
     pub district: String,
-    /// What they are about.
+    /// The kind of the cases.
     pub kind: CaseKind,
-    /// At least 1.
+    /// The number of open cases, at least 1.
     pub count: u64,
-    /// The time of the newest.
+    /// The time of the newest of the cases.
     pub last: i64,
 }
 
 impl Case {
-    /// What a form for a resit or a withholding offers as the reason. Candidates may read that, so it quotes nothing.
+    /// Returns the reason that the form for a resit or a withholding proposes for `cases`. Candidates may read the
+    /// reason, so it quotes nothing from the reports.
     pub fn reason_for(cases: &[Self]) -> String {
         match cases {
             [] => String::new(),
@@ -226,7 +230,7 @@ impl Case {
     }
 }
 
-/// In lower case, such as `unfair means`.
+/// Writes the kind in lower case, such as `unfair means`.
 impl fmt::Display for CaseKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use crate::{Decided, OutstandingSite, operation::operations};
 
 operations! {
-    /// Says what writing a site off would give up, or why it cannot be written off. Changes nothing.
+    /// Previews a write-off. It reports which answers would be given up, or why the site cannot be written off. Changes
+    /// nothing.
     Post "/api/v1/sittings/{sitting}/write-offs/preview", Manage,
     PreviewWriteOff { sitting: SittingId } with NewWriteOff => OutstandingSite;
 
@@ -15,12 +16,12 @@ operations! {
     WriteOff { sitting: SittingId } with NewWriteOff => Decided;
 }
 
-/// A site to be written off. It takes a venue or a district, not both.
+/// A site to be written off. Give either `venue` or `district`, not both.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewWriteOff {
-    /// The name of an exam centre, or `Pune/Modern College` where two have one name.
+    /// The name of an exam centre. If two have the same name, add the district, as in `Pune/Modern College`.
     pub venue: Option<String>,
     /// The name or number of a district whose own nodes are meant.
     pub district: Option<String>,

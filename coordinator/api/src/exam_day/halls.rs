@@ -11,19 +11,21 @@ use serde::{Deserialize, Serialize};
 use crate::{Download, operation::operations};
 
 operations! {
-    /// Gives the halls' codes of the day. They stay the same until one is replaced, and the audit log says who asked.
+    /// Returns the halls' sheets with their codes for the day. A code stays the same until it is replaced, and the
+    /// audit log records who requested it.
     Post "/api/v1/halls/sheets", Halls,
     MakeHallSheets {
-        /// Its name or number. Left out: all that the caller sees.
+        /// The district's name or number. The default is all districts that the caller may see.
         district: Option<String>,
-        /// Such as `2027-01-31`: every hall on that day. Left out: each hall's next seven days with an exam, from today.
+        /// A day such as `2027-01-31`, for which every hall gets a sheet. By default, each hall gets sheets for its
+        /// next seven exam days, from today.
         day: Option<String>,
     } => HallSheets;
 
-    /// Ends a hall's code of a day, and gives its sheet with the new one. Whoever signed in with the old code is signed out.
+    /// Replaces a hall's code for a day, and returns the new sheet. Whoever signed in with the old code is signed out.
     Post "/api/v1/halls/code", Halls,
     ReplaceHallCode {
-        /// Its name or number.
+        /// The district's name or number.
         district: String,
     } with NewHallCode => HallSheets;
 
@@ -31,7 +33,8 @@ operations! {
     Get "/api/v1/sittings/{sitting}/attendance", Candidates [Shows("attendance")],
     GetAttendance { sitting: SittingId } => Attendance;
 
-    /// Gives each candidate's mark beside whether they began, with the hall's corrections and their time by its parts.
+    /// Exports a sitting's attendance. Each candidate has their attendance mark, whether they began, the hall's
+    /// corrections and a breakdown of their time.
     Get "/api/v1/sittings/{sitting}/attendance/file", Candidates [Shows("file of attendance")],
     ExportAttendance { sitting: SittingId } => Download as [CSV];
 }
@@ -41,12 +44,13 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewHallCode {
-    /// As its sheet has it, such as `Modern College, Hall 3`. Its own name is enough if no other hall has that. Empty for those without a hall.
+    /// The hall as its sheet names it, such as `Modern College, Hall 3`. The hall's own name is enough if it is unique.
+    /// Empty for the candidates who have no hall.
     #[serde(default)]
     pub hall: String,
-    /// Such as `2027-01-31`. Left out: today.
+    /// The day, such as `2027-01-31`. The default is today.
     pub day: Option<String>,
-    /// It stays in the audit log.
+    /// The reason, which is recorded in the audit log.
     pub reason: String,
 }
 
@@ -56,11 +60,11 @@ pub struct NewHallCode {
 pub struct Attendance {
     /// How many began without being marked present. A hall that marks nobody is left out.
     pub unchecked_count: u64,
-    /// The first 1,000 of them, by number.
+    /// The first 1,000 candidates who began without being marked present, by number.
     pub unchecked: Vec<AttendanceRow>,
     /// How many candidates have a correction by their hall.
     pub corrected_count: u64,
-    /// The first 1,000 of them, by number.
+    /// The first 1,000 candidates with a correction, by number.
     pub corrected: Vec<CorrectionRow>,
 }
 
@@ -70,26 +74,27 @@ pub struct Attendance {
 pub struct AttendanceRow {
     /// The number on the admit card.
     pub number: CandidateId,
-    /// As the sitting's results have it.
+    /// The name as the sitting's results show it.
     pub name: String,
     /// The district's name.
     pub district: String,
     /// Exam centre and hall; may be empty.
     pub hall: String,
-    /// The seat there; may be empty.
+    /// The seat in the hall; may be empty.
     pub seat: String,
-    /// Null if their mark and their exam agree.
+    /// How the attendance mark disagrees with the candidate's attempt. Null if they agree.
     pub door: Option<Door>,
 }
 
-/// What a hall corrected of one registration.
+/// A hall's corrections to one registration.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CorrectionRow {
-    /// Whose it is.
+    /// The candidate whose registration was corrected.
     #[serde(flatten)]
     pub candidate: AttendanceRow,
-    /// How it differs from the registration now, such as `medium ur instead of mr`. Empty if it does not.
+    /// How the corrected values differ from the current registration, such as `medium ur instead of mr`. Empty if they
+    /// do not differ.
     pub changes: Vec<String>,
     /// Each correction with its time and invigilator, the oldest first.
     pub entries: Vec<HallEntry>,
@@ -101,20 +106,20 @@ pub struct CorrectionRow {
 pub struct HallEntry {
     /// By the clock of the node that recorded it.
     pub at: i64,
-    /// In words, with the invigilator's name.
+    /// A description in English, with the invigilator's name.
     pub what: String,
 }
 
-/// How a hall's mark and a candidate's exam disagree.
+/// How a candidate's attendance mark disagrees with whether they began the exam.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Door {
-    /// They began, and are marked absent.
+    /// The candidate began, but is marked absent.
     BegunAbsent,
-    /// They began without a mark, in a hall that marked others.
+    /// The candidate began without an attendance mark, in a hall that marked others.
     BegunUnmarked,
-    /// They are marked present, and had not begun at the close.
+    /// The candidate is marked present, but had not begun when the sitting closed.
     NotBegun,
     /// A finding of a newer version.
     #[serde(other)]
@@ -136,7 +141,7 @@ impl fmt::Display for Door {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallSheets {
-    /// By district, day and hall.
+    /// The sheets, sorted by district, day and hall.
     pub sheets: Vec<HallSheet>,
     /// Why a sheet may not work, such as nodes that are too old.
     pub warnings: Vec<String>,
@@ -148,19 +153,19 @@ pub struct HallSheets {
 pub struct HallSheet {
     /// The district's name.
     pub district: String,
-    /// As the roster has it; may be empty.
+    /// The exam centre's name in the roster; may be empty.
     pub centre: String,
-    /// As the roster has it; may be empty.
+    /// The hall's name in the roster; may be empty.
     pub hall: String,
-    /// In India, such as `2027-01-31`.
+    /// The day in Indian time, such as `2027-01-31`.
     pub day: String,
     /// A secret of twelve digits, such as `4729-1806-3355`.
     pub code: String,
-    /// How many the roster puts into this hall, of all batches.
+    /// The number of candidates whom the roster seats in this hall, in all batches.
     pub candidates: usize,
-    /// The hall page at each node of the district.
+    /// The URL of the hall page at each node of the district.
     pub addresses: Vec<String>,
-    /// In the order in which they open.
+    /// The hall's sittings on that day, in the order in which they open.
     pub exams: Vec<HallExam>,
 }
 
@@ -172,7 +177,7 @@ pub struct HallExam {
     pub title: String,
     /// From when attempts may start in this district.
     pub opens: i64,
-    /// How many of the hall it is for.
+    /// The number of the hall's candidates whom the sitting is for.
     pub candidates: usize,
 }
 
@@ -180,26 +185,27 @@ pub struct HallExam {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HallReport {
-    /// Centre and hall, by the present roster and the halls' corrections. Empty for those who have neither.
+    /// The exam centre and hall, from the current roster and the halls' corrections. Empty for the candidates who have
+    /// neither.
     pub name: String,
-    /// When it was last reported ready, and by whom.
+    /// When the hall was last reported ready, and by whom.
     pub ready: Option<(i64, String)>,
-    /// Candidates whose last entry of attendance says present.
+    /// The number of candidates whose last attendance mark is present.
     pub present: u32,
-    /// Those whose last entry says absent, and who have not begun.
+    /// The number of candidates whose last attendance mark is absent, and who have not begun.
     pub absent: u32,
-    /// Those without an entry, whether they began or not.
+    /// The number of candidates without an attendance mark, whether they began or not.
     pub not_marked: u32,
-    /// Those who began although their last entry says absent.
+    /// The number of candidates who began although their last attendance mark is absent.
     #[serde(default)]
     pub begun_absent: u32,
-    /// Those of `not_marked` who began. It is 0 in a hall that marks nobody.
+    /// How many of `not_marked` began. It is 0 in a hall that marks nobody.
     #[serde(default)]
     pub begun_unmarked: u32,
 }
 
 impl HallSheet {
-    /// Centre and hall in one line, which is never empty.
+    /// Returns the exam centre and hall as one line, which is never empty.
     pub fn title(&self) -> String {
         let hall = Hall {
             centre: self.centre.clone(),

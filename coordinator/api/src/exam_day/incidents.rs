@@ -8,7 +8,7 @@ use crate::Alarm;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct IncidentRow {
-    /// Identifies it when it is marked as seen. A fault that recurs gets a new id.
+    /// The id with which the incident is marked as seen. A fault that recurs gets a new id.
     pub id: String,
     /// What happened, in English.
     pub what: String,
@@ -23,12 +23,12 @@ pub struct IncidentRow {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SeeIncidents {
-    /// Ids that are unknown or were seen before are ignored.
+    /// The ids of the incidents. Ids that are unknown or already marked as seen are ignored.
     pub ids: Vec<String>,
 }
 
 impl IncidentRow {
-    /// Words `what` from the details.
+    /// Creates a row whose `what` is the English text of `details`.
     pub fn new(id: String, seen: bool, details: Alarm) -> Self {
         Self {
             id,

@@ -1,4 +1,4 @@
-//! How the system is doing.
+//! Monitoring: the status, incidents, metrics and health checks.
 
 use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
@@ -15,27 +15,28 @@ operations! {
     Get "/api/v1/incidents", Monitor,
     ListIncidents {} => Vec<IncidentRow>;
 
-    /// Marks incidents as seen. They stay in the list and are alarms no more. Returns those that nobody had seen before.
+    /// Marks incidents as seen. They stay in the list, but are no longer alarms. Returns the incidents that were not
+    /// marked before.
     Post "/api/v1/incidents/seen", Recover,
     AcknowledgeIncidents {} with SeeIncidents => Vec<IncidentRow>;
 
-    /// Gives the metrics. The format is OpenMetrics.
+    /// Returns the metrics. The format is OpenMetrics.
     Get "/metrics", Metrics,
     GetMetrics {} => Document as [OPENMETRICS];
 
-    /// Says that the program runs.
+    /// Confirms that the program is running.
     Get "/healthz", Anyone,
     CheckHealth {} => Document as [TEXT];
 
-    /// Says whether the coordinator knows its cluster and a leader. If not, the status is 503.
+    /// Reports whether the coordinator knows its cluster and a leader. If not, the status is 503.
     Get "/readyz", Anyone,
     CheckReadiness {} => Readiness;
 
-    /// Shows the centre without personal data. For `pariksha-coordinator doctor` and `upgrade`.
+    /// Shows the centre's status without personal data. `pariksha-coordinator doctor` and `upgrade` use it.
     Get "/api/v1/own/standing", Host,
     GetHostStatus {} => HostStatus;
 
-    /// Gives a backup, encrypted under the cluster key. For `pariksha-coordinator backup`.
+    /// Downloads a backup, encrypted under the cluster key. `pariksha-coordinator backup` uses it.
     Get "/api/v1/own/backup", Host,
     GetBackup {} => Download as [BINARY];
 }
@@ -44,9 +45,9 @@ operations! {
 #[derive(Debug, Clone)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Readiness {
-    /// It knows its cluster and a leader.
+    /// Whether the coordinator knows its cluster and a leader.
     pub ready: bool,
-    /// It has founded or joined a cluster.
+    /// Whether the coordinator has founded or joined a cluster.
     pub knows_cluster: bool,
     /// The id of the coordinator that leads.
     pub leader: Option<u64>,
@@ -69,22 +70,23 @@ impl Output for Readiness {
     }
 }
 
-/// A coordinator and its centre, without personal data. The command that reads it may be of the next version.
+/// The status of a coordinator and its centre, without personal data. The command that reads it may be one version
+/// newer than the coordinator.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct HostStatus {
-    /// The coordinator that answers.
+    /// The id of the coordinator that answers.
     pub id: u64,
     /// The coordinators' common time.
     pub now: Instant,
     /// The level of commands that the cluster uses.
     pub level: u16,
-    /// Whether its cluster key opens what the cluster keeps under it.
+    /// Whether this coordinator's cluster key decrypts the data that the cluster stores under that key.
     pub key_fits: bool,
-    /// Its continuous backup, if a folder is named.
+    /// The status of this coordinator's continuous backup. Null unless a folder is configured.
     #[serde(default)]
     pub backup: Option<crate::machines::backups::BackupStatus>,
-    /// Without counts of candidates, and without incidents.
+    /// The centre's status, without counts of candidates and without incidents.
     pub centre: Status,
     /// Why this coordinator should not restart now.
     #[serde(rename = "hindrances")]

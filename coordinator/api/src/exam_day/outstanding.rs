@@ -11,7 +11,7 @@ use crate::NamedCandidates;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OutstandingSite {
-    /// An original sitting, which stands for its reserves too.
+    /// The original sitting. The entry covers its reserves too.
     pub sitting: SittingId,
     /// The district's name.
     pub district: String,
@@ -23,19 +23,19 @@ pub struct OutstandingSite {
     pub nodes: Vec<OutstandingNode>,
     /// The candidates whose answers may be missing. It leaves out those whose hand-in has arrived, unless the deadline caused it.
     pub candidates: NamedCandidates,
-    /// Null while it is waiting.
+    /// The officers' decision to write the site off. Null while the centre is still waiting for it.
     pub written_off: Option<WrittenOff>,
 }
 
-/// A node that has not confirmed a sitting.
+/// A node that has not confirmed that it has delivered all answers of a sitting.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct OutstandingNode {
-    /// The node's name. Its replacement may have the same.
+    /// The node's name. A node that replaces it may have the same name.
     pub name: String,
     /// Whether it is connected now.
     pub is_heard: bool,
-    /// Whether it was removed or replaced. Then only its disk can deliver.
+    /// Whether the node was removed or replaced. Its answers can then only be recovered from its disk.
     pub is_removed: bool,
 }
 
@@ -43,16 +43,16 @@ pub struct OutstandingNode {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct WrittenOff {
-    /// In the first officer's words.
+    /// The reason that the first officer gave.
     pub reason: String,
     /// The officers, or `ops`.
     pub by: String,
-    /// When the second approved.
+    /// When the second officer approved.
     pub at: i64,
 }
 
 impl OutstandingSite {
-    /// Such as `Pune`, or `Modern College (Pune)`.
+    /// Returns the site's name, such as `Pune` or `Modern College (Pune)`.
     pub fn name(&self) -> String {
         let venue = self
             .venue

@@ -1,4 +1,4 @@
-//! The exam day for many watchers. All who ask within one and a half seconds share one computation.
+//! The exam day's overview, which many clients poll. All requests within one and a half seconds share one computation.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -17,22 +17,22 @@ operations! {
     /// Shows the exam day with its problems in order. It may be a few seconds old, and is cheap to poll.
     Get "/api/v1/overview", Status,
     GetOverview {
-        /// Leave out what is over, except what belongs to the newest 200 sittings.
+        /// Omits what is over, unless it belongs to one of the newest 200 sittings.
         recent: bool,
     } => Arc<Overview>;
 
-    /// Shows the same as the state of the upgrade. It may be 30 seconds old, and is cheap to poll.
+    /// Shows the state of the upgrade, from a cache. It may be 30 seconds old, and is cheap to poll.
     Get "/api/v1/overview/versions", Monitor,
     GetVersions {} => Arc<UpgradeState>;
 
-    /// Says that the caller deals with a problem.
+    /// Records that the caller is dealing with a problem.
     Post "/api/v1/overview/claims", Respond,
     ClaimProblem {
-        /// Its `id` in the overview.
+        /// The problem's `id` in the overview.
         problem: String,
     } => ();
 
-    /// Shows a sitting with its course over time. It may be a few seconds old, and is cheap to poll.
+    /// Shows a sitting's progress over time. It may be a few seconds old, and is cheap to poll.
     Get "/api/v1/sittings/{sitting}/progress", Status,
     GetProgress { sitting: SittingId } => Arc<Progress>;
 
@@ -47,24 +47,28 @@ operations! {
 pub struct Overview {
     /// When it was computed.
     pub at: i64,
-    /// Its alarms are only those of the severity `info`. The others are `problems`.
+    /// The centre's status. It has only the alarms of severity `info`: the others are in `problems`.
     pub status: Status,
-    /// The most urgent comes first.
+    /// The alarms that somebody must deal with, the most urgent first.
     pub problems: Vec<Problem>,
-    /// The districts whose counts are old, by name, with the time from which they are. That is null if nobody remembers it.
+    /// The districts whose counts are stale, by name, each with the time at which its counts were last current. That
+    /// time is null if no coordinator remembers it.
     pub not_known: BTreeMap<String, Option<i64>>,
-    /// In the other districts: the venues whose counts are old, by district and then by venue. The district's own nodes have the empty name.
+    /// The venues whose counts are stale, in districts that are not in `not_known`, by district and then by venue. The
+    /// district's own nodes have the empty name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub venues_not_known: BTreeMap<String, BTreeMap<String, Option<i64>>>,
-    /// The part of the status's `sittings` that those venues have, as far as it may have changed since.
+    /// The part of the counts in `status.sittings` that comes from the venues in `venues_not_known`, and may have
+    /// changed since.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub old_counts: Vec<SittingAttendance>,
-    /// The sittings that are over and whose deliveries are tracked. Their counts say what is undelivered, whoever is heard now.
+    /// The sittings that are over and whose deliveries are tracked. Their counts show what is undelivered, regardless
+    /// of which nodes are connected now.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accounted_sittings: Vec<u32>,
-    /// As the list of sittings has them.
+    /// The sittings, in the same form as in the list of sittings.
     pub sittings: Vec<SittingRow>,
-    /// As the list of papers has them.
+    /// The papers, in the same form as in the list of papers.
     pub papers: Vec<PaperRow>,
     /// How many candidates each batch has. Empty for the role `district`.
     pub batches: BTreeMap<String, usize>,
@@ -82,7 +86,8 @@ pub struct Overview {
 }
 
 impl Overview {
-    /// `Some` if nothing current is known of those who are seated at a venue, with the time from which that is so.
+    /// Returns `Some` if the counts for the candidates seated at `venue` are stale. The inner value is when the counts
+    /// were last current, if that is known.
     pub fn not_known_at(&self, district: &str, venue: &str) -> Option<&Option<i64>> {
         self.not_known.get(district).or_else(|| {
             let (status, venue) = (
@@ -101,19 +106,19 @@ impl Overview {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Problem {
-    /// Made of its kind and place, so it is the same at every coordinator.
+    /// An id derived from the alarm's kind and place, so it is the same at every coordinator.
     pub id: String,
     /// What is wrong, where, and since when.
     pub alarm: Alarm,
-    /// Who has taken it on, and when.
+    /// Who is dealing with the problem, and since when.
     pub claim: Option<(String, i64)>,
 }
 
-/// A sitting and its course.
+/// A sitting and its progress over time.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Progress {
-    /// For the role `district`, it has no `notices` and no `named`.
+    /// The sitting's detail. For the role `district`, it has no `notices` and no `named`.
     pub detail: SittingDetail,
     /// By district's name and by the start of a minute: how many began, and how many handed in.
     pub minutes: BTreeMap<String, BTreeMap<i64, [u32; 2]>>,
@@ -126,20 +131,20 @@ pub struct Progress {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Troubled {
-    /// As a search gives them.
+    /// The candidate, in the same form as in a search result.
     pub candidate: CandidateRow,
     /// False for somebody who signed in and did not begin before the close.
     pub began: bool,
-    /// How much less than their full time the close left them.
+    /// How much of their full time the candidate lost because the sitting closed.
     pub short_ms: i64,
-    /// What their hall gave back for lost time.
+    /// The time that the candidate's hall granted to make up for lost time.
     pub given_back_ms: i64,
-    /// For how long in all the nodes did not hear their computer.
+    /// The total time for which the nodes had no contact with the candidate's computer.
     #[serde(default)]
     pub silent_ms: i64,
-    /// On how many devices they sat.
+    /// The number of devices that the candidate used.
     pub devices: usize,
-    /// Their time by its parts, as a candidate's record has it. Null unless they began.
+    /// The breakdown of the candidate's time, as in the candidate's record. Null unless they began.
     #[serde(default)]
     #[cfg_attr(test, schemars(with = "Option<std::collections::BTreeMap<String, u32>>"))]
     pub time: Option<TimeParts>,

@@ -10,22 +10,23 @@ operations! {
     /// Shows what the venues lack for the coming sittings, and whom to call. It may be a few seconds old, and is cheap to poll.
     Get "/api/v1/readiness", Status,
     GetReadiness {
-        /// Its name or number. Left out: all that the caller sees.
+        /// The district's name or number. The default is all districts that the caller may see.
         district: Option<String>,
     } => Arc<ReadinessReport>;
 }
 
-/// The venues in which candidates of a coming sitting are seated. Until seats are given, or a sitting is planned, all venues count.
+/// The readiness of the venues in which candidates of a coming sitting are seated. Until seats are assigned, or a
+/// sitting is planned, it covers all venues.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReadinessReport {
     /// When it was computed.
     pub at: i64,
-    /// The sum over the districts.
+    /// The number of venues in all listed districts.
     pub venues: u64,
-    /// Those that lack nothing.
+    /// The number of venues that lack nothing.
     pub ready: u64,
-    /// By name. Those without a part in the coming sittings are left out.
+    /// The districts, sorted by name. Districts that take no part in the coming sittings are omitted.
     pub districts: Vec<DistrictReadiness>,
 }
 
@@ -33,15 +34,16 @@ pub struct ReadinessReport {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictReadiness {
-    /// As the list of districts has it.
+    /// The district's name.
     pub name: String,
-    /// Its own nodes count as one if they serve candidates, but no imported venue.
+    /// The number of the district's venues. Its own nodes count as one venue if they serve candidates but no imported
+    /// venue.
     pub venues: u64,
-    /// Those that lack nothing. A venue without nodes is ready when the district's own nodes are.
+    /// The number of venues that lack nothing. A venue without nodes is ready when the district's own nodes are.
     pub ready: u64,
-    /// Its accounts that have a phone number.
+    /// The district's accounts that have a phone number.
     pub contacts: Vec<Contact>,
-    /// Its own nodes if it needs them, and then the venues with nodes, by name.
+    /// The district's own nodes, if it needs them, and then the venues that have nodes, sorted by name.
     pub sites: Vec<SiteReadiness>,
 }
 
@@ -51,26 +53,26 @@ pub struct DistrictReadiness {
 pub struct Contact {
     /// The name of their account.
     pub name: String,
-    /// As it was entered.
+    /// The phone number, as it was entered.
     pub phone: String,
 }
 
-/// One group of nodes.
+/// The readiness of one site: the nodes of a venue, or a district's own nodes.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SiteReadiness {
-    /// The name of their venue; null for the district's own.
+    /// The venue's name. Null for the district's own nodes.
     pub venue: Option<String>,
-    /// The venues without nodes that the district's own serve.
+    /// For the district's own nodes, the venues that they serve because those have no nodes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub serves: Vec<String>,
-    /// Those of their largest coming sitting.
+    /// The number of candidates in the site's largest coming sitting.
     pub candidates: u64,
-    /// What they lack, each with what the centre knows of it in English. Empty when they are ready.
+    /// What the site lacks, each gap with an English explanation. Empty when the site is ready.
     pub missing: BTreeMap<Gap, String>,
 }
 
-/// What a group of nodes can lack, in the order in which it is put right.
+/// What a site can lack, in the order in which it should be put right.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -87,20 +89,22 @@ pub enum Gap {
     Roster,
     /// A node lacks a coming sitting or its sealed paper.
     Paper,
-    /// A node's certificate ends within 14 days, or it has none for browsers though most nodes have.
+    /// A node's certificate expires within 14 days, or the node has no certificate for browsers though most nodes have
+    /// one.
     Certificate,
     /// A node's clock is wrong or not confirmed.
     Clock,
-    /// No drill counts: the last one failed, is over 30 days old, or a node or an address has changed since.
+    /// There is no valid drill: the last one failed or is over 30 days old, or a node or an address has changed since.
     Drill,
     /// The hall codes changed after the sheets were made, because a node was removed.
     HallSheets,
-    /// A node's doctor finds a fault, its copies are not confirmed, it gives another reason, or it is too old to say.
+    /// A node's doctor finds a fault, no other node confirms its answers, it reports another reason, or its version is
+    /// too old to report readiness.
     Other,
 }
 
 impl Gap {
-    /// As in JSON and in the labels of metrics.
+    /// Returns the name that is used in JSON and in the labels of metrics.
     pub fn name(self) -> &'static str {
         match self {
             Self::NoNode => "no-node",
@@ -121,14 +125,14 @@ impl Gap {
 /// The sites of one district that lack the same thing.
 #[derive(Debug, Clone)]
 pub struct Lacking<'a> {
-    /// With whom to call.
+    /// The district, including the contacts to call.
     pub district: &'a DistrictReadiness,
-    /// Each with its sentence about this gap.
+    /// The sites, each with its English explanation of the gap.
     pub sites: Vec<(&'a SiteReadiness, &'a str)>,
 }
 
 impl ReadinessReport {
-    /// Sums the districts up.
+    /// Creates a report, and sums the venue counts of `districts`.
     pub fn new(at: i64, districts: Vec<DistrictReadiness>) -> Self {
         Self {
             at,
@@ -138,7 +142,7 @@ impl ReadinessReport {
         }
     }
 
-    /// What is missing, by gap and then by district: one telephone call each.
+    /// Groups the sites by gap and then by district, so that each [`Lacking`] is one telephone call.
     pub fn by_gap(&self) -> BTreeMap<Gap, Vec<Lacking<'_>>> {
         let mut all = BTreeMap::<_, Vec<_>>::new();
         for district in &self.districts {
@@ -157,14 +161,14 @@ impl ReadinessReport {
 }
 
 impl SiteReadiness {
-    /// How many venues depend on these nodes.
+    /// Returns the number of venues that depend on this site's nodes, at least 1.
     pub fn venues(&self) -> u64 {
         self.serves.len().max(1) as u64
     }
 }
 
 impl Lacking<'_> {
-    /// How many venues depend on these sites.
+    /// Returns the number of venues that depend on these sites.
     pub fn venues(&self) -> u64 {
         self.sites.iter().map(|(site, _)| site.venues()).sum()
     }

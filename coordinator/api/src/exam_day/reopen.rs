@@ -1,29 +1,29 @@
-//! Opening an exam again from the centre.
+//! Reopening a candidate's attempt from the centre.
 
 use serde::{Deserialize, Serialize};
 
-/// Which exam of a sitting.
+/// A request to reopen one candidate's attempt in a sitting.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Reopen {
     /// The number on the admit card.
     pub candidate: u32,
-    /// How many minutes they have at least; 0: what is left of their time.
+    /// The minimum time that the candidate gets, in minutes. With 0, they get what is left of their time.
     #[serde(default)]
     pub minutes: u16,
     /// The reason, for the record.
     pub why: String,
 }
 
-/// What came of it.
+/// The result of an order to reopen an attempt.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReopenOrdered {
     /// The candidate's name, to check that the number was right.
     pub name: String,
-    /// When the exam ends now; none while the district has not confirmed that it is open.
+    /// The attempt's new deadline. Null until the district has confirmed that the attempt is open.
     pub deadline: Option<i64>,
-    /// Until when the order waits for the district.
+    /// When the order expires if it has not reached the district.
     pub lapses: i64,
 }

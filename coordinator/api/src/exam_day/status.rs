@@ -17,7 +17,8 @@ pub struct Status {
     pub continuous_backups: std::collections::BTreeMap<u64, crate::machines::backups::BackupStatus>,
     /// All districts, also those without a node.
     pub districts: Vec<DistrictStatus>,
-    /// By sitting and district, for those that take place and closed less than 12 hours ago or have not closed.
+    /// The counts by sitting and district, for the sittings that take place and have not closed, or closed less than 12
+    /// hours ago.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sittings: Vec<SittingAttendance>,
     /// The sites that have not delivered a sitting that has ended. Those that are written off stay listed for a week.
@@ -37,38 +38,38 @@ impl Status {
     }
 }
 
-/// How far the candidates of a district are, in the sittings that closed less than 12 hours ago or have not closed.
+/// The progress of a district's candidates, in the sittings that have not closed, or closed less than 12 hours ago.
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CandidateCounts {
-    /// All who are on the roster.
+    /// The number of candidates on the roster.
     pub registered: u64,
-    /// Those who signed in, including those who have begun or handed in.
+    /// The number who have signed in, including those who have begun or handed in.
     pub signed_in: u64,
-    /// Those who have begun and not handed in.
+    /// The number who have begun and not handed in.
     pub open: u64,
-    /// Those who handed in and have no other open attempt.
+    /// The number who have handed in and have no other open attempt.
     pub submitted: u64,
 }
 
-/// How far the candidates of one sitting are. `not_begun`, `open` and `handed_in` add up to `expected`.
+/// The progress of one sitting's candidates. `not_begun`, `open` and `handed_in` add up to `expected`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingCounts {
-    /// Those whom the sitting is for.
+    /// The number of candidates whom the sitting is for.
     pub expected: u64,
-    /// Those who have not begun, as far as the centre has heard.
+    /// The number who have not begun, as far as the centre knows.
     pub not_begun: u64,
-    /// Those of `not_begun` who have signed in.
+    /// How many of `not_begun` have signed in.
     pub waiting: u64,
-    /// Those who have begun and not handed in.
+    /// The number who have begun and not handed in.
     pub open: u64,
-    /// By themselves, by an invigilator or by the deadline.
+    /// The number whose attempt was handed in, whether by the candidate, by an invigilator or at the deadline.
     pub handed_in: u64,
-    /// Those of `not_begun` whose site has not delivered the sitting. They may well have sat.
+    /// How many of `not_begun` are at a site that has not delivered the sitting. They may well have sat.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub not_begun_undelivered: u64,
-    /// The same among `open`.
+    /// How many of `open` are at a site that has not delivered the sitting.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub open_undelivered: u64,
 }
@@ -94,13 +95,13 @@ impl std::ops::AddAssign for SittingCounts {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SittingAttendance {
-    /// Those who sit a reserve paper count under its original.
+    /// The sitting's number. Candidates who sit a reserve paper are counted under the original sitting.
     pub sitting: u32,
     /// The sitting's title.
     pub title: String,
     /// The district's `id`.
     pub district: u16,
-    /// Counted from the records that have reached the centre.
+    /// The numbers of candidates, counted from the records that have reached the centre.
     pub counts: SittingCounts,
 }
 
@@ -123,17 +124,18 @@ pub enum Wan {
 pub struct DistrictStatus {
     /// The number by which rosters and sittings refer to it.
     pub id: u16,
-    /// Unique in the cluster.
+    /// The district's name, which is unique in the cluster.
     pub name: String,
-    /// Counted from the records that have reached the centre.
+    /// The numbers of candidates, counted from the records that have reached the centre.
     pub candidates: CandidateCounts,
-    /// Answers that its nodes and those of its venues acknowledged, as far as the centre was told.
+    /// The number of answers that the nodes of the district and its venues have acknowledged, as last reported to the
+    /// centre.
     pub acknowledged: u64,
-    /// Answers of their logs that the centre holds.
+    /// The number of answers from those nodes' logs that the centre has stored.
     pub delivered: u64,
     /// The greatest lag of its own nodes.
     pub lag_seconds: f64,
-    /// Connected when all its own nodes are.
+    /// The state of the district's link. It is `connected` when all its own nodes are.
     pub wan: Wan,
     /// Its own nodes that have joined and were not removed. It needs none if each of its venues has nodes.
     pub nodes: Vec<NodeStatus>,
@@ -146,19 +148,19 @@ pub struct DistrictStatus {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct VenueStatus {
-    /// As it was imported.
+    /// The venue's name, as it was imported.
     pub name: String,
-    /// Connected when all its nodes are.
+    /// The state of the venue's link. It is `connected` when all its nodes are.
     pub wan: Wan,
-    /// Those that have joined and were not removed.
+    /// The venue's nodes that have joined and were not removed.
     pub nodes: Vec<NodeStatus>,
-    /// The names of those that were invited and have not joined.
+    /// The names of the nodes that were invited and have not joined.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub invited: Vec<String>,
 }
 
 impl DistrictStatus {
-    /// Its own nodes, and then those of its venues.
+    /// Returns the district's own nodes, and then the nodes of its venues.
     pub fn all_nodes(&self) -> impl Iterator<Item = &NodeStatus> {
         let of_venues = self.venues.iter().flat_map(|venue| &venue.nodes);
         self.nodes.iter().chain(of_venues)
@@ -169,17 +171,17 @@ impl DistrictStatus {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NodeStatus {
-    /// Given by the centre, and never given twice.
+    /// The id that the centre assigned to the node. It is never reused.
     pub id: u32,
     /// The name that it was invited under, such as `mumbai-1`.
     pub name: String,
-    /// Whether any coordinator hears it.
+    /// Whether the node is connected to any coordinator.
     pub wan: Wan,
-    /// How long ago it was heard of; none where it never was, or no coordinator remembers when.
+    /// The time since the node was last in contact. Null if it never was, or if no coordinator remembers when.
     pub last_heard_seconds: Option<f64>,
-    /// Answers that it acknowledged to candidates, as far as the centre was told.
+    /// The number of answers that the node has acknowledged to candidates, as last reported to the centre.
     pub acknowledged: u64,
-    /// Answers of its logs that the centre holds.
+    /// The number of answers from the node's logs that the centre has stored.
     pub delivered: u64,
     /// How old the oldest undelivered record is.
     pub lag_seconds: f64,
@@ -188,21 +190,23 @@ pub struct NodeStatus {
     /// Why it cannot serve candidates, as it says itself or as the centre knows; empty when it can.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_ready: Vec<String>,
-    /// Days until the first of its certificates ends, as it said last.
+    /// The days until the first of the node's certificates expires, as last reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_days: Option<i64>,
-    /// Whether another node confirms its answers, so that each is on two disks. None while it is not heard, or does not say.
+    /// Whether another node confirms this node's answers, so that each is on two disks. Absent while the node is not
+    /// connected, or does not report it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replicated: Option<bool>,
-    /// Present only while it is heard and its line does not keep up.
+    /// Details of a slow line. Present only while the node is connected and its line does not keep up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub slow_line: Option<protocol::wire::centre::SlowLine>,
-    /// Sittings that have not closed, and of which it has not confirmed that it holds them with their paper.
+    /// The sittings that have not closed, and for which the node has not confirmed that it has both the sitting and its
+    /// paper.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_sittings: Vec<u32>,
 }
 
-/// A coordinator, as the one that answers sees it.
+/// A coordinator, as seen by the coordinator that answers the request.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CoordinatorRow {
@@ -210,7 +214,7 @@ pub struct CoordinatorRow {
     pub id: u64,
     /// Whether it answered just now.
     pub up: bool,
-    /// The last change that it has applied, as far as it could be asked.
+    /// The index of the last Raft entry that it has applied. Null if it could not be queried.
     pub applied: Option<u64>,
     /// How long it has lacked a change that another has applied.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -223,10 +227,10 @@ pub struct CoordinatorRow {
     pub link_address: String,
     /// Where its ops API is.
     pub ops_url: String,
-    /// Free bytes on its disk, as it said last.
+    /// The free bytes on its disk, as last reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub free_bytes: Option<u64>,
-    /// Days until the first of its certificates ends, as it said last.
+    /// The days until the first of its certificates expires, as last reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_days: Option<i64>,
 }

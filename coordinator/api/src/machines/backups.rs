@@ -5,20 +5,21 @@ use serde::{Deserialize, Serialize};
 use crate::operation::operations;
 
 operations! {
-    /// Names the folder of this coordinator's continuous backup. For `pariksha-coordinator backup --follow`.
+    /// Sets the folder of this coordinator's continuous backup. `pariksha-coordinator backup --follow` uses it.
     Post "/api/v1/own/backup/folder", Host,
     SetBackupFolder {} with BackupFolder => ();
 
-    /// Lists the drives that can take the continuous backup, while one officer approves alone.
+    /// Lists the drives that can store the continuous backup. It is available only while one officer approves alone.
     Get "/api/v1/one-pc/drives", Officers,
     ListBackupDrives {} => Vec<BackupDrive>;
 
-    /// Keeps the continuous backup on one of those drives, until there is a second officer.
+    /// Chooses one of the listed drives for the continuous backup. It is available only until there is a second
+    /// officer.
     Post "/api/v1/one-pc/drives", Officers,
     ChooseBackupDrive {} with BackupFolder => ();
 }
 
-/// Says where the continuous backup goes.
+/// The destination of the continuous backup.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -41,7 +42,7 @@ pub struct BackupDrive {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct BackupStatus {
-    /// The folder that was named, on that coordinator's machine.
+    /// The backup's configured folder, on that coordinator's machine.
     pub folder: String,
     /// A restore has everything up to this time. It is null until the first full backup is complete.
     pub current_at: Option<i64>,

@@ -16,27 +16,28 @@ operations! {
     /// Renames a district. Rosters and requests may still use its former names, so no other district can take them.
     Post "/api/v1/districts/{district}/rename", Manage,
     RenameDistrict {
-        /// Its name or number.
+        /// The district's name or number.
         district: String,
     } with DistrictName => DistrictRow;
 
-    /// Gives the feed of a district's own nodes, or of a venue's, as a file. Only its current nodes can decrypt it, and it holds a paper's key only after the release.
-    /// Needs a node that has joined, and a majority of the coordinators.
+    /// Downloads the feed of a district's own nodes, or of a venue's, as a file. Only the site's current nodes can
+    /// decrypt it, and it contains a paper's key only after the release. It needs a node that has joined, and a
+    /// majority of the coordinators.
     Get "/api/v1/districts/{district}/bundle", Bundles [Shows("bundle")],
     GetBundle {
-        /// Its name or number.
+        /// The district's name or number.
         district: String,
         /// The name of a venue of that district that has its own nodes.
         venue: Option<String>,
     } => Download as [BINARY];
 }
 
-/// What a district is to be called.
+/// A district's new name.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DistrictName {
-    /// Its name, unique in the state.
+    /// The name, which must be unique in the cluster.
     pub name: String,
 }
 
@@ -44,11 +45,11 @@ pub struct DistrictName {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct DistrictRow {
-    /// Given by the centre, from 1. It never changes.
+    /// The number that the centre assigned, from 1. It never changes.
     pub id: u16,
-    /// Unique, whatever its capitals.
+    /// The district's name, which is unique, ignoring case.
     pub name: String,
-    /// What it was called before, the oldest name first. Rosters may use these too.
+    /// The district's earlier names, the oldest first. Rosters may use these too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub former_names: Vec<String>,
     /// How many candidates the roster has here.
@@ -58,7 +59,7 @@ pub struct DistrictRow {
 }
 
 impl DistrictRow {
-    /// Every name that means this district, today's first.
+    /// Returns the district's current name, and then its former names.
     pub fn names(&self) -> impl Iterator<Item = &String> {
         std::iter::once(&self.name).chain(&self.former_names)
     }

@@ -1,4 +1,4 @@
-//! Makes a join token into an invitation, which has all that `setup` cannot find out on a new machine.
+//! Turns a join token into an invitation, which contains everything that `setup` cannot discover on a new machine.
 
 use protocol::wire::{
     invitation::{COORDINATORS_MAX, Invitation},
@@ -8,7 +8,8 @@ use protocol::wire::{
 use crate::{CoordinatorRow, JoinTokenMade};
 
 impl JoinTokenMade {
-    /// The invitation to a cluster with these coordinators. `host` is the name by which candidates are to reach a node.
+    /// Builds the invitation to the cluster that has `coordinators`. `host` is the name by which candidates will reach
+    /// a node.
     pub fn invitation(
         &self,
         coordinators: &[CoordinatorRow],

@@ -5,12 +5,13 @@ use serde::{Deserialize, Serialize};
 use crate::operation::operations;
 
 operations! {
-    /// Shows the address that candidates type, and the certificate that ends their browsers' warning. All fields are null or false unless the
-    /// installation began on one PC.
+    /// Shows the address that candidates type, and the certificate that stops their browsers' warning. All fields are
+    /// null or false unless the installation began on one PC.
     Get "/api/v1/lan", SignedIn,
     GetLan {} => Lan;
 
-    /// Says what candidates type. `pariksha serve` calls this at each start, and the same address again changes nothing.
+    /// Sets the address that candidates type. `pariksha serve` calls this at each start, and repeating the current
+    /// address changes nothing.
     Post "/api/v1/lan/address", Machines,
     SetLanAddress {} with LanAddress => Lan;
 }
@@ -21,7 +22,7 @@ operations! {
 pub struct Lan {
     /// What candidates type, such as `192.168.1.20` or `192.168.1.20:8443`.
     pub address: Option<String>,
-    /// What they typed before the last change.
+    /// The address before the last change.
     pub former_address: Option<String>,
     /// When the address last changed. Slips from before then are out of date.
     pub changed: Option<i64>,
@@ -29,9 +30,9 @@ pub struct Lan {
     pub certificate: Option<String>,
     /// The SHA-256 fingerprint of that certificate, in hexadecimal.
     pub fingerprint: Option<String>,
-    /// Its SHA-1 fingerprint, which Windows shows as the thumbprint.
+    /// The SHA-1 fingerprint of the certificate, which Windows shows as the thumbprint.
     pub thumbprint: Option<String>,
-    /// Whether that CA may sign for the address, so that its certificate ends the warning.
+    /// Whether the CA may sign for `address`, so that trusting `certificate` stops the browser's warning.
     #[serde(default)]
     pub certifies_address: bool,
     /// Whether an intermediate repeats the CA's constraints. Without one, Chrome on Android trusts the CA for every site.
@@ -49,7 +50,8 @@ pub struct Lan {
 pub struct LanAddress {
     /// The URL of one of the nodes, with or without its `https://`.
     pub address: String,
-    /// Whether no other computer has connected to it yet. Only this coordinator remembers that, until it restarts.
+    /// Whether no other computer has connected to the address yet. Only this coordinator remembers the value, and only
+    /// until it restarts.
     #[serde(default)]
     pub untried: bool,
 }

@@ -12,52 +12,52 @@ use crate::{
 };
 
 operations! {
-    /// Gives the cluster's public key. Receipts are checked with it offline.
+    /// Returns the cluster's public key. It is used to check receipts offline.
     Get "/api/v1/cluster", Overview,
     GetCluster {} => ClusterRow;
 
-    /// Checks a candidate's receipt against what is held and scored.
+    /// Checks a candidate's receipt against the stored answers and scores.
     Post "/api/v1/receipts/check", Records [Shows("receipt")],
     CheckReceipt {} with ReceiptQuestion => ReceiptAnswer;
 
-    /// Lists the logs and how far the centre holds them.
+    /// Lists the logs, and how much of each the centre has.
     Get "/api/v1/logs", Monitor,
     ListLogs {} => Vec<LogRow>;
 
-    /// Gives the list of logs with the cluster's signature.
+    /// Returns the list of logs with the cluster's signature.
     Get "/api/v1/logs/signed", Monitor,
     GetSignedLogList {
-        /// Only the logs of the district with this name or number.
+        /// Lists only the logs of the district with this name or number.
         district: Option<String>,
     } => Document as [TEXT];
 
-    /// Takes a part of an exported log. The body is the file's header and some of its pieces. Sending a part twice changes nothing.
-    /// Altered parts, other clusters' files and gaps are refused.
+    /// Imports a part of an exported log. The body is the file's header and some of its pieces. Sending a part twice
+    /// changes nothing. Altered parts, other clusters' files and gaps are refused.
     Post "/api/v1/logs/import", Recover,
     ImportLog {
         /// The index of the part's first piece.
         index: Option<u64>,
-        /// The last sequence before the part. Without it, what the header says.
+        /// The last sequence number before the part. The default is the value in the file's header.
         after: Option<u64>,
     } with Upload => ImportedPart;
 
-    /// Ends the import of a file. If it has all logs of a node, that counts as the node's confirmation of the sittings that had ended
-    /// when the file was made.
+    /// Finishes the import of a file. If the file has all logs of a node, it counts as the node's confirmation of the
+    /// sittings that had ended when the file was made.
     Post "/api/v1/logs/import/finish", Recover,
     FinishLogImport {} with ExportEnds => FinishedImport;
 
-    /// Gives a log's frames. Each is its length (4 bytes, big-endian) and its bytes. Refused if the frames have answers to a
-    /// sitting of an exam that is not closed yet.
+    /// Downloads a log's frames. Each is its length (4 bytes, big-endian) and its bytes. Refused if the frames have
+    /// answers to a sitting of an exam that is not closed yet.
     Get "/api/v1/logs/{log}/frames", Records [Shows("frames")],
     ExportFrames {
         log: String,
-        /// The first sequence that is wanted.
+        /// The first sequence number to export.
         from: Option<u64>,
-        /// The last frame ends at this sequence or before it.
+        /// The last exported frame ends at or before this sequence number.
         to: Option<u64>,
     } => Download as [BINARY];
 
-    /// Lists frames of another history that came for a log. They are kept as evidence.
+    /// Lists the received frames that conflict with a log's stored history. They are kept as evidence.
     Get "/api/v1/logs/{log}/forks", Records,
     ListForks { log: String } => Vec<ForkRow>;
 }
@@ -67,7 +67,7 @@ operations! {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ExportEnds {
-    /// In the order of the file, those without frames too.
+    /// All logs in the order of the file, including logs without frames.
     pub logs: Vec<ExportEnd>,
 }
 
@@ -76,21 +76,22 @@ pub struct ExportEnds {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ExportEnd {
-    /// Its header and then its end piece, in hexadecimal.
+    /// The log's header followed by its end piece, in hexadecimal.
     pub bytes: FrameHex,
-    /// How many frames stand between the two.
+    /// The number of frames between the header and the end piece.
     pub frames: u64,
-    /// Its last sequence.
+    /// The log's last sequence number.
     pub last: u64,
 }
 
-/// What an imported file has settled.
+/// The deliveries that an imported file has confirmed.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FinishedImport {
     /// One English sentence for each sitting that a node has completely delivered with this file.
     pub confirmed: Vec<String>,
-    /// What its exam centre still lacks, and why the file does not count as a confirmation, in English.
+    /// What the node's exam centre has still not delivered, and any reason why the file does not count as a
+    /// confirmation, in English.
     pub warnings: Vec<String>,
 }
 
@@ -105,7 +106,7 @@ impl ExportEnds {
     }
 }
 
-/// A log as the centre holds it.
+/// A node's log, as far as the centre has stored it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct LogRow {
@@ -115,33 +116,33 @@ pub struct LogRow {
     pub node: u32,
     /// The name of that node.
     pub name: String,
-    /// The last sequence held.
+    /// The last sequence number that the centre has.
     pub sequence: u64,
     /// The hash of the last frame.
     pub hash: String,
-    /// In how many frames.
+    /// The number of stored frames.
     pub frames: u64,
-    /// Answers among the records.
+    /// The number of records that are answers.
     pub answered: u64,
-    /// Records that this version cannot read; kept.
+    /// The number of records that this version cannot read. They are stored all the same.
     pub unreadable: u64,
-    /// Frames of another history that are kept as evidence.
+    /// The number of frames that conflict with the stored history, and are kept as evidence.
     pub forks: u64,
-    /// The latest head that the node signed and that was noted.
+    /// The latest head that the node signed and the centre recorded.
     pub signed_head: Option<SignedHead>,
 }
 
-/// A frame of another history than the one that is held, kept as evidence.
+/// A frame that conflicts with a log's stored history, and is kept as evidence.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ForkRow {
-    /// When it came, in milliseconds since 1970 (UTC).
+    /// When the frame arrived, in milliseconds since 1970 (UTC).
     pub at: i64,
     /// The node or import that brought it.
     pub by: String,
-    /// The first sequence that it claims.
+    /// The first sequence number that the frame claims.
     pub first: u64,
-    /// The last sequence that it claims.
+    /// The last sequence number that the frame claims.
     pub last: u64,
     /// The frame's hash, in hexadecimal digits.
     pub hash: String,

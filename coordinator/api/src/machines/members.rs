@@ -12,31 +12,34 @@ operations! {
     Get "/api/v1/nodes", Monitor,
     ListNodes {} => Vec<NodeRow>;
 
-    /// Makes a join token for a node. It works once, for seven days.
+    /// Creates a join token for a node. It works once, for seven days.
     Post "/api/v1/nodes/token", Machines,
     InviteNode {} with MakeNodeToken => JoinTokenMade;
 
-    /// Gives exam centres their own nodes: makes invitations until each has two, and renews those that have expired. Gives all that wait
-    /// there. An invitation works once, for thirty days. With its first, a venue's candidates leave the district's nodes.
+    /// Invites nodes for exam centres. It creates invitations until each exam centre has two, renews expired
+    /// invitations, and returns all unused ones. An invitation works once, for thirty days. With an exam centre's first
+    /// invitation, its candidates leave the district's nodes.
     Post "/api/v1/nodes/invitations", Machines,
     InviteVenueNodes {} with VenuesToInvite => Vec<NodeInvitation>;
 
-    /// Gives the invitations that wait for the nodes of exam centres. The audit log says who asked.
+    /// Returns the unused invitations for the nodes of exam centres. The audit log records who requested them.
     Post "/api/v1/nodes/invitations/waiting", Invitations,
     HandOutInvitations {
-        /// Its name or number. Left out: all that the caller sees.
+        /// The district's name or number. The default is all districts that the caller may see.
         district: Option<String>,
     } => Vec<NodeInvitation>;
 
-    /// Removes a node for good. Nobody listens to it any more. For the last node of a district or exam centre that sits an exam, this makes a request
-    /// that an officer must approve, and answers with the problem `awaits-approval`.
+    /// Removes a node permanently. Its connections are refused from then on. For the last node of a district or exam
+    /// centre that sits an exam, this makes a request that an officer must approve, and answers with the problem
+    /// `awaits-approval`.
     Delete "/api/v1/nodes/{node}", Machines,
     RemoveNode {
-        /// Its name or number.
+        /// The node's name or number.
         node: String,
-        /// Remove it even if it, or its exam centre, may hold answers that the centre lacks.
+        /// Removes the node even if it, or its exam centre, may have answers that the centre lacks.
         undelivered: bool,
-        /// Another machine takes its place. Then only records that it is known to have are a reason to refuse.
+        /// Whether another machine replaces the node. If so, the removal is refused only for undelivered records that
+        /// the node is known to have.
         replacing: Option<bool>,
     } => ();
 
@@ -44,11 +47,11 @@ operations! {
     Get "/api/v1/coordinators", Monitor,
     ListCoordinators {} => Vec<CoordinatorRow>;
 
-    /// Makes a join token for a coordinator. It works once, for seven days.
+    /// Creates a join token for a coordinator. It works once, for seven days.
     Post "/api/v1/coordinators/token", Machines,
     InviteCoordinator {} => JoinTokenMade;
 
-    /// Removes a coordinator for good. Refused if the others would have no majority that answers.
+    /// Removes a coordinator permanently. Refused if the remaining coordinators that answer would not be a majority.
     Delete "/api/v1/coordinators/{id}", Machines,
     RemoveCoordinator { id: CoordinatorId } => ();
 
@@ -60,7 +63,8 @@ operations! {
     Post "/api/v1/upgrade/finish", Machines,
     FinishUpgrade {} => UpgradeState;
 
-    /// Renews a node's certificates by file. Takes the file of `pariksha-node renew request`, and gives that for `renew take`.
+    /// Renews a node's certificates by file. The body is the file from `pariksha-node renew request`, and the reply is
+    /// the file for `renew take`.
     Post "/api/v1/renewals", Machines,
     RenewNode {} with RenewalRequest => NodeRenewed;
 
@@ -68,15 +72,16 @@ operations! {
     Get "/api/v1/ca", Monitor,
     GetCa {} => CaState;
 
-    /// Begins to replace the CA. Refused during a replacement or an upgrade, or while a machine could not follow.
+    /// Begins to replace the CA. Refused during a replacement or an upgrade, or while a machine would be unable to
+    /// switch to the new CA.
     Post "/api/v1/ca/replace", Machines,
     ReplaceCa {} => CaState;
 
-    /// Ends the trust in the old CA. Refused while a machine needs it.
+    /// Stops trusting the old CA. Refused while a machine still needs it.
     Post "/api/v1/ca/finish", Machines,
     FinishCaReplacement {} => CaState;
 
-    /// Says which CA a client should trust now. Takes the `ca` of `ops.json`.
+    /// Returns the CA that a client should trust now. The body has the `ca` of `ops.json`.
     Post "/api/v1/ca/follow", SignedIn,
     FollowCa {} with Trusted => Trusted;
 
@@ -84,10 +89,10 @@ operations! {
     Get "/api/v1/web", Monitor,
     ListWebCertificates {} => Vec<WebRow>;
 
-    /// Sends a node its certificate for browsers. Refused if the chain is for another key or name, or has ended.
+    /// Sends a node its certificate for browsers. Refused if the chain is for another key or name, or has expired.
     Post "/api/v1/web/{node}", Machines,
     SetWebCertificate {
-        /// The node's name, whatever the capitals.
+        /// The node's name, in any letter case.
         node: String,
     } with WebChain => WebRow;
 }
@@ -110,13 +115,14 @@ pub struct MakeNodeToken {
 pub struct VenuesToInvite {
     /// Their district, by name or number.
     pub district: String,
-    /// The name of one that was imported. Left out: all of the district.
+    /// The name of an imported exam centre. The default is all exam centres of the district.
     pub venue: Option<String>,
-    /// With `venue`: invite one node of this name, however many it has. An earlier invitation for that name ends.
+    /// Only with `venue`: invites one node of this name, however many nodes the exam centre has. It cancels any earlier
+    /// invitation for that name.
     pub name: Option<String>,
     /// With `name`: the host name that candidates will type.
     pub host: Option<String>,
-    /// Each node's host name is its name in front of this, such as `exam.example.org`.
+    /// A domain, such as `exam.example.org`. Each node's host name is its name followed by this domain.
     pub domain: Option<String>,
 }
 
@@ -132,13 +138,13 @@ pub struct NodeInvitation {
     pub district: String,
     /// The exam centre's name.
     pub venue: String,
-    /// Its postal address; may be empty.
+    /// The exam centre's postal address; may be empty.
     pub address: String,
     /// The host name that candidates will type, if it has one.
     pub host: Option<String>,
-    /// What `pariksha-node setup` takes.
+    /// The invitation to pass to `pariksha-node setup`.
     pub invitation: String,
-    /// Until when it can be used.
+    /// When the invitation expires.
     pub expires: i64,
 }
 
@@ -146,11 +152,11 @@ pub struct NodeInvitation {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct JoinTokenMade {
-    /// What the newcomer's `join` command takes.
+    /// The token to pass to the new machine's `join` command.
     pub token: String,
-    /// The id that the newcomer will have.
+    /// The id that the new machine will have.
     pub id: u64,
-    /// Until when it can be used.
+    /// When the token expires.
     pub expires: i64,
 }
 
@@ -158,13 +164,13 @@ pub struct JoinTokenMade {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NodeRow {
-    /// Given by the centre, and never used again.
+    /// The id that the centre assigned to the node. It is never reused.
     pub id: u32,
-    /// As its invitation names it, such as `pune-1`.
+    /// The name from the node's invitation, such as `pune-1`.
     pub name: String,
     /// The name of the district that it serves.
     pub district: String,
-    /// The exam centre whose own node it is. Absent for a district's own.
+    /// The exam centre that the node belongs to. Absent for a district's own node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub venue: Option<String>,
     /// Where peers reach it.

@@ -1,4 +1,5 @@
-//! What an installation on one PC has beside the rest: its first account, its key and backup as downloads, and the confirmation of its time.
+//! The additional operations of an installation on one PC: creating the first account, downloading the key and a
+//! backup, and confirming the time.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,19 +10,19 @@ use crate::{
 };
 
 operations! {
-    /// Says what kind of installation this is, and what it waits for.
+    /// Reports the kind of installation, and what still needs to be done.
     Get "/api/v1/installation", SignedIn,
     GetInstallation {} => Installation;
 
-    /// Gives the operators' token the link that makes the first account.
+    /// Returns the link that creates the first account. The caller must use the operators' token.
     Get "/api/v1/one-pc/first-link", Officers,
     GetFirstLink {} => FirstLink;
 
-    /// Makes the first account, with the roles `officer` and `engineer`, and signs the person in.
+    /// Creates the first account, with the roles `officer` and `engineer`, and signs the person in.
     Post "/api/v1/one-pc/first-account", Anyone,
     MakeFirstAccount {} with FirstAccount => SignedIn;
 
-    /// Gives the file `cluster.key`, while one officer approves alone.
+    /// Downloads the file `cluster.key`. It is available only while one officer approves alone.
     Get "/api/v1/one-pc/key", Officers,
     DownloadKey {} => Download as [BINARY];
 
@@ -29,11 +30,12 @@ operations! {
     Post "/api/v1/one-pc/key/saved", Officers,
     ConfirmKeySaved {} => ();
 
-    /// Gives a backup, while one officer approves alone.
+    /// Downloads a backup. It is available only while one officer approves alone.
     Get "/api/v1/one-pc/backup", Officers,
     DownloadBackup {} => Download as [BINARY];
 
-    /// Says what time it is. Only an officer who approves alone may change a confirmed time, or give one that is ahead of the PC's clock.
+    /// Confirms or corrects the installation's time. Only an officer who approves alone may change a confirmed time, or
+    /// give one that is ahead of the PC's clock.
     Post "/api/v1/one-pc/time", Recover,
     ConfirmTime {} with NewTime => TimeChange;
 }
@@ -50,26 +52,26 @@ pub struct Installation {
     pub name: String,
     /// Whether `pariksha serve` founded it.
     pub one_pc: bool,
-    /// Whether that PC is still the only one.
+    /// Whether the PC on which it was founded is still its only machine.
     pub one_disk: bool,
     /// Whether one officer approves alone.
     pub approves_alone: bool,
-    /// Whether that officer has yet to save the cluster key.
+    /// Whether the officer who approves alone has yet to save the cluster key.
     pub key_unsaved: bool,
     /// When a backup was last downloaded.
     pub backup_downloaded: Option<i64>,
-    /// The continuous backup of the coordinator that answers, if a folder is named.
+    /// The continuous backup of the coordinator that answers. Null unless a folder is configured.
     #[serde(default)]
     pub backup: Option<super::backups::BackupStatus>,
     /// Whether a person must confirm the time.
     pub time_unconfirmed: bool,
-    /// The time that the installation goes by.
+    /// The installation's current time, which may differ from `machine_time`.
     pub now: i64,
     /// What the clock of the coordinator's machine shows.
     pub machine_time: i64,
 }
 
-/// Where the first account is made.
+/// The link that creates the first account.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FirstLink {
@@ -77,7 +79,7 @@ pub struct FirstLink {
     pub path: Option<Secret>,
 }
 
-/// What makes the first account.
+/// A request to create the first account.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -86,23 +88,23 @@ pub struct FirstAccount {
     pub code: Secret,
     /// The name that the person signs in with.
     pub name: String,
-    /// At least 12 characters.
+    /// The password, of at least 12 characters.
     pub password: Secret,
 }
 
-/// A person's word on the time.
+/// A person's confirmation or correction of the time.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewTime {
-    /// What their watch shows. Left out, the PC's clock is right.
+    /// The correct time. If it is omitted, the PC's clock is confirmed as correct.
     pub at: Option<i64>,
-    /// Only says what would follow.
+    /// Whether only to report the effects, without changing the time.
     #[serde(default)]
     pub dry_run: bool,
 }
 
-/// What follows from a time.
+/// The effects of confirming or changing the time.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct TimeChange {

@@ -3,25 +3,26 @@
 use protocol::{hash::Hash, wire::renewal::Renewed};
 use serde::{Deserialize, Serialize};
 
-/// The header of each answer, once the CA was replaced, with the [`ca_mark`] of what tools should trust.
+/// The header that every response has once the CA was replaced. Its value is the [`ca_mark`] of the CAs that clients
+/// should trust.
 pub const CA_HEADER: &str = "pariksha-ca";
 
-/// What tells lists of CAs apart.
+/// Returns a fingerprint of a list of CA certificates: the SHA-256 of `pem`, in hexadecimal.
 pub fn ca_mark(pem: &str) -> String {
     hex::encode(Hash::sha256(pem.as_bytes()).0)
 }
 
-/// The CA that issues, and who has its certificates.
+/// The current CA, and the state of each machine's certificates.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct CaState {
-    /// SHA-256 of its certificate.
+    /// The SHA-256 fingerprint of the CA's certificate.
     pub fingerprint: String,
     /// The certificate of the CA that issues now, as PEM.
     pub certificate: String,
-    /// Days until it ends.
+    /// The days until the CA's certificate expires.
     pub days_left: i64,
-    /// Whether the CA before it is still trusted.
+    /// Whether a replacement is in progress, so that the previous CA is still trusted.
     pub replacing: bool,
     /// Every coordinator, and every node that has joined.
     pub machines: Vec<CaMachine>,
@@ -33,13 +34,13 @@ pub struct CaState {
 pub struct CaMachine {
     /// A node's name, or `coordinator N`.
     pub name: String,
-    /// Days until the first of them ends, as it said last.
+    /// The days until the first of the machine's certificates expires, as last reported.
     pub days_left: Option<i64>,
-    /// What it needs before it uses this CA alone.
+    /// What must still happen before the machine uses only the current CA.
     pub waits_for: Option<String>,
 }
 
-/// Whom a tool trusts.
+/// The CAs that a client trusts.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Trusted {
@@ -47,13 +48,13 @@ pub struct Trusted {
     pub ca: String,
 }
 
-/// The answer to a request that was carried from a node.
+/// The reply to a renewal request that was carried from a node as a file.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NodeRenewed {
     /// The node's name.
     pub node: String,
-    /// What is carried back.
+    /// The renewal that is carried back to the node.
     #[serde(flatten)]
     pub renewed: Renewed,
 }

@@ -1,20 +1,21 @@
-//! The end of an upgrade, and what operators' tools learn of the coordinators on the way.
+//! The state of an upgrade, and the header and problem type by which clients follow changes to the set of coordinators.
 
 use serde::{Deserialize, Serialize};
 
-/// The header of each answer that says where the ops APIs of all coordinators are, with blanks between them.
+/// The header of every response that lists the ops API's URLs at all coordinators, separated by spaces.
 pub const COORDINATORS_HEADER: &str = "pariksha-coordinators";
 
-/// The last part of the type of problem with which a coordinator answers that was removed: it did nothing, another is to be asked.
+/// The last part of the problem type with which a removed coordinator answers. It has done nothing, so the client
+/// should retry at another coordinator.
 pub const REMOVED: &str = "coordinator-removed";
 
-/// Whether the centre uses all that its version can do.
+/// The state of an upgrade: whether the centre uses all features of its version.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct UpgradeState {
-    /// Whether it does. Until then every machine can go back to the version before.
+    /// Whether the upgrade is finished. Until then every machine can go back to the previous version.
     pub finished: bool,
-    /// All must be ready before the upgrade can be finished.
+    /// The coordinators, all of which must be ready before the upgrade can be finished.
     pub coordinators: Vec<UpgradeRow>,
     /// Every node that has joined.
     #[serde(default)]
@@ -25,9 +26,9 @@ pub struct UpgradeState {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct UpgradeNode {
-    /// As the list of nodes has it.
+    /// The node's name.
     pub name: String,
-    /// Its program's version, as it was when the node was heard last.
+    /// The version that the node last reported.
     pub version: Option<String>,
 }
 
@@ -37,9 +38,9 @@ pub struct UpgradeNode {
 pub struct UpgradeRow {
     /// The coordinator's Raft id.
     pub id: u64,
-    /// Whether it answers and runs a version that knows what this one knows.
+    /// Whether it answers, and runs a version that supports everything that the answering coordinator's version does.
     pub ready: bool,
-    /// Its program's version, where it answers and says one.
+    /// Its program's version. Null if it does not answer or reports none.
     #[serde(default)]
     pub version: Option<String>,
 }

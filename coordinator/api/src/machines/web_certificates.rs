@@ -2,19 +2,19 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A node, what it asks for, and what it has.
+/// A node's signing request, and the state of its certificate for browsers.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct WebRow {
     /// The name of the node that needs the certificate.
     pub node: String,
-    /// The host name by which candidates reach it; none where that is an address.
+    /// The host name by which candidates reach the node. Null if they use an IP address.
     pub host: Option<String>,
-    /// Its signing request for that name, PEM; none until it has sent one.
+    /// The node's signing request for `host`, as PEM. Null until the node has sent one.
     pub request: Option<String>,
-    /// Days until the certificate ends that answers the request.
+    /// The days until the certificate that was issued for `request` expires.
     pub days_left: Option<i64>,
-    /// Whether it needs one: it has none, or half of its time has passed.
+    /// Whether the node needs a new certificate: it has none, or half of its certificate's lifetime has passed.
     pub due: bool,
 }
 
@@ -23,6 +23,6 @@ pub struct WebRow {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WebChain {
-    /// The node's certificate and those above it, PEM.
+    /// The node's certificate followed by its issuers' certificates, as PEM.
     pub chain: String,
 }

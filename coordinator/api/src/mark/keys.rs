@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Decided, InputError};
 
-/// Candidates that are named with their marks; the others are counted.
+/// The maximum number of candidates who are listed with their changed marks. The others are only counted.
 pub const CHANGES_NAMED_MAX: usize = 1_000;
 
 /// A corrected answer key.
@@ -14,15 +14,15 @@ pub const CHANGES_NAMED_MAX: usize = 1_000;
 pub struct KeyCorrected {
     /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// The new version; the earlier ones are kept.
+    /// The key's new version. Earlier versions are kept.
     pub key_version: u16,
-    /// Items and sections that the file changed.
+    /// The number of items and sections that the file changed.
     pub changed: u64,
-    /// Items that are dropped now, in any medium.
+    /// The number of items that are now dropped in any medium.
     pub dropped: u64,
-    /// Items that are a bonus now, in any medium.
+    /// The number of items that are now a bonus in any medium.
     pub bonus: u64,
-    /// What was taken but looks like a slip.
+    /// The lines that were accepted but look like mistakes.
     #[serde(default)]
     pub warnings: Vec<InputError>,
     /// The paper's sittings whose scores were computed under an earlier key.
@@ -34,7 +34,8 @@ pub struct KeyCorrected {
     /// The codes of the mediums that have corrections of their own now. `score_again` is then empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mediums: Vec<String>,
-    /// Present while it waits for a second officer. The other fields then say what would be.
+    /// The pending request, if the correction waits for a second officer. The other fields then describe what the
+    /// correction would do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waits: Option<Decided>,
 }
@@ -45,7 +46,7 @@ pub struct KeyCorrected {
 pub struct ScoreAgain {
     /// The sitting's number.
     pub sitting: SittingId,
-    /// Whether its scores count late answers, so that the next ones should too.
+    /// Whether the sitting's scores count late answers, in which case the new scores should too.
     pub count_late: bool,
 }
 
@@ -55,25 +56,26 @@ pub struct ScoreAgain {
 pub struct KeyPreview {
     /// The paper's version, such as `1v1`.
     pub paper: String,
-    /// The version that it was compared with.
+    /// The version of the key with which the correction was compared.
     pub key_version: u16,
-    /// What would be right.
+    /// The changes to the correct answers.
     pub changes: Vec<KeyChange>,
-    /// The paper's sittings that somebody has begun.
+    /// The effect on each of the paper's sittings that somebody has begun.
     pub sittings: Vec<KeyEffect>,
-    /// Whether nothing of this is told yet, because somebody may sit the paper.
+    /// Whether the preview's details are withheld, because somebody may still sit the paper.
     #[serde(default)]
     pub is_hidden: bool,
-    /// What would be taken but looks like a slip.
+    /// The lines that would be accepted but look like mistakes.
     #[serde(default)]
     pub warnings: Vec<InputError>,
 }
 
-/// What is right for an item before and after, in the question's own words.
+/// An item's correct answer before and after a correction, in the question's own words.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyChange {
-    /// `item 7`, or `section Physics`; by medium, `item 7, only in Urdu` or `item 7, except in Urdu`.
+    /// What changes, such as `item 7` or `section Physics`. For a correction by medium, it is like
+    /// `item 7, only in Urdu` or `item 7, except in Urdu`.
     pub what: String,
     /// How the question begins; empty for a section.
     pub question: String,
@@ -83,7 +85,7 @@ pub struct KeyChange {
     pub after: String,
 }
 
-/// Whose marks another key changes in a sitting, by the answers that the centre has.
+/// The effect of a corrected key on the marks of one sitting, computed from the answers that the centre has.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct KeyEffect {
@@ -91,22 +93,23 @@ pub struct KeyEffect {
     pub sitting: SittingId,
     /// The title of that sitting.
     pub title: String,
-    /// How many gain marks.
+    /// The number of candidates who gain marks.
     pub gain: u64,
-    /// How many lose some.
+    /// The number of candidates who lose marks.
     pub lose: u64,
     /// How many candidates keep their total.
     pub same: u64,
-    /// In an exam, how many qualify by it. A section's minimum or another maximum can do that without changing any marks.
+    /// In an exam, the number of candidates who qualify because of the correction. A changed section minimum or maximum
+    /// can cause that without changing any marks.
     #[serde(default)]
     pub now_qualified: u64,
     /// In an exam, how many no longer qualify.
     #[serde(default)]
     pub no_longer_qualified: u64,
-    /// How many of those have a certificate by the latest final or revised result.
+    /// How many of `no_longer_qualified` have a certificate from the latest final or revised result.
     #[serde(default)]
     pub lost_certificates: u64,
-    /// The first of those whose marks change, at most 1,000.
+    /// The first 1,000 candidates whose marks change.
     pub candidates: Vec<MarksChange>,
 }
 
@@ -120,11 +123,11 @@ pub struct MarksChange {
     pub roll: String,
     /// The name as the results show it.
     pub name: String,
-    /// The total before; none for somebody who had none.
+    /// The previous total. Null if the candidate had none.
     pub from: Option<String>,
     /// The new total, as decimal text.
     pub to: String,
-    /// What it comes from.
+    /// The cause of the change, in English.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub why: String,
 }

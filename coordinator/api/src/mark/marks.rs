@@ -10,7 +10,7 @@ use crate::{
 };
 
 operations! {
-    /// Shows how far the marking of each item is.
+    /// Shows the progress of each item's marking.
     Get "/api/v1/sittings/{sitting}/marks", Marking,
     GetMarkingStatus { sitting: SittingId, count_late: bool } => Vec<MarkingRow>;
 
@@ -18,71 +18,72 @@ operations! {
     Post "/api/v1/sittings/{sitting}/tolerance", Manage,
     ChangeTolerance { sitting: SittingId } with SetTolerance => SetTolerance;
 
-    /// Gives the answers that a marker can mark, without names.
+    /// Exports the answers that a marker can mark, without names.
     Get "/api/v1/sittings/{sitting}/scripts/{item}", Marking,
     ExportScripts {
         sitting: SittingId,
         item: ItemNo,
         /// The name of the person who will mark them.
         marker: String,
-        /// Give those on which two markers differ.
+        /// Selects the answers on which two markers differ, for a moderator.
         moderate: bool,
         count_late: bool,
     } => Download as [CSV];
 
-    /// Gives a released question as plain text, without its key.
+    /// Returns a released question as plain text, without its key.
     Get "/api/v1/sittings/{sitting}/scripts/{item}/question", Marking,
     GetMarkedQuestion { sitting: SittingId, item: ItemNo } => MarkedQuestion;
 
-    /// Gives one answer to mark, chosen at random. The list is empty if none is left for this person.
+    /// Returns one answer to mark, chosen at random. The list is empty if none is left for this person.
     Get "/api/v1/sittings/{sitting}/scripts/{item}/next", Marking,
     GetScript {
         sitting: SittingId,
         item: ItemNo,
         /// The name of the person who will mark it.
         marker: String,
-        /// Give one on which two markers differ.
+        /// Selects an answer on which two markers differ, for a moderator.
         moderate: bool,
         count_late: bool,
-        /// Give this one again, so that its mark can be changed.
+        /// Returns the answer with this ticket again, so that its mark can be changed.
         ticket: Option<String>,
-        /// Give the last 200 that this person has marked, the newest first.
+        /// Returns the last 200 answers that this person has marked, the newest first.
         marked: bool,
     } => Vec<ScriptToMark>;
 
-    /// Takes the mark for one answer.
+    /// Records the mark for one answer.
     Post "/api/v1/sittings/{sitting}/scripts/{item}/mark", Marking,
     GiveMark {
         sitting: SittingId,
         item: ItemNo,
-        /// The name of the person who gives it.
+        /// The name of the person who gives the mark.
         marker: String,
-        /// It is a moderator's.
+        /// Whether the mark is a moderator's.
         moderate: bool,
     } with NewMark => MarksTaken;
 
-    /// Takes a marker's file, whole or not at all. It is CSV with `sitting, item, script, marks`. It may have `max, marker, revision`
-    /// as exported and, if it was made from another file, `line`.
+    /// Imports a marker's file, completely or not at all. It is CSV with `sitting, item, script, marks`. It may have
+    /// `max, marker, revision` as exported and, if it was made from another file, `line`.
     Post "/api/v1/marks", Marking,
     ImportMarks {
         /// The name of the person who gave the marks.
         marker: String,
-        /// They are a moderator's.
+        /// Whether the marks are a moderator's.
         moderate: bool,
-        /// Take marks that undo a later correction.
+        /// Also accepts marks that would undo a correction made after the file was exported.
         overwrite: bool,
     } with Upload => MarksTaken;
 
-    /// Withdraws a marker's marks for one item. The body is the CSV that was imported. Refused if no such mark stands.
+    /// Withdraws a marker's marks for one item. The body is the CSV that was imported. Refused if none of these marks
+    /// is in force.
     Post "/api/v1/sittings/{sitting}/scripts/{item}/withdraw", Manage,
     WithdrawMarks {
         sitting: SittingId,
         item: ItemNo,
-        /// The name under which they were imported.
+        /// The name under which the marks were imported.
         marker: String,
-        /// Kept with the withdrawn marks.
+        /// The reason, which is stored with the withdrawn marks.
         reason: String,
-        /// Withdraw every mark under that name. The body may then be empty.
+        /// Withdraws all of this marker's marks for the item. The body may then be empty.
         all: bool,
     } with Upload => MarksWithdrawn;
 }

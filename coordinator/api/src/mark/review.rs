@@ -16,9 +16,9 @@ pub struct ReviewRow {
     pub item: ItemNo,
     /// The beginning of the question; empty while the paper is not released.
     pub question: String,
-    /// The most that the item brings, as decimal text.
+    /// The item's maximum marks, as decimal text.
     pub max: String,
-    /// Several where devices disagree; one where the key cannot judge it.
+    /// The answers to decide on. There are several if devices disagree, and one if the key cannot judge the answer.
     pub answers: Vec<ReviewAnswer>,
     /// The decision that counts; `null` while the item waits.
     pub decision: Option<DecisionRow>,
@@ -30,13 +30,13 @@ pub struct ReviewRow {
 pub struct ReviewAnswer {
     /// Names this answer in a decision. No other answer ever gets the same id.
     pub id: String,
-    /// What was given; `null` if the candidate cleared it.
+    /// The candidate's response. Null if the candidate cleared it.
     pub response: Option<Response>,
-    /// The same in the question's words.
+    /// The response in readable form, in the question's own words.
     pub words: String,
     /// The device that gave it, as in the export `events`.
     pub device: u32,
-    /// When a node took it.
+    /// When a node accepted the answer.
     pub at: i64,
     /// Whether it counts only if late answers do.
     pub late: bool,
@@ -50,7 +50,7 @@ pub struct DecisionRow {
     pub answer: String,
     /// The marks that a person gave to it, where the key cannot judge it.
     pub marks: Option<String>,
-    /// Why, in the person's words.
+    /// The reason that the person gave.
     pub reason: String,
     /// The caller's name, as in the audit log.
     pub by: String,
@@ -82,11 +82,11 @@ pub struct Decide {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CorrectNames {
-    /// Those who have no attempt in the sitting are skipped.
+    /// The corrections. Candidates who have no attempt in the sitting are skipped.
     pub candidates: Vec<NameCorrection>,
 }
 
-/// One candidate's right name. What is left out stays as it is.
+/// One candidate's correct name and roll number. An omitted field keeps its value.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
@@ -99,7 +99,8 @@ pub struct NameCorrection {
     /// The roll number as it is to be shown.
     #[serde(default)]
     pub roll: Option<String>,
-    /// If given, the result is corrected only while it shows this. So a roster cannot rename whoever had the number before.
+    /// If this is given, the result is corrected only if it still shows this name and roll number. That keeps a roster
+    /// from renaming an earlier holder of the candidate's number.
     #[serde(default)]
     pub was: Option<ShownName>,
 }
@@ -114,7 +115,7 @@ pub struct ShownName {
     pub roll: String,
 }
 
-/// One result that was to be renamed.
+/// The requested change of name or roll number for one result.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NameChange {
@@ -122,7 +123,7 @@ pub struct NameChange {
     pub candidate: CandidateId,
     /// What the result showed.
     pub from: ShownName,
-    /// What was asked for.
+    /// The requested name and roll number.
     pub to: ShownName,
 }
 
@@ -132,11 +133,11 @@ pub struct NameChange {
 pub struct NamesCorrected {
     /// Results that show another name or roll number now.
     pub corrected: Vec<NameChange>,
-    /// Results that stay, because they do not show what `was` says.
+    /// The results that were not changed, because they do not show the name and roll number in `was`.
     pub skipped: Vec<NameChange>,
-    /// Results that were right already.
+    /// The number of results that were already correct.
     pub unchanged: u64,
-    /// Numbers without an attempt in the sitting.
+    /// The number of listed candidates who have no attempt in the sitting.
     pub absent: u64,
 }
 
@@ -144,10 +145,10 @@ pub struct NamesCorrected {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct PastSitting {
-    /// It has closed or was scored.
+    /// The sitting, which has closed or was scored.
     pub sitting: SittingId,
-    /// How many of those candidates it was for.
+    /// The number of renamed candidates whom the sitting was for.
     pub candidates: u64,
-    /// Whether its results keep the former names. They do not until an upgrade is finished.
+    /// Whether the sitting's results keep the former names. It is false until the upgrade that adds this is finished.
     pub keeps_names: bool,
 }

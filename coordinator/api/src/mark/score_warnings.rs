@@ -1,8 +1,9 @@
-//! What whoever reads a set of scores must know before relying on it.
+//! Warnings that anybody who reads a set of scores must know before relying on it.
 
 use serde::{Deserialize, Serialize};
 
-/// On every table and stream of scores: `sitting=kind` for each warning, with commas between. Absent if there is none.
+/// The header that lists the warnings of a table or stream of scores, as comma-separated `sitting=kind` pairs. It is
+/// absent if there are no warnings.
 pub const WARNINGS_HEADER: &str = "pariksha-warnings";
 
 /// One warning about the scores of a sitting.
@@ -13,7 +14,7 @@ pub struct ScoreWarning {
     pub kind: WarningKind,
     /// Whether the scores are out of date, so that the sitting must be scored again.
     pub outdated: bool,
-    /// The same for a person, as a clause about the sitting. It names no command.
+    /// The warning in English, as a clause about the sitting. It names no command.
     pub text: String,
 }
 
@@ -24,7 +25,7 @@ pub struct ScoreWarning {
 pub enum WarningKind {
     /// The answer key has a newer version.
     Key,
-    /// Other answers count now.
+    /// The answers that count have changed since the scoring.
     Answers,
     /// Markers or a moderator changed marks.
     Marks,
@@ -40,17 +41,17 @@ pub enum WarningKind {
     Open,
     /// Some answers wait for a person.
     Review,
-    /// Some attempts are of numbers that the roster lacks, and have no score.
+    /// Some attempts have candidate numbers that the roster lacks, and so have no score.
     Unregistered,
     /// The roster names some of the candidates differently now.
     Roster,
     /// Another set of scores treats late answers differently.
     Policy,
-    /// A node is not heard, and may hold more answers.
+    /// A node is not connected, and may have more answers.
     Unheard,
     /// The sitting was cancelled in some districts, or in all.
     Cancelled,
-    /// Some candidates sat a reserve paper, whose results stand under another number.
+    /// Some candidates sat a reserve paper, whose results are under another sitting number.
     Reserve,
     /// The sitting is a resit, or has one.
     Resit,
@@ -72,7 +73,7 @@ pub enum WarningKind {
 }
 
 impl ScoreWarning {
-    /// A warning that is `outdated` or not as its kind says.
+    /// Creates a warning, and derives `outdated` from `kind`.
     pub fn new(kind: WarningKind, text: impl Into<String>) -> Self {
         Self {
             kind,
@@ -81,7 +82,7 @@ impl ScoreWarning {
         }
     }
 
-    /// Why the scores are out of date; `None` if they are current.
+    /// Returns why the scores are out of date, or `None` if they are current.
     pub fn why_outdated(warnings: &[Self]) -> Option<String> {
         let outdated = warnings.iter().filter(|warning| warning.outdated);
         let texts: Vec<&str> = outdated.map(|warning| warning.text.as_str()).collect();
@@ -90,7 +91,7 @@ impl ScoreWarning {
 }
 
 impl WarningKind {
-    /// Its name as in JSON.
+    /// Returns the name that is used in JSON.
     pub fn name(self) -> String {
         let json = serde_json::to_value(self).unwrap_or_default();
         json.as_str().unwrap_or_default().to_owned()

@@ -1,4 +1,5 @@
-//! Scores, and what is made of them. `key_version` and `count_late` choose a set of scores; without them it is the one finished last.
+//! A sitting's stored scores, and the tables and reports derived from them. `key_version` and `count_late` choose a set
+//! of scores. The default is the set that was finished last.
 
 pub(crate) mod bodies;
 pub(crate) mod sets;
@@ -15,17 +16,17 @@ operations! {
     Post "/api/v1/sittings/{sitting}/score", Scoring [Quotes],
     ScoreSitting { sitting: SittingId } with ScoreRequest => Scored;
 
-    /// Gives the results of a scored sitting. As JSON they are an array of `ResultRow`.
+    /// Exports the results of a scored sitting. As JSON they are an array of `ResultRow`.
     Get "/api/v1/sittings/{sitting}/results", Results [Shows("results")],
     ExportResults {
         sitting: SittingId,
-        /// `csv` or `json`. Without it, JSON.
+        /// `csv` or `json`. The default is `json`.
         format: Option<String>,
         key_version: Option<u16>,
         count_late: Option<bool>,
     } => Download as [JSON, CSV];
 
-    /// Gives one table of a sitting's export.
+    /// Exports one of a sitting's tables.
     Get "/api/v1/sittings/{sitting}/tables/{table}", Results [Shows("table of results")],
     ExportTable {
         sitting: SittingId,
@@ -33,8 +34,8 @@ operations! {
         table: String,
         key_version: Option<u16>,
         count_late: Option<bool>,
-        /// Without it, `results` ends with `below_minimum`, `responses` with `script`, and `marks` with `at_ms` and lacks withdrawn
-        /// marks. Older clients refuse further columns.
+        /// Includes the newer columns, which older clients refuse. Without it, `results` ends with the column
+        /// `below_minimum`, `responses` ends with `script`, and `marks` ends with `at_ms` and omits withdrawn marks.
         all_columns: bool,
     } => Download as [CSV];
 
@@ -53,14 +54,14 @@ operations! {
         count_late: Option<bool>,
     } => Download as [NDJSON];
 
-    /// Gives the item analysis of a scored sitting.
+    /// Returns the item analysis of a scored sitting.
     Get "/api/v1/sittings/{sitting}/analysis", Results,
     AnalyseItems { sitting: SittingId, key_version: Option<u16>, count_late: Option<bool> } => AnalysisRow;
 
-    /// Gives the merit list across sittings. Refused if a candidate was scored in two of them.
+    /// Exports the merit list across sittings. Refused if a candidate was scored in two of them.
     Get "/api/v1/normalised", Results [Shows("merit list")],
     ExportMeritList {
-        /// At most 100 numbers, with commas between.
+        /// The numbers of up to 100 sittings, separated by commas.
         sittings: String,
         count_late: Option<bool>,
     } => Download as [CSV];

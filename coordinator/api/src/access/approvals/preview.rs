@@ -33,7 +33,8 @@ macro_rules! previews {
         })*
 
         impl PendingRequest {
-            /// Puts a preview into the field that carries it.
+            /// Stores `preview` in the field for its kind. A key correction's preview also fills `key_changes` and
+            /// `key_effects`.
             pub fn set_act_preview(&mut self, preview: ActPreview) {
                 if let ActPreview::Key(key) = &preview {
                     self.key_changes.clone_from(&key.changes);
@@ -45,7 +46,8 @@ macro_rules! previews {
                 }
             }
 
-            /// What the act would do now. It is `None` in a list of requests, and for an act that has no preview.
+            /// Returns the act's preview. Returns `None` for an entry in a list of requests, and for an act that has no
+            /// preview.
             pub fn act_preview(&self) -> Option<ActPreview> {
                 $(if let Some(preview) = &self.$field {
                     return Some(ActPreview::$variant(preview.clone()));
@@ -83,7 +85,7 @@ previews! {
 }
 
 impl ActPreview {
-    /// The other exams of the people whom the act names, which the first officer can include.
+    /// Returns the other exams of the people whom the act names. The first officer can extend the act to those exams.
     pub fn other_exams(&self) -> &[crate::prepare::namesakes::OtherExam] {
         match self {
             Self::Order(order) => &order.other_exams,
@@ -92,14 +94,14 @@ impl ActPreview {
         }
     }
 
-    /// Why the centre would refuse an approval now.
+    /// Returns why the centre would refuse an approval now, or `None` if the preview shows no obstacle.
     pub fn obstacle(&self) -> Option<String> {
         match self {
             Self::Closing(closing) => closing.refusal.clone(),
             Self::Publication(publication) => {
                 Some(publication.summary.blockers.join(". ")).filter(|why| !why.is_empty())
             }
-            // The other previews fail when their act is not possible.
+            // For other acts, the request for the preview itself fails if the act is impossible.
             _ => None,
         }
     }
@@ -117,7 +119,8 @@ impl ActPreview {
 }
 
 impl PendingRequest {
-    /// A centre up to version 0.5.0 sends only two parts of a key correction's preview.
+    /// Rebuilds a key correction's preview from `key_changes` and `key_effects`, which are all that a centre up to
+    /// version 0.5.0 sends.
     fn older_key_preview(&self) -> Option<KeyPreview> {
         (!self.key_changes.is_empty()).then(|| KeyPreview {
             changes: self.key_changes.clone(),

@@ -1,9 +1,10 @@
-//! An alarm for somebody at a terminal: where a command helps, it takes the place of the general remedy. Only adapters call this.
+//! The text of an alarm for somebody at a terminal. Where a command helps, it replaces the general remedy. Only
+//! adapters call this module.
 
 use super::{Alarm, AlarmKind as Kind, CertificateCause as Cause, venues::VenueCause};
 
 impl Alarm {
-    /// The sentence that `parikshactl status` prints. `to_string` gives one that names no command.
+    /// Returns the text that `parikshactl status` prints. In contrast, `to_string` names no command.
     pub fn command_line_text(&self) -> String {
         self.problem() + &self.command_line_remedy()
     }

@@ -13,7 +13,7 @@ impl fmt::Display for Alarm {
     }
 }
 
-/// The narrowest machine or district.
+/// Writes the name of the node, or else of the district, or else of the coordinator.
 impl fmt::Display for AlarmPlace {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.node.as_ref().or(self.district.as_ref()), self.coordinator) {
@@ -25,7 +25,7 @@ impl fmt::Display for AlarmPlace {
 }
 
 impl Alarm {
-    /// What is wrong and what follows from it.
+    /// Returns the English text on what is wrong and what follows from it.
     #[rustfmt::skip] // One kind a line reads as a table.
     pub fn problem(&self) -> String {
         let place = &self.place;
@@ -95,7 +95,7 @@ impl Alarm {
         }
     }
 
-    /// What to do. It continues [`Self::problem`], so it begins with punctuation.
+    /// Returns the English text on what to do. It continues [`Self::problem`], so it begins with punctuation.
     #[rustfmt::skip] // One kind a line reads as a table.
     pub(super) fn remedy(&self) -> &'static str {
         let is_node = self.place.node.is_some();

@@ -1,11 +1,12 @@
-//! Trouble at venues that have their own nodes. There may be hundreds at once, so one alarm stands for all of a district with one cause.
+//! Problems at venues that have their own nodes. There may be hundreds at once, so one alarm covers all venues of a
+//! district that have the same cause.
 
 use protocol::wording::first_few;
 use serde::{Deserialize, Serialize};
 
 use super::Severity;
 
-/// A sentence names so many venues, and counts the others.
+/// The maximum number of venues that a sentence names. The others are only counted.
 const NAMED_MAX: usize = 3;
 
 /// What is wrong at a venue, the most urgent first. Most concern a sitting that is open, or opens within 30 minutes.
@@ -13,19 +14,21 @@ const NAMED_MAX: usize = 3;
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum VenueCause {
-    /// No node has joined, or each that is heard lacks the paper.
+    /// No node has joined, or every connected node lacks the paper.
     CannotBegin,
-    /// Its nodes are heard, but nobody has begun ten minutes after the opening.
+    /// The venue's nodes are connected, but nobody has begun ten minutes after the sitting opened.
     NobodyBegan,
     /// Candidates are sitting, but none has answered for ten minutes.
     NoAnswers,
-    /// It was cut off before the paper was released, so it lacks the key.
+    /// The venue was cut off before the paper was released, so it lacks the key.
     CutBeforeRelease,
-    /// It is cut off and has not confirmed that it has the sitting with its paper. This one shows a day ahead.
+    /// The venue is cut off and has not confirmed that it has the sitting with its paper. This cause is reported a day
+    /// before the sitting.
     NotDelivered,
-    /// It is cut off, or its answers come late. If only the line is down, the exam goes on.
+    /// The venue is cut off, or its answers arrive late. If only the line is down, the exam goes on.
     NotHeard,
-    /// A sitting has ended, and it has not confirmed that it has delivered all answers. This stays until it does, or is written off.
+    /// A sitting has ended, and the venue has not confirmed that it has delivered all answers. The alarm stays until
+    /// the venue confirms, or is written off.
     AnswersOutstanding,
     /// A node joined after the paper was released, and so got the key at once.
     JoinedLate,
@@ -33,19 +36,20 @@ pub enum VenueCause {
     NotReady,
     /// One node is silent, or the nodes do not reach each other. New answers are on one disk.
     OneDisk,
-    /// A certificate ends, or something else needs an engineer.
+    /// A certificate expires soon, or something else needs an engineer.
     Upkeep,
 }
 
-/// One venue among those of an alarm.
+/// One of the venues that an alarm concerns.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct TroubledVenue {
-    /// As it was imported.
+    /// The venue's name, as it was imported.
     pub name: String,
-    /// Those of the alarm's sitting who have not handed in. Zero without a sitting.
+    /// The number of the venue's candidates in the alarm's sitting who have not handed in. Zero if the alarm has no
+    /// sitting.
     pub candidates: u64,
-    /// When it began there, in milliseconds since 1970 (UTC). Absent where the centre does not know.
+    /// When the problem began at this venue, in milliseconds since 1970 (UTC). Absent if the centre does not know.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since: Option<i64>,
     /// What the centre knows, in English.
@@ -53,7 +57,7 @@ pub struct TroubledVenue {
 }
 
 impl VenueCause {
-    /// As in JSON and in the labels of metrics.
+    /// Returns the name that is used in JSON and in the labels of metrics.
     pub fn name(self) -> &'static str {
         match self {
             Self::CannotBegin => "cannot-begin",
@@ -78,7 +82,7 @@ impl VenueCause {
         }
     }
 
-    /// Such as `2 exam centres not heard (A, B)`.
+    /// Describes the problem at `venues`, such as `2 exam centres not heard (A, B)`.
     pub(super) fn problem(self, venues: &[TroubledVenue]) -> String {
         let what = match self {
             Self::CannotBegin => "where nobody can begin",
@@ -121,7 +125,8 @@ impl VenueCause {
     }
 }
 
-/// Such as `A, B, C and 11 more`. A name that has a comma is quoted.
+/// Lists the first few of `names` and counts the others, as in `A, B, C and 11 more`. A name that contains a comma is
+/// quoted.
 pub fn first_names<'a>(names: impl Iterator<Item = &'a str>) -> String {
     let quoted = |name: &str| {
         if name.contains(',') {

@@ -1,17 +1,17 @@
-//! The cluster's public key, imports of exported logs, checks of receipts, as JSON.
+//! JSON bodies for the cluster's public key, imports of exported logs and checks of receipts.
 
 use protocol::receipt_text::ReceiptForm;
 use serde::{Deserialize, Serialize};
 
-/// Who the cluster is to others.
+/// The cluster's public identity.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ClusterRow {
-    /// What people call it.
+    /// The cluster's name for display.
     pub name: String,
     /// Its identity: the hash of its public keys.
     pub id: String,
-    /// Its public keys, `pkc1-...`: what receipts are checked with offline.
+    /// The cluster's public keys, as `pkc1-...`. They are used to check receipts offline.
     pub public_key: String,
 }
 
@@ -19,25 +19,25 @@ pub struct ClusterRow {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SignedHead {
-    /// The sequence of the log's last record.
+    /// The sequence number of the log's last record.
     pub sequence: u64,
-    /// The hash of the frame that ends there.
+    /// The hash of the frame that ends with that record.
     pub hash: String,
-    /// When, in district time.
+    /// When the node signed the head, in district time.
     pub at: i64,
 }
 
-/// What became of a part of an exported log.
+/// The result of importing a part of an exported log.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ImportedPart {
     /// The log's id, `<node>-<incarnation>`.
     pub log: String,
-    /// Frames in the part.
+    /// The number of frames in the part.
     pub frames: u64,
-    /// How far the centre held the log before.
+    /// The last sequence number that the centre had before the import.
     pub before: u64,
-    /// How far it holds it now.
+    /// The last sequence number that the centre has now.
     pub after: u64,
 }
 
@@ -45,37 +45,39 @@ pub struct ImportedPart {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReceiptQuestion {
-    /// As the candidate has it.
+    /// The receipt, as the candidate has it.
     pub receipt: ReceiptForm,
 }
 
-/// What the centre says of a receipt.
+/// The result of checking a receipt.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ReceiptAnswer {
-    /// Whether the node signed exactly this.
+    /// Whether the node signed exactly this receipt.
     pub genuine: bool,
-    /// Whether the centre holds this very submission in the log that the receipt names.
+    /// Whether the centre has this submission in the log that the receipt names.
     pub held: bool,
-    /// Whether the published score was computed from exactly these responses; nothing before the sitting is scored.
+    /// Whether the published score was computed from exactly these responses. Null until the sitting is scored.
     pub scored_from_it: Option<bool>,
     /// The digest in the receipt.
     pub receipt_digest: String,
-    /// The digest of the responses that the centre holds now, in time only. In an exam it is null until the sitting is closed.
+    /// The digest of the responses that the centre has now, without late ones. In an exam it is null until the sitting
+    /// is closed.
     pub held_digest: Option<String>,
     /// The digest of the responses that were scored.
     pub scored_digest: Option<String>,
-    /// The score's marks, when there is one.
+    /// The candidate's total marks. Null if there is no score.
     pub total: Option<String>,
     /// What differs, each in a sentence; empty when all agrees.
     pub differences: Vec<String>,
-    /// Items that count besides what was handed in: another node had acknowledged them before.
+    /// The items whose answers count in addition to those handed in, because another node had acknowledged them
+    /// earlier.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub counts_besides: Vec<u16>,
-    /// What a reader of the sitting's scores must know.
+    /// The warnings about the sitting's scores.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<crate::ScoreWarning>,
-    /// The policy of those scores; absent before the scoring.
+    /// The scores' policy on late answers. Absent until the sitting is scored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy: Option<String>,
 }

@@ -3,7 +3,7 @@
 use protocol::ids::{ItemNo, SittingId};
 use serde::{Deserialize, Serialize};
 
-/// How far the marking of one item is.
+/// The progress of one item's marking.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MarkingRow {
@@ -11,41 +11,42 @@ pub struct MarkingRow {
     pub item: ItemNo,
     /// What the item is worth, as decimal text.
     pub max: String,
-    /// How far two markers may differ.
+    /// By how many marks two markers may differ.
     pub tolerance: String,
     /// Whether one mark is enough, as in an exam that was begun under one officer. A marked response then counts under `agreed`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub one_marker: bool,
     /// How many responses there are to mark.
     pub scripts: u32,
-    /// Of these, those that nobody has marked.
+    /// The number of responses that nobody has marked.
     pub new: u32,
-    /// That one marker has marked.
+    /// The number of responses that only one marker has marked.
     pub once: u32,
-    /// On which two markers agree.
+    /// The number of responses on which two markers agree.
     pub agreed: u32,
-    /// On which they differ: a moderator must decide.
+    /// The number of responses on which two markers differ, so that a moderator must decide.
     pub differing: u32,
-    /// That a moderator has decided.
+    /// The number of responses that a moderator has decided.
     pub moderated: u32,
-    /// Marked scripts that are no candidate's response any more: more of the attempt arrived later.
+    /// The number of marked scripts that are no longer any candidate's response, because more of the attempt arrived
+    /// later.
     pub outdated: u32,
 }
 
-/// How a file of marks was taken.
+/// The result of recording marks.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MarksTaken {
-    /// New ones, and changes of mind.
+    /// The number of marks that are new or changed.
     pub taken: u64,
-    /// Given before, the same.
+    /// The number of marks that had already been given with the same value.
     pub unchanged: u64,
     /// How many lines have no marks yet.
     pub empty: u64,
     /// Every mark that the file replaced with another.
     #[serde(default)]
     pub changed: Vec<ChangedMark>,
-    /// What a person should check although the file was taken.
+    /// What a person should check, although the file was accepted.
     #[serde(default)]
     pub warnings: Vec<String>,
     /// The items of which every mark is the same as another marker's. A warning names that marker.
@@ -63,7 +64,7 @@ pub struct SittingItem {
     pub item: ItemNo,
 }
 
-/// A mark that counts in place of another. Both are out of what the item is worth now.
+/// A mark that replaces another. Both are scaled to what the item is worth now.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ChangedMark {
@@ -77,15 +78,15 @@ pub struct ChangedMark {
     pub to: String,
 }
 
-/// What came of withdrawing a person's marks.
+/// The result of withdrawing a person's marks.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct MarksWithdrawn {
-    /// The name as the centre has it.
+    /// The marker's name as the centre has stored it.
     pub marker: String,
-    /// How many marks under that name count no more.
+    /// The number of this marker's marks that no longer count.
     pub withdrawn: u64,
-    /// Moderators' marks that were withdrawn with them, because their scripts no longer have two markers.
+    /// The number of moderators' marks that were withdrawn too, because their scripts no longer have two markers.
     pub moderations: u64,
     /// Earlier marks that count again.
     pub changed: Vec<ChangedMark>,
@@ -97,7 +98,7 @@ pub struct MarksWithdrawn {
 pub struct MarkedQuestion {
     /// The question in each language of the paper, the main one first.
     pub question: Vec<String>,
-    /// The passage that it is about, likewise; empty if it has none.
+    /// The question's passage in each language, in the same order. Empty if it has none.
     pub passage: Vec<String>,
     /// Whether candidates also saw pictures, of which the texts have only the descriptions.
     pub has_pictures: bool,
@@ -118,17 +119,17 @@ pub struct SetTolerance {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScriptToMark {
-    /// Names it when its mark is given.
+    /// The identifier to send with the answer's mark.
     pub ticket: String,
     /// What the candidate wrote.
     pub response: String,
     /// What the item is worth, as decimal text.
     pub max: String,
-    /// What this person gave it before.
+    /// The mark that this person gave the answer before, if any.
     pub marks: Option<String>,
     /// For a moderator, what the two markers gave.
     pub differing: Vec<String>,
-    /// How often its mark was given or changed.
+    /// How often the answer's mark was given or changed.
     pub revision: u32,
     /// How many answers to the item this person has marked.
     pub marked: usize,
@@ -139,12 +140,12 @@ pub struct ScriptToMark {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewMark {
-    /// As it came with the answer.
+    /// The `ticket` that came with the answer.
     pub ticket: String,
-    /// From 0 to `max`, as decimal text.
+    /// The mark, from 0 to `max`, as decimal text.
     pub marks: String,
-    /// As it came with the answer. The item's worth may have changed since.
+    /// The `max` that came with the answer. The item's worth may have changed since.
     pub max: String,
-    /// As it came with the answer, so that an old page undoes no correction.
+    /// The `revision` that came with the answer, which keeps a stale page from undoing a correction.
     pub revision: u32,
 }

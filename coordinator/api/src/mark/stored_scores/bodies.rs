@@ -17,7 +17,7 @@ pub struct ScoreRequest {
     pub count_late: bool,
 }
 
-/// What a scoring did.
+/// The result of scoring a sitting.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Scored {
@@ -25,17 +25,17 @@ pub struct Scored {
     pub sitting: SittingId,
     /// The answer key's version.
     pub key_version: u16,
-    /// Attempts that were scored.
+    /// The number of attempts that were scored.
     pub scored: u64,
-    /// Of these, attempts with items that a person must decide.
+    /// The number of scored attempts with items that a person must decide.
     pub under_review: u64,
-    /// Candidates whose total is another than in the results that stood before.
+    /// The number of candidates whose total differs from their previous result.
     #[serde(default)]
     pub changed: u64,
-    /// The first of them, at most 1,000, and what it comes from.
+    /// The first 1,000 changed totals, each with its cause.
     #[serde(default)]
     pub changes: Vec<MarksChange>,
-    /// What a reader of the new scores must know.
+    /// The warnings about the new scores.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
     /// The sitting's reserves that a district sat, each scored by its own key.
@@ -57,7 +57,7 @@ pub struct ResultRow {
     pub district: String,
     /// Total marks as exact decimal text; empty when not scored.
     pub total: String,
-    /// What could be had.
+    /// The maximum marks that the candidate could get.
     pub max: String,
     /// How many items were answered rightly.
     pub right: u16,
@@ -65,7 +65,7 @@ pub struct ResultRow {
     pub wrong: u16,
     /// How many items have no response.
     pub omitted: u16,
-    /// That a person must decide.
+    /// The number of items that a person must decide.
     pub review: u16,
     /// The digest of the responses that were scored: the candidate's receipt shows the same.
     pub digest: String,
@@ -73,10 +73,10 @@ pub struct ResultRow {
     pub key_version: u16,
     /// Whether late answers count: `in-time-only` or `count-late`.
     pub policy: String,
-    /// Items answered partly right.
+    /// The number of items that were answered partly right.
     #[serde(default)]
     pub partial: u16,
-    /// Of `review`, those that a person has not marked yet.
+    /// How many of `review` still wait for a person's mark.
     #[serde(default)]
     pub unmarked: u16,
     /// How many items the key leaves out for everybody.
@@ -85,16 +85,16 @@ pub struct ResultRow {
     /// How many items the key makes a bonus.
     #[serde(default)]
     pub bonus: u16,
-    /// The paper's sections with what each brought, as JSON text (`{"Physics":"12"}`); empty where it has none.
+    /// The marks in each section, as JSON text (`{"Physics":"12"}`). Empty if the paper has no sections.
     #[serde(default)]
     pub sections: String,
-    /// The sections below their minimum, with `; ` between.
+    /// The sections in which the marks are below the minimum, separated by `; `.
     #[serde(default)]
     pub below_minimum: String,
     /// Why the scores are out of date; empty if they are current.
     #[serde(default)]
     pub outdated: String,
-    /// The kinds of the other warnings that concern the whole set, with `; ` between.
+    /// The kinds of the other warnings that concern the whole set, separated by `; `.
     #[serde(default)]
     pub warnings: String,
 }
@@ -105,11 +105,11 @@ pub struct ResultRow {
 pub struct ResponseRow {
     /// The item's number in the paper.
     pub item: u16,
-    /// By which stay of a device.
+    /// The epoch in which the response was given. An epoch is one device's turn at the attempt.
     pub epoch: u16,
-    /// Its place in that stay.
+    /// The response's sequence number within its epoch.
     pub seq: u32,
-    /// What was given; `null` when cleared, and when devices disagree.
+    /// The response. Null if it was cleared, or if devices disagree.
     pub response: Option<protocol::response::Response>,
     /// Whether marked for review by the candidate.
     pub marked: bool,
@@ -117,7 +117,7 @@ pub struct ResponseRow {
     pub late: bool,
 }
 
-/// A submission that stands.
+/// The submission that counts for an attempt.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct SubmissionRow {
@@ -139,23 +139,24 @@ pub struct SubmissionRow {
 pub struct AttemptRow {
     /// The number on the admit card.
     pub candidate: CandidateId,
-    /// Null if the centre has answers but no start.
+    /// When the attempt started. Null if the centre has answers but no record of the start.
     pub started: Option<i64>,
     /// Its deadline, with extensions.
     pub deadline: Option<i64>,
-    /// What was given last for each item, late or not.
+    /// The latest response to each item, whether it was late or not.
     pub responses: Vec<ResponseRow>,
-    /// The submission that stands.
+    /// The submission that counts. Null if there is none.
     pub submission: Option<SubmissionRow>,
     /// Items for which devices disagree.
     pub under_review: Vec<u16>,
     /// Items that were answered after the hand-in; those answers do not count.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answered_after: Vec<u16>,
-    /// Items that were answered otherwise before, on a device that was out of reach at the hand-in; the same.
+    /// Items that had been answered differently before the hand-in, on a device that was out of reach at the hand-in.
+    /// Those answers do not count.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub answered_out_of_reach: Vec<u16>,
-    /// The needs that stood in the roster while it was open.
+    /// The candidate's needs according to the roster while the attempt was open.
     #[serde(default, skip_serializing_if = "Needs::is_empty")]
     pub needs: Needs,
     /// The digest of the responses that came in time: what a receipt shows.
@@ -190,10 +191,10 @@ pub struct Reconciliation {
     pub balances: bool,
     /// The counts and differences of each district.
     pub districts: Vec<ReconciledDistrict>,
-    /// The policy of the scores that stand; `null` before the scoring.
+    /// The current scores' policy on late answers. Null until the sitting is scored.
     #[serde(default)]
     pub policy: Option<String>,
-    /// What a reader of those scores must know.
+    /// The warnings about the current scores.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
 }
@@ -206,7 +207,7 @@ pub struct ReconciledDistrict {
     pub id: u16,
     /// The district's name today.
     pub name: String,
-    /// Candidates of the sitting.
+    /// The number of the sitting's candidates in the district.
     pub registered: u64,
     /// How many registered candidates did not start.
     pub absent: u64,
@@ -216,27 +217,27 @@ pub struct ReconciledDistrict {
     pub submitted: u64,
     /// How many candidates have a score.
     pub scored: u64,
-    /// Answers in the logs of the district's nodes, as far as the centre holds them; what their signed heads say is
-    /// missing is a difference.
+    /// The number of answers in the logs of the district's nodes, as far as the centre has them. Records that are
+    /// missing according to the nodes' signed heads are reported in `differences`.
     pub acknowledged: u64,
-    /// Answers of the district's nodes in merged attempts.
+    /// The number of answers from the district's nodes that were merged into attempts.
     pub committed: u64,
-    /// What does not fit, by candidate.
+    /// The discrepancies, by candidate.
     pub differences: Vec<Difference>,
-    /// What cannot be known while nodes are not heard, in sentences. It does not keep a sitting from balancing: a dead
-    /// machine will never be heard again.
+    /// What cannot be known while nodes are not connected, in sentences. It does not keep a sitting from balancing,
+    /// because a dead machine will never connect again.
     pub not_known: Vec<String>,
 }
 
-/// What does not fit for one candidate.
+/// A discrepancy that the reconciliation found.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Difference {
-    /// Whose; 0 for the district as a whole.
+    /// The candidate's number, or 0 for the district as a whole.
     pub candidate: u32,
     /// What does not balance, in a sentence.
     pub what: String,
-    /// Whether it only says that the sitting as a whole must be scored.
+    /// Whether the discrepancy only means that the sitting as a whole must be scored.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_scoring: bool,
 }

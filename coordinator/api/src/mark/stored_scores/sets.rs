@@ -12,20 +12,20 @@ use crate::ScoreWarning;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ScoreSetRow {
-    /// By which version of the answer key.
+    /// The version of the answer key that was used.
     pub key_version: u16,
     /// Whether late answers count: `in-time-only` or `count-late`.
     pub policy: String,
-    /// When it was finished; `null` while rows are still coming.
+    /// When the set was finished. Null while its rows are still being written.
     pub finished: Option<i64>,
-    /// Candidates with a score.
+    /// The number of candidates with a score.
     pub rows: u32,
-    /// Whether it is the one that counts: finished last.
+    /// Whether this is the set that counts, which is the set that was finished last.
     pub stands: bool,
-    /// Of the one that stands: why it is out of date. Absent if it is current.
+    /// Why the set is out of date. Absent if it is current, or is not the set that counts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub outdated: Option<String>,
-    /// All that a reader of it must know, whether it stands or not.
+    /// All warnings about the set, whether it is the set that counts or not.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
 }
@@ -38,11 +38,11 @@ pub struct ChangedRow {
     pub candidate: CandidateId,
     /// The roll number as the results show it.
     pub roll: String,
-    /// The total in the first set; `null` where it has none.
+    /// The total in the first set. Null if that set has no score for the candidate.
     pub from: Option<String>,
-    /// The total in the second.
+    /// The total in the second set. Null if that set has no score for the candidate.
     pub to: Option<String>,
-    /// The second less the first; `null` where one has none.
+    /// `to` minus `from`. Null if either is null.
     pub difference: Option<String>,
     /// The items that make the difference.
     pub items: Vec<ChangedItem>,
@@ -66,7 +66,7 @@ pub struct ChangedItem {
 pub struct AnalysisRow {
     /// The sitting that was analysed.
     pub sitting: SittingId,
-    /// By which version of the answer key.
+    /// The version of the answer key that was used.
     pub key_version: u16,
     /// Whether late answers count: `in-time-only` or `count-late`.
     pub policy: String,
@@ -79,10 +79,11 @@ pub struct AnalysisRow {
     /// How many candidates have each total, rounded down to whole marks.
     #[serde(default)]
     pub totals: BTreeMap<i64, u32>,
-    /// By item, how its question begins and, after the close, what its key accepts. Only accounts and named tokens get these.
+    /// For each item number, the beginning of its question and, after the sitting has closed, what its key accepts.
+    /// Only accounts and named tokens get this field.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub questions: BTreeMap<u16, (String, Option<String>)>,
-    /// What a reader of the analysed scores must know.
+    /// The warnings about the analysed scores.
     #[serde(default)]
     pub warnings: Vec<ScoreWarning>,
 }

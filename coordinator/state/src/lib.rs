@@ -1,29 +1,33 @@
 //! The deterministic state machine of the centre: [`State::apply`] takes a stamped [`Command`] and returns [`Effects`].
 //!
-//! Pure: no clock, no randomness, and no I/O except that evicted rows are read back through a [`RowSource`].
-//! Time, secrets and hashes come in with the command, ids come from counters, and
-//! every map is ordered, so that each coordinator that applies the same commands holds the same rows byte for byte.
+//! The crate is pure. It has no clock, no randomness and no I/O, except that evicted rows are read back through a
+//! [`RowSource`]. Time, secrets and hashes arrive in the command, ids come from counters, and every map is ordered.
+//! Coordinators that apply the same commands therefore have the same rows, byte for byte.
 //!
-//! The shell (`cluster::raft`) commits [`Effects::rows`], [`Effects::frames`] and its own "last applied" in one durable
-//! batch. At a start it gives the rows to [`State::restore_paged`] and then each stored frame to [`State::refold`]: merged
-//! attempts are never persisted, frames are the truth and a fold rebuilds them. A snapshot is [`State::rows`]; it names the
-//! frames by the watermark rows and the receiver fetches the frames that it lacks.
+//! The caller (`cluster::raft`) commits [`Effects::rows`], [`Effects::frames`] and its own last applied index in one
+//! durable batch. At start-up it passes the rows to [`State::restore_paged`], and then each stored frame to
+//! [`State::refold`]. Merged attempts are never persisted: the frames are the source of truth, and folding (replaying)
+//! them rebuilds the attempts. A snapshot consists of [`State::rows`]. Its watermark rows say how far each log goes,
+//! and the receiver fetches the frames that it lacks.
 //!
-//! Each module uses only those before it: `model` (commands, effects and rejections); `storage`, which makes a row of every change;
-//! `tables`; [`State`], which holds them all; `subjects`; and beside each other `engine`, which applies commands, and `query`.
+//! The modules form layers, and each uses only those listed before it: `model` (commands, effects and rejections);
+//! `storage`, which turns every change into a row; `tables`; [`State`], which contains all tables; `subjects`; and,
+//! side by side, `engine` (which applies commands) and `query`.
 //!
 //! # `subjects` or `tables`
 //!
-//! **Everything new goes into `subjects`.** A subject is one module like [`incidents`], with its commands, rules, tables, queries, audit
-//! wording and golden bytes. This file alone lists the subjects: see [`SubjectCommand`].
+//! **Everything new goes into `subjects`.** A subject is one module like [`incidents`], with its commands, rules,
+//! tables, queries, audit wording and golden bytes. This file alone lists the subjects: see [`SubjectCommand`].
 //!
-//! `tables` has the core that all subjects read: the registry of machines, papers and sittings, the ledger of logs, the attempts, marks,
-//! scores and the audit log. Their commands are variants of [`Command`] itself, with rules in `engine::apply` and reads in `query`. Code in
-//! `tables` sees only its own tables, whereas a subject sees the whole [`State`]. Change `tables` only to change one of those commands.
+//! `tables` has the core that all subjects read: the registry of machines, papers and sittings, the ledger of logs, the
+//! attempts, marks, scores and the audit log. Their commands are variants of [`Command`] itself, with rules in
+//! `engine::apply` and reads in `query`. Code in `tables` sees only its own tables, whereas a subject sees the whole
+//! [`State`]. Change `tables` only to change one of those commands.
 //!
 //! # Memory
 //!
-//! Memory follows the sittings that are open: `docs/developing/measurements.md` has the figures. The bounds stand in [`bounds`].
+//! Memory use grows with the sittings that are open: see `docs/developing/measurements.md` for measurements, and
+//! [`bounds`] for the limits.
 
 mod engine;
 mod model;
@@ -95,51 +99,51 @@ pub use tables::{
 #[numbered::numbered]
 #[derive(Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum SubjectCommand {
-    /// Changes which incidents ask for attention.
+    /// Changes which incidents need attention.
     Incidents(incidents::IncidentCommand) = 0,
     /// Changes venues and their halls.
     Venues(venues::VenueCommand) = 1,
     /// Changes an exam or its registrations.
     Exam(exam::ExamCommand) = 2,
-    /// Plans a sitting anew.
+    /// Replaces the plan of a sitting.
     Plans(plans::PlanCommand) = 3,
     /// Closes an exam, or changes its answer sheets.
     Closing(closings::ClosingCommand) = 4,
-    /// Records that an answer key was looked at.
+    /// Records that an answer key was viewed.
     Keys(keys::KeyCommand) = 5,
-    /// A command that takes two officers because it concerns an exam.
+    /// Wraps a command that needs two officers' approval because it affects an exam.
     Countersigned(countersigned::Countersigned) = 6,
-    /// Records tries at a secret, and readings of personal data.
+    /// Records attempts to enter a secret, and reads of personal data.
     Access(access::AccessCommand) = 7,
-    /// Deals a paper's key to accounts, or records that one fetches its share.
+    /// Splits a paper's key into shares for accounts, or records that an account fetched its share.
     Shares(shares::ShareCommand) = 8,
     /// Removes the last node of a district during an exam.
     Departures(departures::DepartureCommand) = 9,
-    /// Decides about an exam's result, or publishes it.
+    /// Records a decision about an exam's result, or publishes the result.
     Results(results::ResultCommand) = 10,
-    /// What the portals show, and the objections that they take.
+    /// Changes what the portals show, and records the objections that they accept.
     Portal(portal::PortalCommand) = 11,
-    /// Dismisses what the halls have reported.
+    /// Dismisses cases that the halls have reported.
     Cases(cases::CaseCommand) = 12,
     /// Replaces the code by which a hall's invigilators sign in.
     HallCodes(hall_codes::HallCodeCommand) = 13,
     /// Gives venues their own nodes, and sites their own keys.
     Sites(sites::SiteCommand) = 14,
-    /// Takes past sittings out of the feed.
+    /// Removes past sittings from the feed.
     Retirement(retirement::RetirementCommand) = 15,
-    /// Says whether an exam needs locked computers.
+    /// Sets whether an exam requires locked computers.
     Locks(locks::LockCommand) = 16,
     /// Confirms what sites have delivered of a sitting, or writes it off.
     Deliveries(deliveries::DeliveryCommand) = 17,
-    /// Founds an installation on one PC, or records what only such a one does.
+    /// Sets up an installation on one PC, or records events that occur only in such an installation.
     OnePc(one_pc::OnePcCommand) = 18,
-    /// Notes how an installation in one local network is reached.
+    /// Records how an installation in a single local network is reached.
     Lan(lan::LanCommand) = 19,
     /// Gives an exam slips instead of seats and admit cards.
     Slips(slips::SlipCommand) = 20,
     /// Records a draw of seats for several exams.
     JointDraws(joint_draws::JointDrawCommand) = 21,
-    /// Changes the list of the debarred.
+    /// Changes the list of debarred people.
     Debarments(debarments::DebarmentCommand) = 22,
     /// Records a sealed paper's languages for the halls.
     Languages(languages::LanguageCommand) = 23,

@@ -1,4 +1,4 @@
-//! What goes into the state machine and what comes out: commands, their bounds and audit wording, effects and rejections.
+//! The inputs and outputs of the state machine: commands, their bounds and audit wording, effects and rejections.
 
 pub(crate) mod act;
 pub(crate) mod actor;

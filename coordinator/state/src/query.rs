@@ -1,5 +1,5 @@
-//! What others read of the state: plain lookups, no side effects. The feed, the reconciliation and the invariants have
-//! their own files.
+//! Read-only queries on the state, without side effects. The feed, the reconciliation and other larger topics have
+//! their own submodules.
 
 mod access;
 mod attempt_summary;
@@ -43,22 +43,22 @@ use crate::{
 };
 
 impl State {
-    /// The cluster; `None` before it is initialised.
+    /// Returns the cluster's name and secrets, or `None` before it is initialised.
     pub fn cluster(&self) -> Option<&Cluster> {
         self.registry.cluster.get(&())
     }
 
-    /// Whom members trusted before the last change of the CA, PEM.
+    /// Returns the CA certificates, in PEM, that members trusted before the last change of the CA.
     pub fn authorities_before(&self) -> Option<&str> {
         Some(&self.registry.authorities.get(&())?.before)
     }
 
-    /// What a machine said last of its certificates.
+    /// Returns the certificates that a machine last reported using.
     pub fn certificates(&self, machine: Newcomer) -> Option<CertificatesInUse> {
         self.registry.certificates.get(&machine).copied()
     }
 
-    /// Where a coordinator's ops API is: as it said last, or else when it joined.
+    /// Returns the URL of a coordinator's ops API: the one that it last reported, or else the one with which it joined.
     pub fn ops_url(&self, id: CoordinatorId) -> Option<String> {
         let joined = || Some(&self.join(Newcomer::Coordinator(id))?.public_url);
         self.registry
@@ -69,12 +69,11 @@ impl State {
             .cloned()
     }
 
-    /// What a node asked for browsers, and what it got.
+    /// Returns a node's signing request for a browser certificate, and the chain that was issued for it.
     pub fn web(&self, node: NodeId) -> Option<&WebRow> {
         self.registry.web.get(&node)
     }
 
-    /// The district with this id, if it is registered.
     pub fn district(&self, id: DistrictId) -> Option<&DistrictRow> {
         self.registry.districts.get(&id)
     }
@@ -84,17 +83,17 @@ impl State {
         self.registry.districts.iter().map(|(id, row)| (*id, row))
     }
 
-    /// What a district was called before, the oldest name first.
+    /// Returns a district's former names, oldest first.
     pub fn former_district_names(&self, id: DistrictId) -> &[String] {
         self.registry.former_names(id)
     }
 
-    /// A node, planned, joined, or one that left: whose a log is.
+    /// Returns a node whether it is planned, joined or removed, so that the owner of any log can be found.
     pub fn node(&self, id: NodeId) -> Option<&NodeRow> {
         self.registry.nodes.get(&id)
     }
 
-    /// A node that is a member: it has joined and not left.
+    /// Returns a node only if it has joined and has not been removed.
     pub fn member(&self, id: NodeId) -> Option<&NodeRow> {
         self.node(id)
             .filter(|row| row.contact.is_some() && !self.has_left(id))
@@ -105,7 +104,7 @@ impl State {
         self.registry.left.contains(&id)
     }
 
-    /// All nodes, planned or joined, without those that left.
+    /// Returns all planned and joined nodes, except removed ones.
     pub fn nodes(&self) -> impl Iterator<Item = (NodeId, &NodeRow)> {
         let nodes = self.registry.nodes.iter();
         nodes
@@ -113,22 +112,22 @@ impl State {
             .map(|(id, row)| (*id, row))
     }
 
-    /// All coordinators that ever were set, those that left included.
+    /// Returns all coordinators that were ever in the directory, including removed ones.
     pub fn coordinators(&self) -> impl Iterator<Item = (CoordinatorId, &CoordinatorRow)> {
         self.registry.coordinators.iter().map(|(id, row)| (*id, row))
     }
 
-    /// A newcomer's token.
+    /// Returns the record of a machine's join token.
     pub fn join(&self, newcomer: Newcomer) -> Option<&JoinRow> {
         self.registry.joins.get(&newcomer)
     }
 
-    /// The host names that a machine's HTTPS certificate is for, where it has said them.
+    /// Returns the host names of a machine's HTTPS certificate, or `None` if it has not reported them.
     pub fn hosts(&self, machine: Newcomer) -> Option<&[String]> {
         self.registry.hosts.get(&machine).map(|row| row.names.as_slice())
     }
 
-    /// The candidate as the roster has them now; a past sitting may know them otherwise.
+    /// Returns a candidate's current roster entry. A past sitting may have kept an older entry.
     pub fn candidate(&self, id: CandidateId) -> Option<&Candidate> {
         self.registry.candidates.get(&id).map(|row| &row.candidate)
     }
@@ -138,17 +137,17 @@ impl State {
         self.registry.candidates.len()
     }
 
-    /// How many people each district has, in the roster and in exams.
+    /// Returns the number of people in each district, counting the roster and all exams.
     pub fn people_by_district(&self) -> BTreeMap<DistrictId, u64> {
         self.registry.cohorts.people()
     }
 
-    /// The registered candidates by district and group.
+    /// Returns the cohorts: the registered candidates, grouped by district and by batch or exam sitting.
     pub fn cohorts(&self) -> impl Iterator<Item = Cohort<'_>> {
         self.registry.cohorts.iter()
     }
 
-    /// The cohorts that a sitting is for in one district.
+    /// Returns the cohorts that a sitting admits in the district of `terms`.
     pub fn cohorts_admitted<'a>(&'a self, terms: &'a crate::Terms<'_>) -> impl Iterator<Item = Cohort<'a>> {
         self.registry
             .cohorts
@@ -156,7 +155,7 @@ impl State {
             .filter(|one| terms.admits(one.group))
     }
 
-    /// The candidates whose number is greater, by number: to go through them in pages.
+    /// Returns the candidates with a number greater than `id`, in ascending order, for pagination.
     pub fn candidates_after(&self, id: CandidateId) -> impl Iterator<Item = &Candidate> {
         let after = (Bound::Excluded(id), Bound::Unbounded);
         self.registry
@@ -165,7 +164,7 @@ impl State {
             .map(|(_, row)| &row.candidate)
     }
 
-    /// The candidates that a sitting is for now, by number.
+    /// Returns the candidates that a sitting currently admits, in ascending order.
     pub fn rostered(&self, sitting: &Sitting) -> Vec<CandidateId> {
         self.registry
             .rostered(sitting)
@@ -174,17 +173,18 @@ impl State {
             .collect()
     }
 
-    /// Which programs may serve a sitting; `None` where it was never said.
+    /// Returns the versions of the node program that may serve a sitting, or `None` if no range was set.
     pub fn versions_of(&self, sitting: SittingId) -> Option<&VersionRange> {
         self.registry.gates.versions.get(&sitting)
     }
 
-    /// The gate of a sitting that a site's nodes were sent.
+    /// Returns the gate of a sitting that is currently in a site's feed.
     pub fn gate(&self, sitting: SittingId, site: Site) -> Option<&SittingGate> {
         Some(&self.registry.gate(sitting, site)?.gate)
     }
 
-    /// The gate of a sitting at a site as it should be now; `None` when the nodes have that one.
+    /// Computes the gate that a sitting should now have at a site. Returns `None` if the site's feed already has that
+    /// gate, or if the sitting does not exist.
     pub fn due_gate(&self, sitting: SittingId, site: impl Into<Site>) -> Option<SittingGate> {
         let (registry, site) = (&self.registry, site.into());
         let planned = &registry.sittings.get(&sitting)?.sitting;
@@ -206,12 +206,11 @@ impl State {
         held.is_none_or(|row| row.gate != gate).then_some(gate)
     }
 
-    /// The sitting with this id, whether planned, open or over.
     pub fn sitting(&self, id: SittingId) -> Option<&Sitting> {
         self.registry.sittings.get(&id).map(|row| &row.sitting)
     }
 
-    /// Whether a sitting has this number, or a lost one had it.
+    /// Whether this sitting number is taken, by an existing sitting or by a lost one.
     pub fn has_number(&self, id: SittingId) -> bool {
         self.registry.has_number(id)
     }
@@ -221,7 +220,7 @@ impl State {
         self.registry.sittings.values().map(|row| &row.sitting)
     }
 
-    /// The bytes of a blob that is held whole.
+    /// Returns a blob's bytes, or `None` unless it is completely uploaded.
     pub fn blob(&self, hash: &Hash) -> Option<Bytes> {
         self.blobs.bytes(hash)
     }

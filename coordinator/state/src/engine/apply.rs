@@ -1,5 +1,5 @@
-//! How commands change the state. Called by the Raft state machine alone. What a command does to one table is decided in
-//! that table's module; what takes several stands in the modules below.
+//! Applies commands to the state. Only the Raft state machine calls it. A command that changes one table is implemented
+//! in that table's module; a command that changes several is implemented in a submodule here.
 
 mod alarms;
 mod audit;
@@ -26,7 +26,8 @@ use crate::{
 };
 
 impl State {
-    /// Applies a command. The same commands in the same order give the same rows and frames, on every coordinator.
+    /// Applies a command and returns its effects. It is deterministic: the same commands in the same order produce the
+    /// same rows and frames on every coordinator.
     pub fn apply(&mut self, stamped: &Stamped) -> Effects {
         let mut changes = Changes {
             at: stamped.at,

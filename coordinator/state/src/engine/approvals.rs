@@ -1,7 +1,8 @@
-//! The rule of two: where there are officers, an [`Act`] is carried out only when two of them have approved it. Without officers one
-//! operator does it alone. The caller has checked who the officers are.
+//! The rule of two: in a cluster with officers, an [`Act`] is carried out only when two of them have approved it.
+//! Without officers, one operator acts alone. The caller has already authenticated the officers.
 //!
-//! A first approval is a request with an id, which a second officer approves or rejects without typing the act again.
+//! The first approval creates a request with an id, which a second officer approves or rejects without entering the act
+//! again.
 
 use protocol::time::Instant;
 
@@ -20,16 +21,16 @@ use crate::{
 
 /// An approval that has passed its checks.
 pub(super) enum Approval<'a> {
-    /// The act needs no other.
+    /// The act needs no second approval.
     Alone,
-    /// The named officer makes a request.
+    /// The first approval, by the named officer. It creates a request.
     First(&'a str),
-    /// The named officer approves this request.
+    /// The second approval of this waiting request, by the named officer.
     Second(Box<ApprovalRow>, &'a str),
 }
 
 impl State {
-    /// Takes an approval in; carries the act out when it is enough.
+    /// Records an approval of `act`, and carries the act out if it now has enough approvals.
     pub(crate) fn decide_act(
         &mut self,
         act: &Act,
@@ -79,7 +80,8 @@ impl State {
         }
         let name = officer.ok_or(Rejection::OfficerNeeded)?;
         self.registry.consent.require_active(name)?;
-        // The other approver would get the whole invitation. That is accepted only where there is no third.
+        // An officer may not approve the reset of their own account, because the other approver would then receive the
+        // whole invitation. That is tolerated only if there is no third officer.
         if *act == Act::Access(AccessChange::ResetAccount(name.into()))
             && self.registry.other_officers(name) >= 2
         {
@@ -103,10 +105,11 @@ impl State {
         }
     }
 
-    /// The requests that a second officer could approve now: they have not lapsed, and their act is still possible.
+    /// Returns the requests that a second officer could approve at time `at`: they have not lapsed, and their act is
+    /// still possible.
     pub fn pending_requests(&self, at: Instant) -> impl Iterator<Item = &ApprovalRow> {
         self.registry.consent.approvals.values().filter(move |row| {
-            // Only older versions ask for these, and each lets one officer get round the rule of two: see `Act`.
+            // Only older versions request these acts, and each lets a single officer bypass the rule of two: see `Act`.
             let is_superseded = matches!(
                 row.act,
                 Act::AddOfficer { .. } | Act::RemoveOfficer { .. } | Act::Deal(_)
@@ -115,7 +118,7 @@ impl State {
         })
     }
 
-    /// The one of [`Self::pending_requests`] that has this id.
+    /// Finds a request among [`Self::pending_requests`] by its id.
     pub fn pending_request(&self, id: &str, at: Instant) -> Result<&ApprovalRow, Rejection> {
         let found = self.pending_requests(at).find(|row| row.id() == id);
         found.ok_or_else(|| Rejection::UnknownRequest(id.into()))
@@ -148,7 +151,7 @@ impl State {
         Ok(Outcome::Decided(Decision::Done { what }))
     }
 
-    /// An act in words, with its districts by name.
+    /// Describes an act for people to read, with its districts' names instead of their ids.
     pub fn describe(&self, act: &Act) -> String {
         match act {
             Act::Subject(SubjectCommand::Closing(command)) => command.describe(self),

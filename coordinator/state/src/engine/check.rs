@@ -1,4 +1,5 @@
-//! The state's invariants: what must hold after every command. Tests ask after each step. It loads every table.
+//! Checks the invariants that must hold after every command. Tests call it after each step. It loads every table into
+//! memory.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +19,7 @@ use crate::{
 };
 
 impl State {
-    /// Every invariant that does not hold, in words; empty when all is well.
+    /// Returns a description of each violated invariant.
     pub fn check(&self) -> Vec<String> {
         let mut broken = Vec::new();
         self.check_ledger(&mut broken);
@@ -52,7 +53,8 @@ impl State {
         }
     }
 
-    /// Every answer in the logs was merged once, and nothing else was. Evicted sittings are not checked.
+    /// Checks that the attempts contain each answer in the logs exactly once, by comparing counts per node and sitting.
+    /// Evicted sittings are skipped.
     fn check_answers(&self, broken: &mut Vec<String>) {
         let mut balance: BTreeMap<(NodeId, SittingId), i64> = BTreeMap::new();
         for (log, folded) in &self.ledger.folded {
@@ -179,7 +181,8 @@ impl State {
         }
     }
 
-    /// No two documents of a district share a revision, and none is ahead of the feed.
+    /// Checks that no two feed documents of a district share a revision, and that none has a revision above the feed's
+    /// current one.
     fn check_feed(&self, broken: &mut Vec<String>) {
         for (district, _) in self.districts() {
             let mut seen = BTreeSet::new();

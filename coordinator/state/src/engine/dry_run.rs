@@ -12,9 +12,10 @@ use crate::{
 };
 
 impl State {
-    /// Whether the command would only become a request for another officer. Fails if it would be rejected.
+    /// Returns `true` if the command would only create a request for another officer to approve. Fails if the command
+    /// would be rejected.
     ///
-    /// A command whose checks cannot run apart from its change gives [`Rejection::Misrouted`].
+    /// Returns [`Rejection::Misrouted`] for a command that cannot be checked without applying it.
     pub fn would_await_approval(&self, stamped: &Stamped) -> Result<bool, Rejection> {
         self.check_needs(stamped)?;
         let at = stamped.at;
@@ -30,7 +31,8 @@ impl State {
                     SubjectCommand::Departures(DepartureCommand::Ask { .. })
                 ));
             }
-            // The service has the rules of these. The state only rejects a machine or a CA that has changed since the service read it.
+            // The service validates these commands. The state machine only rejects them if a machine or the CA has
+            // changed since the service read it.
             Command::RemoveNode { .. }
             | Command::RemoveCoordinator { .. }
             | Command::SetAuthorities { .. }

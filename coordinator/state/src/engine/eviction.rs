@@ -1,8 +1,9 @@
-//! Eviction of sittings that are over: their merged attempts and frame marks leave memory, and only the frames on disk hold
-//! them. [`State::load_attempts`] brings the attempts of a sitting back.
+//! Evicts finished sittings: their merged attempts and frame marks (short hashes) leave memory, and only the frames on
+//! disk remain. [`State::load_attempts`] restores a sitting's attempts.
 //!
-//! Each coordinator evicts what and when it likes: rows, frames and outcomes do not depend on it. To keep that true, the marks
-//! of evicted frames that a command refers to are prefetched before it is applied ([`State::frames_to_prefetch`]).
+//! Each coordinator decides for itself what to evict and when, so the rows, frames and outcome of a command must not
+//! depend on eviction. For that reason, the marks of evicted frames that a command refers to are prefetched before it
+//! is applied ([`State::frames_to_prefetch`]).
 
 mod pages;
 mod scores;
@@ -36,25 +37,25 @@ pub struct Eviction {
     pub logs: Vec<(LogId, EvictedPrefix)>,
     /// The sittings whose attempts left memory.
     pub sittings: Vec<SittingId>,
-    /// The counts of those sittings, and of the others in those logs.
+    /// The tallies of the evicted `sittings`, and of previously evicted sittings that have answers in `logs`.
     pub tallies: Vec<EvictedTally>,
-    /// Nodes' notes that belong to no candidate. They stay in memory, because a start does not read evicted frames.
+    /// The nodes' incident notes that belong to no candidate. The caller stores them, because evicted frames are not
+    /// read at start-up. They also stay in memory.
     pub notes: BTreeMap<GrantId, String>,
-    /// Dropping it takes a while: best done where nobody waits.
+    /// The evicted attempts. Dropping them is slow, so drop the `Eviction` where no caller is waiting.
     _attempts: Vec<OfSitting>,
 }
 
-/// The counts of an evicted sitting, to be stored so that a start need not read its frames.
+/// The tally of an evicted sitting. It is stored so that start-up need not read the sitting's frames.
 #[derive(Debug, Clone, serde::Serialize, serde::Deserialize)]
 pub struct EvictedTally {
-    /// The sitting that is counted.
     pub sitting: SittingId,
-    /// The frames that were counted, as [`State::evicted_logs`] gave them.
+    /// The log prefixes that the tally covers, as [`State::evicted_logs`] returned them.
     logs: Vec<(LogId, Sequence)>,
     tally: Tally,
 }
 
-/// The attempts of one evicted sitting while they are folded from its frames again.
+/// Rebuilds the attempts of one evicted sitting from its frames.
 #[derive(Debug)]
 pub struct ReloadedAttempts {
     sitting: SittingId,
@@ -70,12 +71,12 @@ impl ReloadedAttempts {
         }
     }
 
-    /// Folds one of the frames in; in any order, each once.
+    /// Merges a frame's records into the attempts. Frames may be added in any order, but each only once.
     pub fn add(&mut self, frame: &Frame) {
         self.add_if(frame, |_, _| true);
     }
 
-    /// The same for some of its records.
+    /// Like [`Self::add`], but merges only the records for which `is_wanted` returns `true`.
     pub fn add_if(&mut self, frame: &Frame, is_wanted: impl Fn(Sequence, &Record) -> bool) {
         frame.visit(|sequence, record| {
             if let Some(record) =
@@ -86,15 +87,16 @@ impl ReloadedAttempts {
         });
     }
 
-    /// One candidate's attempt so far.
+    /// Returns a candidate's attempt, as merged from the frames added so far.
     pub fn get(&self, candidate: CandidateId) -> Option<MergedAttempt> {
         Some(self.attempts.of(self.sitting)?.get(&candidate)?.unpack())
     }
 }
 
 impl State {
-    /// Evicts the sittings that closed before `before` and that nobody is reading. An attempt's records may lie in several
-    /// logs, and a log may hold several sittings: a sitting that shares a log with a loaded one stays loaded.
+    /// Evicts the sittings that closed before `before`, except those for which `is_wanted` returns `true`. An attempt's
+    /// records may span several logs, and a log may contain several sittings, so a sitting stays loaded while it shares
+    /// a log with another sitting that stays loaded.
     pub fn evict(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) -> Eviction {
         let over = self
             .attempts
@@ -157,7 +159,8 @@ impl State {
         })
     }
 
-    /// After all logs are restored: takes each stored tally back, unless other frames are evicted now than it has counted.
+    /// Restores stored tallies. Call it after all logs are restored. A tally is skipped if the frames that it covers
+    /// are not exactly the sitting's evicted frames now.
     pub fn resume_tallies(&mut self, tallies: impl IntoIterator<Item = EvictedTally>) {
         let mut logs = BTreeMap::<SittingId, Vec<_>>::new();
         for (log, folded) in &self.ledger.folded {
@@ -174,7 +177,8 @@ impl State {
         }
     }
 
-    /// The logs that hold an evicted sitting, each with the last evicted sequence. Empty for a loaded sitting.
+    /// Returns the logs that contain records of an evicted sitting, each with its last evicted sequence. Empty if the
+    /// sitting is loaded.
     pub fn evicted_logs(&self, sitting: SittingId) -> Vec<(LogId, Sequence)> {
         let logs = self.ledger.folded.iter().filter(|(_, folded)| {
             self.attempts.is_evicted(sitting) && folded.evicted().answered.contains_key(&sitting)
@@ -183,13 +187,14 @@ impl State {
             .collect()
     }
 
-    /// Puts back the attempts of an evicted sitting, folded from all frames that [`Self::evicted_logs`] names.
+    /// Restores the attempts of an evicted sitting. `reloaded` must have been built from all the frames that
+    /// [`Self::evicted_logs`] names.
     pub fn load_attempts(&mut self, reloaded: ReloadedAttempts) {
         let ReloadedAttempts { sitting, attempts } = reloaded;
         self.attempts.load(sitting, attempts);
     }
 
-    /// After [`Self::restore`]: marks a log's prefix as evicted, so that it is not refolded.
+    /// Marks a log's prefix as evicted, so that its frames are not folded again. Call it after [`Self::restore`].
     pub fn resume_after_evicted(&mut self, log: LogId, evicted: EvictedPrefix) {
         for sitting in evicted.answered.keys() {
             if *sitting != AttemptKey::OF_NO_CANDIDATE.sitting {
@@ -199,14 +204,14 @@ impl State {
         self.ledger.folded.insert(log, Folded::after(evicted));
     }
 
-    /// What nodes noted that belongs to no candidate.
+    /// Returns the nodes' incident notes that belong to no candidate.
     pub fn notes(&self) -> BTreeMap<GrantId, String> {
         self.progress(AttemptKey::OF_NO_CANDIDATE)
             .map(|noted| noted.incidents.clone())
             .unwrap_or_default()
     }
 
-    /// Takes back [`Eviction::notes`], after [`Self::restore`].
+    /// Restores the notes that were saved from [`Eviction::notes`]. Call it after [`Self::restore`].
     pub fn note(&mut self, notes: BTreeMap<GrantId, String>) {
         for (id, note) in notes {
             let record = Record {
@@ -222,12 +227,13 @@ impl State {
         }
     }
 
-    /// Whether [`Self::evict_marks`] has work.
+    /// Returns whether [`Self::evict_marks`] would evict anything.
     pub fn has_marks_to_evict(&self) -> bool {
         self.ledger.folded.values().any(Folded::has_marks_to_evict)
     }
 
-    /// Evicts the marks of all but each log's newest frames, also during an exam. All frames so far must be on the disk.
+    /// Evicts the marks (short hashes) of all but each log's newest frames, even during an exam. All frames applied so
+    /// far must already be on disk.
     pub fn evict_marks(&mut self) {
         self.ledger.folded.values_mut().for_each(Folded::evict_marks);
     }
@@ -238,8 +244,8 @@ impl State {
         folded.is_some_and(|folded| folded.is_evicted_at(sequence))
     }
 
-    /// The evicted frames that a command refers to, as a range of sequences for each log. [`Self::prefetch`] them before the
-    /// command is applied.
+    /// Returns, for each log, the inclusive range of sequences that covers the evicted frames which `command` refers
+    /// to. Pass those frames to [`Self::prefetch`] before applying the command.
     pub fn frames_to_prefetch(&self, command: &Command) -> BTreeMap<LogId, (Sequence, Sequence)> {
         let mut wanted: BTreeMap<LogId, (Sequence, Sequence)> = BTreeMap::new();
         for (log, end) in command
@@ -253,7 +259,7 @@ impl State {
         wanted
     }
 
-    /// Keeps the mark of an evicted frame for the command that is applied next.
+    /// Caches the mark (short hash) of an evicted frame. The cache is cleared after the next command is applied.
     pub fn prefetch(&mut self, frame: &Frame) {
         let marks = self.ledger.prefetched.entry(frame.log()).or_default();
         marks.insert(frame.last(), mark(frame.hash()));
@@ -261,7 +267,7 @@ impl State {
 }
 
 impl Command {
-    /// The frames that this command delivers or names, each by its log and last sequence.
+    /// Returns the log and last sequence of each frame that this command delivers or refers to.
     pub fn frame_ends(&self) -> Vec<(LogId, Sequence)> {
         match self {
             Self::Frames { frames } => frames.iter().filter_map(|bytes| Frame::end_of(bytes)).collect(),

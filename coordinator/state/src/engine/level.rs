@@ -1,74 +1,78 @@
-//! Which commands every coordinator of a cluster knows. A coordinator stops at a command that it does not know, and then cannot go
-//! back to an earlier program either. So new commands wait until a person has finished the upgrade (`parikshactl upgrade finish`);
-//! until then what is asked is said in the earlier program's words, where it has some.
+//! The cluster's level, which determines the commands that every coordinator is known to support.
+//!
+//! A coordinator stops at a command that it does not know, and once a new command is in the Raft log, no coordinator
+//! can be downgraded. New commands therefore wait until an operator raises the level with `parikshactl upgrade finish`.
+//! Until then, a new command is replaced by an older equivalent if one exists ([`Command::at_level`]).
 
 use crate::{model::command::Command, state::State};
 
-/// The level of this program. A cluster that never finished an upgrade may be at level 0.
+/// The highest level that this build supports. A cluster that never finished an upgrade may be at level 0.
 ///
-/// Level 10 is released with 0.6.0. Level 11 is not released, so new commands share it.
+/// Level 10 was released with 0.6.0. Level 11 is not yet released, so new commands are added to it.
 pub const LEVEL: u16 = 11;
 
 impl State {
-    /// The level that all coordinators of this cluster have.
+    /// Returns the cluster's level, which all its coordinators support.
     pub fn level(&self) -> u16 {
         self.registry.level.get(&()).copied().unwrap_or_default()
     }
 
-    /// Whether all coordinators record what scores were computed from, and who the candidates of past sittings were.
+    /// Whether the cluster's level records the inputs of scores and the candidates of past sittings.
     pub fn keeps_result_records(&self) -> bool {
         self.level() >= 5
     }
 
-    /// Whether all coordinators can approve a request by its id.
+    /// Whether the cluster's level supports approving a request by its id.
     pub fn approves_by_id(&self) -> bool {
         self.level() >= 6
     }
 
-    /// Whether all coordinators know accounts, changes to sittings and the hash-chained audit log.
+    /// Whether the cluster's level supports accounts, changes to sittings and the hash-chained audit log.
     pub fn has_accounts(&self) -> bool {
         self.registry.has_accounts()
     }
 
-    /// How many items all coordinators accept in one paper.
+    /// Returns the maximum number of items in one paper at the cluster's level.
     pub fn items_max(&self) -> usize {
         self.registry.items_max()
     }
 
-    /// How many candidates all coordinators accept.
+    /// Returns the maximum number of candidates at the cluster's level.
     pub fn candidates_max(&self) -> usize {
         self.registry.capacity().candidates
     }
 
-    /// Whether all coordinators know halls, seats, mediums and electives.
+    /// Whether the cluster's level supports halls, seats, mediums and electives.
     pub fn keeps_seats(&self) -> bool {
         self.level() >= 8
     }
 
-    /// Whether all coordinators know exams and venues.
+    /// Whether the cluster's level supports exams and venues.
     pub fn has_exams(&self) -> bool {
         self.level() >= 9
     }
 
-    /// Whether all coordinators track each site's deliveries and each attempt's place, and write editions and publications in format 2.
+    /// Whether the cluster's level tracks each site's deliveries and where each attempt was taken, and writes editions
+    /// and publications in format 2.
     pub fn tracks_deliveries(&self) -> bool {
         self.level() >= 10
     }
 
-    /// Whether running exams are compared before and after each command.
+    /// Whether the cluster's level compares running exams before and after each command, to record the differences.
     pub fn records_differences(&self) -> bool {
         self.level() >= 10
     }
 
-    /// Whether all coordinators record what may make a number stand for another person: a change to somebody whom an order names,
-    /// a replaced photo, and a new access code after the closing.
+    /// Whether the cluster's level records the changes that could make a candidate number refer to another person: a
+    /// change to a candidate named in an order, a replaced photo, and a new access code after the closing.
     pub fn tracks_identities(&self) -> bool {
         self.level() >= 11
     }
 }
 
 impl Command {
-    /// The command as coordinators of this level know it. `None` where they have no words for it.
+    /// Returns the command itself if `level` supports it, or else an older equivalent that `level` supports. Returns
+    /// `None` if there is none.
     pub fn at_level(self, level: u16) -> Option<Self> {
         if self.spec().level <= level {
             return Some(self);
@@ -76,7 +80,7 @@ impl Command {
         self.predecessor()?.at_level(level)
     }
 
-    /// The command of a lower level that does nearly the same, under an earlier rule.
+    /// Returns the lower-level command that this one replaced. It does nearly the same, under an older rule.
     fn predecessor(self) -> Option<Self> {
         Some(match self {
             Self::AdmitSharingPrivate {
@@ -125,7 +129,7 @@ impl Command {
             },
             Self::PlanPastWithdrawn { sitting, versions } => Self::PlanSitting { sitting, versions },
             Self::EnrolPastWithdrawn { candidates } => Self::Enrol { candidates },
-            // Without a predecessor it waits for the upgrade, which is safe for any new command.
+            // A command without a predecessor waits for the upgrade, which is the safe default for a new command.
             _ => return None,
         })
     }

@@ -1,5 +1,5 @@
-//! Whose approval a command needs. The service asks here to choose how it proposes a command, and the state machine asks again before
-//! it applies one, so the two cannot disagree.
+//! Decides whose approval a command needs. The service calls this to choose how to propose a command, and the state
+//! machine calls it again before applying the command, so the two cannot disagree.
 
 use protocol::time::Instant;
 
@@ -14,18 +14,21 @@ use crate::{
 /// Who must agree before a command takes effect.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Needs {
-    /// Nobody but the caller. This includes the commands that carry an approval.
+    /// Only the caller. This includes the commands that themselves carry an approval.
     OnePerson,
-    /// Two officers approve it as [`crate::Act::Subject`].
+    /// Two officers, who approve the command wrapped in [`crate::Act::Subject`].
     TwoOfficers,
-    /// It concerns an exam, so two officers approve it inside [`crate::countersigned::Countersigned`]. The text tells people why.
+    /// Two officers, because the command affects an exam. They approve it wrapped in
+    /// [`crate::countersigned::Countersigned`]. The string is the explanation shown to users.
     Countersignature(String),
-    /// It removes a site's last node, so an officer approves the request that [`crate::departures::DepartureCommand::Ask`] makes.
+    /// An officer, because the command removes a site's last node. The officer approves the request that
+    /// [`crate::departures::DepartureCommand::Ask`] creates.
     OfficerForLastNode,
 }
 
 impl State {
-    /// Who must agree if `by` gives this command now. Fails if an exam allows it to nobody.
+    /// Returns who must approve `command` if `by` issues it at time `at`. Fails if an exam's rules forbid the command
+    /// altogether.
     pub fn approval_needed(&self, command: &Command, by: &str, at: Instant) -> Result<Needs, Rejection> {
         if let Some(why) = self
             .exam_rule(command, by)?

@@ -1,20 +1,20 @@
-//! Which rows lie together. A store's cost is by the piece that it writes: rows that come by the thousand, each small and
-//! beside the ones before it, it may keep in packs. What a row's key and value are stays the same, in a pack or alone; how
-//! a pack is stored is the store's own.
+//! Groups rows into packs. A store pays for each item that it writes, so it may store many small rows with adjacent
+//! keys (at present only scores) as one pack. A row's key and value are the same in a pack as alone. Each store chooses
+//! its own encoding of a pack.
 
 use crate::{
     storage::{row::RowKey, table::Tag},
     tables::scores::ScoreSetKey,
 };
 
-/// Scores of one pack at most, as a power of two: 64 of some 500 bytes.
+/// The base-2 logarithm of the maximum number of scores in a pack: 64 scores, of about 500 bytes each.
 const SCORES_BITS: u32 = 6;
 
-/// How the keys of all rows begin that lie in packs.
+/// The key prefix of all rows that belong to packs.
 pub const PACKED_PREFIX: [u8; 1] = [Tag::Scores as u8];
 
-/// The name of the pack that a row belongs to, which all rows of the pack share and no other pack has; `None` for a row
-/// that stands alone. Rows of a pack follow each other in the order of their keys.
+/// Returns the name of the pack that contains the row with this key, or `None` if the row is stored alone. The name is
+/// unique to the pack, and a pack's rows are adjacent in key order.
 pub fn pack_of(key: &[u8]) -> Option<Vec<u8>> {
     if !key.starts_with(&PACKED_PREFIX) {
         return None;
@@ -25,7 +25,8 @@ pub fn pack_of(key: &[u8]) -> Option<Vec<u8>> {
     Some(pack)
 }
 
-/// How the names of all packs begin that belong to the same set of scores as this one. A store need not read a set before it is asked for.
+/// Returns the name prefix shared by all packs of the same score set as `pack`. It lets a store read a set only when it
+/// is requested.
 pub fn set_of(pack: &[u8]) -> &[u8] {
     pack.get(..=ScoreSetKey::BYTES).unwrap_or(pack)
 }

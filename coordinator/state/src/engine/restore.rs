@@ -1,5 +1,6 @@
-//! The state as rows, and back. Merged attempts are not among them: after [`State::restore`] each stored frame goes
-//! through [`State::refold`], log by log in order, and then [`State::unfolded`] must be empty.
+//! Converts the state to rows and restores it from rows. Merged attempts are not stored as rows: after
+//! [`State::restore`], pass each log's stored frames in order to [`State::refold`]. [`State::unfolded`] must then be
+//! empty.
 
 use std::{iter, sync::Arc};
 
@@ -22,19 +23,20 @@ use crate::{
 };
 
 impl State {
-    /// All rows in the order of their keys, but for evicted scores.
+    /// Returns all rows in key order, except those of evicted scores.
     pub fn rows(&self) -> impl Iterator<Item = StoredRow> {
         let mut tables: Vec<_> = self.tables().map(|table| (table.tag(), table.rows())).collect();
         tables.sort_by_key(|(tag, _)| *tag);
         tables.into_iter().flat_map(|(_, rows)| rows)
     }
 
-    /// The state from its rows, in any order. It stays wholly in memory.
+    /// Builds the state from its rows, given in any order. All tables stay in memory.
     pub fn restore(rows: impl IntoIterator<Item = StoredRow>) -> Result<Self, RestoreError> {
         Self::new().with_rows(rows)
     }
 
-    /// The state from the rows that `source` holds, in the order of their keys. Large tables are indexed and left on the disk.
+    /// Builds the state from `rows`, which must be the contents of `source` in key order. Large tables are only
+    /// indexed; their rows are read from `source` on demand.
     pub fn restore_paged(
         rows: impl IntoIterator<Item = StoredRow>,
         source: &Arc<dyn RowSource>,
@@ -64,7 +66,7 @@ impl State {
         Ok(self)
     }
 
-    /// Takes in rows whose keys begin with this tag. A row is indexed at once, while its page is in memory.
+    /// Loads rows whose keys begin with `tag`. Each row is indexed immediately, while its page is still in memory.
     fn load_table(&mut self, tag: u8, mut rows: impl Iterator<Item = StoredRow>) -> Result<(), RestoreError> {
         const CANDIDATES: u8 = Tag::Candidates as u8;
         const NUMBER_HISTORIES: u8 = Tag::NumberHistories as u8;
@@ -93,14 +95,15 @@ impl State {
         self.ledger.refold(frame, &mut self.attempts)
     }
 
-    /// The logs of which frames are missing: how far each is folded, and how far it must be. A snapshot's receiver
-    /// fetches these; a coordinator that serves must have none.
+    /// Returns each log that still lacks frames, with the sequence folded so far and the watermark that it must reach.
+    /// The receiver of a snapshot fetches the missing frames. The list must be empty before a coordinator serves
+    /// requests.
     pub fn unfolded(&self) -> Vec<(LogId, Sequence, Watermark)> {
         self.ledger.unfolded().collect()
     }
 }
 
-/// Lists the tables outside the subjects. A [`Tag`] that is missing here does not compile.
+/// Lists the tables that belong to no subject. Omitting a [`Tag`] from the list is a compile error.
 macro_rules! tagged_tables {
     ($($tag:ident => $($field:ident).+,)+) => {
         impl Tables for State {

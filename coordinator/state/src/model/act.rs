@@ -1,5 +1,6 @@
-//! What two people decide together: releases, changes to sittings, accounts. A value; who may do it and what it does is in
-//! the registry. Made by the ops API. Stored under the number of the variant.
+//! Acts: the decisions that two officers approve together, such as releases and changes to sittings or accounts. The
+//! ops API creates them. This module only defines the values; the registry checks and applies them. An act is stored
+//! under the number of its variant.
 
 mod content;
 
@@ -12,62 +13,60 @@ use serde::{Deserialize, Serialize};
 pub use self::content::{AccessChange, Change, KeyCorrection, NewResit, Profile, SittingChange};
 use crate::{SubjectCommand, model::wording};
 
-/// One such act.
+/// A decision that two officers approve together, in a cluster that has officers.
 #[numbered]
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Act {
-    /// A paper's key may be given out now.
+    /// Allows a paper's key to be released now.
     Release(PaperRef) = 0,
-    /// It may be given out from a time on.
+    /// Allows a paper's key to be released from a given time.
     Schedule {
-        /// The paper whose key is to be released.
         paper: PaperRef,
         /// The earliest time of the release.
         at: Instant,
     } = 1,
-    /// The time that was set does not count.
+    /// Cancels a paper's scheduled release.
     Unschedule(PaperRef) = 2,
-    /// The paper must not be sat any more.
+    /// Withdraws a paper, so that it can no longer be sat.
     Withdraw {
-        /// The version of the paper that is withdrawn.
         paper: PaperRef,
-        /// Why, as candidates are told.
+        /// The reason, which is shown to candidates.
         reason: String,
     } = 3,
-    /// Its key may be dealt to officers in shares.
+    /// Allows a paper's key to be split into shares for officers. Superseded by [`Act::DealShares`].
     Deal(PaperRef) = 4,
-    /// Somebody may take part in such decisions.
+    /// Adds an officer. Except for a cluster's first officers, [`Act::AppointOfficer`] supersedes it.
     AddOfficer {
         /// The name under which the new officer's approvals are recorded.
         name: String,
-        /// BLAKE3 of their token.
+        /// The BLAKE3 hash of the officer's token.
         token_hash: Hash,
     } = 5,
-    /// Somebody may not any more.
+    /// Removes an officer. Superseded by [`Act::DismissOfficer`].
     RemoveOfficer {
         /// The name under which the officer was added.
         name: String,
     } = 6,
-    /// Somebody may take part in such decisions, by a secret that they made themselves. Both approvals name the same hash, so
-    /// nobody can put another secret in. [`Act::AddOfficer`] is what a centre proposes for its first officers, and what
-    /// stands in older logs.
+    /// Adds an officer who has generated their own secret. Both approvals name the same hash, so neither approver can
+    /// substitute another secret. [`Act::AddOfficer`] is still proposed for a cluster's first officers, and appears in
+    /// older logs.
     AppointOfficer {
         /// The name under which the new officer's approvals are recorded.
         name: String,
-        /// BLAKE3 of their secret.
+        /// The BLAKE3 hash of the officer's secret.
         secret_hash: Hash,
     } = 7,
-    /// Its key may be dealt to so many officers. [`Act::Deal`], which does not say to how many, stands in older logs.
+    /// Allows a paper's key to be split into a given number of shares. Older logs contain [`Act::Deal`], which does not
+    /// fix the number.
     DealShares {
-        /// The paper whose key is split into shares.
         paper: PaperRef,
-        /// To how many.
+        /// The number of officers who receive a share.
         officers: u8,
-        /// How many of them open it.
+        /// The number of shares needed to recover the key.
         need: u8,
     } = 8,
-    /// Somebody may not any more, and two others stay who can decide. [`Act::RemoveOfficer`], which could leave one who then
-    /// appoints whom they like, stands in older logs.
+    /// Removes an officer, provided that two others remain. Older logs contain [`Act::RemoveOfficer`], which could
+    /// leave a single officer who is then free to appoint anyone.
     DismissOfficer {
         /// The name under which the officer was added.
         name: String,
@@ -78,34 +77,35 @@ pub enum Act {
     Resit(NewResit) = 11,
     /// Changes accounts, tokens or strict mode.
     Access(AccessChange) = 12,
-    /// Corrects an answer key. The operators' token does that alone, by a command.
+    /// Corrects an answer key. A caller with the operators' token instead proposes `Command::CorrectKey`, which needs
+    /// no approval.
     CorrectKey(KeyCorrection) = 13,
     /// A subject's command, applied once two officers have approved it.
     Subject(SubjectCommand) = 14,
-    /// As [`Act::ChangeSitting`], at venues that have their own nodes. The change names no district.
+    /// Like [`Act::ChangeSitting`], but for venues that have their own nodes. The change's `districts` is empty.
     ChangeVenues(SittingChange, BTreeSet<Site>) = 15,
 }
 
-/// What came of an act.
+/// The result of approving an act.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Decision {
-    /// It is done.
+    /// The decision has taken effect.
     Done {
-        /// What was decided, in words for the officer.
+        /// A description of the decision, shown to the officer.
         what: String,
     } = 0,
-    /// It waits for another officer.
+    /// The act awaits another officer's approval.
     Waits {
-        /// What waits for approval, in words for the officer.
+        /// A description of the act, shown to the officer.
         what: String,
-        /// Who approved it first.
+        /// The name of the officer who gave the first approval.
         first: String,
     } = 1,
 }
 
 impl Act {
-    /// The act that makes a change at these venues or, without any, in its districts.
+    /// Returns the act that applies `change` at `venues`, or in the change's districts if `venues` is empty.
     pub fn of_change(change: SittingChange, venues: BTreeSet<Site>) -> Self {
         if venues.is_empty() {
             Self::ChangeSitting(change)
@@ -124,7 +124,7 @@ impl Act {
         }
     }
 
-    /// The paper whose key it is about.
+    /// Returns the paper, if this act schedules, releases or withdraws a paper or splits its key.
     pub fn paper(&self) -> Option<PaperRef> {
         match self {
             Self::Release(paper)
@@ -146,7 +146,7 @@ impl Act {
         }
     }
 
-    /// Why the officer asks for it; empty if they gave no reason.
+    /// Returns the officer's reason for the act, or an empty string if there is none.
     pub fn reason(&self) -> &str {
         match self {
             Self::Withdraw { reason, .. }
@@ -158,7 +158,7 @@ impl Act {
         }
     }
 
-    /// The cluster level from which on every coordinator knows it.
+    /// Returns the lowest cluster level that supports this act.
     pub(crate) fn level(&self) -> u16 {
         match self {
             Self::Release(_)
@@ -177,11 +177,12 @@ impl Act {
         }
     }
 
-    /// What two approvals must agree in; the reason of a withdrawal is the first one's.
+    /// Returns the hash that identifies the act: two approvals belong together if their hashes match. A withdrawal's
+    /// reason is not hashed, and the first approver's reason is used.
     pub(crate) fn subject(&self) -> Hash {
         let text = match self {
             Self::Schedule { paper, at } => format!("schedule {paper} {}", at.0),
-            // Two newlines, which no name has: nothing else comes to the same text.
+            // No name contains a newline, so no other act can produce the same text.
             Self::AppointOfficer { name, secret_hash } => format!("appoint\n{name}\n{secret_hash}"),
             Self::ChangeSitting(_)
             | Self::ChangeVenues(..)
@@ -197,7 +198,7 @@ impl Act {
         Hash::blake3(text.as_bytes())
     }
 
-    /// Its name, for the audit.
+    /// Returns the act's operation name for the audit log.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Release(_) => "approve release",
@@ -219,7 +220,7 @@ impl Act {
     }
 }
 
-/// What it is, in words; never a reason or a token.
+/// Describes the act for people to read, without its reason or any token.
 impl fmt::Display for Act {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,10 +1,12 @@
-//! The stored form of who gave a command: [`crate::Stamped::by`], which the audit chain repeats.
+//! The stored form of a command's author: [`crate::Stamped::by`], which the audit chain also records.
 //!
-//! Raft's log holds it as text, and rules read it back. It is a released format, and only this module writes or parses it.
+//! The Raft log stores it as text, and rules parse it again. It is a released format, and only this module writes or
+//! parses it.
 
 use std::fmt;
 
-/// An account or a named token. Its stored form has a prefix, so that no name can pass for a part of the system such as `ops`.
+/// An account or a named token. Its stored form has a prefix, so that no name can impersonate a part of the system such
+/// as `ops`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Actor<'a> {
     /// A person whose approvals count.
@@ -16,7 +18,7 @@ pub enum Actor<'a> {
 }
 
 impl<'a> Actor<'a> {
-    /// Reads the stored form. The operators' token and the centre's own tasks give `None`.
+    /// Parses the stored form. Returns `None` for the operators' token and for the centre's own tasks.
     pub fn parse(by: &'a str) -> Option<Self> {
         let (prefix, name) = by.split_once(' ')?;
         [Self::Officer(name), Self::User(name), Self::Token(name)]
@@ -24,7 +26,6 @@ impl<'a> Actor<'a> {
             .find(|actor| actor.prefix() == prefix)
     }
 
-    /// The name of the account or token, without the prefix.
     pub fn name(self) -> &'a str {
         let (Self::Officer(name) | Self::User(name) | Self::Token(name)) = self;
         name

@@ -1,41 +1,40 @@
-//! What a person must be told. An alarm is raised again under the same kind and subject: its count grows, it is not
-//! doubled; so a node that repeats a fault a thousand times leaves one alarm.
+//! Alarms about nodes' logs that need a person's attention. Raising an alarm of the same kind for the same log again
+//! only increments its count, so a node that repeats a fault a thousand times leaves one alarm.
 
 use numbered::numbered;
 use protocol::{ids::LogId, time::Instant};
 use serde::{Deserialize, Serialize};
 
-/// An alarm as it is kept and shown.
+/// A stored alarm, which covers all occurrences of one kind of fault in one log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Alarm {
-    /// With the log, it identifies the alarm: a repeat only raises the count.
+    /// The kind of fault. Together with `log`, it identifies the alarm.
     pub kind: AlarmKind,
-    /// Of which log.
     pub log: LogId,
-    /// What happened last, and what to do, in a sentence.
+    /// A description of the latest occurrence, and of what to do about it.
     pub detail: String,
-    /// When it was raised first.
+    /// The time of the first occurrence.
     pub first: Instant,
-    /// When it was raised last.
+    /// The time of the latest occurrence.
     pub last: Instant,
-    /// How often it was raised, the first time included.
+    /// The number of occurrences, including the first.
     pub count: u64,
 }
 
-/// Kinds of alarms. Stored under the number of the variant.
+/// The kind of fault that an alarm reports. It is stored under the number of its variant.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum AlarmKind {
-    /// Two histories of one log: its disk was restored or altered.
+    /// A node delivered two different histories of one log: its disk was restored or altered.
     Fork = 0,
-    /// A frame with a broken hash.
+    /// A frame's hash did not match its contents.
     Damaged = 1,
-    /// Records that this program cannot read.
+    /// A frame contains records that this version cannot decode.
     Unreadable = 2,
-    /// Frames of a node that the cluster does not know.
+    /// Frames arrived from a node that the cluster does not know.
     UnknownNode = 3,
-    /// A node signed a head that lies before, or beside, what it signed or delivered earlier.
+    /// A node signed a log head that is behind, or conflicts with, what it signed or delivered earlier.
     HeadWentBack = 4,
-    /// Frames of a node that was removed came afterwards.
+    /// Frames of a node arrived after the node was removed.
     AfterRemoval = 5,
 }

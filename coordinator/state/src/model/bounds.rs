@@ -1,7 +1,7 @@
-//! Every bound of the centre's state, each with its reason, and the checks of texts against them.
+//! The limits of the centre's state, each with its reason, and the functions that check texts and counts against them.
 //!
-//! Bounds over a cluster's life leave room for twenty tests of 500,000 candidates: two a year for ten years. Raft's apply checks them, so
-//! raising one takes a level: see [`Capacity`].
+//! Lifetime limits leave room for twenty tests of 500,000 candidates: two a year for ten years. The limits are checked
+//! when a command is applied, so raising one needs a new cluster level: see [`Capacity`].
 
 use protocol::{
     choices::{Choices, ELECTIVES_MAX},
@@ -11,158 +11,173 @@ use protocol::{
 
 use crate::model::rejection::Rejection;
 
-/// Bytes of the names of clusters, districts, nodes, and of batches and roll numbers.
+/// The maximum length in bytes of the name of a cluster, district, node or batch, and of a roll number.
 pub const NAME_BYTES_MAX: usize = 64;
-/// Bytes of a candidate's name and of titles: 120 letters of Devanagari. A full roster page stays under 300 KB.
+/// The maximum length in bytes of a candidate's name or a title: 120 Devanagari letters. It keeps a full roster page
+/// under 300 KB.
 pub const TITLE_BYTES_MAX: usize = 360;
-/// Bytes of an address or URL. The directory of 1,000 nodes stays under half of a wire message.
+/// The maximum length in bytes of an address or URL. It keeps a directory of 1,000 nodes under half the size limit of a
+/// wire message.
 pub const ADDRESS_BYTES_MAX: usize = 256;
-/// Host names of one machine: those of its certificate, which carries 64, and those of its settings.
+/// The maximum number of host names of one machine: up to 64 from its certificate, plus those from its settings.
 pub const HOST_NAMES_MAX: usize = 128;
-/// Bytes of the reason that a person gives for an act: 130 letters of Devanagari. It fits a node's note.
+/// The maximum length in bytes of the reason that a person gives for an act: 130 Devanagari letters. It fits into a
+/// node's note.
 pub const REASON_BYTES_MAX: usize = 390;
-/// Orders to open exams again that have not lapsed, in one district. Their document stays under 300 KB.
+/// The maximum number of unexpired orders to reopen an attempt in one district. It keeps their feed document under 300
+/// KB.
 pub const REOPENINGS_MAX: usize = 500;
-/// Bytes of a certificate in PEM.
+/// The maximum size in bytes of a PEM certificate.
 pub const CERTIFICATE_BYTES_MAX: usize = 16 * 1024;
-/// Bytes of a node's signing request for browsers, or of its chain; those of public CAs have 3,000 to 6,000.
+/// The maximum size in bytes of the signing request or the chain of a node's certificate for browsers. Chains from
+/// public CAs have 3,000 to 6,000 bytes.
 pub const WEB_BYTES_MAX: usize = 16 * 1024;
-/// Bytes of a wrapped secret: the answer key of the greatest paper.
+/// The maximum size in bytes of a wrapped secret. It allows for the answer key of the largest paper.
 pub const WRAPPED_BYTES_MAX: usize = 256 * 1024;
 
-/// Districts: the state has 36.
+/// The maximum number of districts. For comparison, Maharashtra has 36.
 pub const DISTRICTS_MAX: usize = 200;
-/// Nodes that have not left, joined or not.
+/// The maximum number of nodes that have not been removed, whether or not they have joined yet.
 pub const NODES_MAX: usize = 10_000;
-/// Nodes of one site that have not left. They all copy each other's logs, and share one directory.
+/// The maximum number of a site's nodes that have not been removed. They all copy each other's logs, and share one
+/// directory.
 pub const SITE_NODES_MAX: usize = 1000;
-/// Coordinators over the cluster's life, those that left included.
+/// The maximum number of coordinators over the cluster's lifetime, including removed ones.
 pub const COORDINATORS_MAX: usize = 1000;
-/// Numbers that were ever taken off the roster, which a person does one by one: 20,000 for each of twenty tests.
+/// The maximum number of candidate numbers ever removed from the roster. People remove them one at a time, and this
+/// allows 20,000 for each of twenty tests.
 pub const REMOVED_MAX: usize = 400_000;
-/// Versions of one paper's answer key.
+/// The maximum number of versions of one paper's answer key.
 pub const KEY_VERSIONS_MAX: u16 = 100;
-/// The shortest and the longest attempt, in milliseconds: one second (for tests) to a day.
+/// The allowed duration of an attempt, in milliseconds: one second (for tests) to one day.
 pub const DURATION_MS: std::ops::RangeInclusive<u32> = 1000..=86_400_000;
-/// Blobs that are being put; when one more begins, the one begun first is dropped.
+/// The maximum number of blob uploads in progress. When another begins, the oldest upload is dropped.
 pub const UPLOADS_MAX: usize = 8;
-/// Frames of one command.
+/// The maximum number of frames in one command.
 pub const FRAMES_PER_COMMAND_MAX: usize = 4096;
-/// Forked frames kept as evidence for one log; after these only the alarm counts on.
+/// The maximum number of forked frames kept as evidence for one log. Further forks only increment the alarm's count.
 pub const FORKS_PER_LOG_MAX: usize = 8;
-/// Forked frames kept in all.
+/// The maximum number of forked frames kept for all logs together.
 pub const FORKS_MAX: usize = 256;
-/// Scores of one command.
+/// The maximum number of scores in one command.
 pub const SCORES_PER_COMMAND_MAX: usize = 500;
-/// Bytes of one score's items, for each 500 that a paper may have: 32 bytes an item.
+/// The maximum size in bytes of one score's per-item results, for every 500 items that a paper may have: 32 bytes per
+/// item.
 pub const SCORE_ITEMS_BYTES_MAX: usize = 16 * 1024;
-/// Bytes of the items of all scores of one command, so that it fits into one Raft entry.
+/// The maximum total size in bytes of the per-item results of all scores in one command, so that it fits into one Raft
+/// entry.
 pub const SCORES_BYTES_PER_COMMAND_MAX: usize = 512 * 1024;
-/// Marks of one command.
+/// The maximum number of marks in one command.
 pub const MARKS_PER_COMMAND_MAX: usize = 500;
-/// Marks of one script that are not withdrawn, changes of mind included.
+/// The maximum number of marks of one script that are not withdrawn, including those that a marker later revised.
 pub const MARKS_PER_SCRIPT_MAX: usize = 32;
-/// Withdrawn marks of one script: a full history can be withdrawn twice.
+/// The maximum number of withdrawn marks of one script. It allows a full history to be withdrawn twice.
 pub const WITHDRAWN_PER_SCRIPT_MAX: usize = 2 * MARKS_PER_SCRIPT_MAX;
-/// Answers on which a person decided, of all sittings. A sitting of 40,000 has a handful.
+/// The maximum number of answers with a review decision, across all sittings. A sitting of 40,000 candidates has only a
+/// handful.
 pub const DECIDED_ITEMS_MAX: usize = 1_000_000;
-/// Decisions on one answer, changes of mind included.
+/// The maximum number of review decisions on one answer, including those that were later revised.
 pub const DECISIONS_PER_ITEM_MAX: usize = 32;
-/// Registrations that one candidate number had before. It gains at most one after each sitting.
+/// The maximum number of former registrations kept for one candidate number. A number gains at most one after each
+/// sitting.
 pub const FORMER_REGISTRATIONS_MAX: usize = 1000;
-/// Names that were corrected in results, of all sittings: a tenth of ten million.
+/// The maximum number of names corrected in results, across all sittings: a tenth of ten million candidates.
 pub const CORRECTED_NAMES_MAX: usize = 1_000_000;
-/// Characters of a decimal number in a score.
+/// The maximum length in bytes of a decimal number in a score.
 pub const DECIMAL_BYTES_MAX: usize = 40;
-/// Approvals that wait for a second one.
+/// The maximum number of requests that await a second approval.
 pub const APPROVALS_MAX: usize = 1000;
-/// Alarms kept; the one that was quiet longest makes room.
+/// The maximum number of stored alarms. Beyond it, the least recently raised alarm is dropped.
 pub const ALARMS_MAX: usize = 500;
-/// Accounts over the cluster's life, and named tokens at one time.
+/// The maximum number of accounts over the cluster's lifetime, and of named tokens at any one time.
 pub const ACCOUNTS_MAX: usize = 20_000;
 
-/// Venues that one change names.
+/// The maximum number of venues that one change to a sitting may name.
 pub const CHANGED_VENUES_MAX: usize = 5000;
 
-/// Notices of one sitting in one district, and as many more at a venue. A page fetches all of them twice a minute.
+/// The maximum number of notices for one sitting in one district. A venue may have as many again of its own. The exam
+/// page fetches all of them twice a minute.
 pub const NOTICES_MAX: usize = 20;
 
-/// Bytes of a notice in one language: 300 letters of Devanagari.
+/// The maximum length in bytes of a notice in one language: 300 Devanagari letters.
 pub const NOTICE_BYTES_MAX: usize = 900;
 
-/// Translations of one notice.
+/// The maximum number of translations of one notice.
 pub const TRANSLATIONS_MAX: usize = 10;
 
-/// Candidates of one resit, so that their numbers fit into one Raft entry.
+/// The maximum number of candidates in one resit, so that their numbers fit into one Raft entry.
 pub const RESIT_CANDIDATES_MAX: usize = 40_000;
 
-/// Lines that the audit log keeps below level 7; the oldest makes room.
+/// The maximum number of lines in the audit log below level 7. Beyond it, the oldest line is dropped.
 pub const AUDIT_MAX: usize = 10_000;
 
-/// An exam centre's name: 200 characters of any script.
+/// The maximum length in bytes of an exam centre's name: 200 characters in any script.
 pub const CENTRE_BYTES_MAX: usize = 800;
-/// A hall's name or a seat's label: 40 characters of any script.
+/// The maximum length in bytes of a hall's name or a seat's label: 40 characters in any script.
 pub const SEAT_BYTES_MAX: usize = 160;
 
-/// Bytes of an exam's name.
+/// The maximum length in bytes of an exam's name.
 pub const EXAM_NAME_BYTES_MAX: usize = 40;
-/// Registrations in all exams, as many as candidates in the roster.
+/// The maximum number of registrations across all exams. It equals the limit on candidates in the roster.
 pub const REGISTRATIONS_MAX: usize = 15_000_000;
-/// Districts that one candidate may ask for.
+/// The maximum number of districts that one candidate may list as preferences.
 pub const PREFERENCES_MAX: usize = 10;
-/// Draws of one exam.
+/// The maximum number of seat draws for one exam.
 pub const DRAWS_MAX: usize = 1000;
-/// Seats of one command, and admit cards that one command notes.
+/// The maximum number of seats that one command sets, and of admit cards that one command records.
 pub const SEATS_PER_COMMAND_MAX: usize = 2000;
-/// The greatest share of a hall's computers that a draw keeps spare.
+/// The maximum percentage of a hall's computers that a seat draw may keep spare.
 pub const SPARE_PERCENT_MAX: u8 = 50;
-/// Words of lists whose meaning is remembered.
+/// The maximum number of words from imported lists whose meaning is remembered.
 pub const MEANINGS_MAX: usize = 50_000;
-/// Venues: the state's test has 852.
+/// The maximum number of venues. For comparison, Maharashtra's state test has 852.
 pub const VENUES_MAX: usize = 10_000;
-/// Halls of one venue. So many of the longest names fit into one row.
+/// The maximum number of halls in one venue. They fit into one row even if every name has its maximum length.
 pub const HALLS_MAX: usize = 200;
-/// Computers of one hall.
+/// The maximum number of computers in one hall.
 pub const HALL_SEATS_MAX: u16 = 2000;
 
-/// The bounds over a cluster's life that depend on its level.
+/// The limits that depend on the cluster's level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Capacity {
-    /// Registered candidates.
+    /// The maximum number of registered candidates.
     pub candidates: usize,
-    /// Exams, closed ones included.
+    /// The maximum number of exams, including closed ones.
     pub exams: usize,
-    /// Published versions of papers. One version holds all mediums.
+    /// The maximum number of published paper versions. One version contains all mediums.
     pub papers: usize,
-    /// Sittings, past ones included.
+    /// The maximum number of sittings, including past ones.
     pub sittings: usize,
-    /// Logs of one node: each exam day and each doubt begins one. A node that joins again begins at none.
+    /// The maximum number of logs of one node. A node begins a new log on each exam day, and whenever it cannot trust
+    /// its current log. A node that rejoins starts again from zero.
     pub logs_per_node: usize,
-    /// Bytes of all sealed papers together.
+    /// The maximum total size in bytes of all sealed papers.
     pub blobs_bytes: u64,
-    /// Scripts with marks.
+    /// The maximum number of scripts that have marks.
     pub marked_scripts: usize,
-    /// Nodes, those that left included.
+    /// The maximum number of nodes, including removed ones.
     pub nodes: usize,
-    /// Nodes that have not left.
+    /// The maximum number of nodes that have not been removed.
     pub nodes_at_once: usize,
-    /// Officers, former ones included.
+    /// The maximum number of officers, including former ones.
     pub officers: usize,
-    /// Changes and notices of one sitting: ten for each district, and from level 9 on four for each venue.
+    /// The maximum number of changes and notices for one sitting: about ten per district, and from level 9 four per
+    /// venue.
     pub revisions: usize,
 }
 
 impl Capacity {
-    /// What every coordinator of this level accepts.
+    /// Returns the limits that apply at cluster level `level`.
     pub const fn at_level(level: u16) -> Self {
-        // A college with 50 teachers stays below the alarm for 20 years, with 1,000 tests on 200 days of each.
+        // With the limits of level 11, a college with 50 teachers stays below the capacity alarm for 20 years, at 1,000
+        // tests on 200 days each year.
         let [exams, papers, sittings, logs_per_node] = if level < 11 {
             [2000, 2000, 5000, 1000]
         } else {
             [25_000, 75_000, 75_000, 10_000]
         };
         if level < 8 {
-            // These coordinators keep all of it in memory.
+            // Coordinators below level 8 keep all these tables in memory.
             return Self {
                 candidates: 400_000,
                 exams,
@@ -178,7 +193,7 @@ impl Capacity {
             };
         }
         Self {
-            // The alarm begins at four fifths.
+            // The capacity alarm starts at four fifths of this limit.
             candidates: 15_000_000,
             exams,
             papers,
@@ -194,20 +209,20 @@ impl Capacity {
     }
 }
 
-/// Why a seat cannot be stored. A page of the longest seats fits into one message.
+/// Checks that a seat can be stored. The limits ensure that a page of the longest seats fits into one message.
 pub fn check_seat(seat: &Seat) -> Result<(), Rejection> {
     optional_text("a centre's name", &seat.hall.centre, CENTRE_BYTES_MAX)?;
     optional_text("a hall's name", &seat.hall.name, SEAT_BYTES_MAX)?;
     optional_text("a seat", &seat.label, SEAT_BYTES_MAX)
 }
 
-/// Why a candidate's choices cannot be stored.
+/// Checks that a candidate's choices can be stored.
 pub fn check_choices(choices: &Choices) -> Result<(), Rejection> {
     optional_text("the code of a medium", &choices.medium, 3)?;
     count_within("electives of a candidate", choices.electives.len(), ELECTIVES_MAX)
 }
 
-/// Checks that a text is neither empty nor too long.
+/// Checks that a text is not blank, has at most `max` bytes and has no control characters.
 pub(crate) fn text(what: &str, text: &str, max: usize) -> Result<(), Rejection> {
     if text.trim().is_empty() {
         return Err(Rejection::Empty { what: what.into() });
@@ -215,7 +230,7 @@ pub(crate) fn text(what: &str, text: &str, max: usize) -> Result<(), Rejection> 
     optional_text(what, text, max)
 }
 
-/// Checks that a text is not too long and has no control characters.
+/// Checks that a text, which may be empty, has at most `max` bytes and no control characters.
 pub(crate) fn optional_text(what: &str, text: &str, max: usize) -> Result<(), Rejection> {
     if text.chars().any(char::is_control) {
         return Err(Rejection::ControlCharacter { what: what.into() });
@@ -223,7 +238,7 @@ pub(crate) fn optional_text(what: &str, text: &str, max: usize) -> Result<(), Re
     size(what, text.len(), max)
 }
 
-/// Checks a length in bytes.
+/// Refuses a size above `max` bytes. `what` names the value in the rejection.
 pub(crate) fn size(what: &str, bytes: usize, max: usize) -> Result<(), Rejection> {
     if bytes <= max {
         Ok(())
@@ -236,7 +251,7 @@ pub(crate) fn size(what: &str, bytes: usize, max: usize) -> Result<(), Rejection
     }
 }
 
-/// Checks that one more fits.
+/// Checks that adding one item to `count` existing items would not exceed `max`.
 pub(crate) fn room(what: &str, count: usize, max: usize) -> Result<(), Rejection> {
     count_within(what, count.saturating_add(1), max)
 }

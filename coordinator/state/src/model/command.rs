@@ -1,6 +1,8 @@
-//! Everything that may change the centre's state. A command goes through Raft and is applied by every coordinator, so it
-//! carries all that is needed to decide: time, secrets, hashes. The numbers of the variants and the
-//! order of their fields are the stored format: new commands belong to a subject, inside [`Command::Subject`].
+//! The commands, which are the only way to change the centre's state. A command goes through Raft and is applied by
+//! every coordinator, so it carries every non-deterministic input: time, secrets and hashes.
+//!
+//! The numbers of the variants and the order of their fields are the stored format. Add new commands to a subject,
+//! inside [`Command::Subject`].
 
 mod content;
 mod spec;
@@ -47,14 +49,13 @@ use crate::{
     },
 };
 
-/// A command with the leader's time and who asked for it.
+/// A command together with its timestamp and its author.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stamped {
-    /// The proposer's clock when it was proposed.
+    /// The time on the proposer's clock when the command was proposed.
     pub at: Instant,
-    /// Who asked: an operator, a node, the coordinator itself. Stands in the audit.
+    /// The command's author: an operator, a node or the coordinator itself. It appears in the audit log.
     pub by: String,
-    /// What to do.
     pub command: Command,
 }
 
@@ -62,9 +63,8 @@ pub struct Stamped {
 #[numbered]
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
-    /// Names the cluster and fixes its secrets; once.
+    /// Names the cluster and sets its secrets. It takes effect only once.
     InitCluster {
-        /// What people call it.
         name: String,
         /// The cluster CA's certificate, PEM.
         ca_certificate: String,
@@ -77,473 +77,456 @@ pub enum Command {
         /// BLAKE3 of the operators' bearer token.
         ops_token_hash: Hash,
     } = 0,
-    /// A district. Answered by [`crate::Outcome::District`].
+    /// Adds a district. Returns [`crate::Outcome::District`].
     AddDistrict {
-        /// Its name, unique.
+        /// The district's name, which must be unique.
         name: String,
     } = 1,
-    /// A one-time token, and the newcomer's id. Answered by [`crate::Outcome::Join`].
+    /// Creates a one-time join token, and assigns an id to the machine that will use it. Returns
+    /// [`crate::Outcome::Join`].
     MakeJoin {
         /// The kind of machine that may use the token.
         newcomer: NewNewcomer,
-        /// What is kept of the token's secret ([`protocol::wire::join::JoinToken::secret_hash`]).
+        /// The hash of the token's secret ([`protocol::wire::join::JoinToken::secret_hash`]).
         secret_hash: Hash,
-        /// Until when it may be used.
+        /// The time at which the token expires.
         expires: Instant,
     } = 2,
-    /// A newcomer shows its token. Answered by [`crate::Outcome::Joined`].
+    /// Admits a new machine that presents its join token. Returns [`crate::Outcome::Joined`].
     UseJoin {
         /// The machine that the token was made for.
         newcomer: Newcomer,
-        /// The hash of the secret it showed.
+        /// The hash of the secret that the machine presented.
         secret_hash: Hash,
-        /// Where others reach it (QUIC).
+        /// The QUIC address at which other machines reach it.
         link_address: String,
-        /// A node: where candidates reach it. A coordinator: its ops API.
+        /// For a node, the URL that candidates use. For a coordinator, the URL of its ops API.
         public_url: String,
-        /// The key it signs with.
+        /// The machine's public signing key.
         signing_key: PublicKey,
-        /// When it was shown.
+        /// The time at which the token was presented.
         at: Instant,
     } = 3,
-    /// Candidates, new or changed; at most [`protocol::limits::ROSTER_PAGE_MAX`]. Answered by
+    /// Adds or updates at most [`protocol::limits::ROSTER_PAGE_MAX`] candidates in the roster. Returns
     /// [`crate::Outcome::Candidates`].
     ImportCandidates {
         /// The roster rows to add or to replace.
         candidates: Vec<Candidate>,
     } = 4,
-    /// A piece of a blob, at most [`protocol::limits::BLOB_CHUNK_BYTES`], in order. Answered by [`crate::Outcome::Blob`].
+    /// Uploads the next chunk of a blob, of at most [`protocol::limits::BLOB_CHUNK_BYTES`]. Chunks must arrive in
+    /// order. Returns [`crate::Outcome::Blob`].
     PutBlob {
-        /// BLAKE3 of the whole; checked when complete.
+        /// The BLAKE3 hash of the whole blob. It is checked when the upload is complete.
         hash: Hash,
-        /// Where the piece begins.
+        /// The chunk's byte offset within the blob.
         offset: u32,
-        /// The length of the whole.
+        /// The length of the whole blob, in bytes.
         total: u32,
-        /// The bytes that follow at `offset`.
         bytes: Bytes,
     } = 5,
-    /// A paper, or the next version of one. The outline names the version it expects to become
-    /// ([`crate::State::next_paper`]). Answered by [`crate::Outcome::Paper`].
+    /// Publishes a new paper, or the next version of an existing one. The outline must name the version that it will
+    /// become ([`crate::State::next_paper`]). Returns [`crate::Outcome::Paper`].
     PublishPaper {
-        /// Which paper gets a new version; `None` for a new paper.
+        /// The paper that gets a new version, or `None` for a new paper.
         paper: Option<PaperId>,
-        /// What operators call it.
+        /// The title shown to operators.
         title: String,
-        /// The sealed bytes, put before.
+        /// The hash of the sealed paper, which must already be uploaded with [`Command::PutBlob`].
         blob: Hash,
         /// The length of the sealed paper, in bytes.
         bytes: u32,
-        /// What nodes may know of it.
+        /// The part of the paper's structure that nodes may know.
         outline: Outline,
         /// The paper's key, wrapped under the cluster key.
         wrapped_key: Vec<u8>,
         /// The answer key's first version, wrapped under the cluster key.
         wrapped_answer_key: Vec<u8>,
     } = 6,
-    /// The answer key's next version. Answered by [`crate::Outcome::Key`].
+    /// Stores the next version of a paper's answer key. Returns [`crate::Outcome::Key`].
     CorrectKey {
-        /// Of which paper.
         paper: PaperRef,
-        /// The whole key, wrapped under the cluster key.
+        /// The complete corrected answer key, wrapped under the cluster key.
         wrapped_answer_key: Vec<u8>,
     } = 7,
-    /// A sitting. Answered by [`crate::Outcome::Sitting`].
+    /// Creates a sitting, without checking for overlaps. Returns [`crate::Outcome::Sitting`].
     CreateSitting(NewSitting) = 8,
-    /// Gives a paper's key to the districts that need it. The same key again changes nothing.
+    /// Releases a paper's key to the districts that need it. Releasing the same key again changes nothing.
     Release {
-        /// The paper to release.
         paper: PaperRef,
         /// The paper's AES-256 key, in the clear.
         key: [u8; 32],
     } = 9,
-    /// Frames, unchanged bytes; of one log in its order. Answered by [`crate::Outcome::Delivered`].
+    /// Delivers frames exactly as the nodes encoded them. The frames of each log must be in order. Returns
+    /// [`crate::Outcome::Delivered`].
     Frames {
-        /// Each one frame; together at most [`protocol::limits::ENTRY_BYTES_MAX`].
+        /// The encoded frames, of at most [`protocol::limits::ENTRY_BYTES_MAX`] in total.
         frames: Vec<Bytes>,
     } = 10,
-    /// Scores of a sitting under a version of the answer key, in several commands. Answered by
-    /// [`crate::Outcome::Scores`].
+    /// Records one batch of a sitting's scores under one version of the answer key. A scoring may span several
+    /// commands. Returns [`crate::Outcome::Scores`].
     RecordScores {
-        /// Of which sitting.
         sitting: SittingId,
-        /// By which key.
+        /// The version of the answer key that was used.
         key_version: KeyVersion,
         /// Whether late answers counted.
         policy: LatePolicy,
-        /// Shared: an entry is copied for the log, for each follower and for the state. At most
-        /// [`crate::model::bounds::SCORES_PER_COMMAND_MAX`], their items together at most
-        /// [`crate::model::bounds::SCORES_BYTES_PER_COMMAND_MAX`].
+        /// At most [`crate::model::bounds::SCORES_PER_COMMAND_MAX`] scores, whose `items` total at most
+        /// [`crate::model::bounds::SCORES_BYTES_PER_COMMAND_MAX`]. They are in an `Arc` because a Raft entry is cloned
+        /// for the log, for each follower and for the state.
         scores: Arc<[ScoreRow]>,
-        /// Whether these are the last.
+        /// Whether this is the last batch of the scoring.
         last: bool,
     } = 11,
-    /// A coordinator and its address, for the directory.
+    /// Adds a coordinator and its address to the directory, or updates its entry.
     SetCoordinator {
-        /// Replaces any entry with the same id.
+        /// The directory entry, which replaces any entry with the same id.
         entry: CoordinatorEntry,
     } = 12,
-    /// A coordinator left; its id never returns.
-    RemoveCoordinator {
-        /// The coordinator to take out of the directory.
-        id: CoordinatorId,
-    } = 13,
-    /// The keys by which the cluster endorses nodes and reads exported logs; the first stand, others change nothing.
+    /// Removes a coordinator from the directory. Its id is never reused.
+    RemoveCoordinator { id: CoordinatorId } = 13,
+    /// Sets the keys with which the cluster endorses nodes and decrypts exported logs. Only the first such command has
+    /// an effect.
     SetEvidenceKeys(EvidenceKeys) = 14,
-    /// A node's signed word on how far its log goes; the proposer has verified the signature.
+    /// Records a node's signed statement of how far its log goes. The proposer has verified the signature.
     NoteHead(SignedCheckpoint) = 15,
-    /// Marks that a person gives to scripts of an item; all or none. Answered by [`crate::Outcome::Marks`].
+    /// Records one person's marks for scripts of an item, either all of them or none. Returns
+    /// [`crate::Outcome::Marks`].
     AssignMarks {
-        /// Of which sitting.
         sitting: SittingId,
-        /// Of which item.
         item: ItemNo,
-        /// By whom: a label that operators chose.
+        /// The marker's name, a label that the operators chose.
         marker: String,
         /// Whether the person acts as a marker or as the moderator.
         role: MarkerRole,
-        /// At most [`crate::model::bounds::MARKS_PER_COMMAND_MAX`], each script once.
+        /// At most [`crate::model::bounds::MARKS_PER_COMMAND_MAX`] marks, with no script listed twice.
         marks: Vec<NewMark>,
     } = 16,
-    /// How far two markers may differ for an item before a moderator must decide; 0 when it was never said.
+    /// Sets how far two markers' marks for an item may differ before a moderator must decide. The default is 0.
     SetTolerance {
-        /// Of which sitting.
         sitting: SittingId,
-        /// Of which item.
         item: ItemNo,
-        /// Written like [`crate::GivenMark::marks`].
+        /// The allowed difference, in the format of [`crate::GivenMark::marks`].
         tolerance: String,
     } = 17,
-    /// Something that two officers decide together, where there are officers; the proposer has checked the token. Answered
-    /// by [`crate::Outcome::Decided`].
+    /// Approves an act. In a cluster with officers, the act is carried out on its second approval. The proposer has
+    /// authenticated the officer. Returns [`crate::Outcome::Decided`].
     Decide {
-        /// What the officer approves.
         act: Act,
-        /// Who, by name; `None` for an operator without an officer's token.
+        /// The approving officer's name, or `None` for an operator without an officer's token.
         officer: Option<String>,
     } = 18,
-    /// By what a paper's key is recognised; the first stands.
+    /// Stores the check value by which a paper's key is recognised. Only the first value for a paper has an effect.
     SetCheck(KeyCheck) = 19,
-    /// What the nodes of a district must hold for a sitting; the same again changes nothing.
+    /// Sets the gate of a sitting in a district: what the district's nodes must have in order to serve it. Repeating
+    /// the command changes nothing.
     SetGate {
         /// The district whose feed carries the gate.
         district: DistrictId,
-        /// Replaces the district's earlier gate of that sitting.
+        /// The new gate, which replaces the district's earlier gate for the same sitting.
         gate: SittingGate,
     } = 20,
-    /// A sitting that overlaps no other of its candidates, for nodes whose program is in a range. Answered by
-    /// [`crate::Outcome::Sitting`].
+    /// Creates a sitting, unless it overlaps another sitting of its candidates. Returns [`crate::Outcome::Sitting`].
     PlanSitting {
-        /// The plan; the state gives it its number.
+        /// The sitting's plan. The state machine assigns its number.
         sitting: NewSitting,
-        /// Which programs may serve it.
+        /// The versions of the node program that may serve the sitting.
         versions: VersionRange,
     } = 21,
-    /// The same as [`Command::ImportCandidates`], refused where one of them would sit two exams at once.
+    /// Like [`Command::ImportCandidates`], but rejected if a candidate would have two overlapping sittings.
     Enrol {
         /// The roster rows to add or to replace.
         candidates: Vec<Candidate>,
     } = 22,
-    /// The same as [`Command::UseJoin`], refused where the newcomer calls a host name or an address its own that is another
-    /// machine's. Answered by [`crate::Outcome::Joined`].
+    /// Like [`Command::UseJoin`], but rejected if the new machine claims another machine's host name or address.
+    /// Returns [`crate::Outcome::Joined`].
     Admit {
         /// The machine that the token was made for.
         newcomer: Newcomer,
-        /// The hash of the secret it showed.
+        /// The hash of the secret that the machine presented.
         secret_hash: Hash,
-        /// Where others reach it (QUIC).
+        /// The QUIC address at which other machines reach it.
         link_address: String,
-        /// A node: where candidates reach it. A coordinator: its ops API.
+        /// For a node, the URL that candidates use. For a coordinator, the URL of its ops API.
         public_url: String,
-        /// The key it signs with.
+        /// The machine's public signing key.
         signing_key: PublicKey,
-        /// When it was shown.
+        /// The time at which the token was presented.
         at: Instant,
         /// The host names and addresses that its HTTPS certificate is for.
         https_names: Vec<String>,
     } = 23,
-    /// Host names by which a coordinator is reached; those that are known stay.
+    /// Adds to the host names by which a coordinator is reached. Names that are already known are kept.
     NoteHosts {
-        /// The coordinator that the names belong to.
         coordinator: CoordinatorId,
-        /// Host names to add to the known ones.
         names: Vec<String>,
     } = 24,
-    /// Changes of district that wait until the candidate's exam is over; the leader makes them then.
+    /// Records moves to another district that must wait until the candidate's exam is over. The leader then carries
+    /// them out.
     MoveLater {
-        /// Who, and where to; at most [`protocol::limits::ROSTER_PAGE_MAX`].
+        /// Each candidate with their new district. There are at most [`protocol::limits::ROSTER_PAGE_MAX`].
         moves: Vec<(CandidateId, DistrictId)>,
     } = 25,
-    /// The same as [`Command::PlanSitting`] and [`Command::Enrol`] where sittings of withdrawn papers are in nobody's way.
+    /// Like [`Command::PlanSitting`], but sittings of withdrawn papers do not count as overlaps.
     PlanPastWithdrawn {
-        /// The plan; the state gives it its number.
+        /// The sitting's plan. The state machine assigns its number.
         sitting: NewSitting,
-        /// Which programs may serve it.
+        /// The versions of the node program that may serve the sitting.
         versions: VersionRange,
     } = 26,
-    /// As [`Command::Enrol`], but sittings of withdrawn papers do not count as overlaps.
+    /// Like [`Command::Enrol`], but sittings of withdrawn papers do not count as overlaps.
     EnrolPastWithdrawn {
         /// The roster rows to add or to replace.
         candidates: Vec<Candidate>,
     } = 27,
-    /// Registers a node again that joined after the copy from which the centre was put back; whoever proposes it has seen the
-    /// cluster's word for it.
+    /// Registers a node again that joined after the backup from which the centre was restored. The proposer has checked
+    /// that the node was a member.
     TakeBack {
-        /// As the directory had it.
+        /// The node's entry as it was in the directory before the restore.
         entry: NodeEntry,
     } = 28,
-    /// All coordinators know the commands up to this [`crate::LEVEL`]; whoever proposes it has asked them.
+    /// Raises the cluster's level (see [`crate::LEVEL`]). The proposer has confirmed that every coordinator supports
+    /// the new level.
     FinishUpgrade {
         /// The level whose commands are allowed from now on.
         level: u16,
     } = 29,
-    /// A node left, or was stolen: it is no member any more, and the tokens' key that it knew is replaced.
+    /// Removes a node that was retired or stolen, and replaces the key for candidates' tokens, which that node knew.
     RemoveNode {
-        /// The node that loses its membership.
         node: NodeId,
-        /// The new key.
+        /// The new key under which candidates' tokens are sealed.
         token_key: Hash,
     } = 30,
-    /// A node is reached elsewhere.
+    /// Changes the addresses of a node.
     MoveNode {
-        /// The node whose addresses change.
         node: NodeId,
-        /// Where peers reach it (QUIC).
+        /// The QUIC address at which peers reach the node.
         link_address: String,
-        /// Where candidates reach it.
+        /// The URL at which candidates reach the node.
         public_url: String,
         /// The host names and addresses that its HTTPS certificate is for.
         https_names: Vec<String>,
     } = 31,
-    /// Sittings that nodes hold and the centre has lost. Their numbers are given to no other.
+    /// Records sittings that nodes have but the centre has lost, so that their numbers are not reused.
     NoteLost {
-        /// The sittings as the nodes hold them.
+        /// The sittings as the nodes reported them.
         sittings: Vec<Sitting>,
     } = 32,
-    /// A lost sitting is planned again, under its number and as it was. Answered by [`crate::Outcome::Sitting`].
+    /// Restores a lost sitting with its original number and plan. Returns [`crate::Outcome::Sitting`].
     TakeBackSitting {
-        /// One that [`Command::NoteLost`] has noted.
+        /// A sitting that [`Command::NoteLost`] has recorded.
         sitting: SittingId,
     } = 33,
-    /// What certificates a machine uses, as it says itself.
+    /// Records which certificates a machine reports that it uses.
     NoteCertificates {
         /// The node or coordinator that reports.
         machine: Newcomer,
-        /// Replaces what the machine reported before.
+        /// The certificates in use, which replace the machine's earlier report.
         used: CertificatesInUse,
     } = 34,
-    /// The CA is replaced, or the one before is trusted no more.
+    /// Replaces the CA, or stops trusting the previous CA.
     SetAuthorities {
-        /// Whom members trusted until now, PEM. Refused where that is not so any more.
+        /// The CA certificates trusted until now, in PEM. The command is rejected if they have changed meanwhile.
         before: String,
-        /// Whom they trust from now on, PEM.
+        /// The CA certificates to trust from now on, in PEM.
         ca_certificate: String,
-        /// The private key of the CA that issues, wrapped under the cluster key.
+        /// The private key of the issuing CA, wrapped under the cluster key.
         wrapped_ca_key: Vec<u8>,
     } = 35,
-    /// A district's nodes are to open an exam again.
+    /// Orders a district's nodes to reopen an attempt.
     Reopen {
-        /// Where it was sat.
+        /// The district in which the attempt was sat.
         district: DistrictId,
-        /// Which, and why.
+        /// The attempt to reopen, and the reason.
         order: Reopening,
     } = 36,
-    /// Where a coordinator's ops API is now, as it says itself.
-    NoteOpsUrl {
-        /// The coordinator that reports.
-        coordinator: CoordinatorId,
-        /// The base URL of its ops API.
-        url: String,
-    } = 37,
-    /// Replaces the needs of registered candidates.
+    /// Records the URL that a coordinator reports for its ops API.
+    NoteOpsUrl { coordinator: CoordinatorId, url: String } = 37,
+    /// Replaces the accessibility needs of registered candidates.
     SetNeeds {
-        /// Whose, and all that they have from now on.
+        /// Each candidate with their complete new needs.
         candidates: Vec<(CandidateId, Needs)>,
     } = 38,
-    /// [`crate::subjects::incidents::IncidentCommand::See`] as it is stored and proposed since level 2.
+    /// The form in which [`crate::subjects::incidents::IncidentCommand::See`] has been stored and proposed since
+    /// level 2.
     SeeIncidents {
-        /// As [`crate::Incident`] names them.
+        /// The ids of the incidents: see [`crate::Incident`].
         ids: Vec<u64>,
     } = 39,
-    /// A node asks for a certificate that browsers trust; whoever proposes it has read the request.
+    /// Records a node's request for a certificate that browsers trust. The proposer has parsed the request.
     NoteWebRequest {
-        /// The node that made the signing request.
         node: NodeId,
-        /// Its signing request, PEM.
+        /// The certificate signing request, in PEM.
         request: String,
     } = 40,
-    /// Such a certificate, for the feed; whoever proposes it has compared it with the request.
+    /// Stores a node's certificate for browsers, which the feed delivers. The proposer has checked it against the
+    /// node's signing request.
     SetWebCertificate {
-        /// The node that the certificate is for.
         node: NodeId,
-        /// The chain, PEM.
+        /// The certificate chain, in PEM.
         chain: String,
     } = 41,
-    /// The same as [`Command::Admit`] where nodes of different districts may have the same private address.
+    /// Like [`Command::Admit`], but nodes of different districts may have the same private address.
     AdmitSharingPrivate {
         /// The machine that the token was made for.
         newcomer: Newcomer,
-        /// The hash of the secret it showed.
+        /// The hash of the secret that the machine presented.
         secret_hash: Hash,
-        /// Where others reach it (QUIC).
+        /// The QUIC address at which other machines reach it.
         link_address: String,
-        /// A node: where candidates reach it. A coordinator: its ops API.
+        /// For a node, the URL that candidates use. For a coordinator, the URL of its ops API.
         public_url: String,
-        /// The key it signs with.
+        /// The machine's public signing key.
         signing_key: PublicKey,
-        /// When it was shown.
+        /// The time at which the token was presented.
         at: Instant,
         /// The host names and addresses that its HTTPS certificate is for.
         https_names: Vec<String>,
     } = 42,
-    /// The same as [`Command::MoveNode`] where nodes of different districts may have the same private address.
+    /// Like [`Command::MoveNode`], but nodes of different districts may have the same private address.
     MoveSharingPrivate {
-        /// The node that moves.
         node: NodeId,
-        /// Where peers reach it (QUIC).
+        /// The QUIC address at which peers reach the node.
         link_address: String,
-        /// Where candidates reach it.
+        /// The URL at which candidates reach the node.
         public_url: String,
         /// The host names and addresses that its HTTPS certificate is for.
         https_names: Vec<String>,
     } = 43,
     /// Records what a set of scores was computed from.
     RecordScoreInputs {
-        /// The sitting that was scored.
         sitting: SittingId,
         /// The version of the answer key that was used.
         key_version: KeyVersion,
         /// Whether late answers counted.
         policy: LatePolicy,
-        /// Replaces the set's earlier record.
+        /// The new record, which replaces the score set's earlier one.
         record: ScoreRecord,
     } = 44,
     /// Decides an answer under review. The proposer has checked the ruling against the attempt.
     DecideReview {
-        /// The attempt that has the answer.
         attempt: AttemptKey,
-        /// The item that was answered.
         item: ItemNo,
-        /// What counts, and why.
         decision: NewDecision,
     } = 45,
     /// Corrects names and roll numbers in the results of one sitting. The roster stays as it is.
     CorrectNames {
-        /// The sitting whose results change.
         sitting: SittingId,
-        /// At most [`protocol::limits::ROSTER_PAGE_MAX`].
+        /// At most [`protocol::limits::ROSTER_PAGE_MAX`] corrections.
         names: Vec<(CandidateId, CorrectedName)>,
     } = 46,
-    /// Marks that were imported by mistake count no more. Answered by [`crate::Outcome::MarksWithdrawn`].
+    /// Withdraws marks that were imported by mistake, so that they no longer count. Returns
+    /// [`crate::Outcome::MarksWithdrawn`].
     WithdrawMarks {
-        /// The sitting that has the scripts.
         sitting: SittingId,
-        /// The item that they answer.
         item: ItemNo,
-        /// The name under which the marks stand.
+        /// The marker under whose name the marks were recorded.
         marker: String,
-        /// Why, in the operator's words.
         reason: String,
-        /// Each mark by its script and the time it was given; at most [`crate::model::bounds::MARKS_PER_COMMAND_MAX`].
+        /// The marks to withdraw, each identified by its script and the time at which it was given. There are at most
+        /// [`crate::model::bounds::MARKS_PER_COMMAND_MAX`].
         marks: Vec<(ScriptId, Instant)>,
     } = 47,
-    /// Gives a district another name. Its former names still mean it, so no other district can take them.
+    /// Renames a district. Its former names still refer to it, so no other district can use them.
     RenameDistrict {
-        /// It keeps this number.
         district: DistrictId,
-        /// The name from now on, which may be one that it had before.
+        /// The new name, which may be one of the district's own former names.
         name: String,
     } = 48,
-    /// A second officer approves the request with this id, and no other. Answered by [`crate::Outcome::Decided`].
+    /// Gives the second approval to exactly the request with this id. Returns [`crate::Outcome::Decided`].
     ApproveRequest {
-        /// See [`crate::ApprovalRow::id`].
+        /// The request's id: see [`crate::ApprovalRow::id`].
         request: String,
-        /// By name; the proposer has checked the token.
+        /// The officer's name. The proposer has authenticated them.
         officer: String,
     } = 49,
-    /// An officer turns a request down, or takes their own back. Answered by [`crate::Outcome::Decided`].
+    /// Rejects another officer's request, or withdraws the officer's own. Returns [`crate::Outcome::Decided`].
     RejectRequest {
-        /// See [`crate::ApprovalRow::id`].
+        /// The request's id: see [`crate::ApprovalRow::id`].
         request: String,
-        /// By name; the proposer has checked the token.
+        /// The officer's name. The proposer has authenticated them.
         officer: String,
-        /// It stays in the audit log.
+        /// The reason, which is recorded in the audit log.
         reason: String,
     } = 50,
-    /// Takes somebody off the roster. Their attempts and results stay, and a later roster can register the number again.
+    /// Removes a candidate from the roster. Their attempts and results remain, and a later roster can register the
+    /// number again.
     RemoveCandidate {
-        /// Removing them a second time changes nothing.
+        /// The candidate to remove. Removing them a second time changes nothing.
         candidate: CandidateId,
-        /// It stays with the removal.
+        /// The reason, which is stored with the removal.
         reason: String,
     } = 51,
     /// Undoes a removal: the candidate has their access code, extra time and needs again.
     RestoreCandidate {
-        /// Nothing changes if the roster has this number.
+        /// The candidate to restore. Nothing changes if the roster already has this number.
         candidate: CandidateId,
     } = 52,
-    /// As [`Command::PlanPastWithdrawn`], with a reserve that takes the next number.
+    /// Like [`Command::PlanPastWithdrawn`], but also creates a reserve sitting, which gets the next number.
     PlanWithReserve {
-        /// The plan; the state gives it its number.
+        /// The sitting's plan. The state machine assigns its number.
         sitting: NewSitting,
-        /// Which programs may serve it.
+        /// The versions of the node program that may serve the sitting.
         versions: VersionRange,
-        /// It goes to the districts sealed.
+        /// The reserve paper, which is sent to the districts sealed.
         reserve: PaperRef,
     } = 53,
-    /// The secret by which a district checks telephone codes; the first stands.
+    /// Sets the secret with which a district checks telephone codes. Only the first secret for a district has an
+    /// effect.
     SetTelephoneKey(DistrictId, Hash) = 54,
-    /// A node of this district holds a change that the centre has lost.
+    /// Records that a node of this district has a change to a sitting which the centre has lost.
     NoteLostChange(DistrictId, LostChange) = 55,
-    /// Activates an account, or changes its password. Its sessions end.
+    /// Activates an account, or changes its password. The account's sessions end.
     SetCredentials {
         /// The account's name.
         name: String,
-        /// Rejected unless this is still the account's [`crate::Account::generation`].
+        /// The account's expected [`crate::Account::generation`]. The command is rejected if that has changed.
         generation: u32,
-        /// They replace any earlier ones.
+        /// The new credentials, which replace any earlier ones.
         credentials: Credentials,
     } = 56,
-    /// A person has signed in; the proposer has checked their credentials.
+    /// Records that a person has signed in. The proposer has checked their credentials.
     SignIn {
         /// The account's name.
         name: String,
-        /// Rejected if a code of this time step was used before.
+        /// The time step of the TOTP code, if one was entered. The command is rejected unless it is later than the last
+        /// step used.
         totp_step: Option<u64>,
     } = 57,
     /// Ends all sessions of the account with this name.
     SignOut(String) = 58,
-    /// Enters a refused request in the audit log. The proposer limits their rate and length.
+    /// Records a refused request in the audit log. The proposer limits the rate and length of these entries.
     NoteRefusal {
-        /// What was asked for.
+        /// The name of the requested operation.
         operation: String,
         /// The request's parameters.
         subject: String,
-        /// What the caller was told.
+        /// The reason that was returned to the caller.
         why: String,
     } = 59,
-    /// Says who deals with a problem.
+    /// Records who is dealing with a problem.
     ClaimProblem {
-        /// Its kind and place, in words.
+        /// A description of the problem's kind and location.
         problem: String,
-        /// The name that colleagues are shown.
+        /// The person's name, as shown to colleagues.
         by: String,
     } = 60,
     /// Records when a coordinator made its last backup.
     NoteBackup(CoordinatorId, Instant) = 61,
-    /// Replaces candidates' seats, each in the district that they are in or wait to move to. The default seat is none.
+    /// Replaces candidates' seats, each in the candidate's current district or the one that they are waiting to move
+    /// to. The default `Seat` means no seat.
     SetSeats(Vec<(CandidateId, DistrictId, Seat)>) = 62,
-    /// Enters in the audit log that somebody was given halls' codes. The text says for which districts and days.
+    /// Records in the audit log that somebody was given the halls' codes. The text names the districts and days.
     NoteHallSheets(String) = 63,
     /// Replaces candidates' mediums and electives.
     SetChoices(Vec<(CandidateId, Choices)>) = 64,
-    /// Names the electives of a sealed paper by its blob. It comes before [`Self::PublishPaper`], so that no paper is ever without them.
+    /// Sets the electives of the sealed paper with this blob hash. It precedes [`Self::PublishPaper`], so that no
+    /// published paper ever lacks its electives.
     SetElectives(Hash, ElectiveItems) = 65,
     /// A subject's command that needs no approvals.
     Subject(SubjectCommand) = 66,
 }
 
-/// Only the name: commands carry keys and answers, which never stand in a log file.
+/// Prints only the command's name: commands carry keys and answers, which must never appear in a log file.
 impl fmt::Debug for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Command({})", self.spec().name)

@@ -1,4 +1,5 @@
-//! What applying a command did: the answer for whoever asked, and what the shell must make durable in one batch.
+//! The results of applying a command: the reply to its proposer, and the changes that the caller must make durable in
+//! one batch.
 
 use std::collections::BTreeMap;
 
@@ -16,30 +17,32 @@ use crate::model::{act::Decision, alarm::Alarm, rejection::Rejection};
 /// A row's key and its new value; `None` removes the row.
 pub type Row = (Vec<u8>, Option<Vec<u8>>);
 
-/// What a command did.
+/// The reply to one command, and everything that it changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Effects {
-    /// The answer. A rejected command changed nothing but, for a blob with a wrong hash, dropped that blob.
+    /// The reply to the proposer. A rejected command changes nothing, except that a completed blob with the wrong hash
+    /// is dropped.
     pub outcome: Result<Outcome, Rejection>,
     /// Rows to write, in the order of their keys, each key once.
     pub rows: Vec<Row>,
     /// Frames to store, in order.
     pub frames: Vec<Frame>,
-    /// What somebody must be told.
+    /// The alarms that the caller must report.
     pub alarms: Vec<Alarm>,
 }
 
-/// What a command gives back. Sent between coordinators with forwarded proposals, under the number of the variant.
+/// The reply to an accepted command. Coordinators exchange it for forwarded proposals, encoded under the number of its
+/// variant.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
-    /// Done; there is nothing to tell.
+    /// The command succeeded and has nothing to return.
     Done = 0,
     /// The district's id.
     District(DistrictId) = 1,
-    /// Whom the token is for.
+    /// The machine for which the join token was created.
     Join(Newcomer) = 2,
-    /// The newcomer is welcome.
+    /// The new machine was admitted.
     Joined {
         /// The machine that is now a member.
         newcomer: Newcomer,
@@ -48,20 +51,20 @@ pub enum Outcome {
         /// The node's district; 0 for a coordinator.
         district: DistrictId,
     } = 3,
-    /// How the roster changed.
+    /// The counts of a roster import.
     Candidates {
-        /// How many were not on the roster before.
+        /// The number of candidates who were not on the roster before.
         added: u32,
-        /// Known ones with other data.
+        /// The number of existing candidates whose data changed.
         changed: u32,
-        /// Known ones without a change.
+        /// The number of existing candidates whose data did not change.
         unchanged: u32,
     } = 4,
-    /// How much of the blob is held.
+    /// The progress of a blob's upload.
     Blob {
-        /// Bytes from its beginning.
+        /// The number of bytes stored so far, counted from the blob's start.
         received: u32,
-        /// Whether that is all of it (and its hash is right).
+        /// Whether the whole blob is stored and its hash is correct.
         complete: bool,
     } = 5,
     /// The published version.
@@ -70,56 +73,57 @@ pub enum Outcome {
     Key(KeyVersion) = 7,
     /// The sitting's number.
     Sitting(SittingId) = 8,
-    /// Where the logs stand.
+    /// The result of a delivery of frames.
     Delivered {
-        /// Each log that frames came of, once.
+        /// One result for each log that the frames belong to.
         logs: Vec<Delivery>,
-        /// What was wrong with bytes that do not even name a log.
+        /// The parse errors of frames that are too damaged to identify their log.
         damaged: Vec<String>,
     } = 9,
-    /// How many scores the set holds now.
+    /// A batch of scores was recorded.
     Scores {
-        /// Candidates with a score.
+        /// The number of candidates who now have a score in the set.
         recorded: u32,
     } = 10,
-    /// How marks were taken.
+    /// The counts of an assignment of marks.
     Marks {
-        /// New ones, and changes of mind.
+        /// The number of marks that were new or revised.
         taken: u32,
-        /// Given before, the same.
+        /// The number of marks that repeated the marker's current mark.
         unchanged: u32,
     } = 11,
-    /// What came of an approval.
+    /// The result of an approval.
     Decided(Decision) = 12,
-    /// How many marks count no more.
+    /// The counts of a withdrawal of marks.
     MarksWithdrawn {
-        /// The name under which they stood, for the audit.
+        /// The marker whose marks were withdrawn, for the audit log.
         marker: String,
-        /// The marks under that name.
+        /// The number of that marker's marks that were withdrawn.
         withdrawn: u32,
-        /// Scripts that lost their moderator's mark with them.
+        /// The number of scripts whose moderator's mark was withdrawn as a consequence.
         moderations: u32,
     } = 13,
     /// The first of the candidate numbers that were reserved.
     Numbers(CandidateId) = 14,
 }
 
-/// How one log's frames were taken.
+/// The result of delivering one log's frames.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delivery {
-    /// The log that the frames belong to.
     pub log: LogId,
-    /// How far it is held now; or why its frames (from the first refused one on) were not taken.
+    /// The log's new watermark, or the reason why a frame was refused. Frames before the refused one were accepted, and
+    /// those after it were skipped.
     pub result: Result<Watermark, Refusal>,
 }
 
 /// Collects changes while a command is applied; a key written twice keeps its last value.
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
-    /// The time of the command that makes them.
+    /// The timestamp of the command that is being applied.
     pub(crate) at: protocol::time::Instant,
     pub(crate) rows: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
-    /// The rows of the tables that keep old values, as they were before the command; `None` for a new row.
+    /// The values that changed rows had before the command, or `None` for a new row. Only tables that track old values
+    /// fill this in.
     pub(crate) overwritten: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
     pub(crate) frames: Vec<Frame>,
     pub(crate) alarms: Vec<Alarm>,

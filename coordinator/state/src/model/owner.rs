@@ -1,10 +1,11 @@
-//! What the old and new values in an audit entry belong to, and which of them the entry must not show.
+//! The owner of the old and new values in an audit entry, and the fields whose values the entry must hide.
 
 use std::fmt;
 
 use protocol::ids::CandidateId;
 
-/// A hash chain cannot forget, so it says only that these fields of a candidate changed. Each has the level from which that holds.
+/// The candidate fields for which the audit log records only that they changed, because nothing can be erased from a
+/// hash chain. Each is paired with the level from which it is hidden.
 const HIDDEN: [(&str, u16); 8] = [
     ("name", 9),
     ("mother's name", 9),
@@ -13,11 +14,12 @@ const HIDDEN: [(&str, u16); 8] = [
     ("disability", 10),
     ("gender", 10),
     ("needs", 10),
-    // A registration's extra time would tell the disability.
+    // A registration's extra time would reveal a disability.
     ("extra minutes an hour", 10),
 ];
 
-/// A candidate, or anything else that has values. Owners sort by their label, and that order is part of the audit chain.
+/// The candidate or other entity that audited values belong to. Owners sort by their label, and that order affects the
+/// audit chain's hashes.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Owner {
     label: String,
@@ -25,7 +27,7 @@ pub(crate) struct Owner {
 }
 
 impl Owner {
-    /// Whether coordinators of this level keep the field's values out of the audit log.
+    /// Whether this field's values are kept out of the audit log at cluster level `level`.
     pub(crate) fn hides(&self, field: &str, level: u16) -> bool {
         self.is_candidate
             && HIDDEN

@@ -1,4 +1,4 @@
-//! Why a command was not applied, in sentences for the operator who asked.
+//! The reasons for rejecting a command, with messages for the operator who issued it.
 
 use numbered::numbered;
 use protocol::{
@@ -9,313 +9,257 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::script::ScriptId;
 
-/// Why. Sent between coordinators, under the number of the variant.
+/// The reason why a command was rejected. Coordinators exchange it encoded under the number of its variant.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Rejection {
-    /// Before the first command of all.
+    /// The cluster has not been initialised yet.
     #[error("the main server is not set up; start its first machine")]
     NotInitialised = 0,
-    /// A second, different initialisation.
+    /// The cluster is already initialised, with different values.
     #[error("the main server is set up already, as {name}; use the data directory of that main server")]
-    AlreadyInitialised {
-        /// The name that the cluster already has.
-        name: String,
-    } = 1,
-    /// A text that must not be empty.
+    AlreadyInitialised { name: String } = 1,
     #[error("{what} is empty; give one")]
     Empty {
-        /// The field at fault, in words for the message.
+        /// The name of the offending field, as it appears in the message.
         what: String,
     } = 2,
-    /// A text that would garble terminals and files.
+    /// A text has a control character, which would garble terminals and files.
     #[error("{what} has a control character (a tab or a line break); take it out")]
     ControlCharacter {
-        /// The field at fault, in words for the message.
+        /// The name of the offending field, as it appears in the message.
         what: String,
     } = 3,
-    /// Over its length.
     #[error("{what} has {bytes} bytes; at most {max} are allowed, shorten it")]
     TooLong {
-        /// The field at fault, in words for the message.
+        /// The name of the offending field, as it appears in the message.
         what: String,
-        /// The length that was given, in bytes.
         bytes: u64,
-        /// The most bytes that are allowed.
         max: u64,
     } = 4,
-    /// Over a count.
     #[error("{count} {what} are more than the {max} that are allowed")]
     TooMany {
-        /// What was counted, in the plural, for the message.
+        /// The plural name of the counted things, as it appears in the message.
         what: String,
-        /// How many there would be.
+        /// The count that the command would result in.
         count: u64,
-        /// The largest count that is allowed.
         max: u64,
     } = 5,
-    /// No such district.
     #[error("there is no district {0}")]
     UnknownDistrict(DistrictId) = 6,
-    /// The name is in use.
     #[error("a district named {0} exists already")]
     DistrictNameTaken(String) = 7,
-    /// The name is in use.
     #[error(
         "an exam server named {0} has joined already; give the new exam server another name, or first remove the old one"
     )]
     NodeNameTaken(String) = 8,
-    /// A node of that name is expected elsewhere.
+    /// A node with this name is expected to join in another district.
     #[error("an exam server named {name} is planned in district {district}; give this one another name")]
     NodeElsewhere {
-        /// The name that was asked for.
         name: String,
         /// The district in which that name is planned.
         district: DistrictId,
     } = 9,
-    /// No token was made for it, or the secret is another.
+    /// The machine has no join token, or the secret does not match its token.
     #[error(
         "the join token is not one that this main server gave, or a newer one has replaced it; copy it whole, or have a new one made"
     )]
     JoinUnknown = 10,
-    /// The join token was used after its expiry.
     #[error("the join token has expired; have a new one made")]
     JoinExpired = 11,
-    /// By somebody else.
+    /// The join token was already used by another machine.
     #[error("the join token was used already; have a new one made")]
     JoinUsed = 12,
-    /// Wiped coordinators come back under a new id.
+    /// A removed coordinator's id is never reused. A wiped machine must join under a new id.
     #[error("machine {0} was removed and never returns; join the machine with a new token")]
     CoordinatorRemoved(CoordinatorId) = 13,
-    /// No such coordinator.
     #[error("the main server has no machine {0}")]
     UnknownCoordinator(CoordinatorId) = 14,
-    /// Twice in one command.
+    /// One command lists the same candidate twice.
     #[error("candidate {0} stands twice in this import; keep one")]
     CandidateTwice(CandidateId) = 15,
-    /// A piece that does not follow.
+    /// A blob's chunk does not begin where the previous chunk ended.
     #[error("the blob continues at byte {expected}, not {given}; send from there")]
     BlobOffset {
-        /// Where it goes on.
+        /// The byte offset at which the next chunk must begin.
         expected: u32,
-        /// The offset that the piece named, in bytes.
+        /// The byte offset that the chunk had.
         given: u32,
     } = 16,
-    /// The pieces do not fit the length that was told, or are empty.
+    /// A chunk is empty, or does not fit the declared length of its blob.
     #[error(
         "the piece at byte {offset} of {bytes} bytes does not fit a blob of {total}; send the blob again"
     )]
     BlobLength {
-        /// Where the piece begins in the blob, in bytes.
+        /// The chunk's byte offset within the blob.
         offset: u32,
-        /// The length of the piece.
+        /// The length of the chunk.
         bytes: u32,
-        /// Of how much.
+        /// The declared length of the whole blob.
         total: u32,
     } = 17,
-    /// Altered on the way.
+    /// The uploaded blob does not match its declared hash, so it was corrupted in transit.
     #[error("the blob that was put does not have the hash {0}; it was dropped, send it again")]
     BlobHash(Hash) = 18,
-    /// Not put, or not wholly.
+    /// The blob was not uploaded, or its upload is incomplete.
     #[error("the blob {0} is not held whole; put it before the paper is published")]
     BlobMissing(Hash) = 19,
-    /// Another length than the blob's.
+    /// The paper's declared length differs from that of its uploaded blob.
     #[error("the sealed paper has {held} bytes, not {given}; import the paper again")]
     PaperLength {
-        /// What is held.
+        /// The length of the stored blob, in bytes.
         held: u32,
-        /// What was said.
+        /// The length that the command declared, in bytes.
         given: u32,
     } = 20,
-    /// No such paper.
     #[error("there is no paper {0}")]
     UnknownPaper(PaperId) = 21,
-    /// No such version.
     #[error("there is no paper {0}")]
     UnknownPaperVersion(PaperRef) = 22,
-    /// Somebody else published meanwhile.
+    /// Another paper or version was published after this one was sealed.
     #[error(
         "the paper was sealed as {given} but the next is {expected}: another was published meanwhile; import it again"
     )]
     PaperRef {
-        /// What it would become.
+        /// The number and version that the paper would get now.
         expected: PaperRef,
-        /// What it was sealed as.
+        /// The number and version under which the paper was sealed.
         given: PaperRef,
     } = 23,
-    /// A paper without items, or with too many, or misnumbered.
+    /// The paper has no items, too many items, or wrongly numbered items.
     #[error("the paper's outline is not valid: {0}")]
     Outline(String) = 24,
-    /// Two keys for one paper.
+    /// The paper was already released with a different key.
     #[error("paper {0} was released with another key; exam servers hold that one, nothing was changed")]
     ReleasedOtherwise(PaperRef) = 25,
-    /// The sitting would close before it opens.
     #[error("the sitting closes before it opens")]
     SittingWindow = 26,
-    /// The attempt's duration is out of bounds; holds it in milliseconds.
+    /// The attempt's duration, given here in milliseconds, is out of bounds.
     #[error("an attempt of {0} ms is not possible; it lasts one second to one day")]
     SittingDuration(u32) = 27,
-    /// The sitting names no district, or one twice.
     #[error("the sitting names no district, or one twice")]
     SittingDistricts = 28,
-    /// No such sitting.
     #[error("there is no sitting {0}")]
     UnknownSitting(SittingId) = 29,
-    /// No such version of the key.
     #[error("paper {paper} has no answer key version {version}")]
-    UnknownKey {
-        /// Of which paper.
-        paper: PaperRef,
-        /// The version that was asked for.
-        version: KeyVersion,
-    } = 30,
-    /// A fault of this program; an error and not a panic, so that it cannot stop every coordinator at once.
+    UnknownKey { paper: PaperRef, version: KeyVersion } = 30,
+    /// A bug sent the command to the wrong handler. It is an error and not a panic, because a panic would stop every
+    /// coordinator at once.
     #[error("the command was not routed to what applies it: a fault of this program, report it")]
     Misrouted = 31,
-    /// The paper has no such item.
     #[error("sitting {sitting} has no question {item}")]
-    UnknownItem {
-        /// Of which sitting.
-        sitting: SittingId,
-        /// The item number that was asked for.
-        item: ItemNo,
-    } = 32,
-    /// Twice in one command.
+    UnknownItem { sitting: SittingId, item: ItemNo } = 32,
+    /// One command lists the same script twice.
     #[error("script {0} stands twice; keep one line for each script")]
     ScriptTwice(ScriptId) = 33,
-    /// Two have marked it.
+    /// A third person tried to mark a script that already has two markers.
     #[error("script {script} has two markers already; {marker} can only moderate it, where the two differ")]
-    ThirdMarker {
-        /// The script that has two marks already.
-        script: ScriptId,
-        /// Who came third.
-        marker: String,
-    } = 34,
-    /// It is settled.
+    ThirdMarker { script: ScriptId, marker: String } = 34,
     #[error("script {0} was moderated and is settled; only a moderator can change it")]
     Moderated(ScriptId) = 35,
-    /// There is nothing to decide between yet.
+    /// A script cannot be moderated until two markers have marked it.
     #[error("script {0} does not have the marks of two markers yet; moderate it when it has")]
     NotMarkedTwice(ScriptId) = 36,
-    /// A moderator is a third person.
+    /// One of a script's two markers tried to moderate it.
     #[error("{marker} has marked script {script} and cannot moderate it; a third person must")]
-    OwnModerator {
-        /// The script that was to be moderated.
-        script: ScriptId,
-        /// The person who is one of its two markers.
-        marker: String,
-    } = 37,
-    /// Where there are officers, one of them must say so.
+    OwnModerator { script: ScriptId, marker: String } = 37,
+    /// The cluster has officers, and this command needs an officer's approval.
     #[error("this needs an officer's approval")]
     OfficerNeeded = 38,
-    /// Not an officer, or not any more.
+    /// The person is not an officer, or was removed as one.
     #[error("there is no officer {0}")]
     UnknownOfficer(String) = 39,
-    /// The name is in use, or was.
+    /// A current or former officer has this name.
     #[error("an officer named {0} is known already; give another name")]
     OfficerNameTaken(String) = 40,
-    /// Two means two.
+    /// The same officer tried to give both approvals.
     #[error("officer {0} has approved this already; another officer must approve it too")]
     SameOfficer(String) = 41,
-    /// The key may not be given out yet.
     #[error("paper {0} needs the approval of two officers before its key is given out")]
     TwoNeeded(PaperRef) = 42,
-    /// It must not be sat any more.
     #[error("paper {0} was withdrawn; publish and plan another version")]
     Withdrawn(PaperRef) = 43,
-    /// There is nothing left to schedule.
     #[error("paper {0} is released already; nothing was scheduled")]
     ReleasedAlready(PaperRef) = 44,
-    /// The time of the release has passed already.
     #[error("the time of release has passed; give a later one, or release it now")]
     ScheduleTime = 45,
-    /// There is no time to take back.
+    /// The paper has no scheduled release to cancel.
     #[error("paper {0} has no time of release")]
     NotScheduled(PaperRef) = 46,
-    /// A bound on the program's version.
+    /// A sitting's range of allowed node versions is not valid.
     #[error("{0}")]
     Version(String) = 47,
-    /// One person, two exams.
+    /// A candidate would have two overlapping sittings.
     #[error(
         "candidate {candidate} would sit two exams at once: {first}, and {second}; give them other times or districts"
     )]
     TwoAtOnce {
-        /// The candidate whom both sittings include.
         candidate: CandidateId,
-        /// In which sitting.
+        /// A description of one of the overlapping sittings.
         first: String,
-        /// And in which.
+        /// A description of the other sitting.
         second: String,
     } = 48,
-    /// A host that cannot be read, or could be read as another.
+    /// A host name or address cannot be parsed, or could be mistaken for another.
     #[error("`{host}` cannot be used: {flaw}")]
-    BadHost {
-        /// What was given.
-        host: String,
-        /// What is wrong with it.
-        flaw: String,
-    } = 49,
-    /// A newcomer calls a coordinator's host its own.
+    BadHost { host: String, flaw: String } = 49,
+    /// A machine claims a host name or address that belongs to a coordinator.
     #[error(
         "`{host}` belongs to machine {coordinator} of the main server; give host names and addresses of this machine's own. If that machine is lost, remove it first"
     )]
     HostOfCoordinator {
-        /// What was given.
         host: String,
-        /// Whose it is.
+        /// The coordinator that owns the host.
         coordinator: CoordinatorId,
     } = 50,
-    /// A newcomer calls the host of another district's node its own.
+    /// A machine claims a host name or address that belongs to a node of another district.
     #[error(
         "`{host}` belongs to exam server {node} of {district}; give host names and addresses of this machine's own. Only \
          another exam server of {district} may take it over"
     )]
     HostOfNode {
-        /// What was given.
         host: String,
-        /// Whose it is.
+        /// The name of the node that owns the host.
         node: String,
-        /// Where that stands.
+        /// The name of that node's district.
         district: String,
     } = 51,
-    /// One person, two officers.
+    /// The new officer's secret is another officer's, so one person could approve as both.
     #[error("this secret is officer {0}'s already; each officer makes their own")]
     OfficerSecretTaken(String) = 52,
-    /// Everybody who operates would be that officer.
+    /// The new officer's secret is the operators' token, so every operator could approve as that officer.
     #[error("this is the operators' token; the officer makes a secret of their own")]
     OperatorsToken = 53,
-    /// One would be left, who could appoint anybody.
+    /// The removal would leave a single officer, who could then appoint anybody.
     #[error(
         "officer {0} is one of two, and the other would decide alone; add another officer first, then remove {0}"
     )]
     TwoOfficersStay(String) = 54,
-    /// No such node, or one that left.
+    /// The node does not exist, or was removed.
     #[error("there is no exam server {0}")]
     UnknownNode(NodeId) = 55,
-    /// It was removed, perhaps because it was stolen.
+    /// The node was removed, perhaps because it was stolen.
     #[error("exam server {0} was removed and never returns; join the machine with a new token")]
     NodeLeft(NodeId) = 56,
-    /// Two operators at once.
+    /// Another operator changed the CA concurrently.
     #[error("somebody else has changed the CA just now")]
     AuthoritiesChanged = 57,
-    /// No approval with this id waits.
     #[error(
         "no request {0} is waiting; it may have been approved or rejected, or have lapsed. A request for a closing or an exception also ends when its exam is changed"
     )]
     UnknownRequest(String) = 58,
-    /// No roster ever had this number.
+    /// No roster has ever had this candidate number.
     #[error("there is no candidate {0}; give the number on the admit card")]
     UnknownCandidate(CandidateId) = 59,
-    /// A value that is wrong whatever the state. The text says why, and what to do.
+    /// A value is invalid regardless of the state. The text says why, and what to do.
     #[error("{0}")]
     Invalid(String) = 60,
-    /// A change that is not possible as things stand. The text says why, and what to do.
+    /// A change is not possible in the current state. The text says why, and what to do.
     #[error("{0}")]
     NotPossible(String) = 61,
-    /// No such account, or one that was removed.
+    /// The account does not exist, or was removed.
     #[error("there is no account {0}")]
     UnknownAccount(String) = 62,
-    /// No such named token.
     #[error("there is no token {0}")]
     UnknownToken(String) = 63,
     /// Something that a subject's command names does not exist. The text says what, and what to do.
@@ -323,18 +267,18 @@ pub enum Rejection {
     NotFound(String) = 64,
 }
 
-/// What kind of refusal, for status codes.
+/// The class of a rejection, from which the API chooses a status code.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RejectionKind {
-    /// What was named does not exist.
+    /// Something that the command names does not exist.
     NotFound,
-    /// It stands against what is there.
+    /// The command conflicts with the current state.
     Conflict,
-    /// What was sent is not valid.
+    /// The command's input is not valid.
     Invalid,
-    /// A bound was reached.
+    /// A limit was reached.
     Full,
-    /// The centre is not ready for it.
+    /// The cluster is not initialised, or the command was misrouted.
     NotReady,
 }
 

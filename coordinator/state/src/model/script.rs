@@ -1,11 +1,11 @@
-//! What a person marks: a response by its name, and as what somebody marks it.
+//! Types for manual marking: the id of a script (a response to be marked), and the role in which a person marks it.
 
 use std::{fmt, num::ParseIntError, str::FromStr};
 
 use numbered::numbered;
 use serde::{Deserialize, Serialize};
 
-/// One response to one item, without its candidate: 16 hexadecimal digits.
+/// The anonymous id of one candidate's response to one item. It is displayed as 16 hexadecimal digits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ScriptId(pub u64);
 
@@ -19,18 +19,19 @@ impl FromStr for ScriptId {
     type Err = ParseIntError;
 
     fn from_str(text: &str) -> Result<Self, ParseIntError> {
-        // A sign is no digit, and a cut id must not name another script.
+        // Require exactly 16 digits: `from_str_radix` would accept a sign, and a truncated id must not refer to another
+        // script.
         let is_whole = text.len() == 16 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
         u64::from_str_radix(if is_whole { text } else { "" }, 16).map(Self)
     }
 }
 
-/// As what somebody gives marks. Stored under the number of the variant.
+/// The role in which a person gives marks. It is stored under the number of its variant.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MarkerRole {
-    /// One of two.
+    /// One of a script's two markers.
     Marker = 0,
-    /// The one who decides between two.
+    /// The person who decides between the two markers.
     Moderator = 1,
 }

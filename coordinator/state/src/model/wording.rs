@@ -1,9 +1,10 @@
-//! Values as the audit log writes them. Every coordinator must write the same entry, so a change of wording takes a new level.
+//! Formats values for the audit log. Every coordinator must write the same entry, so a change of wording needs a new
+//! level.
 
 use jiff::{Timestamp, tz::Offset};
 use protocol::{india, time::Instant};
 
-/// Like `2027-01-31 09:00:00 IST`.
+/// Formats a time in Indian Standard Time, such as `2027-01-31 09:00:00 IST`.
 pub fn time(at: Instant) -> String {
     Timestamp::from_millisecond(at.plus_ms(india::OFFSET_MS).0).map_or_else(
         |_| at.to_string(),
@@ -16,7 +17,7 @@ pub fn time(at: Instant) -> String {
     )
 }
 
-/// Like `1h 30m`; empty for none.
+/// Formats a duration, such as `1h 30m`. Zero becomes an empty string.
 pub(crate) fn length(seconds: u32) -> String {
     let parts = [
         (seconds / 3600, 'h'),
@@ -30,7 +31,7 @@ pub(crate) fn length(seconds: u32) -> String {
     parts.collect::<Vec<_>>().join(" ")
 }
 
-/// With commas between.
+/// Joins values with commas.
 pub(crate) fn list(values: impl IntoIterator<Item: ToString>) -> String {
     values
         .into_iter()

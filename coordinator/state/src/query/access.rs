@@ -1,4 +1,4 @@
-//! Accounts, named tokens and the audit log.
+//! Queries on accounts, named tokens and the audit log.
 
 use protocol::{audit::AuditEntry, hash::Hash, ids::CoordinatorId, time::Instant};
 
@@ -13,12 +13,12 @@ use crate::{
 };
 
 impl State {
-    /// All accounts, removed ones too, the oldest first.
+    /// Returns all accounts, including removed ones, oldest first.
     pub fn accounts(&self) -> impl Iterator<Item = &Account> {
         self.registry.access.accounts.values()
     }
 
-    /// The account with this name, whatever its capitals and blanks, unless it was removed.
+    /// Finds an account by name, ignoring case and spaces. Fails if it does not exist or was removed.
     pub fn account(&self, name: &str) -> Result<&Account, Rejection> {
         self.registry.access.account(name)
     }
@@ -32,32 +32,33 @@ impl State {
             .filter(|account| !account.is_removed)
     }
 
-    /// All named tokens, in no useful order.
+    /// Returns all named tokens, in no meaningful order.
     pub fn tokens(&self) -> impl Iterator<Item = &Token> {
         self.registry.access.tokens.values()
     }
 
-    /// The named token whose secret has this BLAKE3.
+    /// Finds a named token by the BLAKE3 hash of its secret.
     pub fn token(&self, secret_hash: &Hash) -> Option<&Token> {
         self.registry.access.tokens.get(secret_hash)
     }
 
-    /// Whether the operators' token is only an engineer's, and officers must sign in.
+    /// Whether strict mode is on, in which the operators' token has only an engineer's permissions and officers must
+    /// sign in.
     pub fn is_strict(&self) -> bool {
         self.registry.access.is_strict()
     }
 
-    /// Who has taken this problem on within the last 12 hours.
+    /// Returns the claim on this problem, if somebody took it on within the last 12 hours.
     pub fn claim(&self, problem: &str, now: Instant) -> Option<&Claim> {
         self.duty.claim(problem, now)
     }
 
-    /// When a coordinator last made a backup and checked it.
+    /// Returns when a coordinator last made and verified a backup.
     pub fn last_backup(&self, id: CoordinatorId) -> Option<Instant> {
         self.duty.backups.get(&id).copied()
     }
 
-    /// The audit log from the entry with this number on. It is empty below level 7.
+    /// Returns the audit log's entries from `number` onwards. There are none below level 7.
     pub fn audit_from(&self, number: u64) -> impl DoubleEndedIterator<Item = &AuditEntry> {
         self.audit.chain.range(Number(number)..).map(|(_, entry)| entry)
     }

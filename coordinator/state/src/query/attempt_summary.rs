@@ -1,4 +1,5 @@
-//! What a reconciliation needs of one attempt. It has digests in place of answers, so a whole sitting's summaries fit into memory.
+//! The summary of one attempt that a reconciliation needs. It has digests instead of answers, so a whole sitting's
+//! summaries fit into memory.
 
 use protocol::{
     digest,
@@ -12,27 +13,27 @@ use crate::{state::State, tables::attempt::PackedAttempt};
 
 const POLICIES: [LatePolicy; 2] = [LatePolicy::InTimeOnly, LatePolicy::CountLate];
 
-/// Whether and where somebody took part. It is known without reading their answers.
+/// Whether a candidate took part, and at which nodes. It is known without unpacking their answers.
 pub(super) struct Participation {
     pub(super) has_started: bool,
     pub(super) has_items: bool,
-    /// How many answers each node acknowledged, in the order of the nodes.
+    /// The number of answers that each node acknowledged, ordered by node.
     pub(super) answers: Vec<(NodeId, u32)>,
 }
 
-/// What an attempt's records show by themselves.
+/// The summary of an attempt according to its records alone.
 pub(super) struct AttemptSummary {
     pub(super) recorded: AnswerDigests,
     pub(super) is_submitted: bool,
     pub(super) differences: Vec<String>,
 }
 
-/// The answers that count, by the records or by the answer sheet.
+/// Digests of the answers that count, taken either from the records or from the answer sheet.
 pub(super) struct AnswerDigests {
     pub(super) has_started: bool,
-    /// One for each of [`POLICIES`].
+    /// One digest for each policy in [`POLICIES`].
     pub(super) digests: [Hash; 2],
-    /// The registers in which devices disagree.
+    /// The items for which devices sent conflicting answers, each with its register.
     pub(super) disputed: Vec<(ItemNo, Register)>,
 }
 
@@ -100,7 +101,7 @@ impl AnswerDigests {
         }
     }
 
-    /// An attempt that no sheet has counts as an empty one.
+    /// Computes the digests from the candidate's answer sheet. An attempt that is on no sheet counts as empty.
     pub(super) fn on_sheet(state: &State, key: AttemptKey) -> Self {
         match state.sheet_attempt(key).filter(|one| !one.is_disputed()) {
             Some(attempt) => Self {
@@ -124,7 +125,8 @@ fn digest_of(responses: &[(ItemNo, Response)]) -> Hash {
     digest::of_responses(responses.iter().map(|(item, response)| (*item, response)))
 }
 
-/// Answers that are kept and do not count by themselves, a sentence for each reason.
+/// Describes the answers that are stored but do not count without a person's decision, with one sentence for each
+/// reason.
 fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
     let aside = attempt.set_aside();
     let after = named(aside.after)
@@ -144,7 +146,7 @@ fn uncounted(attempt: &MergedAttempt) -> impl Iterator<Item = String> {
     [after, before, overtaken].into_iter().flatten()
 }
 
-/// Items as a list; `None` where there are none.
+/// Formats item numbers as a comma-separated list, or returns `None` if there are none.
 pub(super) fn named(items: impl IntoIterator<Item = ItemNo>) -> Option<String> {
     let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     (!items.is_empty()).then(|| items.join(", "))

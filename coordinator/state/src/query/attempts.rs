@@ -1,4 +1,4 @@
-//! The merged attempts, sitting by sitting: all of them or none.
+//! Queries on the merged attempts. A sitting's attempts are either all available or evicted together.
 
 use std::{borrow::Cow, collections::BTreeMap};
 
@@ -20,18 +20,18 @@ use crate::{
     },
 };
 
-/// The attempts of one sitting: as its records say, or as its answer sheets do.
+/// A view of one sitting's attempts, read either from the merged records or from the answer sheets.
 #[derive(Debug, Clone, Copy)]
 pub struct SittingAttempts<'a> {
     sitting: SittingId,
     held: Option<&'a OfSitting>,
     decisions: &'a Decisions,
-    /// In place of `held`.
+    /// If set, attempts are read from this state's answer sheets instead of from `held`.
     sheets: Option<&'a State>,
 }
 
 impl State {
-    /// The attempts of a sitting; `None` while they are evicted.
+    /// Returns a sitting's attempts as merged from its records, or `None` while they are evicted.
     pub fn attempts_of(&self, sitting: SittingId) -> Option<SittingAttempts<'_>> {
         (!self.attempts.is_evicted(sitting)).then_some(SittingAttempts {
             sitting,
@@ -46,7 +46,8 @@ impl State {
         self.attempts.of(sitting).is_some()
     }
 
-    /// The attempts on the answer sheets of a closed sitting. They are the same under either policy, and are never evicted.
+    /// Returns the attempts on a closed sitting's answer sheets. They are the same under either late policy, and are
+    /// available even if the sitting is evicted.
     pub fn attempts_on_sheets(&self, sitting: SittingId) -> SittingAttempts<'_> {
         SittingAttempts {
             sitting,
@@ -56,12 +57,12 @@ impl State {
         }
     }
 
-    /// The items of an attempt on which a person ever decided anything.
+    /// Returns the items of an attempt that have ever had a review decision.
     pub fn decided_items(&self, attempt: AttemptKey) -> impl Iterator<Item = ItemNo> {
         self.decisions.items_of((attempt.sitting, attempt.candidate))
     }
 
-    /// Everybody in a sitting about whose answers a person ever decided anything, in ascending order.
+    /// Returns the candidates of a sitting whose answers have ever had a review decision, in ascending order.
     pub fn decided_candidates(&self, sitting: SittingId) -> Vec<CandidateId> {
         let first = ((sitting, CandidateId(0)), ItemNo(0));
         let last = ((sitting, CandidateId(u32::MAX)), ItemNo(u16::MAX));
@@ -75,7 +76,7 @@ impl State {
         all
     }
 
-    /// The decision that applies to the answers in an item's register.
+    /// Returns the review decision that applies to the answers now in `register`, if any.
     pub fn decision(
         &self,
         attempt: AttemptKey,
@@ -86,18 +87,20 @@ impl State {
             .on(((attempt.sitting, attempt.candidate), item), register)
     }
 
-    /// Every decision that was made on an item of an attempt, also those that count no more, the oldest first.
+    /// Returns all review decisions on an item of an attempt, oldest first, including those that no longer apply.
     pub fn decisions_on(&self, attempt: AttemptKey, item: ItemNo) -> &[ReviewDecision] {
         let key = ((attempt.sitting, attempt.candidate), item);
         self.decisions.items.get(&key).map_or(&[], Vec::as_slice)
     }
 
-    /// How far an attempt is: everything but its answers. Where the sitting is evicted, only what came since.
+    /// Returns an attempt without its answers. If the sitting is evicted, it reflects only the records that arrived
+    /// since.
     pub fn progress(&self, key: AttemptKey) -> Option<Cow<'_, MergedAttempt>> {
         Some(self.attempts.get(key)?.remainder().get())
     }
 
-    /// Grows with each record of a sitting, its original or their reserves. It differs between coordinators: only for caches.
+    /// Returns a counter that grows with each merged record of a sitting, its original or their reserves. It differs
+    /// between coordinators, so use it only to invalidate caches.
     pub fn records_merged(&self, sitting: SittingId) -> u64 {
         let original = self.registry.original_of(sitting);
         let papers = self
@@ -109,7 +112,7 @@ impl State {
             .sum()
     }
 
-    /// The cheapest way to learn how far an attempt is.
+    /// Returns an attempt's milestones, which is the cheapest way to learn its progress.
     pub fn milestones(&self, key: AttemptKey) -> Milestones {
         self.attempts
             .get(key)
@@ -117,7 +120,7 @@ impl State {
             .unwrap_or_default()
     }
 
-    /// When and by whom each hall was last reported ready for a sitting.
+    /// Returns when and by whom each hall was last reported ready for a sitting.
     pub fn ready_halls(&self, original: SittingId) -> BTreeMap<(DistrictId, HallId), &(Instant, String)> {
         let mut halls = BTreeMap::new();
         let loaded = self
@@ -140,7 +143,8 @@ impl State {
         halls
     }
 
-    /// A cursor over a sitting's attempts, to be asked for ascending numbers from `first` on. A walk over the roster then needs no lookups.
+    /// Returns a cursor that looks up attempts in a sitting. Call it with ascending candidate numbers, starting at
+    /// `first` or later. A scan of the roster then needs no search per candidate.
     pub fn progress_from<'a>(
         &'a self,
         sitting: SittingId,
@@ -161,7 +165,8 @@ impl State {
 }
 
 impl<'a> SittingAttempts<'a> {
-    /// Everybody who has an attempt, by number, whether the roster has them or not. With sheets, everybody in the exam.
+    /// Returns the candidates who have an attempt, in ascending order, whether or not they are on the roster. When
+    /// reading answer sheets, returns everybody with a sheet in the exam.
     pub fn candidates(self) -> Vec<CandidateId> {
         if let Some((state, exam)) = self
             .sheets
@@ -172,7 +177,7 @@ impl<'a> SittingAttempts<'a> {
         self.held.into_iter().flat_map(OfSitting::keys).copied().collect()
     }
 
-    /// A candidate's attempt without people's decisions.
+    /// Returns a candidate's attempt, without applying review decisions.
     pub fn get(self, candidate: CandidateId) -> Option<MergedAttempt> {
         let sitting = self.sitting;
         match self.sheets {
@@ -181,8 +186,8 @@ impl<'a> SittingAttempts<'a> {
         }
     }
 
-    /// The same with what counts under a policy alone, and with people's decisions applied: what scoring asks for, at half the cost of the
-    /// whole.
+    /// Returns a candidate's attempt for scoring: only the answers that count under `policy`, with review decisions
+    /// applied. It costs half as much as unpacking the whole attempt.
     pub fn counting(self, candidate: CandidateId, policy: LatePolicy) -> Option<MergedAttempt> {
         let attempt = match self.sheets {
             Some(_) => self.get(candidate)?,
@@ -191,7 +196,8 @@ impl<'a> SittingAttempts<'a> {
         Some(self.decisions.resolve((self.sitting, candidate), attempt, policy))
     }
 
-    /// The answers of [`Self::counting`] on which devices agree, by item. An answer on a sheet has the time 0.
+    /// Returns each item's answer from [`Self::counting`], leaving out items on which devices disagree. An answer from
+    /// a sheet has the time 0.
     pub fn decided(self, candidate: CandidateId, policy: LatePolicy) -> Option<Vec<(ItemNo, Version)>> {
         let sitting = self.sitting;
         let on_sheet = self
@@ -225,7 +231,8 @@ impl<'a> SittingAttempts<'a> {
         Some(decided.collect())
     }
 
-    /// One response of [`Self::counting`], if the attempt has begun.
+    /// Returns the response to one item from [`Self::counting`], or `None` if there is none or the attempt has not
+    /// begun.
     pub fn response(self, candidate: CandidateId, item: ItemNo, policy: LatePolicy) -> Option<Response> {
         if self.sheets.is_some() {
             let attempt = self
@@ -241,7 +248,7 @@ impl<'a> SittingAttempts<'a> {
         register.decided()?.response.clone()
     }
 
-    /// The reasons of the decisions that apply to a candidate's answers under a policy, by item.
+    /// Returns, by item, the reasons of the review decisions that apply to a candidate's answers under `policy`.
     pub fn reasons(self, candidate: CandidateId, policy: LatePolicy) -> BTreeMap<ItemNo, String> {
         let of = (self.sitting, candidate);
         let reason = |item: ItemNo| {
@@ -255,7 +262,7 @@ impl<'a> SittingAttempts<'a> {
         self.decisions.items_of(of).filter_map(reason).collect()
     }
 
-    /// The attempts of these candidates, with what counts under a policy alone.
+    /// Returns [`Self::counting`] for each of `candidates` who has an attempt.
     pub fn counting_of(
         self,
         candidates: &[CandidateId],
@@ -265,7 +272,7 @@ impl<'a> SittingAttempts<'a> {
         candidates.iter().filter_map(attempt).collect()
     }
 
-    /// All of them by candidate, unpacked one after the other.
+    /// Iterates over all attempts in candidate order, unpacking one at a time.
     pub fn iter(self) -> impl Iterator<Item = (CandidateId, MergedAttempt)> + 'a {
         self.candidates()
             .into_iter()

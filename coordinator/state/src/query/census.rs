@@ -1,5 +1,6 @@
-//! Who is expected where in a sitting, and how far they are. Both come as sets of numbers from indexes that are kept up to date, so a
-//! page of the whole state reads no attempt and hardly a registration.
+//! Queries on which candidates are expected where in a sitting, and on their progress. Both are sets of candidate
+//! numbers from indexes that are kept up to date, so an overview of the whole cluster reads no attempts and almost no
+//! registrations.
 
 use std::collections::BTreeMap;
 
@@ -20,16 +21,15 @@ use crate::{
 /// The candidates of one hall in one sitting.
 #[derive(Debug, Clone)]
 pub struct HallRoll {
-    /// The hall's district.
     pub district: DistrictId,
-    /// The default hall holds those who have none.
+    /// The hall. Candidates without a hall are listed under the default `Hall`.
     pub hall: Hall,
-    /// Those whom the sitting is for, or who have begun it.
+    /// The candidates who are expected in the sitting or have begun it.
     pub candidates: RoaringBitmap,
 }
 
 impl HallRoll {
-    /// The halls that have anybody, in the order of each hall's lowest number.
+    /// Builds a roll for each hall that has candidates, ordered by each hall's lowest candidate number.
     pub fn sorted(halls: BTreeMap<(DistrictId, Hall), RoaringBitmap>) -> Vec<Self> {
         let roll = |((district, hall), candidates)| Self {
             district,
@@ -47,7 +47,7 @@ impl HallRoll {
 }
 
 impl State {
-    /// How far the candidates of a sitting and its reserves are.
+    /// Returns the stages that the candidates of a sitting and its reserves have reached.
     pub fn stages(&self, original: SittingId) -> Stages {
         let mut stages = Stages::default();
         for tally in self.tallies(original) {
@@ -56,20 +56,22 @@ impl State {
         stages
     }
 
-    /// The attempts of a sitting and its reserves, by the node at which they began. A node may come once for each paper.
+    /// Returns the tallies of a sitting and its reserves, by the node at which the attempts began. A node may appear
+    /// once for the sitting and once for each reserve.
     pub fn node_tallies(&self, original: SittingId) -> impl Iterator<Item = (NodeId, &NodeTally)> {
         let all = self.tallies(original).flat_map(|tally| &tally.nodes);
         all.map(|(node, tally)| (*node, tally))
     }
 
-    /// The papers of a sitting that are evicted and have no tally. They count as empty until they are loaded.
+    /// Returns which of `original` and its reserves are evicted and have no tally. They count as empty until they are
+    /// loaded.
     pub fn uncounted(&self, original: SittingId) -> impl Iterator<Item = SittingId> {
         let is_missing =
             |id: &SittingId| self.attempts.is_evicted(*id) && !self.attempts.derived.tallies.contains_key(id);
         self.papers_of(original).filter(is_missing)
     }
 
-    /// The same, and those whose tally lacks some late records.
+    /// Returns the sittings of [`Self::uncounted`], plus those whose tally lacks records that arrived late.
     pub fn to_recount(&self, original: SittingId) -> impl Iterator<Item = SittingId> {
         let is_stale = |id: &SittingId| {
             self.attempts
@@ -82,7 +84,7 @@ impl State {
             .chain(self.papers_of(original).filter(is_stale))
     }
 
-    /// Everybody who is on the roster or in an exam, without those who were removed.
+    /// Returns everybody who is on the roster or registered in an exam, except those who were removed.
     pub fn listed_people(&self) -> RoaringBitmap {
         self.registry.cohorts.select(|_| true)
     }
@@ -96,8 +98,9 @@ impl State {
         std::iter::once(original).chain(self.reserves_of(original).map(|reserve| reserve.id))
     }
 
-    /// Everybody whom a sitting is for or who is in `begun`, by the venue of their [place](Self::place_in), whether or not that has its
-    /// own nodes. A sitting by batch has only districts. No set is empty.
+    /// Groups everybody who is expected in a sitting or is in `begun` by the venue of their [place](Self::place_in),
+    /// whether or not the venue has its own nodes. A sitting by batch is grouped only by district. No returned set is
+    /// empty.
     pub fn venue_rolls(&self, original: &Sitting, begun: &RoaringBitmap) -> BTreeMap<Site, RoaringBitmap> {
         let (everybody, moved) = self.expected(original, begun);
         let (exam, cohorts) = (original.exam(), &self.registry.cohorts);
@@ -125,7 +128,8 @@ impl State {
         rolls
     }
 
-    /// The same people by hall. `None` for a sitting by batch, whose halls have no index.
+    /// Groups the candidates of [`Self::venue_rolls`] by hall. Returns `None` for a sitting by batch, whose halls have
+    /// no index.
     pub fn hall_rolls(&self, original: &Sitting, begun: &RoaringBitmap) -> Option<Vec<HallRoll>> {
         let (exam, (everybody, moved)) = (original.exam()?, self.expected(original, begun));
         let mut halls: BTreeMap<_, _> = self
@@ -142,12 +146,13 @@ impl State {
         Some(HallRoll::sorted(halls))
     }
 
-    /// How many of `begun` the present lists do not have in a sitting.
+    /// Counts the candidates in `begun` whom the current lists do not expect in the sitting.
     pub fn begun_without_place(&self, original: &Sitting, begun: &RoaringBitmap) -> u64 {
         begun.difference_len(&self.expected(original, &RoaringBitmap::new()).0)
     }
 
-    /// Those who are expected where their registration says, and the others with their places.
+    /// Returns the sitting's candidates (including `begun`) in two parts: those expected where their registration says,
+    /// and those with a fixed place, each with that place.
     fn expected(
         &self,
         original: &Sitting,
@@ -172,7 +177,7 @@ impl State {
         (everybody, moved)
     }
 
-    /// Reads the rows of those who are in no index, because they were removed. It leaves out numbers that nobody has.
+    /// Looks up the places of candidates who are in no index because they were removed. Unknown numbers are skipped.
     fn registered_places(&self, original: &Sitting, ids: &RoaringBitmap) -> Vec<(CandidateId, Placement)> {
         let place = |id| {
             let one = self.entrant(original.exam(), id)?;

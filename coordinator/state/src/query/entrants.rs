@@ -1,5 +1,6 @@
-//! One view of a candidate for both kinds of list: the roster, whose people sit by batch, and an exam's registrations. Whoever needs a
-//! candidate's district, time, seat or choices for a sitting asks here, with [`protocol::sitting::Sitting::exam`].
+//! A common view of a candidate for both kinds of list: the roster, whose people sit by batch, and an exam's
+//! registrations. To get a candidate's district, extra time, seat or choices for a sitting, call [`State::entrant`]
+//! with [`protocol::sitting::Sitting::exam`].
 
 use protocol::{
     choices::Choices,
@@ -14,22 +15,21 @@ use crate::{
     tables::{cohorts::Group, roster_history::Person},
 };
 
-/// A candidate as one list has them now, or had them until they were removed.
+/// A candidate's entry in the roster or in one exam. For a removed candidate, it is their last entry.
 #[derive(Debug, Clone, Copy)]
 pub struct Entrant<'a> {
     /// The number on the admit card.
     pub id: CandidateId,
-    /// The name as it is shown.
     pub name: &'a str,
-    /// The roll number as it is shown; may be empty.
+    /// The roll number, which may be empty.
     pub roll: &'a str,
-    /// 0 for somebody in an exam who has no district yet.
+    /// The candidate's district, or 0 if they are registered in an exam and have none yet.
     pub district: DistrictId,
-    /// Their batch, or their exam and sitting.
+    /// The candidate's batch, or their exam and sitting.
     pub group: Group<&'a str>,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
-    /// Whether they were taken off this list.
+    /// Whether the candidate was removed from this list.
     pub is_removed: bool,
 }
 
@@ -45,7 +45,7 @@ impl<'a> From<Entrant<'a>> for Person<'a> {
 }
 
 impl State {
-    /// A candidate in an exam or, without one, in the roster.
+    /// Looks up a candidate in `exam`, or in the roster if `exam` is `None`. Removed candidates are found too.
     pub fn entrant(&self, exam: Option<ExamId>, id: CandidateId) -> Option<Entrant<'_>> {
         let Some(exam) = exam else {
             let one = self.roster_entry(id)?;
@@ -72,7 +72,7 @@ impl State {
         })
     }
 
-    /// A candidate in each list that has or had them: the roster first, then their exams from the newest on.
+    /// Returns a candidate's entry in each list that has or had them: the roster first, then their exams, newest first.
     pub fn entrants(&self, id: CandidateId) -> impl Iterator<Item = Entrant<'_>> {
         let exams = self.exams_of(id).iter().rev().copied().map(Some);
         std::iter::once(None)
@@ -80,7 +80,7 @@ impl State {
             .filter_map(move |exam| self.entrant(exam, id))
     }
 
-    /// Their seat in that list, if they have a seat or a hall.
+    /// Returns an entrant's seat, or `None` if they have neither a seat nor a hall.
     pub fn seat_of(&self, one: &Entrant<'_>) -> Option<&Seat> {
         match one.group.exam() {
             Some(exam) => Some(&self.registered(exam, one.id)?.registration.seat)
@@ -89,7 +89,7 @@ impl State {
         }
     }
 
-    /// Their medium and electives in that list.
+    /// Returns an entrant's medium and electives.
     pub fn choices_of(&self, one: &Entrant<'_>) -> &Choices {
         match one.group.exam() {
             Some(exam) => self
@@ -99,7 +99,7 @@ impl State {
         }
     }
 
-    /// Their needs beside extra time in that list.
+    /// Returns an entrant's accessibility needs, other than extra time.
     pub fn needs_of(&self, one: &Entrant<'_>) -> Needs {
         let needs = match one.group.exam() {
             Some(exam) => self.registered(exam, one.id).map(|row| &row.registration.needs),

@@ -1,4 +1,4 @@
-//! Which exams candidates have begun, and who must therefore stay in their district for now.
+//! Queries on which sittings candidates have begun, and on who therefore cannot change district yet.
 
 use std::borrow::Cow;
 
@@ -24,7 +24,8 @@ fn is_over(attempt: &MergedAttempt, now: Instant) -> bool {
 }
 
 impl State {
-    /// The exams that a candidate has begun and not ended, as far as the centre has heard.
+    /// Returns a candidate's attempts that have begun and not ended, according to the records that the centre has
+    /// received.
     pub fn open_exams(
         &self,
         candidate: CandidateId,
@@ -34,7 +35,8 @@ impl State {
         begun.filter(move |(_, attempt)| !is_over(attempt, now))
     }
 
-    /// The exams that a candidate has begun, as far as the centre has heard.
+    /// Returns the attempts that a candidate has begun in loaded sittings, according to the records that the centre has
+    /// received.
     pub fn begun(&self, candidate: CandidateId) -> impl Iterator<Item = (&Sitting, Cow<'_, MergedAttempt>)> {
         self.attempts.loaded().filter_map(move |id| {
             let sitting = self.sitting(id)?;
@@ -47,7 +49,8 @@ impl State {
         })
     }
 
-    /// The sitting for which a candidate must stay where they are: they sit it, or could begin it anew as `then`.
+    /// Returns the sitting by batch that blocks a candidate's move, where `then` is their roster entry after the move.
+    /// A begun sitting blocks it while the attempt is open, or while they could begin it again in the new district.
     pub fn held_by(&self, then: &Candidate, now: Instant) -> Option<&Sitting> {
         let mut begun = self
             .begun(then.id)
@@ -62,32 +65,33 @@ impl State {
         held.map(|(sitting, _)| sitting)
     }
 
-    /// A candidate's needs beside extra time, if they have any.
+    /// Returns a candidate's accessibility needs other than extra time, if they have any.
     pub fn needs(&self, candidate: CandidateId) -> Option<&Needs> {
         self.registry.needs.get(&candidate)
     }
 
-    /// A candidate's seat in the district that they are in, were removed from, or wait to move to.
+    /// Returns a candidate's seat in `district`, which may be their current district, the one they were removed from,
+    /// or the one they are waiting to move to.
     pub fn seat(&self, candidate: CandidateId, district: DistrictId) -> Option<&Seat> {
         self.registry.seats.get(&(candidate, district))
     }
 
-    /// A candidate's medium and electives, also after a removal.
+    /// Returns a candidate's medium and electives, which are kept after a removal.
     pub fn choices(&self, candidate: CandidateId) -> &Choices {
         self.registry.choices.get(&candidate).unwrap_or(Choices::NONE)
     }
 
-    /// `None` if everybody gets the whole paper.
+    /// Returns a paper's elective items, or `None` if everybody gets the whole paper.
     pub fn electives(&self, paper: PaperRef) -> Option<&ElectiveItems> {
         self.registry.electives.get(&self.paper(paper)?.blob)
     }
 
-    /// Where a candidate will be registered when their exam is over.
+    /// Returns the district to which a candidate will move when their exam is over.
     pub fn waiting_move(&self, candidate: CandidateId) -> Option<DistrictId> {
         self.registry.moves.get(&candidate).map(|row| row.to)
     }
 
-    /// Candidates whose change of district need not wait any more, as they will be registered.
+    /// Returns the candidates whose deferred move can now be made, each with their new district filled in.
     pub fn due_moves(&self, now: Instant) -> Vec<Candidate> {
         let waiting = self.registry.moves.iter().filter_map(|(candidate, row)| {
             Some(Candidate {

@@ -1,7 +1,8 @@
-//! The feed of a site: which documents it must have, each with a revision, so that a node goes on after the last one it stored.
+//! Builds a site's feed: the documents that its nodes must have. Each document has a revision, so that a node can
+//! resume after the last one that it stored.
 //!
-//! No two documents of a district's own site share a revision, because the oldest nodes rely on that. A venue gets the sittings and
-//! papers of an exam at the revision of its first candidate there.
+//! No two documents of a district's own site share a revision, because the oldest node versions rely on that. A venue
+//! gets an exam's sittings and papers at the revision at which the exam got its first candidate there.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,11 +27,11 @@ use crate::{
 };
 
 impl State {
-    /// The documents of a site newer than `after`, oldest first: `max`, and those that share the last one's revision. None for an
-    /// unknown district.
+    /// Returns a site's documents with a revision after `after`, oldest first. It returns at most `max`, plus any that
+    /// share the last one's revision. The result is empty for an unknown district.
     pub fn feed(&self, audience: impl Into<Audience>, after: Revision, max: usize) -> Vec<FeedEntry> {
         let audience = audience.into();
-        // Every node asks after every delivery.
+        // Fast path: every node requests the feed after every delivery.
         if after >= self.revision() {
             return Vec::new();
         }
@@ -48,10 +49,12 @@ impl State {
             .collect()
     }
 
-    /// The roster pages that a node need not be asked about, because reading those of all years at each connection would take minutes.
+    /// Returns the roster and registration pages whose contents need not be compared with a node's copies in `held`.
+    /// Reading the pages of all years at each connection would take minutes.
     ///
-    /// After a restore, one revision can stand for two contents. But a node that holds a sitting exactly as it is here, with its random
-    /// secret, had this centre's history then. If that sitting closed before `before`, older pages are compared by their revisions alone.
+    /// After a restore, one revision can refer to two different contents. But if the node has an identical copy of a
+    /// sitting, including its random secret, it shared this centre's history up to that sitting. If that sitting closed
+    /// before `before`, older pages are compared by revision alone.
     pub fn settled_pages(
         &self,
         site: impl Into<Site>,
@@ -89,17 +92,18 @@ impl State {
             .collect()
     }
 
-    /// The feed's latest revision. A node that has every document up to it has all there is.
+    /// Returns the feed's latest revision. A node that has every document up to it is up to date.
     pub fn revision(&self) -> Revision {
         self.registry.counters().revision
     }
 
-    /// Which documents a site has, and since when. Building them comes after, only for those that are asked for.
+    /// Lists the revision and key of each document in a site's feed. It builds no documents: [`Self::document`] does
+    /// that on demand.
     pub fn feed_index(&self, site: impl Into<Site>) -> Vec<(Revision, DocumentKey)> {
         self.feed_index_without(site.into(), &Retired::default())
     }
 
-    /// The same without the documents that `retired` covers.
+    /// Like [`Self::feed_index`], but without the documents that `retired` covers.
     pub(crate) fn feed_index_without(&self, site: Site, retired: &Retired) -> Vec<(Revision, DocumentKey)> {
         let registry = &self.registry;
         let (district, own) = (site.district, registry.site_revisions(site));
@@ -165,7 +169,8 @@ impl State {
         })
     }
 
-    /// A site's sittings with their changes and gates, and each paper with the earliest sitting that needs it.
+    /// Lists the documents of a site's sittings, amendments and gates. Each paper's documents are listed once, with the
+    /// earliest sitting that needs them.
     fn sitting_documents(&self, site: Site, retired: &Retired) -> Vec<(Revision, DocumentKey)> {
         let (registry, mut index, mut papers) = (&self.registry, Vec::new(), BTreeSet::new());
         for (row, since) in self.sittings_at(site) {
@@ -226,13 +231,14 @@ impl State {
         index
     }
 
-    /// The sittings that a site gets, each with the revision before which it did not.
+    /// Returns the sittings in a site's feed, each with the revision from which the site has it.
     pub(crate) fn sittings_at(&self, site: Site) -> impl Iterator<Item = (&SittingRow, Revision)> {
         let all = self.registry.sittings_in(site.district);
         all.filter_map(move |row| Some((row, self.has_sitting_since(site, &row.sitting)?)))
     }
 
-    /// For a sitting of the site's district. A venue gets only the exams in which it has or had candidates.
+    /// Returns the revision from which `site` has `sitting`, which must be a sitting of the site's district. Returns
+    /// `None` if the site is a venue that has never had candidates in the sitting's exam.
     pub(crate) fn has_sitting_since(&self, site: Site, sitting: &Sitting) -> Option<Revision> {
         match site.venue {
             Some(_) => self.has_exam_since(site, sitting.exam()?),
@@ -240,7 +246,7 @@ impl State {
         }
     }
 
-    /// Builds one document of [`Self::feed_index`]; `None` if what it tells of does not exist.
+    /// Builds one document of [`Self::feed_index`], or returns `None` if its subject does not exist.
     pub fn document(&self, site: impl Into<Site>, key: DocumentKey) -> Option<Document> {
         let (registry, site) = (&self.registry, site.into());
         let district = site.district;
@@ -264,7 +270,7 @@ impl State {
             }
             DocumentKey::Lock(exam) => Document::Lock(self.exam_lock(site, exam)?),
             DocumentKey::Edition(named) => Document::Edition(self.edition_notice(district, named)?),
-            // Only `document_for` knows who may get it.
+            // Only `document_for` builds this document, because it depends on the audience.
             DocumentKey::Retired => return None,
             DocumentKey::HallCodes => Document::HallCodes(self.hall_codes(district)?),
             DocumentKey::Needs(page) => Document::Needs(registry.needs_page(district, page)),
@@ -295,7 +301,8 @@ impl State {
         })
     }
 
-    /// Like an exam's title, they go to every district: any one node can then tell a restored centre of a closing.
+    /// Lists the notices of signed editions. Like an exam's title, they go to every district, so that any single node
+    /// can inform a restored centre of a closing.
     fn edition_documents(&self) -> impl Iterator<Item = (Revision, DocumentKey)> {
         self.all_editions().filter_map(|(exam, row)| match &row.stage {
             Stage::Signed(signature, revision) => {
@@ -322,12 +329,13 @@ impl State {
         })
     }
 
-    /// All nodes that have joined and not left, and the coordinators that are there.
+    /// Returns the directory of all joined nodes and all coordinators, except removed ones.
     pub fn directory(&self) -> Directory {
         self.directory_of(self.nodes())
     }
 
-    /// The same as a site's nodes get it. Until sites have their own keys, older coordinators may send them the whole.
+    /// Returns the directory in a site's feed, which lists only the site's own nodes. Until sites have their own keys
+    /// it lists all nodes, because older coordinators may send the whole directory.
     fn directory_at(&self, site: Site) -> Directory {
         if self.has_site_keys() {
             self.directory_of(self.nodes_at(site))

@@ -1,4 +1,5 @@
-//! How near the state is to the bounds that years of use reach, so that a person hears of it long before anything is refused.
+//! Reports how close the state is to its lifetime limits, so that operators are warned long before a command is
+//! rejected.
 
 use protocol::ids::NodeId;
 
@@ -7,21 +8,19 @@ use crate::{
     state::State,
 };
 
-/// From how many hundredths of a bound on it is near.
+/// The percentage of a limit at which it counts as nearly full.
 const NEAR_PERCENT: u64 = 80;
 
 const MEBIBYTE: u64 = 1024 * 1024;
 
-/// Something that only grows, and its bound.
+/// The usage of one lifetime limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Fill {
-    /// What is counted, in the plural.
+    /// The plural name of the counted things.
     pub what: &'static str,
-    /// Whose they are, where each node has a bound of its own.
+    /// The node that the count belongs to, if the limit applies to each node separately.
     pub node: Option<NodeId>,
-    /// How many there are.
     pub count: u64,
-    /// How many there may be.
     pub max: u64,
 }
 
@@ -37,7 +36,7 @@ impl Fill {
 }
 
 impl State {
-    /// The bounds of the whole cluster, and how much of each is used.
+    /// Returns the usage of each cluster-wide limit.
     pub fn fills(&self) -> impl Iterator<Item = Fill> {
         let (registry, capacity) = (&self.registry, self.registry.capacity());
         let sealed: u64 = self.blobs.heads.values().map(|head| u64::from(head.total)).sum();
@@ -75,7 +74,7 @@ impl State {
         .map(|(what, count, max)| Fill::new(what, None, count, max))
     }
 
-    /// What is near its bound, in the cluster or at one node.
+    /// Returns the limits, cluster-wide or of one node, whose usage has reached 80%.
     pub fn nearly_full(&self) -> Vec<Fill> {
         let registry = &self.registry;
         let serving = registry

@@ -1,4 +1,4 @@
-//! The nodes' logs: what is held of each, and what stands against it.
+//! Queries on the nodes' logs: how much of each the centre stores, and the evidence of tampering.
 
 use protocol::{
     checkpoint::SignedCheckpoint,
@@ -12,28 +12,28 @@ use crate::{
     tables::ledger::{Folded, Fork},
 };
 
-/// What the centre holds of a log.
+/// Statistics of the centre's copy of one log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct LogCounts {
-    /// The last sequence that is held, and its frame's hash.
+    /// The last stored sequence, and the hash of its frame.
     pub watermark: Watermark,
-    /// In how many frames.
+    /// The number of stored frames.
     pub frames: u64,
-    /// Answers among the records.
+    /// The number of records that are answers.
     pub answered: u64,
-    /// Records that cannot be read.
+    /// The number of records that this version cannot decode.
     pub unreadable: u64,
-    /// Frames of another history that are kept as evidence.
+    /// The number of forked frames that are kept as evidence.
     pub forks: u64,
 }
 
 impl State {
-    /// How far a log is held; zero for an unknown one.
+    /// Returns how far the centre stores a log. The watermark of an unknown log is zero.
     pub fn watermark(&self, log: &LogId) -> Watermark {
         self.ledger.watermark(log)
     }
 
-    /// All logs with how far they are held.
+    /// Returns all logs with their watermarks.
     pub fn watermarks(&self) -> impl Iterator<Item = (LogId, Watermark)> {
         self.ledger
             .watermarks
@@ -41,7 +41,7 @@ impl State {
             .map(|(log, watermark)| (*log, *watermark))
     }
 
-    /// The logs of one node.
+    /// Returns one node's logs with their watermarks.
     pub fn logs_of(&self, node: NodeId) -> impl Iterator<Item = (LogId, Watermark)> {
         let [first, last] = [0, u64::MAX].map(|incarnation| LogId {
             node,
@@ -51,20 +51,20 @@ impl State {
         logs.map(|(log, watermark)| (*log, *watermark))
     }
 
-    /// The logs with records of a sitting, or with unreadable ones, which may be of any.
+    /// Returns the logs that have records of a sitting. Logs with unreadable records are included, because those may
+    /// belong to any sitting.
     pub fn logs_of_sitting(&self, sitting: SittingId) -> impl Iterator<Item = LogId> {
         let logs = self.ledger.folded.iter();
         logs.filter(move |(_, held)| held.unreadable() > 0 || held.sittings().any(|of| of == sitting))
             .map(|(log, _)| *log)
     }
 
-    /// The known sittings that a log has records of.
+    /// Returns the existing sittings of which a log has records.
     pub fn sittings_in_log(&self, log: &LogId) -> impl Iterator<Item = SittingId> {
         let all = self.ledger.folded.get(log).into_iter().flat_map(Folded::sittings);
         all.filter(|id| self.sitting(*id).is_some())
     }
 
-    /// What is held of a log.
     pub fn log_counts(&self, log: &LogId) -> LogCounts {
         let folded = self.ledger.folded.get(log);
         LogCounts {
@@ -76,23 +76,24 @@ impl State {
         }
     }
 
-    /// What nodes last signed as the ends of their logs, by log.
+    /// Returns the latest signed head of each log.
     pub fn signed_heads(&self) -> impl Iterator<Item = (LogId, &SignedCheckpoint)> {
         self.evidence.heads.iter().map(|(log, signed)| (*log, signed))
     }
 
-    /// The latest head of a log that its node signed and that was noted.
+    /// Returns the latest head that a log's node signed and the centre accepted.
     pub fn signed_head(&self, log: &LogId) -> Option<&SignedCheckpoint> {
         self.evidence.heads.get(log)
     }
 
-    /// Whether the log is held up to this mark's sequence and no frame of it ends as the mark says. Where [`Self::is_evicted_at`] says that
-    /// the frame is evicted, only its bytes can tell.
+    /// Returns whether `mark` contradicts the stored log: the log reaches the mark's sequence, but no frame ends there
+    /// with the mark's hash. If [`Self::is_evicted_at`] reports the frame as evicted, the result is unreliable, and the
+    /// caller must check the frame on disk.
     pub fn contradicts(&self, log: &LogId, mark: Watermark) -> bool {
         self.ledger.contradicts(log, mark)
     }
 
-    /// The evidence against a log.
+    /// Returns the forked frames of a log that are kept as evidence.
     pub fn forks(&self, log: LogId) -> impl Iterator<Item = &Fork> {
         self.ledger.forks_of(log)
     }

@@ -1,4 +1,4 @@
-//! Marks that people gave.
+//! Queries on the marks given in manual marking.
 
 use protocol::ids::{ItemNo, SittingId};
 
@@ -9,12 +9,12 @@ use crate::{
 };
 
 impl State {
-    /// The marks of a script; `None` before the first.
+    /// Returns a script's marks, or `None` if it has not been marked.
     pub fn script_marks(&self, sitting: SittingId, item: ItemNo, script: ScriptId) -> Option<&ScriptMarks> {
         self.marks.scripts.get(&((sitting, item), script))
     }
 
-    /// The marks of a script that count no more, in the order of their withdrawal.
+    /// Returns a script's withdrawn marks, in the order of their withdrawal.
     pub fn withdrawn_marks(&self, sitting: SittingId, item: ItemNo, script: ScriptId) -> &[WithdrawnMark] {
         let held = self.marks.withdrawn.get(&((sitting, item), script));
         held.map_or(&[], Vec::as_slice)
@@ -29,7 +29,7 @@ impl State {
         self.marks.of((sitting, item))
     }
 
-    /// The marked scripts of a sitting from this one on, by item and id: to go through them in pages.
+    /// Returns a sitting's marked scripts from (`item`, `script`) onwards, ordered by item and id, for pagination.
     pub fn marked_scripts_from(
         &self,
         sitting: SittingId,
@@ -42,7 +42,7 @@ impl State {
         rows.map(|(((_, item), script), row)| (*item, *script, row))
     }
 
-    /// How far two markers may differ for an item, as it is stored; `None` when it was never said.
+    /// Returns how far two markers may differ on an item, as a decimal text, or `None` if no tolerance was set.
     pub fn tolerance(&self, sitting: SittingId, item: ItemNo) -> Option<&str> {
         let held = self.marks.tolerances.get(&(sitting, item))?;
         Some(&held.marks)

@@ -1,4 +1,4 @@
-//! Papers, and what officers decided about them.
+//! Queries on papers, and on officers' decisions about them.
 
 use protocol::{
     ids::{KeyVersion, PaperId, PaperRef},
@@ -14,12 +14,12 @@ use crate::{
 };
 
 impl State {
-    /// What the next publication of this paper (or of a new one) will be called: what a paper is sealed as.
+    /// Returns the number and version that the next publication of `paper` will get, or of a new paper if `None`. The
+    /// paper must be sealed under that reference.
     pub fn next_paper(&self, paper: Option<PaperId>) -> Result<PaperRef, Rejection> {
         self.registry.next_paper(paper)
     }
 
-    /// The published paper of exactly this version, if there is one.
     pub fn paper(&self, paper: PaperRef) -> Option<&PaperRow> {
         self.registry.papers.get(&paper)
     }
@@ -29,53 +29,52 @@ impl State {
         self.registry.papers.iter().map(|(paper, row)| (*paper, row))
     }
 
-    /// A version of a paper's answer key.
     pub fn answer_key(&self, paper: PaperRef, version: KeyVersion) -> Option<&AnswerKeyRow> {
         self.registry.answer_keys.get(&(paper, version))
     }
 
-    /// Whether a paper's key was given out.
     pub fn is_released(&self, paper: PaperRef) -> bool {
         self.registry.releases.contains(&paper)
     }
 
-    /// When a paper's key went to the nodes.
+    /// Returns when a paper's key was released to the nodes.
     pub fn released_at(&self, paper: PaperRef) -> Option<Instant> {
         Some(self.registry.releases.get(&paper)?.at)
     }
 
-    /// All officers, those that were removed included.
+    /// Returns all officers, including removed ones.
     pub fn officers(&self) -> impl Iterator<Item = &OfficerRow> {
         self.registry.consent.officers.values()
     }
 
-    /// Approvals that wait for a second officer.
+    /// Returns the stored first approvals that await a second officer, including any that have lapsed.
     pub fn approvals(&self) -> impl Iterator<Item = &ApprovalRow> {
         self.registry.consent.approvals.values()
     }
 
-    /// Who decided that a paper may be released; `None` where nobody did.
+    /// Returns who authorised a paper's release, or `None` if nobody has.
     pub fn authorised(&self, paper: PaperRef) -> Option<&AuthorisedRow> {
         self.registry.consent.authorised.get(&paper)
     }
 
-    /// When a paper is released by itself.
+    /// Returns a paper's scheduled release, if it has one.
     pub fn schedule(&self, paper: PaperRef) -> Option<&ScheduleRow> {
         self.registry.consent.schedules.get(&paper)
     }
 
-    /// Why a paper must not be sat any more.
+    /// Returns a paper's withdrawal and its reason, if it was withdrawn.
     pub fn withdrawal(&self, paper: PaperRef) -> Option<&WithdrawalRow> {
         self.registry.consent.withdrawals.get(&paper)
     }
 
-    /// Whether any paper was withdrawn. Coordinators of level 0 stop at the commands that look past the
-    /// sittings of such papers, so these are given only then.
+    /// Whether any paper was withdrawn. Only then are `PlanPastWithdrawn` and `EnrolPastWithdrawn` needed, which would
+    /// stop a coordinator of level 0.
     pub fn has_withdrawals(&self) -> bool {
         self.registry.consent.withdrawals.iter().next().is_some()
     }
 
-    /// Papers whose key is to be given out now and was not.
+    /// Returns the papers that are authorised or scheduled for release by `now`, and are neither released nor
+    /// withdrawn.
     pub fn due_releases(&self, now: Instant) -> Vec<PaperRef> {
         let consent = &self.registry.consent;
         let scheduled = consent.schedules.iter().filter(|(_, row)| row.at <= now);

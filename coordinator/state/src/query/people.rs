@@ -1,4 +1,4 @@
-//! Who the candidates of a sitting are. For a sitting that is past, later rosters do not change that.
+//! Queries on who the candidates of a sitting are. Later roster changes do not affect a past sitting.
 
 use protocol::{
     ids::{AttemptKey, CandidateId, SittingId},
@@ -18,29 +18,31 @@ use crate::{
 };
 
 impl State {
-    /// The sittings that have closed or were scored. A roster change no longer reaches them.
+    /// Returns the sittings that have closed or were scored. Roster changes no longer affect them.
     pub fn past_sittings(&self, now: Instant) -> impl Iterator<Item = &Sitting> {
         self.sittings()
             .filter(move |sitting| self.last_close(sitting) < now || self.scores.has_any(sitting.id))
     }
 
-    /// The removal of a candidate whom no later roster has registered again.
+    /// Returns a candidate's removal, unless they have since been registered again.
     pub fn removal(&self, candidate: CandidateId) -> Option<&Removal> {
         self.removals.current(candidate)
     }
 
-    /// Who has this number in the roster, or had it until they were removed.
+    /// Returns the roster entry with this number or, if the candidate was removed, their last entry.
     pub fn roster_entry(&self, candidate: CandidateId) -> Option<&Candidate> {
         self.candidate(candidate)
             .or_else(|| Some(&self.removal(candidate)?.candidate))
     }
 
-    /// Every number that has [`Self::entrants`], in ascending order. Looking them all up loads the rosters of all years.
+    /// Returns every candidate number that has [`Self::entrants`], in ascending order. Looking them all up loads the
+    /// rosters of all years.
     pub fn candidate_ids(&self) -> Vec<CandidateId> {
         self.candidate_ids_since(Instant(i64::MIN))
     }
 
-    /// The same without the batches and exams that had a sitting of their own, and none that closes after `since`.
+    /// Like [`Self::candidate_ids`], but leaves out finished batches and exams: those that had a sitting of their own
+    /// and have none that closes at or after `since`.
     pub fn candidate_ids_since(&self, since: Instant) -> Vec<CandidateId> {
         let is_over = |sitting: &&Sitting| self.last_close(sitting) < since;
         let all: (Vec<_>, Vec<_>) = self.sittings().partition(is_over);
@@ -61,15 +63,15 @@ impl State {
         ids.into_iter().map(CandidateId).collect()
     }
 
-    /// Those of [`Self::candidate_ids`] who may have a part in these sittings or their reserves: they are or were of the districts and
-    /// batch, or have an attempt that is in memory.
+    /// Returns the subset of [`Self::candidate_ids`] who may be involved in these sittings or their reserves. They
+    /// belong or belonged to a sitting's districts and batch, or have an attempt in memory.
     pub fn candidates_of(&self, sittings: impl IntoIterator<Item = SittingId>) -> Vec<CandidateId> {
         let mut ids = RoaringBitmap::new();
         let with_reserves = |id| self.sitting(id).into_iter().chain(self.reserves_of(id));
         for sitting in sittings.into_iter().flat_map(with_reserves) {
             ids |= self.ever_in_cohorts_of(sitting);
             let exam = sitting.exam();
-            // A closed sitting's attempts are evicted, and somebody who was removed may have one.
+            // A closed sitting's attempts may be evicted, so look for removed candidates on its answer sheets.
             if exam.is_some() && self.is_closed(sitting.id) {
                 let removed = self.removed_from_exams().into_iter();
                 ids.extend(removed.filter(|id| {
@@ -109,7 +111,7 @@ impl State {
         ids
     }
 
-    /// Who has this number in a sitting and its results.
+    /// Returns the person who has this candidate number in a sitting and its results.
     pub fn person(&self, sitting: SittingId, candidate: CandidateId) -> Option<Person<'_>> {
         Some(match self.sitting(sitting).and_then(Sitting::exam) {
             None => self.roster_history.person(sitting, self.roster_entry(candidate)?),
@@ -119,12 +121,12 @@ impl State {
         })
     }
 
-    /// Whether somebody corrected how the results of a sitting name this candidate.
+    /// Whether a candidate's name or roll number was corrected in a sitting's results.
     pub fn is_name_corrected(&self, sitting: SittingId, candidate: CandidateId) -> bool {
         self.roster_history.corrections.contains(&(sitting, candidate))
     }
 
-    /// The same as [`Self::person`], if the sitting is or was for them.
+    /// Like [`Self::person`], but returns `None` unless the sitting admits or admitted the candidate.
     pub fn rostered_person(&self, sitting: &Sitting, candidate: CandidateId) -> Option<Person<'_>> {
         self.person(sitting.id, candidate).filter(|person| {
             let terms = self.terms_for(sitting, candidate, person.district);
@@ -141,7 +143,7 @@ impl State {
         })
     }
 
-    /// Everybody whom a sitting is or was for, by number.
+    /// Returns everybody whom a sitting admits or admitted, in ascending order.
     pub fn rostered_people(&self, sitting: &Sitting) -> impl Iterator<Item = (CandidateId, Person<'_>)> {
         let ids = self.ever_in_cohorts_of(sitting).into_iter().map(CandidateId);
         ids.filter_map(|id| Some((id, self.rostered_person(sitting, id)?)))

@@ -1,4 +1,4 @@
-//! Raising alarms, each kept once by its kind and log.
+//! Raises alarms. Alarms of the same kind about the same log share one row, which counts them.
 
 use protocol::{ids::LogId, time::Instant};
 
@@ -37,7 +37,8 @@ impl State {
     }
 }
 
-/// Raises an alarm; `next` is the number of a new one.
+/// Stores `alarm`, or merges it into the stored alarm of the same kind and log. `next` is its row number if it is new.
+/// Beyond [`ALARMS_MAX`], the least recently raised alarm is dropped.
 fn raise(alarms: &mut Table<Number, Alarm>, next: u64, alarm: Alarm, changes: &mut Changes) {
     let held = alarms
         .iter()
@@ -54,7 +55,7 @@ fn raise(alarms: &mut Table<Number, Alarm>, next: u64, alarm: Alarm, changes: &m
         }
         None => (Number(next), alarm),
     };
-    // Told at 1, 2, 4, 8...: what repeats must not flood the log.
+    // Report only the 1st, 2nd, 4th, 8th... occurrence, so that a repeating alarm does not flood the server's log.
     if raised.count.is_power_of_two() {
         changes.alarms.push(raised.clone());
     }

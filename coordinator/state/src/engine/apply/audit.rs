@@ -1,7 +1,8 @@
-//! Makes a command's entry in the audit log. Its [`values`] are read before and after it is applied, and those that differ are entered.
+//! Writes a command's entry in the audit log. The [`values`] that the command may overwrite are read before and after
+//! it is applied, and the entry lists those that changed.
 //!
-//! Every coordinator must write the same entry, or their hash chains part. So a change of wording takes a new level, and a golden test
-//! holds the chain of all commands.
+//! Every coordinator must write the same entry, or their hash chains diverge. A change of wording therefore needs a new
+//! level. A golden test pins the hash chain over all commands.
 
 mod subject;
 mod values;
@@ -19,27 +20,27 @@ use crate::{
     tables::registry::ApprovalRow,
 };
 
-/// What must be read before a command is applied.
+/// The parts of an audit entry that must be read before the command is applied.
 pub(super) struct Draft {
-    /// The act that the command asks for, approves or rejects.
+    /// The act that the command requests, approves or rejects, if any.
     act: Option<Act>,
-    /// The officer who asked for it before.
+    /// The officer who gave the act its first approval, if a request was already waiting.
     pub(super) asked_by: Option<String>,
     before: Values,
 }
 
 impl State {
-    /// What a command is about, as far as that does not depend on its outcome.
+    /// Describes a command's subject for the audit log, without the details that depend on its outcome.
     pub(crate) fn audit_subject(&self, command: &Command) -> String {
         subject::of(self, command, &Outcome::Done)
     }
 
-    /// The present values of what a command may overwrite.
+    /// Returns the current values of the fields that `command` may overwrite.
     pub(crate) fn audit_values(&self, command: &Command) -> Values {
         values::of(self, command, None)
     }
 
-    /// `None` for a command that is not audited.
+    /// Begins the audit entry of a command that is about to be applied. Returns `None` if the command is not audited.
     pub(super) fn draft_audit_entry(&self, stamped: &Stamped) -> Option<Draft> {
         let (command, consent) = (&stamped.command, &self.registry.consent);
         if !command.spec().is_audited {

@@ -1,5 +1,5 @@
-//! Taking frames: check the hash, the node, the chain and the continuity; merge; advance the watermark. All in one
-//! command, so that a watermark never says more than what was merged.
+//! Applies delivered frames: checks the hash, the node and that the frame continues its log, merges the records, and
+//! advances the log's watermark. One command does all of this, so a watermark is never ahead of the merged records.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +24,7 @@ use crate::{
     subjects::{cases, deliveries::Activity},
 };
 
-/// Who brought frames, and when.
+/// The sender of a delivery of frames, and the time of the delivery.
 #[derive(Clone, Copy)]
 pub(super) struct Courier<'a> {
     pub(super) at: Instant,
@@ -49,7 +49,7 @@ impl State {
         for bytes in frames {
             match Frame::parse(bytes.clone()) {
                 Ok(frame) => {
-                    // After a refused frame nothing of its log can follow.
+                    // Once a frame is refused, skip the remaining frames of its log.
                     if !matches!(logs.get(&frame.log()), Some(Err(_))) {
                         let result = self.take(&frame, bringer, changes);
                         logs.insert(frame.log(), result);
@@ -62,7 +62,7 @@ impl State {
                 Err(error) => damaged.push(error.to_string()),
             }
         }
-        // Once for all frames of a log, also where a later one was refused.
+        // Write each log's watermark once for all its accepted frames, even if a later frame was refused.
         let advanced: BTreeSet<LogId> = changes.frames.iter().map(Frame::log).collect();
         for log in advanced {
             self.ledger.watermarks.write(changes, &log);

@@ -1,4 +1,5 @@
-//! How far nodes say that their logs go, signed. A head never goes back: one that does is alarmed and the earlier one stands.
+//! Records the signed heads (latest positions) that nodes report for their logs. A head never moves backwards: such a
+//! report raises an alarm, and the stored head remains.
 
 use protocol::{checkpoint::SignedCheckpoint, ids::LogId, time::Instant};
 
@@ -11,8 +12,8 @@ use crate::{
 };
 
 impl State {
-    /// Keeps a later head; raises an alarm for one that contradicts what is known. A word that was given earlier than the
-    /// one that is kept came by a slower way and says nothing new.
+    /// Stores a newer signed head, or raises an alarm if it contradicts the stored head or the delivered frames. A head
+    /// that was signed before the stored one was merely delayed, and is ignored.
     pub(super) fn note_head(
         &mut self,
         signed: &SignedCheckpoint,

@@ -1,4 +1,4 @@
-//! Marks that people give: only to items that the sitting has.
+//! Applies the commands of manual marking, after checking that the sitting's paper has the item.
 
 use protocol::ids::{ItemNo, SittingId};
 
@@ -55,7 +55,7 @@ impl State {
                 let of = self.known_item(*sitting, *item)?;
                 self.marks.tolerate(of, tolerance, changes)
             }
-            // `decide` lists every command.
+            // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
     }

@@ -1,4 +1,4 @@
-//! Sealed papers and their keys.
+//! Applies the commands that upload, publish and release sealed papers and correct their answer keys.
 
 use crate::{
     model::{
@@ -60,7 +60,7 @@ impl State {
                 .registry
                 .correct_key(*paper, wrapped_answer_key, stamped.at, changes),
             Command::Release { paper, key } => self.registry.release_paper(*paper, *key, stamped.at, changes),
-            // `decide` lists every command.
+            // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
     }

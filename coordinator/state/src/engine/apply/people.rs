@@ -1,4 +1,4 @@
-//! Officers' approvals, signing in and out, and what staff on duty record.
+//! Applies officers' approvals, sign-ins and sign-outs, and the records of staff on duty.
 
 use crate::{
     model::{
@@ -39,7 +39,7 @@ impl State {
                 self.duty.backups.put(changes, *id, *made);
                 Ok(Outcome::Done)
             }
-            // `decide` lists every command.
+            // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
     }

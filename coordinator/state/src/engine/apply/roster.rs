@@ -1,4 +1,4 @@
-//! Roster changes, and what past sittings keep of the roster before them.
+//! Applies changes to the roster, and saves the overwritten entries for past sittings.
 
 use protocol::{ids::CandidateId, roster::Candidate};
 
@@ -24,7 +24,8 @@ impl State {
     ) -> Result<Outcome, Rejection> {
         match &stamped.command {
             Command::ImportCandidates { candidates } => {
-                // The leader proposes this for moves that were due. One that crosses a removal must not undo it.
+                // The leader proposes this command for moves that have become due. If it races with a candidate's
+                // removal, it must not undo the removal.
                 let mut candidates = candidates.clone();
                 candidates.retain(|one| self.removal(one.id).is_none());
                 self.enrol(&candidates, None, stamped, changes)
@@ -41,12 +42,12 @@ impl State {
             Command::SetNeeds { candidates } => self.registry.set_needs(candidates, changes),
             Command::SetChoices(choices) => self.registry.set_choices(choices, changes),
             Command::SetSeats(seats) => self.registry.set_seats(seats, changes),
-            // `decide` lists every command.
+            // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
     }
 
-    /// Without a `rule`, overlapping sittings are not looked for.
+    /// Adds or updates `candidates` in the roster. If `rule` is `None`, it does not check for overlapping sittings.
     fn enrol(
         &mut self,
         candidates: &[Candidate],
@@ -69,7 +70,7 @@ impl State {
         Ok(outcome)
     }
 
-    /// Why enrolling this candidate alone would be rejected now.
+    /// Checks whether enrolling only this candidate would be accepted now. Changes nothing.
     pub fn check_enrolment(&self, candidate: &Candidate) -> Result<(), Rejection> {
         // Level 0 lacks `EnrolPastWithdrawn`.
         let rule = if self.level() == 0 {
@@ -117,7 +118,7 @@ impl State {
         }
         let removal = self.removal(id).ok_or(Rejection::UnknownCandidate(id))?.clone();
         let (seats, choices) = (self.registry.seats_of(id), self.choices(id).clone());
-        // An exam may have given them another code meanwhile.
+        // An exam may have changed the candidate's access code since the removal.
         let code_hash = self.code_hash(id).unwrap_or(removal.candidate.code_hash);
         self.enrol(
             &[Candidate {

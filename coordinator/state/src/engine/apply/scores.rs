@@ -1,4 +1,5 @@
-//! Scores and what else makes a result: only of sittings, items and answer keys that there are.
+//! Applies scores, review decisions and name corrections, after checking that the sitting, item or answer key that they
+//! name exists.
 
 use protocol::{
     ids::{KeyVersion, SittingId},
@@ -57,7 +58,7 @@ impl State {
                     .ok_or(Rejection::UnknownSitting(*sitting))?;
                 self.roster_history.correct(*sitting, names, changes)
             }
-            // `decide` lists every command.
+            // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
     }

@@ -1,4 +1,4 @@
-//! Sittings, and what their districts need for them.
+//! Applies the commands that plan sittings and change what districts need to run them.
 
 use crate::{
     model::{
@@ -58,7 +58,7 @@ impl State {
                 registry.note_lost_change((*district).into(), change, changes)
             }
             Command::TakeBackSitting { sitting } => registry.take_back_sitting(*sitting, at, changes),
-            // `decide` lists every command.
+            // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
     }

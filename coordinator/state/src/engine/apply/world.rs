@@ -1,4 +1,4 @@
-//! The cluster, its districts and its machines.
+//! Applies the commands that set up the cluster, its districts and its machines.
 
 use crate::{
     model::{
@@ -74,7 +74,7 @@ impl State {
                 ca_certificate,
                 wrapped_ca_key,
             } => registry.set_authorities(before, ca_certificate, wrapped_ca_key, changes),
-            // `decide` lists every command.
+            // `decide` routes only the commands above to this function.
             _ => Err(Rejection::Misrouted),
         }
     }

@@ -1,4 +1,5 @@
-//! Eviction of the pages of large tables. Readers need not ask for them: see [`crate::storage::paged_table`].
+//! Evicts pages of large tables from memory. An evicted page is reloaded automatically when it is read: see
+//! [`crate::storage::paged_table`].
 
 use std::sync::LazyLock;
 
@@ -11,7 +12,7 @@ use crate::{
     },
 };
 
-/// Whether a row belongs to a table that is always in memory.
+/// Returns whether the row with this key belongs to a table that is never evicted.
 pub fn is_resident(key: &[u8]) -> bool {
     static EVICTED: LazyLock<Vec<u8>> = LazyLock::new(|| {
         let state = State::new();
@@ -30,21 +31,22 @@ impl State {
         self.tables_mut().filter_map(AnyTable::paged_mut)
     }
 
-    /// Advances the clock by which pages grow idle, and says whether [`Self::evict_pages`] has work.
+    /// Advances the paged tables' idle clock by one tick. Returns whether [`Self::evict_pages`] would evict anything.
     pub fn tick_pages(&self, idle_ticks: u32) -> bool {
         self.paged_tables()
             .fold(false, |is_due, table| is_due | table.tick(idle_ticks))
     }
 
-    /// Evicts the pages that are idle for so long, and those beyond their table's bound. All effects so far must be on the disk.
-    /// Drop the result where nobody waits.
+    /// Evicts the pages that have been idle for `idle_ticks`, and those that exceed their table's memory limit. The
+    /// effects of all applied commands must already be on disk. Returns the evicted rows, which should be dropped where
+    /// no caller is waiting.
     pub fn evict_pages(&mut self, idle_ticks: u32) -> Vec<Box<dyn Send>> {
         self.paged_tables_mut()
             .map(|table| table.evict(idle_ticks))
             .collect()
     }
 
-    /// How many rows of paged tables are in memory.
+    /// Returns the number of rows of paged tables that are in memory.
     pub fn loaded_rows(&self) -> usize {
         self.paged_tables().map(Evict::loaded_rows).sum()
     }

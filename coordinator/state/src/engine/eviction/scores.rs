@@ -1,5 +1,5 @@
-//! Eviction of scores: their rows stay on disk, and memory holds only which sets exist and how large they are. They are loaded
-//! before they are read, and before a command adds to them.
+//! Evicts scores: their rows stay on disk, and memory keeps only which score sets exist and their sizes. The rows must
+//! be reloaded before they are read and before a command adds to them.
 
 use std::collections::BTreeSet;
 
@@ -14,8 +14,8 @@ use crate::{
 };
 
 impl State {
-    /// After [`Self::restore`] without the rows of scores: marks all of them as evicted. `count` gives the number of rows in a
-    /// set, by its [`crate::set_of`].
+    /// Marks all scores as evicted, after a [`Self::restore`] that was given no score rows. `count` returns the number
+    /// of stored rows in a set, given the set's key prefix (see [`crate::set_of`]).
     pub fn mark_scores_evicted(&mut self, count: impl Fn(&[u8]) -> u32) {
         for (set, rows) in &mut self.scores.counts {
             *rows = count(&key_bytes(Tag::Scores as u8, set));
@@ -23,7 +23,7 @@ impl State {
         }
     }
 
-    /// Evicts the scores of sittings that closed before `before` and that nobody is reading.
+    /// Evicts the scores of sittings that closed before `before`, except those for which `is_wanted` returns `true`.
     pub fn evict_scores(&mut self, before: Instant, is_wanted: impl Fn(SittingId) -> bool) {
         let is_over = |id| {
             self.sitting(id)
@@ -47,7 +47,8 @@ impl State {
             .then(|| key_bytes(Tag::Scores as u8, &sitting))
     }
 
-    /// Puts back all rows under [`Self::evicted_scores_prefix`].
+    /// Reloads a sitting's evicted scores. `rows` must be all the key-value pairs under
+    /// [`Self::evicted_scores_prefix`].
     pub fn load_scores(
         &mut self,
         sitting: SittingId,

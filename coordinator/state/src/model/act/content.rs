@@ -1,4 +1,4 @@
-//! What the acts on sittings and people carry. The order of the fields is the stored format.
+//! The payloads of the acts on sittings, accounts and answer keys. The order of the fields is the stored format.
 
 use std::collections::BTreeSet;
 
@@ -15,79 +15,80 @@ use serde::{Deserialize, Serialize};
 /// A change to a sitting in some of its districts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingChange {
-    /// Naming a reserve changes its original, whose amendments it shares.
+    /// The sitting to change. Naming a reserve sitting changes its original, whose amendments the reserve shares.
     pub sitting: SittingId,
-    /// Each a district of the sitting. There is at least one, unless the act names venues.
+    /// The districts in which the change applies, all of which must belong to the sitting. Empty only if the act names
+    /// venues instead.
     pub districts: BTreeSet<DistrictId>,
-    /// What happens to the sitting there.
     pub change: Change,
-    /// Candidates read it. Only a cancellation must have one.
+    /// The reason, which is shown to candidates. It is required only for a cancellation.
     pub reason: String,
 }
 
-/// What the board can do to a sitting.
+/// A change that the board can make to a sitting.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Change {
-    /// It opens at this time, and its window keeps its length.
+    /// Moves the sitting to open at this time. Its window keeps its length.
     Move(Instant) = 0,
-    /// It closes so many seconds later in all. If it has not opened, it also opens that much later.
+    /// Delays the sitting's close by this total number of seconds. If it has not opened yet, the opening is delayed as
+    /// well.
     StartLate(u32) = 1,
-    /// Every attempt lasts so many seconds longer in all.
+    /// Lengthens every attempt by this total number of seconds.
     MoreTime(u32) = 2,
-    /// Whoever has not begun sits this paper.
+    /// Switches the candidates who have not begun to this paper.
     Paper(PaperRef) = 3,
-    /// Nobody begins it any more, and it counts in no merit list.
+    /// Cancels the sitting: no more attempts can begin, and it counts in no merit list.
     Cancel = 4,
-    /// Those who sit are shown this message.
+    /// Shows this message to the sitting's candidates.
     Notice(Message) = 5,
 }
 
-/// A resit before it has a number.
+/// The plan of a resit, before it is assigned a sitting number.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewResit {
-    /// The sitting that it replaces for its candidates. It has the same duration.
+    /// The sitting that the resit replaces for its candidates. The resit has the same duration.
     pub original: SittingId,
-    /// What candidates see it called.
+    /// The title shown to candidates.
     pub title: String,
-    /// Usually another than the original's.
+    /// The resit's paper, which usually differs from the original sitting's.
     pub paper: PaperRef,
-    /// From when an attempt may begin.
+    /// The earliest time at which an attempt may begin.
     pub opens: Instant,
-    /// Until when an attempt may begin.
+    /// The end of the window in which an attempt may begin.
     pub closes: Instant,
-    /// Each sits it in the district that the roster names.
+    /// The resit's candidates. Each sits in the district that the roster lists for them.
     pub candidates: BTreeSet<CandidateId>,
-    /// It stays in the audit log.
+    /// The reason, which is recorded in the audit log.
     pub reason: String,
 }
 
-/// Who an account or a named token stands for, and what it may do.
+/// The identity and permissions of an account or a named token.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Profile {
-    /// Unique whatever its capitals, and never given to another person.
+    /// The name, which is unique ignoring case and is never reused for another person.
     pub name: String,
-    /// Where colleagues reach the person; may be empty.
+    /// A phone number at which colleagues can reach the person. It may be empty.
     pub phone: String,
-    /// There is at least one.
+    /// The granted roles. There is at least one.
     pub roles: BTreeSet<Role>,
-    /// What [`Role::District`] may see; empty without that role.
+    /// The districts that [`Role::District`] gives access to. Empty without that role.
     pub districts: BTreeSet<DistrictId>,
 }
 
-/// A change to who may do what.
+/// A change to accounts, tokens or strict mode.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccessChange {
-    /// Makes an account, with an invitation.
+    /// Creates an account and its invitation.
     AddAccount(Profile) = 0,
     /// Replaces the profile of the account with this name.
     EditAccount(Profile) = 1,
-    /// Ends an account's sessions, forgets its password and second factor, and invites the person again.
+    /// Ends an account's sessions, erases its password and second factor, and invites the person again.
     ResetAccount(String) = 2,
-    /// Closes an account for good.
+    /// Closes an account permanently.
     RemoveAccount(String) = 3,
-    /// Makes a token for a program, by the BLAKE3 of its secret.
+    /// Creates a token for a program. The hash is the BLAKE3 of the token's secret.
     AddToken(Profile, Hash) = 4,
     /// Revokes the token with this name.
     RemoveToken(String) = 5,
@@ -98,12 +99,12 @@ pub enum AccessChange {
 /// The next version of an answer key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyCorrection {
-    /// The paper whose key is corrected.
     pub paper: PaperRef,
-    /// The version that it was made from. Once there is a newer one, it can no longer be approved.
+    /// The key version on which the correction is based. Once a newer version exists, the correction can no longer be
+    /// approved.
     pub follows: KeyVersion,
-    /// SHA-256 of the file of corrections.
+    /// The SHA-256 hash of the corrections file.
     pub file: Hash,
-    /// The whole key, wrapped under the cluster key.
+    /// The complete corrected answer key, wrapped under the cluster key.
     pub wrapped: Vec<u8>,
 }

@@ -1,4 +1,4 @@
-//! What commands carry that is made for them alone. The order of the fields is the stored format.
+//! The payload types that only commands use. The order of the fields is the stored format.
 
 use bytes::Bytes;
 use numbered::numbered;
@@ -13,39 +13,37 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::script::ScriptId;
 
-/// For whom a join token is made.
+/// The kind of machine for which a join token is created.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NewNewcomer {
     /// A node of a district.
     NewNode {
-        /// Its name, e.g. `mumbai-1`, unique in the state.
+        /// The node's name, such as `mumbai-1`. It is unique in the cluster.
         name: String,
         /// The district whose candidates the node serves.
         district: DistrictId,
     } = 0,
-    /// A coordinator; always under a new id.
+    /// A coordinator, which always gets a new id.
     NewCoordinator = 1,
 }
 
-/// A sitting before it has a number; see [`Sitting`].
+/// The plan of a [`Sitting`], before it is assigned a number.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewSitting {
-    /// What people call it.
     pub title: String,
-    /// The paper's version that is sat.
     pub paper: PaperRef,
-    /// From when an attempt may be started.
+    /// The earliest time at which an attempt may begin.
     pub opens: Instant,
     /// The end of the sitting's window.
     pub closes: Instant,
-    /// How long an attempt lasts, before extra time.
+    /// The duration of an attempt, without extra time.
     pub duration_ms: u32,
-    /// The districts whose nodes deliver it.
+    /// The districts whose nodes serve the sitting.
     pub districts: Vec<DistrictId>,
-    /// Whose; any when empty.
+    /// The batch whose candidates take the sitting, or empty for all batches.
     pub batch: String,
-    /// Keys the order of items and options.
+    /// The secret that determines the shuffled order of items and options.
     pub order_secret: Hash,
 }
 
@@ -65,7 +63,7 @@ impl From<Sitting> for NewSitting {
 }
 
 impl NewSitting {
-    /// The sitting under its number.
+    /// Converts the plan into a [`Sitting`] with the number `id`.
     pub fn numbered(self, id: SittingId) -> Sitting {
         Sitting {
             id,
@@ -84,20 +82,18 @@ impl NewSitting {
 /// A mark for one script.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewMark {
-    /// The script that the mark is given to.
     pub script: ScriptId,
-    /// Written like [`crate::GivenMark::marks`].
+    /// The marks given, in the format of [`crate::GivenMark::marks`].
     pub marks: String,
 }
 
-/// One candidate's score. Decimals are text; the state never computes with them.
+/// One candidate's score. Decimals are stored as text, because the state machine never computes with them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreRow {
-    /// The candidate whose attempt was scored.
     pub candidate: CandidateId,
     /// The marks over all items, as a decimal text.
     pub total: String,
-    /// Greatest possible marks, decimal.
+    /// The maximum possible marks, as a decimal text.
     pub max: String,
     /// The digest of the responses that were scored.
     pub digest: Hash,
@@ -105,21 +101,21 @@ pub struct ScoreRow {
     pub right: u16,
     /// How many items were judged wrong.
     pub wrong: u16,
-    /// Items without a response.
+    /// The number of items without a response.
     pub omitted: u16,
-    /// Items that a person must decide.
+    /// The number of items that a person must review.
     pub review: u16,
-    /// Marks and verdict by item, in the scorer's own encoding.
+    /// The marks and verdict of each item, in the scorer's own encoding.
     pub items: Bytes,
 }
 
-/// What a sitting's scores depend on, beside the key and the policy that name their set. It is read without the attempts, and changes
-/// with anything that could change a score.
+/// A fingerprint of the inputs of a sitting's scores, other than the answer key and late policy that identify the score
+/// set. It is computed without loading the attempts, and changes whenever a score could change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreInputs {
-    /// A hash of how far each log goes that has records of the sitting.
+    /// A hash of how far each log that has records of the sitting extends.
     pub logs: Hash,
-    /// How many entries the history of the sitting's marks has.
+    /// The number of entries in the history of the sitting's marks.
     pub marks: u64,
     /// A hash of the sitting's tolerances.
     pub tolerances: Hash,
@@ -127,7 +123,7 @@ pub struct ScoreInputs {
     pub decisions: u64,
 }
 
-/// What a set of scores was computed from.
+/// The inputs from which a set of scores was computed, and a summary of the result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScoreRecord {
     /// The inputs as they were when the scoring began.
@@ -141,37 +137,35 @@ pub struct ScoreRecord {
 /// A person's decision on an answer under review.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewDecision {
-    /// The answers that the person saw: see [`crate::subject`].
+    /// The hash of the answers that the person saw: see [`crate::subject`].
     pub subject: Hash,
     /// The answer or the marks that count from now on.
     pub ruling: Ruling,
-    /// Why, in the person's words.
     pub reason: String,
 }
 
-/// What counts for an answer under review.
+/// How an answer under review is scored.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ruling {
-    /// Of several answers, the one at this index of the register's versions.
+    /// Of several conflicting answers, the one at this index of the register's versions counts.
     Answer(u8) = 0,
-    /// These marks, written like [`crate::GivenMark::marks`], for an answer that the key cannot judge.
+    /// These marks count, for an answer that the key cannot judge. They are in the format of
+    /// [`crate::GivenMark::marks`].
     Marks(String) = 1,
 }
 
-/// How a candidate is named in the results of one sitting.
+/// A candidate's corrected name and roll number in the results of one sitting.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CorrectedName {
-    /// The name as it is shown.
     pub name: String,
-    /// The roll number as it is shown; may be empty.
+    /// The roll number, which may be empty.
     pub roll: String,
 }
 
 /// The cluster's keys for endorsements and exported logs.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EvidenceKeys {
-    /// The public halves.
     pub public: ClusterKeys,
     /// The Ed25519 secret, wrapped under the cluster key.
     pub wrapped_signing: Vec<u8>,
@@ -185,10 +179,9 @@ impl std::fmt::Debug for EvidenceKeys {
     }
 }
 
-/// What a person signs in with.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Credentials {
-    /// Argon2id, as a PHC string with its salt and parameters.
+    /// The password's Argon2id hash, as a PHC string that includes the salt and parameters.
     pub password_hash: String,
     /// An officer's TOTP secret, wrapped under the cluster key.
     pub wrapped_totp: Option<Vec<u8>>,

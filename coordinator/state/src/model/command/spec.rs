@@ -1,19 +1,20 @@
-//! What holds for each command, declared once: its name, its level, whether it may be retried, and whether it is audited. The match has no
-//! wildcard, so a new command does not compile until all four are said.
+//! Declares each command's name and level, whether it may be retried, and whether it is audited. The match has no
+//! wildcard, so a new command does not compile until all four are declared.
 
 use super::Command;
 use crate::SubjectCommand;
 
-/// The properties of one command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CommandSpec {
-    /// For logs and the audit log.
+    /// The command's name in logs and in the audit log.
     pub name: &'static str,
-    /// The cluster level from which on every coordinator knows it: see [`crate::LEVEL`].
+    /// The lowest cluster level that supports the command: see [`crate::LEVEL`].
     pub level: u16,
-    /// Whether applying it twice changes no more than applying it once. Only then it is retried when its outcome is unknown.
+    /// Whether applying the command twice has the same effect as applying it once. Only such a command is retried when
+    /// its outcome is unknown.
     pub is_idempotent: bool,
-    /// Whether it gets an entry in the audit log. Frames, blobs and what machines report of themselves have records of their own.
+    /// Whether the command gets an entry in the audit log. Frames, blobs and machines' own reports do not, because they
+    /// are recorded elsewhere.
     pub is_audited: bool,
 }
 
@@ -41,7 +42,6 @@ impl CommandSpec {
 }
 
 impl Command {
-    /// Its name, level, idempotence and audit.
     #[rustfmt::skip]
     #[expect(clippy::too_many_lines, reason = "a table with one line for each command")]
     pub fn spec(&self) -> CommandSpec {
@@ -58,7 +58,7 @@ impl Command {
             Self::CreateSitting(_) => ("create sitting", 0, AtMostOnce, Audited),
             Self::Release { .. } => ("release paper", 0, Idempotent, Audited),
             Self::Frames { .. } => ("frames", 0, Idempotent, Unaudited),
-            // A scoring stands in the audit log once.
+            // Only the last batch is audited, so that a scoring appears in the audit log once.
             Self::RecordScores { last: true, .. } => ("record scores", 0, Idempotent, Audited),
             Self::RecordScores { .. } => ("record scores", 0, Idempotent, Unaudited),
             Self::SetCoordinator { .. } => ("set coordinator", 0, Idempotent, Audited),
@@ -78,7 +78,7 @@ impl Command {
             Self::PlanPastWithdrawn { .. } => ("plan sitting past withdrawn papers", 1, AtMostOnce, Audited),
             Self::EnrolPastWithdrawn { .. } => ("enrol candidates past withdrawn papers", 1, Idempotent, Audited),
             Self::TakeBack { .. } => ("take node back", 1, Idempotent, Audited),
-            // Whoever proposes it has asked every coordinator whether it knows the command.
+            // Level 0 is safe: the proposer has confirmed that every coordinator knows this command.
             Self::FinishUpgrade { .. } => ("finish upgrade", 0, Idempotent, Audited),
             Self::RemoveNode { .. } => ("remove node", 1, Idempotent, Audited),
             Self::MoveNode { .. } => ("move node", 1, Idempotent, Audited),

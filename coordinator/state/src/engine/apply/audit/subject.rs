@@ -1,4 +1,5 @@
-//! What a command was about, in words. It is read after the command was applied. No secret and no candidate's answer may stand here.
+//! Describes a command's subject for its audit entry, from the state after the command was applied. The text must
+//! contain no secret and no candidate's answer.
 
 use protocol::{
     amendment::LostChange,
@@ -66,7 +67,7 @@ pub(super) fn of(state: &State, command: &Command, outcome: &Outcome) -> String 
         (Command::CorrectKey { paper, .. } | Command::Release { paper, .. }, _) => format!("paper {paper}"),
         (Command::RemoveCandidate { candidate, .. } | Command::RestoreCandidate { candidate }, _) => format!("candidate {candidate}"),
         (Command::MoveLater { moves }, _) => list(moves.iter().map(|(id, to)| format!("candidate {id} to {}", districts(to)))),
-        // Which needs somebody has is too personal for a log that is kept for ever.
+        // Candidates' accessibility needs are too personal for a permanent log, so only the count is recorded.
         (Command::SetNeeds { candidates }, _) => format!("{} candidates", candidates.len()),
         (Command::SetChoices(choices), _) => format!("{} candidates", choices.len()),
         (Command::SetElectives(blob, _), _) => format!("sealed as {blob}"),
@@ -81,13 +82,13 @@ pub(super) fn of(state: &State, command: &Command, outcome: &Outcome) -> String 
         (Command::NoteLostChange(_, LostChange::Replacement(lost, _)), _) => format!("sitting {}", lost.id),
         (Command::SeeIncidents { ids }, _) => SubjectCommand::see_incidents(ids).rules().describe(state),
         (Command::NoteRefusal { subject, .. } | Command::ClaimProblem { problem: subject, .. } | Command::NoteHallSheets(subject), _) => subject.clone(),
-        // The operation and who did it say all.
+        // For the other commands, the entry's operation and author are enough.
         _ => String::new(),
     }
 }
 
 impl Command {
-    /// The reason that the person gave.
+    /// Returns the reason that the command's author gave, if the command carries one.
     pub(crate) fn reason(&self) -> Option<&str> {
         match self {
             Command::RejectRequest { reason, .. }

@@ -1,4 +1,4 @@
-//! The values that a command may overwrite, as text.
+//! Reads, as text for the audit log, the values that a command may overwrite.
 
 use std::collections::BTreeSet;
 
@@ -27,7 +27,8 @@ struct Reader<'a> {
     values: Values,
 }
 
-/// Their present values. `act` is the one that the command decides on.
+/// Returns the current values of the fields that `command` may overwrite. If the command requests, approves or rejects
+/// `act`, returns that act's fields instead.
 pub(super) fn of(state: &State, command: &Command, act: Option<&Act>) -> Values {
     let mut reader = Reader {
         state,
@@ -40,7 +41,8 @@ pub(super) fn of(state: &State, command: &Command, act: Option<&Act>) -> Values 
     reader.values
 }
 
-/// What differs from `before`. Something that the command created has no old values, and the entry's subject describes it.
+/// Returns the fields whose current value differs from `before`. Rows that the command created are not listed: they
+/// have no old values, and the entry's subject describes them.
 pub(super) fn changes(
     state: &State,
     command: &Command,
@@ -114,7 +116,8 @@ impl Reader<'_> {
         }
     }
 
-    /// `None` only ends the reading early: what does not exist has no values.
+    /// Collects the values that `command` may overwrite. The `Option` only lets `?` return early when the command's
+    /// target does not exist.
     fn command(&mut self, command: &Command) -> Option<()> {
         let state = self.state;
         match command {
@@ -179,7 +182,7 @@ impl Reader<'_> {
             Command::CorrectKey { paper, .. } => self.paper(*paper)?,
             Command::TakeBackSitting { sitting } => self.sitting(*sitting, &BTreeSet::new())?,
             Command::Subject(command) => self.values = command.rules().values(state),
-            // The others overwrite nothing that people would read.
+            // The other commands overwrite nothing that is worth showing in the audit log.
             _ => {}
         }
         Some(())
@@ -217,7 +220,7 @@ impl Reader<'_> {
             ("district", self.state.registry.district_names([&one.district])),
             ("batch", one.batch.clone()),
             ("extra time in thousandths", one.extra_permille.to_string()),
-            // Enough of the keyed hash to show that the code changed.
+            // A prefix of the keyed hash is enough to show that the code changed.
             ("access code", format!("#{:.8}", one.code_hash.to_string())),
         ];
         self.put(id, fields);

@@ -1,8 +1,10 @@
-//! Stops a build on or for another system than Linux, and says why. Every server depends on this crate; `protocol` and `content` do not.
+//! Fails the build, with a clear message, on or for any system other than Linux. Every server depends on this crate;
+//! `protocol` and `content` do not.
 //!
-//! Cargo starts the ready job with the most dependents first. This script must have no dependencies, so that it is ready from the start.
-//! Compiling it then ranks just above `store` and `sd-notify`, which fail on other systems with errors that name no cause. Running it only
-//! ties with them, and a `compile_error!` in the library would come after them.
+//! Cargo starts the ready job with the most dependents first. This script must have no dependencies, so that it is
+//! ready from the start. Cargo then compiles it just before `store` and `sd-notify`, which fail on other systems with
+//! errors that name no cause. Running the script has only the same priority as those crates, and a `compile_error!` in
+//! the library would come after them.
 
 use std::env;
 

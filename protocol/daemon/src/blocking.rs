@@ -1,4 +1,5 @@
-//! Runs work that blocks on tokio's threads for it: one closure, or an iterator whose chunks are sent while they are made.
+//! Runs blocking work on tokio's blocking thread pool: a single closure, or an iterator whose chunks are streamed as
+//! they are produced.
 
 use std::any::Any;
 
@@ -7,7 +8,7 @@ use tokio::task::{JoinError, JoinHandle};
 
 type AnyOutput = Box<dyn Any + Send>;
 
-/// Why a piece could not be made.
+/// The error that ends a [`blocking_stream`].
 pub type ChunkError = Box<dyn std::error::Error + Send + Sync>;
 
 /// Like [`tokio::task::spawn_blocking`], but tokio's task code is compiled once instead of once for each closure.
@@ -28,8 +29,8 @@ async fn join<T: 'static>(task: JoinHandle<AnyOutput>) -> Result<T, JoinError> {
         .expect("`spawn` boxed a value of this type"))
 }
 
-/// Gives the pieces in their order. Each is made on a thread that may wait for the disk, once the one before was taken. The
-/// first error is the last that comes.
+/// Turns a blocking iterator into a stream. Each item is produced on the blocking thread pool, and only after the
+/// previous item was consumed. The stream ends after the first error.
 pub fn blocking_stream<T, E>(
     pieces: impl Iterator<Item = Result<T, E>> + Send + 'static,
 ) -> impl Stream<Item = Result<T, ChunkError>> + Send

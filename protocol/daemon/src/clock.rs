@@ -1,7 +1,7 @@
-//! Where time comes from: the one file that may ask the operating system what time it is.
+//! The source of time. This is the only file that may read the operating system's clocks.
 //!
-//! Handed to everything that needs time as `Arc<dyn Clock>`. Elapsed time is only ever measured with the
-//! monotonic reading; the wall reading may jump in either direction at any moment and orders nothing.
+//! Code that needs the time gets an `Arc<dyn Clock>`. Measure elapsed time only with the monotonic clock. The wall
+//! clock may jump in either direction at any moment, so never use it to order events.
 
 use std::fmt;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
@@ -12,30 +12,30 @@ use rustix::time::{ClockId, clock_gettime};
 
 /// A source of time. Cheap to read from any thread.
 pub trait Clock: fmt::Debug + Send + Sync + 'static {
-    /// Microseconds since a point that is fixed for the life of the process. Never goes back.
+    /// Returns the microseconds since an origin that is fixed for the life of the process. The value never decreases.
     fn monotonic_us(&self) -> u64;
 
-    /// What the operating system believes: milliseconds since 1970-01-01 UTC, negative before. May jump.
+    /// Returns the system time in milliseconds since 1970-01-01 UTC, negative before that date. The value may jump.
     fn wall_ms(&self) -> i64;
 
-    /// Milliseconds since the same point as [`Clock::monotonic_us`].
+    /// Returns the milliseconds since the same origin as [`Clock::monotonic_us`].
     fn monotonic_ms(&self) -> u64 {
         self.monotonic_us() / 1_000
     }
 
-    /// How long this machine has run; `None` where that cannot be known. Unlike the monotonic reading it goes on over the end
-    /// of a process, so that the next one knows how much time has passed, whatever the wall clock was set to.
+    /// Returns the machine's uptime, or `None` if it is unknown. Unlike the monotonic clock, uptime continues across
+    /// process restarts, so the next process can tell how much time has passed even if the wall clock was changed.
     fn uptime(&self) -> Option<Uptime> {
         None
     }
 }
 
-/// How long a machine has run, its sleep included.
+/// The time since a machine booted, including time spent suspended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Uptime {
-    /// Another at each start of the machine.
+    /// The boot id, which changes each time the machine boots.
     pub boot: u128,
-    /// Milliseconds since then.
+    /// Milliseconds since that boot.
     pub ms: u64,
 }
 
@@ -53,17 +53,17 @@ impl<C: Clock + ?Sized> Clock for Arc<C> {
     }
 }
 
-/// The operating system's clocks. All values of this type in a process share one monotonic origin, so their
-/// readings may be compared.
+/// The operating system's clocks. All values of this type in a process share one monotonic origin, so their readings
+/// may be compared.
 ///
-/// On Linux the monotonic reading stands still while the machine is suspended.
+/// On Linux the monotonic clock does not advance while the machine is suspended.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct SystemClock;
 
-/// Set at the first reading in the process.
+/// The origin of the monotonic clock, set when the process first reads that clock.
 static MONOTONIC_ORIGIN: OnceLock<Instant> = OnceLock::new();
 
-/// Where Linux names the machine's start, as a UUID.
+/// The file in which Linux exposes the boot id, a UUID.
 const BOOT_ID_FILE: &str = "/proc/sys/kernel/random/boot_id";
 
 fn boot_id() -> Option<u128> {
@@ -102,7 +102,7 @@ impl Clock for SystemClock {
     }
 }
 
-/// A clock that moves only when told to. Clones are the same clock.
+/// A clock that advances only when the caller moves it. Clones share the same time.
 #[derive(Debug, Clone, Default)]
 pub struct ManualClock {
     readings: Arc<Readings>,
@@ -115,14 +115,14 @@ struct Readings {
 }
 
 impl ManualClock {
-    /// A clock whose monotonic reading is 0 and whose wall reading is `wall_ms`.
+    /// Creates a clock with monotonic time 0 and wall time `wall_ms`.
     pub fn at_wall_ms(wall_ms: i64) -> Self {
         let clock = Self::default();
         clock.set_wall_ms(wall_ms);
         clock
     }
 
-    /// Time passes: both readings grow. The wall reading grows by whole milliseconds.
+    /// Advances both the monotonic and the wall time. The wall time advances by whole milliseconds only.
     pub fn advance(&self, by: Duration) {
         self.readings
             .monotonic_us
@@ -131,7 +131,7 @@ impl ManualClock {
         self.readings.wall_ms.fetch_add(by_ms, Ordering::SeqCst);
     }
 
-    /// Somebody sets the wall clock, forwards or back; the monotonic reading does not notice.
+    /// Sets the wall time, forwards or back, without changing the monotonic time.
     pub fn set_wall_ms(&self, wall_ms: i64) {
         self.readings.wall_ms.store(wall_ms, Ordering::SeqCst);
     }
@@ -155,7 +155,7 @@ fn saturating_u64(value: u128) -> u64 {
 mod tests {
     use super::*;
 
-    /// 2020-01-01 UTC: a machine that runs this test is later than that.
+    /// 2020-01-01 UTC. The clock of any machine that runs this test shows a later date.
     const LONG_AGO_MS: i64 = 1_577_836_800_000;
 
     #[test]

@@ -1,6 +1,7 @@
-//! Drains the bodies of requests that are answered before they were read to their end: too large, not allowed, no room just now. A server that
-//! answers and closes while its client still sends breaks the connection under it, and the client never reads why. So the
-//! rest is read and thrown away first, for a limited time.
+//! Drains the body of a request that is answered before it was fully read, for example because it is too large, not
+//! allowed, or the server is busy. If a server responds and closes while the client is still sending, the connection
+//! breaks and the client never reads the response. So the rest of the body is first read and discarded, up to a
+//! timeout.
 
 use std::{
     pin::Pin,
@@ -19,10 +20,11 @@ use http_body_util::BodyExt;
 use hyper::body::{Frame, SizeHint};
 use tokio::sync::oneshot;
 
-/// How long a client may go on with what nobody wants. It is kept nowhere, so only its connection is taken up.
+/// The maximum time spent draining an unwanted body. The data is discarded, so draining only occupies the connection.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A layer for `axum::middleware::from_fn`: whatever the handlers leave of a body is read before their answer goes out.
+/// Reads and discards whatever the handler left of the request body, before the response is sent. Use it with
+/// `axum::middleware::from_fn`.
 pub async fn drain_request_body(request: Request, next: Next) -> Response {
     let (give_back, mut left) = oneshot::channel();
     let expects_continue = request.headers().contains_key(header::EXPECT);
@@ -38,18 +40,19 @@ pub async fn drain_request_body(request: Request, next: Next) -> Response {
     response
 }
 
-/// Reads what is left of a body and throws it away.
+/// Reads and discards the rest of `body`, up to a timeout.
 pub async fn drain_body<B: HttpBody + Unpin>(mut body: B) {
     let to_its_end = async { while let Some(Ok(_)) = body.frame().await {} };
-    // Who goes on for longer is cut off.
+    // A client that is still sending after the timeout is cut off.
     let _ = tokio::time::timeout(DRAIN_TIMEOUT, to_its_end).await;
 }
 
-/// A body that comes back when it is dropped before its end.
+/// A request body that is sent back through `give_back` if it is dropped before it was fully read.
 struct ReturnOnDrop {
     body: Option<Body>,
     give_back: Option<oneshot::Sender<Body>>,
-    /// The client sends nothing until somebody reads (`Expect: 100-continue`), so there is nothing to drain.
+    /// Whether the client is still waiting for `100 Continue`. It sends nothing until the body is first polled, so
+    /// there is nothing to drain.
     expects_continue: bool,
 }
 
@@ -83,7 +86,7 @@ impl Drop for ReturnOnDrop {
             return;
         }
         if let (Some(body), Some(give_back)) = (self.body.take(), self.give_back.take()) {
-            // Nobody waits for it any more when the connection broke off.
+            // The receiver is gone if the connection has broken.
             let _ = give_back.send(body);
         }
     }

@@ -3,7 +3,7 @@
 
 use std::{fmt::Write as _, fs, path::Path};
 
-/// Panics unless the file holds exactly this.
+/// Panics unless the file at `path` contains exactly `generated`.
 pub fn assert_file(path: &Path, generated: &str) {
     if std::env::var_os("PARIKSHA_UPDATE_DOCS").is_some_and(|value| value == "1") {
         fs::write(path, generated).expect("the checkout can be written");
@@ -16,7 +16,8 @@ pub fn assert_file(path: &Path, generated: &str) {
     );
 }
 
-/// Panics unless the page has this table between the markers of `name`. A row is a request, who may send it, and what it does.
+/// Panics unless the page at `path` contains the table of `rows` between the markers for `name`. Each row has a
+/// request, who may send it, and what it does.
 pub fn assert_permission_table(path: &Path, name: &str, rows: impl Iterator<Item = [String; 3]>) {
     let page = fs::read_to_string(path).expect("the page is committed");
     let (begin, end) = (

@@ -1,18 +1,18 @@
 //! What every daemon needs: task supervision, signals, telemetry, clock, configuration, metrics.
 //!
-//! Used by the node and the coordinator (and by the program that starts a whole system on one machine); it
-//! knows nothing of exams and imports none of our other crates. The order in which a daemon uses it:
+//! The node, the coordinator and the program that starts a whole system on one machine use this crate. It knows nothing
+//! of exams and imports none of our other crates. A daemon uses it in this order:
 //!
 //! 1. [`Settings`] loads the configuration: defaults < TOML file < environment < command line.
-//! 2. [`telemetry::init`] starts the log; [`machine`] makes sure that nobody else has the data.
-//! 3. A `CancellationToken` is made; [`Signals::install`] cancels it on SIGTERM or SIGINT.
-//! 4. [`Tasks`] owns every task and thread; the end of a critical one cancels the same token.
-//! 5. [`Tasks::join`] waits for the token, grants a grace time and gives the [`ShutdownOutcome`] that main returns.
-//! 6. All the while a [`Service`] tells systemd that the daemon is ready, and alive.
+//! 2. [`telemetry::init`] starts logging, and [`machine`] locks the data directory.
+//! 3. The daemon creates a `CancellationToken`, which [`Signals::install`] cancels on SIGTERM or SIGINT.
+//! 4. [`Tasks`] owns every task and thread, and cancels the same token when a critical task ends.
+//! 5. [`Tasks::join`] waits for the token, allows a grace period, and returns the [`ShutdownOutcome`] for `main`.
+//! 6. Meanwhile a [`Service`] notifies systemd that the daemon is ready and alive.
 //!
-//! Time comes from a [`Clock`], metrics go to [`Metrics`], a command's output to [`stdout`]. Servers [`drain`] the body of a
-//! request that they refuse, so that the client reads the reason; ports on loopback ask [`local_user`] who is there. A daemon
-//! restarts itself with [`reexec()`].
+//! Time comes from a [`Clock`], metrics go to [`Metrics`], and a command's output goes to [`stdout`]. Servers [`drain`]
+//! the body of a request that they refuse, so that the client can read the reason. Listeners on loopback identify the
+//! connecting user with [`local_user`]. A daemon restarts itself with [`reexec()`].
 
 pub mod blocking;
 pub mod clock;
@@ -41,7 +41,8 @@ pub use tasks::{Ended, ShutdownOutcome, TaskEnd, TaskResult, Tasks};
 pub use telemetry::{LogFormat, LogSettings};
 pub use tokio_util::sync::CancellationToken;
 
-/// It stands here so that each packaged program allocates like the all-in-one program that the tests run. glibc's arenas do not share
-/// freed memory, so a coordinator would keep gigabytes after it has evicted an exam's attempts.
+/// The allocator is set in this crate so that each packaged program allocates like the all-in-one program that the
+/// tests run. glibc's arenas do not share freed memory, so with glibc a coordinator would keep gigabytes after evicting
+/// an exam's attempts.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

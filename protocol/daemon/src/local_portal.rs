@@ -1,19 +1,23 @@
-//! What the servers agree on about the portal that `pariksha serve` runs behind its node.
+//! The address and path prefix of the portal that `pariksha serve` runs behind its node. All servers share these
+//! constants.
 
 use std::net::Ipv4Addr;
 
-/// The loopback address of that portal. DHCP cannot change it, and the ports that other programs take on 127.0.0.1 are free there.
+/// The local portal's loopback address. DHCP cannot change it, and ports that other programs have bound on 127.0.0.1
+/// are still free on it.
 pub const HOST: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
 
-/// The path below which the node forwards requests unchanged. The portal serves only its visitors' routes there.
+/// The path prefix under which the node forwards requests to the portal unchanged. Under it, the portal serves only its
+/// public routes.
 pub const PREFIX: &str = "/marks";
 
-/// Whether a portal that was invited by this URL is such a portal.
+/// Returns whether `url`, with which a portal was invited, points to the local portal's address.
 pub fn is_url(url: &str) -> bool {
     url.starts_with(&format!("http://{HOST}:"))
 }
 
-/// The rest of a path below [`PREFIX`], with its leading slash.
+/// Strips [`PREFIX`] from `path`, keeping the leading slash of the rest. Returns `None` if `path` is not under the
+/// prefix.
 pub fn below_prefix(path: &str) -> Option<&str> {
     path.strip_prefix(PREFIX).filter(|rest| rest.starts_with('/'))
 }

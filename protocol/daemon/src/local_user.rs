@@ -1,22 +1,24 @@
-//! Which user of this machine is at the other end of a connection, as Linux tells it. Asked by ports on loopback, where every
-//! local user can connect and nobody signs in.
+//! Finds the local Linux user at the other end of a TCP connection. Used by listeners on loopback, where every local
+//! user can connect and nobody signs in.
 
 use std::{
     fs, io,
     net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
 };
 
-/// The open TCP connections of this machine: who has them stands in each line.
+/// The kernel's tables of TCP sockets. Each line includes the id of the user who owns the socket.
 const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
 
-/// The state `TCP_ESTABLISHED`. A socket that its program has closed stays in the table for a while, as root's.
+/// The state `TCP_ESTABLISHED`. Other states are ignored, because a closed socket stays in the table for a while and is
+/// listed as root's.
 const ESTABLISHED: &str = "01";
 
-/// The number of the user whose program connected from `client` to our `port`; `None` where no program of this machine has that connection open.
+/// Returns the id of the user whose process connected from `client` to our `port`, or `None` if no local process has
+/// that connection open.
 pub fn of_connection(client: SocketAddr, port: u16) -> io::Result<Option<u32>> {
     for table in TABLES {
         let text = match fs::read_to_string(table) {
-            // A machine without IPv6.
+            // A machine without IPv6 has no `tcp6` table.
             Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
             read => read?,
         };
@@ -27,12 +29,12 @@ pub fn of_connection(client: SocketAddr, port: u16) -> io::Result<Option<u32>> {
     Ok(None)
 }
 
-/// Whether a user may do what this process may: it is the same, or root.
+/// Returns whether `user` is root or the effective user of this process, and so may do whatever this process may.
 pub fn is_trusted(user: u32) -> bool {
     user == 0 || user == rustix::process::geteuid().as_raw()
 }
 
-/// The name of the user as whom this process runs; the number where the machine has none for it.
+/// Returns the name of this process's effective user, or `#` and the user id if `/etc/passwd` has no name for it.
 pub fn own_name() -> String {
     let own = rustix::process::geteuid().as_raw().to_string();
     let users = fs::read_to_string("/etc/passwd").unwrap_or_default();
@@ -51,11 +53,11 @@ fn user_of(line: &str, client: SocketAddr, port: u16) -> Option<u32> {
         && own.ip().to_canonical() == client.ip().to_canonical()
         && other.port() == port
         && fields.next()? == ESTABLISHED;
-    // Queues, timers and retransmissions stand between.
+    // Skip the queue, timer and retransmission columns to reach the user id.
     is_it.then(|| fields.nth(3)?.parse().ok()).flatten()
 }
 
-/// `0100007F:1CF4`: each group of four bytes in the machine's order.
+/// Parses an address such as `0100007F:1CF4`. Each group of four bytes of the host is in native byte order.
 fn address(text: &str) -> Option<SocketAddr> {
     let (host, port) = text.split_once(':')?;
     let groups = host.as_bytes().chunks(8).map(|group| {

@@ -1,5 +1,5 @@
-//! What a daemon settles with its machine before it starts: nobody else runs on its data or may look into it, and it may
-//! open as many files as the machine allows. Called by each daemon's `run`.
+//! Prepares the machine before a daemon starts: locks the data directory, hides it from other users, and raises the
+//! limit on open files. Called by each daemon's `run`.
 
 use std::{
     fs::{self, File, OpenOptions, Permissions},
@@ -14,47 +14,42 @@ use rustix::{
     process::{Resource, Rlimit, getrlimit, setrlimit},
 };
 
-/// In the data directory: which process runs on it.
+/// The lock file in the data directory. It contains the id of the process that holds the lock.
 const RUNNING_FILE: &str = "running";
 
-/// Only its user enters a data directory: it holds answers, and keys.
+/// Only the owner may enter a data directory, because it contains answers and keys.
 const DIRECTORY_MODE: u32 = 0o700;
 
-/// Why a daemon cannot have its data directory.
+/// Why a daemon cannot lock its data directory.
 #[derive(Debug, thiserror::Error)]
 pub enum DataError {
-    /// Another process has it.
+    /// Another process holds the lock.
     #[error(
         "{data} is in use: {program} runs on it already{process}; stop that one first, or give this one another data directory"
     )]
     InUse {
-        /// The data directory that is locked.
         data: PathBuf,
-        /// The program, as people type it.
+        /// The program's name on the command line.
         program: &'static str,
-        /// Its number, where it could be read: ` (process 1234)`.
+        /// The lock holder's process id, formatted as ` (process 1234)`. Empty if it could not be read.
         process: String,
     },
-    /// It is not there.
+    /// The directory does not exist or cannot be accessed.
     #[error(
         "{data}: {source}; check that the directory exists and belongs to the user that runs the service"
     )]
-    Missing {
-        /// The data directory that was expected.
-        data: PathBuf,
-        /// What the operating system said.
-        source: io::Error,
-    },
+    Missing { data: PathBuf, source: io::Error },
 }
 
-/// A data directory that belongs to this process until it ends, or this value is dropped.
+/// An exclusive lock on a data directory, held until this value is dropped or the process ends.
 #[derive(Debug)]
 pub struct OwnData {
     _held: Option<File>,
 }
 
 impl OwnData {
-    /// Takes the directory, and closes it to other users. A full disk does not keep anybody from starting.
+    /// Locks the directory and removes other users' access to it. If the lock file cannot be opened, as on a full disk,
+    /// this logs a warning and succeeds without a lock.
     pub fn take(data: &Path, program: &'static str) -> Result<Self, DataError> {
         let metadata = fs::metadata(data).map_err(|source| DataError::Missing {
             data: data.to_owned(),
@@ -93,7 +88,7 @@ impl OwnData {
                 process,
             });
         }
-        // Only people read it.
+        // The process id is only for people to read, so a failed write is ignored.
         let _ = file
             .set_len(0)
             .and_then(|()| writeln!(file, "{}", std::process::id()));
@@ -101,8 +96,8 @@ impl OwnData {
     }
 }
 
-/// Allows this process as many open files as its user may have: shells and services often begin with 1,024, and each candidate's
-/// connection is one.
+/// Raises the soft limit on open files to the hard limit. Shells and services often start with 1,024, and each
+/// candidate's connection needs a file descriptor.
 pub fn raise_open_files() {
     let limit = getrlimit(Resource::Nofile);
     if limit.current == limit.maximum {
@@ -117,18 +112,20 @@ pub fn raise_open_files() {
     }
 }
 
-/// How many files this process has open, and how many it may; `None` where nobody limits them or they cannot be counted.
+/// Returns the number of files that this process has open, and its limit. Returns `None` if there is no limit or the
+/// files cannot be counted.
 pub fn open_files() -> Option<(u64, u64)> {
     let max = getrlimit(Resource::Nofile).current?;
     match fs::read_dir("/proc/self/fd") {
         Ok(open) => Some((open.count() as u64, max)),
-        // The one that would count them is one too many.
+        // Counting needs one more file descriptor, so this error means that the limit is reached.
         Err(error) if error.raw_os_error() == Some(Errno::MFILE.raw_os_error()) => Some((max, max)),
         Err(_) => None,
     }
 }
 
-/// What to say of [`open_files`] where few are left. Each connection is one; the last tenth is for those that are there.
+/// Returns an alarm message if the result of [`open_files`] is at 90 % of the limit or more. Each connection needs a
+/// descriptor, and the last tenth is a reserve for the existing connections.
 pub fn files_alarm((open, max): (u64, u64)) -> Option<String> {
     (open.saturating_mul(10) >= max.saturating_mul(9)).then(|| {
         format!("{open} of {max} files that this process may open are open: raise the limit (LimitNOFILE of its service, or `ulimit -Hn`) and restart it")

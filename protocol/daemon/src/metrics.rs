@@ -1,7 +1,8 @@
-//! The metrics that operators watch: one registry a process, written out as OpenMetrics text.
+//! The metrics that operators watch: one registry per process, encoded as OpenMetrics text.
 //!
-//! Each part registers its own metrics when it is built and keeps the returned handle; `/metrics` calls
-//! [`Metrics::encode`]. Labels must come from a bounded set (never a candidate): each new one stays in memory.
+//! Each component registers its own metrics when it is built and keeps the returned handle. `/metrics` calls
+//! [`Metrics::encode`]. Label values must come from a bounded set (never a candidate's id), because each new value
+//! stays in memory.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
@@ -20,10 +21,11 @@ pub use prometheus_client::metrics::histogram::Histogram;
 
 use crate::telemetry;
 
-/// The `Content-Type` of what [`Metrics::encode`] gives.
+/// The `Content-Type` of the text that [`Metrics::encode`] returns.
 pub const CONTENT_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
-/// Buckets in seconds for what a candidate waits for: 0.5 ms to 8 s, each double the one before.
+/// Histogram buckets, in seconds, for latencies that a candidate notices. They run from 0.5 ms to 8 s, roughly doubling
+/// each time.
 pub const LATENCY_SECONDS: [f64; 15] = [
     0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.0, 2.0, 4.0, 8.0,
 ];
@@ -31,7 +33,7 @@ pub const LATENCY_SECONDS: [f64; 15] = [
 /// A family of histograms, one for each set of labels, all with the same buckets.
 pub type HistogramFamily<L> = Family<L, Histogram, Buckets>;
 
-/// What makes a new histogram of a [`HistogramFamily`].
+/// The bucket bounds from which a [`HistogramFamily`] creates each new histogram.
 #[derive(Debug, Clone)]
 pub struct Buckets(Arc<[f64]>);
 
@@ -41,7 +43,7 @@ impl MetricConstructor<Histogram> for Buckets {
     }
 }
 
-/// The process's metrics. Clones are the same registry.
+/// The process's metrics registry. Clones share the registry.
 #[derive(Debug, Clone)]
 pub struct Metrics {
     registered: Arc<Mutex<Registered>>,
@@ -55,7 +57,7 @@ struct Registered {
 }
 
 impl Metrics {
-    /// An empty registry whose metric names all begin with `prefix` and an underscore.
+    /// Creates a registry whose metric names all begin with `prefix` and an underscore.
     pub fn new(prefix: &str) -> Self {
         let registered = Registered {
             registry: Registry::with_prefix(prefix),
@@ -73,34 +75,33 @@ impl Metrics {
         metrics
     }
 
-    /// A metric that only grows. `name` comes without `_total`, which the text format adds.
+    /// Registers a counter. Pass `name` without `_total`, which the text format adds.
     pub fn counter(&self, name: &str, help: &str) -> Counter {
         self.register(name, help, Counter::default())
     }
 
-    /// A metric that goes up and down.
     pub fn gauge(&self, name: &str, help: &str) -> Gauge {
         self.register(name, help, Gauge::default())
     }
 
-    /// One counter for each set of labels.
+    /// Registers a family with one counter for each set of labels.
     pub fn counters<L: LabelSet>(&self, name: &str, help: &str) -> Family<L, Counter> {
         self.register(name, help, Family::default())
     }
 
-    /// One gauge for each set of labels.
+    /// Registers a family with one gauge for each set of labels.
     pub fn gauges<L: LabelSet>(&self, name: &str, help: &str) -> Family<L, Gauge> {
         self.register(name, help, Family::default())
     }
 
-    /// One histogram for each set of labels.
+    /// Registers a family with one histogram for each set of labels.
     pub fn histograms<L: LabelSet>(&self, name: &str, help: &str, buckets: &[f64]) -> HistogramFamily<L> {
         self.register(name, help, Family::new_with_constructor(Buckets(buckets.into())))
     }
 
-    /// Registers any metric (cheap to clone: the clones share their value) and gives it back.
+    /// Registers `metric` and returns it. Clones of a metric are cheap and share their value.
     ///
-    /// A name that is taken is a mistake in the program: it is logged, and the second metric is not shown.
+    /// Registering a name twice is a programming error. It is logged, and the second metric is not exported.
     pub fn register<M: Metric + Clone>(&self, name: &str, help: &str, metric: M) -> M {
         let mut registered = self.lock();
         if registered.names.insert(name.to_owned()) {
@@ -114,13 +115,13 @@ impl Metrics {
         metric
     }
 
-    /// Registers metrics that are computed when somebody asks for them.
+    /// Registers a collector, whose metrics are computed at each scrape.
     pub fn register_collector(&self, collector: Box<dyn Collector>) {
         self.lock().registry.register_collector(collector);
     }
 
-    /// All metrics as OpenMetrics text. If a collector fails the text ends there, without its `# EOF` line,
-    /// which a scraper takes for what it is: incomplete.
+    /// Encodes all metrics as OpenMetrics text. If a collector fails, the text ends there without its `# EOF` line, so
+    /// a scraper knows that it is incomplete.
     pub fn encode(&self) -> String {
         let dropped = telemetry::lines_dropped();
         self.lines_dropped.set(i64::try_from(dropped).unwrap_or(i64::MAX));
@@ -136,7 +137,7 @@ impl Metrics {
     }
 }
 
-/// What a set of labels must be able to do; every type that can is one.
+/// Shorthand for the bounds that a set of labels needs. It is implemented for every type that meets them.
 pub trait LabelSet: EncodeLabelSet + Clone + Hash + Eq + Debug + Send + Sync + 'static {}
 
 impl<L: EncodeLabelSet + Clone + Hash + Eq + Debug + Send + Sync + 'static> LabelSet for L {}

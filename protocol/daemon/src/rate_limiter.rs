@@ -1,4 +1,4 @@
-//! A sliding-window rate limiter for what staff do. It keeps each call's time, so it suits small limits only.
+//! A sliding-window rate limiter for actions of staff. It stores the time of each call, so it suits small limits only.
 
 use std::{
     collections::HashMap,
@@ -6,7 +6,8 @@ use std::{
     sync::{Mutex, MutexGuard, PoisonError},
 };
 
-/// With more keys than this, all are forgotten. Refusing new ones instead would let anybody with many addresses lock all others out.
+/// The maximum number of tracked keys. Above it, all keys are forgotten. Refusing new keys instead would let anybody
+/// with many addresses lock everybody else out.
 const KEYS_MAX: usize = 50_000;
 
 /// The times of each key's calls within the window.
@@ -17,7 +18,7 @@ pub struct RateLimiter<K> {
 }
 
 impl<K: Eq + Hash> RateLimiter<K> {
-    /// A call counts for `window_ms`.
+    /// Creates a limiter in which each call counts against its key for `window_ms`.
     pub fn new(window_ms: u64) -> Self {
         Self {
             window_ms,
@@ -25,7 +26,7 @@ impl<K: Eq + Hash> RateLimiter<K> {
         }
     }
 
-    /// Counts a call, or returns `false` if `key` has made `calls_max` within the window.
+    /// Records a call and returns `true`, unless `key` has already made `calls_max` calls within the window.
     pub fn try_acquire(&self, key: K, calls_max: usize, now_ms: u64) -> bool {
         let mut all = self.lock();
         if all.len() > KEYS_MAX {
@@ -40,7 +41,7 @@ impl<K: Eq + Hash> RateLimiter<K> {
         has_room
     }
 
-    /// How many calls of `key` lie within the window. It counts none, and remembers no new key.
+    /// Returns the number of calls that `key` made within the window, without recording a call or a new key.
     pub fn count(&self, key: &K, now_ms: u64) -> usize {
         let is_recent = |at: &&u64| now_ms.saturating_sub(**at) < self.window_ms;
         self.lock()
@@ -51,7 +52,7 @@ impl<K: Eq + Hash> RateLimiter<K> {
             .count()
     }
 
-    /// Takes the key's latest call back, where only failures are to count.
+    /// Removes the latest call of `key`. Call it after a success if only failures should count against the limit.
     pub fn release(&self, key: &K) {
         self.lock().get_mut(key).and_then(Vec::pop);
     }

@@ -1,12 +1,12 @@
-//! Restarts the program by `exec`: the process id stays, so no supervisor is needed, and nothing of the ended run (sockets,
-//! databases, threads) is left.
+//! Restarts the program with `exec`. The process id stays the same, so no supervisor is needed, and no sockets,
+//! databases or threads survive from the previous run.
 
 use std::{ffi::OsString, io, os::unix::process::CommandExt, path::PathBuf, process::Command};
 
-/// The program that runs, whatever lies under its name by now: an upgrade may have replaced the file.
+/// The running executable itself, even if an upgrade has since replaced the file at its path.
 const RUNNING_PROGRAM: &str = "/proc/self/exe";
 
-/// Runs the program again with its arguments and these variables beside its own. Comes back only when that failed.
+/// Executes the program again with the same arguments, adding `variables` to its environment. Returns only on failure.
 pub fn reexec(variables: &[(&str, &str)]) -> io::Error {
     let arguments: Vec<OsString> = std::env::args_os().collect();
     let run = |program: PathBuf| {
@@ -18,7 +18,7 @@ pub fn reexec(variables: &[(&str, &str)]) -> io::Error {
     };
     let error = run(RUNNING_PROGRAM.into());
     match std::env::current_exe() {
-        // Only where there is no /proc.
+        // Fall back to the executable's path if /proc is not mounted.
         Ok(program) if error.kind() == io::ErrorKind::NotFound => run(program),
         _ => error,
     }

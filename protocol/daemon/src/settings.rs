@@ -1,9 +1,10 @@
-//! The configuration loader: defaults < TOML file < environment < command line, and where each value came from.
+//! The configuration loader: defaults < TOML file < environment < command line. It also tracks where each value came
+//! from.
 //!
-//! Called by each main with the daemon's own settings struct, which must be `Serialize` (its `Default` is the first
-//! layer), `Deserialize` and `#[serde(deny_unknown_fields)]` at every level, so that a misspelt key is an error and
-//! not a silent default. `deny_unknown_fields` does not work together with `#[serde(flatten)]`: nest instead.
-//! The value of a secret is never shown, not even in an error.
+//! Each `main` calls it with the daemon's own settings struct, which must be `Serialize` (its `Default` is the first
+//! layer), `Deserialize` and `#[serde(deny_unknown_fields)]` at every level, so that a misspelt key is an error and not
+//! a silent default. `deny_unknown_fields` does not work together with `#[serde(flatten)]`: nest instead. The value of
+//! a secret is never shown, not even in an error.
 //!
 //! ```ignore
 //! let settings = Settings::with_defaults(&NodeSettings::default())?
@@ -34,27 +35,27 @@ use layers::Layer;
 pub use error::SettingsError;
 pub use show::Shown;
 
-/// A key whose last word ends in one of these holds a secret. A key such as `cluster_key_file` does not: the name
-/// of a file may be shown.
+/// A setting is secret if any segment of its dotted key ends in one of these suffixes. `cluster_key_file` is not
+/// secret, since a file name may be shown.
 pub const SECRET_SUFFIXES: [&str; 4] = ["token", "secret", "key", "password"];
 
-/// A larger configuration file is a mistake (somebody else's file) and is not read.
+/// The maximum size of a configuration file. A larger file is probably the wrong file, and is refused.
 pub const FILE_BYTES_MAX: u64 = 1024 * 1024;
 
-/// Where a value came from.
+/// The source of a setting's value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Origin {
-    /// Nobody set it.
+    /// The built-in default.
     Default,
-    /// This configuration file.
+    /// The configuration file at this path.
     File(PathBuf),
-    /// The environment variable of this name.
+    /// The environment variable with this name.
     Environment(String),
-    /// This flag of the command line.
+    /// The command-line flag with this name.
     CommandLine(String),
 }
 
-/// Layers of configuration, the later stronger than the earlier.
+/// A stack of configuration layers, in which later layers override earlier ones.
 #[derive(Debug, Clone)]
 pub struct Settings {
     merged: Figment,
@@ -63,7 +64,7 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Starts with the built-in values, which also say which type each key has.
+    /// Starts with the built-in defaults, which also determine each key's type.
     pub fn with_defaults<T: Serialize>(defaults: &T) -> Result<Self, SettingsError> {
         let layer = Layer::defaults(defaults)?;
         let defaults = Value::from(layer.dict().clone());
@@ -74,37 +75,37 @@ impl Settings {
         })
     }
 
-    /// Names environment variables, in full, that begin with the prefix but are no settings (such as the one that
-    /// names the configuration file). Call it before [`Settings::environment`].
+    /// Ignores environment variables that have the prefix but are not settings, such as the variable that names the
+    /// configuration file. Pass their full names, and call this before [`Settings::environment`].
     #[must_use]
     pub fn except_variables(mut self, names: &[&str]) -> Self {
         self.excepted.extend(names.iter().map(|name| (*name).to_owned()));
         self
     }
 
-    /// Adds a TOML file, which must be there.
+    /// Adds a TOML file. Fails if the file does not exist.
     pub fn file(mut self, path: &Path) -> Result<Self, SettingsError> {
         self.merged = self.merged.merge(Layer::file(path)?);
         Ok(self)
     }
 
-    /// Adds a TOML file if there is one.
+    /// Adds a TOML file if it exists.
     pub fn file_if_present(self, path: &Path) -> Result<Self, SettingsError> {
-        // One that may not be read is not taken for none: its settings would be missing without a word.
+        // An unreadable file is an error. Treating it as absent would silently drop its settings.
         match std::fs::metadata(path) {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(self),
             Ok(_) | Err(_) => self.file(path),
         }
     }
 
-    /// Adds this process's environment variables that begin with `prefix`. What follows the prefix is the key in any
-    /// case, with `__` between its parts: `PARIKSHA_NODE_HTTP__PORT` is `http.port`. A list is written `a, b` or
-    /// `["a", "b"]`.
+    /// Adds this process's environment variables that begin with `prefix`. The rest of the name is the key,
+    /// case-insensitive and with `__` between its segments: `PARIKSHA_NODE_HTTP__PORT` is `http.port`. A list is
+    /// written `a, b` or `["a", "b"]`.
     pub fn environment(self, prefix: &str) -> Result<Self, SettingsError> {
         self.environment_of(prefix, std::env::vars_os())
     }
 
-    /// The same with the given variables.
+    /// Like [`Self::environment`], but reads `variables` instead of the process's environment.
     pub fn environment_of(
         mut self,
         prefix: &str,
@@ -116,7 +117,8 @@ impl Settings {
         Ok(self)
     }
 
-    /// Sets one key from the command line if the flag was given. `flag` is how the person wrote it (`--port`).
+    /// Sets `key` from the command line if `value` is `Some`. `flag` is the flag's name, such as `--port`, and is
+    /// reported as the value's origin.
     pub fn override_with<V: Serialize>(
         mut self,
         key: &str,
@@ -129,15 +131,15 @@ impl Settings {
         Ok(self)
     }
 
-    /// The merged settings as the daemon's own struct.
+    /// Deserialises the merged layers into the daemon's settings struct.
     pub fn load<T: DeserializeOwned>(&self) -> Result<T, SettingsError> {
-        // Lossy means that text from the environment may become a number or a truth value where one is wanted.
+        // Lossy extraction converts text from the environment to a number or a boolean where the struct expects one.
         self.merged
             .extract_lossy()
             .map_err(|error| SettingsError::of_value(error, |key| self.origin_of(key), is_secret))
     }
 
-    /// Every key with its value and where that came from, sorted by key; secrets hidden.
+    /// Lists every key with its value and origin, sorted by key. The values of secrets are hidden.
     pub fn show(&self) -> Result<Vec<Shown>, SettingsError> {
         let mut shown = Vec::new();
         let merged = self.merged_value()?;
@@ -151,7 +153,7 @@ impl Settings {
         Ok(shown)
     }
 
-    /// Where the value of a key came from; for a key without a value, where its nearest parent came from.
+    /// Returns the origin of the value of `key`. If the key has no value, returns the origin of its nearest parent.
     pub fn origin_of(&self, key: &str) -> Origin {
         let mut part = key;
         loop {
@@ -172,7 +174,7 @@ impl Settings {
     }
 }
 
-/// Whether any word of a dotted key says that it holds a secret: what lies below a secret is one too.
+/// Returns whether any segment of a dotted key marks it as secret. Everything nested under a secret is secret too.
 fn is_secret(key: &str) -> bool {
     key.split('.').any(|word| {
         let word = word.to_ascii_lowercase();

@@ -1,8 +1,9 @@
-//! SIGTERM and SIGINT: the first asks the daemon to stop, the second ends the process at once. SIGHUP ends no service.
+//! Signal handling. The first SIGTERM or SIGINT asks the daemon to stop, and the second ends the process at once. A
+//! service ignores SIGHUP.
 //!
-//! Installed by each main before anything is started. The watch outlives the shutdown that it asks for, or a
-//! person who presses Ctrl-C twice would wait for the grace time all the same; so it is not one of the supervised
-//! tasks, but owned by the returned value.
+//! Each `main` installs it before starting anything else. The watcher must outlive the shutdown that it triggers, or a
+//! person who presses Ctrl-C twice would still wait for the grace period. So the returned value owns it, and it is not
+//! a supervised task.
 
 use std::future::poll_fn;
 use std::io;
@@ -17,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::telemetry;
 
-/// What a shell reports for a process that a signal ended: this plus the signal's number.
+/// A shell reports the exit code of a process killed by a signal as this base plus the signal's number.
 const EXIT_CODE_BASE: i32 = 128;
 
 /// Watches for signals until it is dropped.
@@ -27,20 +28,20 @@ pub struct Signals {
     received: Arc<AtomicBool>,
 }
 
-/// What becomes of SIGHUP, which a terminal sends when it closes.
+/// How to handle SIGHUP, which a terminal sends when it closes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Hangup {
-    /// Nothing: a service goes on.
+    /// Ignore the signal, as a service should.
     IsIgnored,
-    /// It stops like SIGTERM: what a person runs in a terminal ends with that.
+    /// Treat the signal like SIGTERM, so that a program started in a terminal ends when the terminal closes.
     Stops,
 }
 
 impl Signals {
-    /// From the return of this call on, SIGTERM and SIGINT cancel `shutdown` and do not end the process; a second
-    /// one ends it with the code that a shell gives (143 or 130). Must be called within a tokio runtime.
+    /// Installs the handlers. Once this returns, the first SIGTERM or SIGINT cancels `shutdown` instead of ending the
+    /// process. A second signal exits with the shell's usual code (143 or 130). Must be called within a tokio runtime.
     ///
-    /// The process's handlers stay after the value is dropped (the signals are then ignored): drop it last.
+    /// The handlers stay installed after the value is dropped, and the signals are then ignored. So drop it last.
     #[expect(
         clippy::disallowed_methods,
         reason = "owned by the returned value and must outlive the supervisor"
@@ -50,7 +51,7 @@ impl Signals {
         for kind in [SignalKind::terminate(), SignalKind::interrupt()] {
             stopping.push((kind, signal(kind)?));
         }
-        // Without a handler it would end the process.
+        // Always register SIGHUP, because its default action ends the process.
         let hung_up = signal(SignalKind::hangup())?;
         if hangup == Hangup::Stops {
             stopping.push((SignalKind::hangup(), hung_up));
@@ -62,7 +63,7 @@ impl Signals {
         })
     }
 
-    /// Whether a signal has asked the daemon to stop; a shutdown may also have come from within.
+    /// Returns whether a signal has asked the daemon to stop. A shutdown can also be triggered from within the daemon.
     pub fn were_received(&self) -> bool {
         self.received.load(Ordering::Acquire)
     }
@@ -74,7 +75,7 @@ impl Drop for Signals {
     }
 }
 
-/// Signals that ask to stop.
+/// The signals that trigger a shutdown, each with its stream.
 type Stopping = Vec<(SignalKind, Signal)>;
 
 async fn watch(shutdown: CancellationToken, received: Arc<AtomicBool>, mut stopping: Stopping) {
@@ -94,7 +95,7 @@ async fn watch(shutdown: CancellationToken, received: Arc<AtomicBool>, mut stopp
     process::exit(EXIT_CODE_BASE + second.as_raw_value());
 }
 
-/// tokio's streams of signals never end while the runtime lives.
+/// Waits for the next of the signals. tokio's signal streams never end while the runtime is alive.
 async fn next(stopping: &mut Stopping) -> SignalKind {
     poll_fn(|context| {
         let mut received = stopping.iter_mut();
@@ -125,11 +126,11 @@ mod tests {
     use super::*;
     use crate::Tasks;
 
-    /// Tells the test below that it runs as the daemon that the other tests signal.
+    /// The environment variable that makes `child_daemon` run as the daemon to which the other tests send signals.
     const IS_CHILD: &str = "DAEMON_SIGNALS_TEST_CHILD";
     const LONG: Duration = Duration::from_secs(30);
 
-    /// Not a test of its own: a daemon with one task that ends on shutdown and, as `deaf`, one that never does.
+    /// Not a real test: runs a daemon with one task that ends on shutdown and, in mode `deaf`, another that never ends.
     #[test]
     fn child_daemon() {
         let Ok(mode) = std::env::var(IS_CHILD) else { return };

@@ -1,17 +1,17 @@
-//! Data for whoever called a command: lines on stdout. `println!` panics when the reader has gone away (`| head`), which
-//! is no failure of ours.
+//! Writes a command's output to stdout. Unlike `println!`, it does not panic when the reader has closed the pipe, as
+//! `| head` does.
 
 use std::{
     fmt::Display,
     io::{self, Write},
 };
 
-/// One line. A reader that has gone away is no error.
+/// Writes `text` and a newline. A broken pipe is not an error.
 pub fn line(text: impl Display) -> io::Result<()> {
     bytes(format!("{text}\n").as_bytes())
 }
 
-/// Bytes as they are. A reader that has gone away is no error.
+/// Writes and flushes `data`. A broken pipe is not an error.
 pub fn bytes(data: &[u8]) -> io::Result<()> {
     let mut out = io::stdout().lock();
     match out.write_all(data).and_then(|()| out.flush()) {

@@ -1,8 +1,9 @@
-//! What a daemon tells systemd: that it is ready, and again and again that it is alive. `pariksha serve` listens in systemd's place.
-//! Without either, nothing happens.
+//! Notifies systemd that the daemon is ready, and feeds its watchdog. `pariksha serve` can receive these notifications
+//! instead of systemd. If neither is listening, they do nothing.
 //!
-//! It is alive while its runtime runs tasks and its writer works, idles or refuses: a full disk is no reason to end a process that still
-//! serves and points to others. Only a write that does not come back leaves the watchdog unfed.
+//! The daemon counts as alive while its runtime runs tasks and its writer thread is working, idle or refusing writes. A
+//! full disk is no reason to kill a process that still serves requests and points clients to other servers. Only a
+//! write that hangs stops the watchdog from being fed.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -11,16 +12,18 @@ use std::time::Duration;
 use sd_notify::NotifyState;
 use tokio::task::JoinSet;
 
-/// The watchdog is fed so often within its time.
+/// The number of times that the watchdog is fed within its timeout.
 const FEEDS: u32 = 6;
-/// How often a start checks its own progress.
+/// The interval at which a starting daemon checks its own progress.
 const PROGRESS_EVERY: Duration = Duration::from_millis(if cfg!(test) { 1 } else { 10_000 });
-/// A start that reads less than this between two checks makes no progress. The check itself reads a few bytes.
+/// The minimum number of bytes that a starting daemon must read between two checks to count as progressing. The check
+/// itself reads a few bytes.
 const PROGRESS_BYTES_MIN: u64 = 64 << 10;
-/// Each report of progress gives the start at least ten more minutes.
+/// Each report of progress extends systemd's start timeout to at least ten minutes from then.
 const EXTENSION_US: u32 = 600_000_000;
 
-/// Shows whether a thread is still within the same piece of work. Clones are the same.
+/// Detects that a thread is stuck in one piece of work. The counter is odd while work is in progress, and clones share
+/// it.
 #[derive(Debug, Clone, Default)]
 pub struct LivenessProbe(Arc<AtomicU64>);
 
@@ -32,7 +35,7 @@ pub struct Service {
 }
 
 impl LivenessProbe {
-    /// Does work that must end soon.
+    /// Runs `work`, which must finish soon. The probe counts the thread as busy until it returns.
     pub fn during<T>(&self, work: impl FnOnce() -> T) -> T {
         self.0.fetch_add(1, Ordering::Relaxed);
         let done = work();
@@ -40,7 +43,8 @@ impl LivenessProbe {
         done
     }
 
-    /// Whether it is within the work in which it was at the look before.
+    /// Returns whether the thread is still in the same piece of work as at the previous check. `before` keeps the
+    /// counter between checks.
     fn is_stuck(&self, before: &mut u64) -> bool {
         let now = self.0.load(Ordering::Relaxed);
         std::mem::replace(before, now) == now && now % 2 == 1
@@ -48,8 +52,8 @@ impl LivenessProbe {
 }
 
 impl Service {
-    /// Begins to feed, before the daemon is built: one that starts anew in its own process is watched all the time. Must be called within
-    /// a tokio runtime of several threads.
+    /// Starts feeding the watchdog. Call it before the daemon is built, so that a daemon that restarts within its own
+    /// process is watched throughout. Must be called within a multi-threaded tokio runtime.
     pub fn begin() -> Self {
         let (writer, mut feeding) = (Arc::<OnceLock<LivenessProbe>>::default(), JoinSet::new());
         feeding.spawn(report_progress(Arc::clone(&writer), bytes_read, || {
@@ -78,14 +82,15 @@ impl Service {
         }
     }
 
-    /// It serves from now on; `writer` is the thread that must not get stuck.
+    /// Notifies systemd that the daemon is now serving. `writer` probes the thread that must not get stuck.
     pub fn ready(&self, writer: LivenessProbe) {
         self.writer.get_or_init(|| writer);
         notify(NotifyState::Ready);
     }
 }
 
-/// Extends systemd's timeout for as long as the start keeps reading from the disk. A start that hangs is still ended.
+/// Extends systemd's start timeout for as long as the starting daemon keeps reading from the disk. systemd still kills
+/// a start that hangs.
 async fn report_progress(
     ready: Arc<OnceLock<LivenessProbe>>,
     mut bytes_read: impl FnMut() -> Option<u64>,

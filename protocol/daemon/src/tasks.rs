@@ -1,10 +1,9 @@
-//! The supervisor: every task and thread of a daemon is started here, has a name, and its end is noticed.
+//! The supervisor. Every task and thread of a daemon is started here with a name, and its end is noticed.
 //!
-//! Called by whatever starts work that outlives a function. A *critical* task ([`Tasks::spawn`],
-//! [`Tasks::spawn_thread`]) has no business ending before shutdown: whether it returns, fails or panics, the whole
-//! daemon is cancelled and that end becomes the reason of the exit, because a daemon that has lost a part and
-//! runs on is worse than one that is restarted. A *brief* task ([`Tasks::spawn_brief`]) may end when it likes.
-//! Nothing here waits for a task for longer than the grace time.
+//! Use it for any work that outlives a function. A *critical* task ([`Tasks::spawn`], [`Tasks::spawn_thread`]) must not
+//! end before shutdown. If it returns, fails or panics, the whole daemon is cancelled and that becomes the reason for
+//! the exit, because restarting is better than running on with a part missing. A *brief* task ([`Tasks::spawn_brief`])
+//! may end at any time. The supervisor never waits for a task longer than the grace period.
 
 mod outcome;
 #[cfg(test)]
@@ -25,7 +24,7 @@ use tracing::Instrument;
 
 pub use outcome::{Ended, ShutdownOutcome, TaskEnd, TaskResult, TasksError};
 
-/// Owns a daemon's tasks. Clones are the same supervisor.
+/// Owns a daemon's tasks. Clones share the same supervisor.
 #[derive(Debug, Clone)]
 pub struct Tasks {
     shared: Arc<Shared>,
@@ -38,7 +37,7 @@ struct Shared {
     running: watch::Sender<usize>,
 }
 
-/// Who runs, and what has been learned from those who ended.
+/// The running tasks, and the task ends that the shutdown outcome will report.
 #[derive(Debug, Default)]
 struct Registry {
     next_id: u64,
@@ -50,7 +49,7 @@ struct Registry {
 #[derive(Debug, Clone)]
 struct Entry {
     name: String,
-    /// `None` for a thread, which nobody can end from outside, and until the task is started.
+    /// `None` for a thread, which cannot be aborted, and for a task that has not been spawned yet.
     abort: Option<AbortHandle>,
 }
 
@@ -60,12 +59,12 @@ enum Weight {
     Brief,
 }
 
-/// How many failures during shutdown are kept for the outcome; all are logged.
+/// The maximum number of failures during shutdown that the outcome keeps. All failures are logged.
 const FAILURES_KEPT_MAX: usize = 32;
 
 impl Tasks {
-    /// A supervisor without tasks. `shutdown` is what everybody watches: cancelling it stops the daemon, and the
-    /// end of a critical task cancels it.
+    /// Creates a supervisor without tasks. Cancelling `shutdown` stops the daemon, and the end of a critical task
+    /// cancels it.
     pub fn new(shutdown: CancellationToken) -> Self {
         let (running, _) = watch::channel(0);
         Self {
@@ -77,18 +76,19 @@ impl Tasks {
         }
     }
 
-    /// Cancelled when the daemon stops; cancelling it stops the daemon.
+    /// Returns the daemon's shutdown token. Cancelling it stops the daemon.
     pub fn shutdown_token(&self) -> CancellationToken {
         self.shared.shutdown.clone()
     }
 
-    /// Cancelled when the daemon stops; cancelling it stops only those who were given it.
+    /// Returns a token that is cancelled when the daemon stops. Cancelling it affects only its own holders, not the
+    /// daemon.
     pub fn child_token(&self) -> CancellationToken {
         self.shared.shutdown.child_token()
     }
 
-    /// Runs a critical task, which must go on until the shutdown token is cancelled. Its end before that, of
-    /// whatever kind, stops the daemon. Must be called within a tokio runtime.
+    /// Spawns a critical task, which must run until the shutdown token is cancelled. If it ends earlier for any reason,
+    /// the daemon stops. Must be called within a tokio runtime.
     pub fn spawn<F>(&self, name: &str, future: F)
     where
         F: Future + Send + 'static,
@@ -101,17 +101,17 @@ impl Tasks {
         );
     }
 
-    /// Runs a critical task that has nothing to finish: it is dropped where it stands when the daemon stops.
+    /// Spawns a critical task that needs no clean-up. Its future is simply dropped when the daemon stops.
     pub fn spawn_endless(&self, name: &str, future: impl Future<Output = ()> + Send + 'static) {
         let shutdown = self.shutdown_token();
         self.spawn(name, async move {
-            // Nothing is left to be done after either end.
+            // There is nothing to do, whether the future finished or was cancelled.
             let _ = shutdown.run_until_cancelled(future).await;
         });
     }
 
-    /// Does work that blocks, at once and then again after each `pause`, and one last time when the daemon stops, so that whoever begins
-    /// anew finds all in order. The work is told whether it is the last time.
+    /// Runs the blocking `work` at once, again after each `pause`, and a last time when the daemon stops, so that the
+    /// next start finds everything in order. The argument of `work` is `true` on that last run.
     pub fn spawn_periodic(&self, name: &str, pause: Duration, work: impl Fn(bool) + Send + Sync + 'static) {
         let (shutdown, work) = (self.shutdown_token(), Arc::new(work));
         self.spawn(name, async move {
@@ -130,8 +130,8 @@ impl Tasks {
         });
     }
 
-    /// Runs a task that may end at any time, such as the service of one connection. A failure or a panic is
-    /// logged and nothing else. Whoever calls this bounds how many there are.
+    /// Spawns a task that may end at any time, such as the handler of one connection. A failure or panic is only
+    /// logged. The caller must limit the number of these tasks.
     pub fn spawn_brief<F>(&self, name: &str, future: F)
     where
         F: Future + Send + 'static,
@@ -140,9 +140,9 @@ impl Tasks {
         self.start(name, Weight::Brief, Box::pin(future.map(TaskResult::into_ended)));
     }
 
-    /// Runs a critical thread for work that blocks. It must watch a token itself: a thread cannot be ended from
-    /// outside. Linux shows the first 15 bytes of `name`. Fails, and stops the
-    /// daemon, when the system gives no more threads.
+    /// Spawns a critical thread for blocking work. `work` must watch a token itself, because a thread cannot be
+    /// aborted. Linux shows the first 15 bytes of `name`. If the thread cannot be created, this fails and stops the
+    /// daemon.
     pub fn spawn_thread<F, R>(&self, name: &str, work: F) -> io::Result<()>
     where
         F: FnOnce() -> R + Send + 'static,
@@ -163,7 +163,7 @@ impl Tasks {
             .map(drop)
     }
 
-    /// The names of the tasks that run now, in the order in which they were started.
+    /// Returns the names of the running tasks, in the order in which they were started.
     pub fn running(&self) -> Vec<String> {
         self.shared
             .registry()
@@ -173,8 +173,8 @@ impl Tasks {
             .collect()
     }
 
-    /// Waits for shutdown (asked for, or caused by the end of a critical task), then up to `grace` for every task
-    /// to end. Those that have not are named in the outcome and, if they are not threads, aborted.
+    /// Waits for shutdown, whether requested or caused by the end of a critical task, and then up to `grace` for every
+    /// task to end. Tasks that are still running are named in the outcome, and aborted unless they are threads.
     pub async fn join(&self, grace: Duration) -> ShutdownOutcome {
         self.shared.shutdown.cancelled().await;
         let mut running = self.shared.running.subscribe();
@@ -190,7 +190,7 @@ impl Tasks {
         } else {
             registry.running.values().cloned().collect()
         };
-        // Closed before anybody is aborted: an aborted task may be dropped on the spot and wants the book.
+        // Unlock before aborting: an aborted task may be dropped immediately, and its guard locks the registry.
         drop(registry);
         ShutdownOutcome {
             cause,
@@ -252,8 +252,8 @@ impl Shared {
         self.registry.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The one place where the end of a task is noticed. The registry is unlocked before anybody is woken: a waker
-    /// may drop another task on the spot, and that ends up here too.
+    /// Records the end of a task; every task's end passes through here. The registry is unlocked before any waiter is
+    /// woken, because a waker may drop another task immediately, which calls this function again.
     fn leave(&self, id: u64, weight: Weight, ended: Ended) {
         let mut registry = self.registry();
         let Some(entry) = registry.running.remove(&id) else {
@@ -311,7 +311,7 @@ impl EndEffect {
     }
 }
 
-/// Travels with a task; however the task goes away, dropping this reports it.
+/// A guard owned by each task. Dropping it reports the task's end, however the task ended.
 #[derive(Debug)]
 struct ExitGuard {
     id: u64,
@@ -333,7 +333,7 @@ impl Drop for ExitGuard {
     }
 }
 
-/// Names the tasks, and aborts those that can be.
+/// Logs the tasks that outlived the grace period, aborts those that are not threads, and returns all their names.
 fn abandon(stragglers: Vec<Entry>) -> Vec<String> {
     let mut names = Vec::with_capacity(stragglers.len());
     for Entry { name, abort } in stragglers {

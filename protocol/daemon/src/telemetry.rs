@@ -1,7 +1,7 @@
-//! Starts the log: tracing events on stderr, as JSON for machines or as text for people.
+//! Sets up logging: tracing events on stderr, as JSON for machines or as text for people.
 //!
-//! Called once by each main, after the settings are loaded. stdout belongs to a command's data and is never
-//! written here. Logging never waits for whoever reads, and never fails: see [`lines`].
+//! Each `main` calls it once, after loading the settings. stdout is reserved for a command's output and is never
+//! written here. Logging never blocks on the reader and never fails: see [`lines`].
 
 mod journal;
 mod lines;
@@ -18,19 +18,19 @@ use tracing_subscriber::{EnvFilter, filter::ParseError};
 
 use self::{journal::Levelled, lines::Lines};
 
-/// Where this process logs to, once the log has started.
+/// The process's log writer, set once logging has started.
 static LINES: OnceLock<Lines> = OnceLock::new();
 
-/// How log lines look.
+/// The format of log lines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
     /// Text when stderr is a terminal, JSON otherwise.
     #[default]
     Auto,
-    /// One JSON object a line.
+    /// One JSON object per line.
     Json,
-    /// One line for a person, in colour on a terminal.
+    /// Human-readable lines, coloured on a terminal.
     Text,
 }
 
@@ -38,7 +38,6 @@ pub enum LogFormat {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LogSettings {
-    /// How log lines look.
     pub format: LogFormat,
     /// What is logged: a level, or levels by module such as `info,node::ship=debug`.
     pub filter: String,
@@ -56,7 +55,7 @@ impl Default for LogSettings {
 /// Why the log could not be started.
 #[derive(Debug, thiserror::Error)]
 pub enum TelemetryError {
-    /// The filter is not one.
+    /// The filter cannot be parsed.
     #[error(
         "the log filter {filter:?} cannot be understood ({source}); give a level (error, warn, info, debug, \
          trace) or levels by module such as \"info,node::ship=debug\""
@@ -64,10 +63,9 @@ pub enum TelemetryError {
     Filter {
         /// The filter's text, as it was configured.
         filter: String,
-        /// What is wrong with it.
         source: ParseError,
     },
-    /// The operating system refuses.
+    /// The operating system could not create the writer thread.
     #[error("the thread that writes the log cannot be started: {0}")]
     Thread(#[from] io::Error),
 }
@@ -77,15 +75,15 @@ pub enum TelemetryError {
 pub enum Started {
     /// The log now runs with the given settings.
     Now,
-    /// The log was running and goes on as it was; the given settings changed nothing.
+    /// Logging was already running, so the given settings were ignored.
     Before,
 }
 
-/// Starts the log of this process, in which panics stand too. A second call is harmless.
+/// Starts logging for this process, and logs panics too. A second call is harmless.
 pub fn init(settings: &LogSettings) -> Result<Started, TelemetryError> {
     let started = start(settings)?;
     if started == Started::Now {
-        // The usual hook waits for whoever reads stderr.
+        // The default panic hook would block if nobody reads stderr.
         std::panic::set_hook(Box::new(|panic| tracing::error!("{panic}")));
     }
     Ok(started)
@@ -107,19 +105,20 @@ fn start(settings: &LogSettings) -> Result<Started, TelemetryError> {
     Ok(Started::Now)
 }
 
-/// Waits until what was logged is written, for a second at most. Called before the process ends or becomes another program.
+/// Waits briefly until the queued log lines are written. Call it before the process exits or calls `exec`.
 pub fn flush() {
     if let Some(lines) = LINES.get() {
         lines.flush();
     }
 }
 
-/// Log lines that nobody took: stderr was full, closed, or its reader stood still.
+/// Returns the number of log lines dropped because stderr was full or closed, or its reader had stalled.
 pub fn lines_dropped() -> u64 {
     LINES.get().map_or(0, Lines::dropped)
 }
 
-/// Tells people something on stderr. Nobody is left to tell where it is gone, and a daemon waits for no reader.
+/// Prints a message for people on stderr. Errors are ignored, as there is nowhere to report them. Once logging has
+/// started, the message goes through the log's queue, so a stalled reader cannot hang the daemon.
 pub fn say(text: impl fmt::Display) {
     let line = format!("{text}\n");
     let said = match LINES.get() {

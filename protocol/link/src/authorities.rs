@@ -1,8 +1,9 @@
-//! Whom a member trusts: what stands in `ca.crt` (`docs/decisions/0021`).
+//! The CAs that a member trusts: the contents of `ca.crt` (`docs/decisions/0021`).
 //!
-//! At first that is one CA. When it is replaced there are three certificates: the new CA, its *handover* (the same key, signed by the
-//! CA before), and the CA before. Whoever knows only the old CA accepts the new one's certificates by the handover, so machines may
-//! change in any order. When all have, the third is dropped.
+//! At first the file has one CA. While the CA is being replaced it has three certificates: the new CA, its *handover*
+//! certificate (the new CA's key, signed by the previous CA), and the previous CA. A machine that knows only the
+//! previous CA accepts the new CA's certificates through the handover, so machines may switch in any order. Once all
+//! have switched, the previous CA is dropped.
 
 use std::time::SystemTime;
 
@@ -13,10 +14,10 @@ use crate::certificate::{self, CertificateError, Usage};
 use crate::fingerprint::Fingerprint;
 use crate::validity::Validity;
 
-/// Where the handover stands; what follows it is the CA before.
+/// The index of the handover certificate in `ca.crt`. The previous CA follows it.
 const HANDOVER: usize = 1;
 
-/// The CAs of a cluster, the one that issues first.
+/// The CA certificates of a cluster. The first is the issuing CA.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Authorities {
     certificates: Vec<CertificateDer<'static>>,
@@ -36,44 +37,46 @@ impl Authorities {
         })
     }
 
-    /// As they were read.
+    /// Returns the original PEM text.
     pub fn pem(&self) -> &str {
         &self.pem
     }
 
-    /// That of the CA that issues: what a join token carries.
+    /// Returns the fingerprint of the issuing CA, which a join token carries.
     pub fn fingerprint(&self) -> Fingerprint {
         Fingerprint::of(self.issuing())
     }
 
-    /// The CA that issues alone, in PEM: what the halls' browsers are given.
+    /// Returns only the issuing CA's certificate, in PEM. The browsers in the halls are given this certificate.
     pub fn issuing_pem(&self) -> String {
         certificate::to_pem(self.issuing())
     }
 
-    /// From when until when the CA that issues is good.
+    /// Returns the validity period of the issuing CA.
     pub fn validity(&self) -> Validity {
         self.validity
     }
 
-    /// Whether the CA before is still trusted.
+    /// Returns whether the previous CA is still trusted.
     pub fn overlap(&self) -> bool {
         self.certificates.len() > HANDOVER + 1
     }
 
-    /// The same without the CA before, in PEM.
+    /// Returns the certificates in PEM, without the previous CA.
     pub fn without_former(&self) -> String {
         let kept = self.certificates.iter().take(HANDOVER + 1);
         kept.map(certificate::to_pem).collect()
     }
 
-    /// Whether these came after the others. A coordinator that lags behind tells of earlier ones, which nobody must go back to.
+    /// Returns whether `self` is newer than `others`: its issuing CA is newer, or it has since dropped the previous CA.
+    /// A lagging coordinator may report an older set, and no member must go back to that.
     pub fn are_later_than(&self, others: &Self) -> bool {
         let step = |of: &Self| (of.validity.not_before, !of.overlap());
         step(self) > step(others)
     }
 
-    /// Which of them issued the first certificate of a PEM text, whether or not that is good now.
+    /// Returns the fingerprint of the CA that issued the first certificate in `pem`, even if that certificate has
+    /// expired. Returns `None` if none of these CAs issued it.
     pub fn issuer_of(&self, pem: &str) -> Option<Fingerprint> {
         let held = certificate::from_pem(pem).ok()?;
         let at = certificate::while_good(&held).ok()?;
@@ -82,19 +85,22 @@ impl Authorities {
             .map(|one| Fingerprint::of(&one[0]))
     }
 
-    /// Whether a certificate needs no renewal: it is of the CA that issues, and in the first third of its time.
+    /// Returns whether the certificate in `pem` needs no renewal: the issuing CA signed it, and it is in the first
+    /// third of its lifetime.
     pub fn is_fresh(&self, pem: &str, now: SystemTime) -> bool {
         self.issuer_of(pem) == Some(self.fingerprint())
             && certificate::validity_of(pem).is_ok_and(|held| !held.needs_renewal(now))
     }
 
-    /// What an HTTPS server shows with a certificate of the CA that issues, in PEM.
+    /// Returns the PEM chain that an HTTPS server presents: `leaf_pem`, followed by the handover certificate if there
+    /// is one, or else by the issuing CA.
     pub fn https_chain(&self, leaf_pem: &str) -> String {
         let above = self.certificates.get(HANDOVER).unwrap_or(self.issuing());
         format!("{}\n{}", leaf_pem.trim_end(), certificate::to_pem(above))
     }
 
-    /// What a tool should trust that trusts `held_pem` now, where that is something else. Other people's CAs stay.
+    /// Returns an updated trust file for a tool that now trusts `held_pem`, or `None` unless these CAs are newer than
+    /// the cluster's CAs in that file. Unrelated CAs in the file are kept.
     pub fn in_place_of(&self, held_pem: &str) -> Option<String> {
         let subject = |one| anchor_from_trusted_cert(one).ok().map(|anchor| anchor.subject);
         let held = certificate::all_from_pem(held_pem).ok()?;
@@ -107,8 +113,8 @@ impl Authorities {
             .then(|| format!("{}{others}", self.pem))
     }
 
-    /// Checks that these may take the place of `held`: the CA that issues has signed `leaf`, which is good under `held` too, and no
-    /// further key came with it.
+    /// Checks that these CAs may replace `held`. The new issuing CA must have signed `leaf`, `leaf` must also verify
+    /// under `held`, and the issuing CA's key must be the only new key.
     pub(crate) fn check_succession(
         &self,
         held: &Self,

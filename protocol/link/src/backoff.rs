@@ -1,14 +1,14 @@
-//! How long to wait before the next attempt: exponential with full jitter.
+//! Retry delays: exponential backoff with full jitter.
 //!
-//! After an outage hundreds of nodes dial at once; full jitter spreads them over the whole interval. Pure: the
-//! caller brings the randomness and does the sleeping.
+//! After an outage hundreds of nodes dial at once, and full jitter spreads them over the whole interval. This code is
+//! pure: the caller supplies the randomness and does the sleeping.
 
 use std::time::Duration;
 
-/// The doubling stops here, long before it could overflow; the ceiling has been reached by then.
+/// The bound on doublings, which prevents overflow. The ceiling is reached long before it.
 const DOUBLINGS_MAX: u32 = 32;
 
-/// The waits between attempts at one thing.
+/// The backoff state for retrying one operation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Backoff {
     floor: Duration,
@@ -20,8 +20,8 @@ pub struct Backoff {
 // === impl Backoff ===
 
 impl Backoff {
-    /// Waits of up to `first`, then up to twice that, and so on up to `ceiling`; never under `floor`, so that a peer
-    /// that refuses at once is not asked in a tight loop.
+    /// Creates a backoff whose delays are at most `first`, then at most twice that, and so on up to `ceiling`. No delay
+    /// is below `floor`, so a peer that refuses at once is not retried in a tight loop.
     pub const fn new(floor: Duration, first: Duration, ceiling: Duration) -> Self {
         Self {
             floor,
@@ -31,7 +31,7 @@ impl Backoff {
         }
     }
 
-    /// The wait after one more failure; `random` is uniform over all of `u64`.
+    /// Records a failure and returns the delay before the next attempt. `random` must be uniform over all of `u64`.
     pub fn next(&mut self, random: u64) -> Duration {
         let doubled = self
             .first
@@ -44,14 +44,14 @@ impl Backoff {
         self.floor + Duration::from_nanos(offset as u64)
     }
 
-    /// To be called when an attempt succeeded and held.
+    /// Resets the delay. Call it once an attempt has succeeded and proved stable.
     pub fn reset(&mut self) {
         self.failures = 0;
     }
 }
 
 impl Default for Backoff {
-    /// 50 ms to 15 s, the first wait up to 250 ms: a healed WAN is noticed within 15 s.
+    /// Returns delays from 50 ms to 15 s, the first at most 250 ms. So a node notices within 15 s that the WAN is back.
     fn default() -> Self {
         Self::new(
             Duration::from_millis(50),

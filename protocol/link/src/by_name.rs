@@ -1,4 +1,5 @@
-//! Dialling by `host:port`. A name may stand for several machines, some of which are down: each of its addresses is tried.
+//! Dialling by `host:port`. A name may resolve to several machines, some of which are down, so its addresses are tried
+//! in turn.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -13,14 +14,14 @@ use crate::endpoint::Endpoint;
 use crate::socket::{can_dial, source_address};
 use crate::verifier::Expect;
 
-/// Addresses of one name that are tried.
+/// The maximum number of addresses tried for one name.
 const ADDRESSES_MAX: usize = 8;
 
-/// How long an address has before the next one is tried beside it.
+/// The delay before the next address is tried in parallel with the previous ones.
 const NEXT_AFTER: Duration = Duration::from_millis(250);
 
-/// The addresses behind `host:port`, in any order, so that not everybody goes to the first. Those to which this machine has no route come
-/// last: a line may carry only one of IPv4 and IPv6.
+/// Resolves `host:port` and shuffles the addresses, to spread the load. Addresses to which this machine has no route
+/// come last, since a network may carry only IPv4 or only IPv6.
 pub async fn addresses(name: &str) -> io::Result<Vec<SocketAddr>> {
     let mut found: Vec<SocketAddr> = tokio::net::lookup_host(name).await?.collect();
     found.sort_unstable();
@@ -34,8 +35,9 @@ pub async fn addresses(name: &str) -> io::Result<Vec<SocketAddr>> {
     Ok(found)
 }
 
-/// How others can dial a machine that is told to be at `advertised`. "Every address" leads nowhere: then it is that of the interface by which one of
-/// `others` is reached. `None` where none is.
+/// Returns the address at which peers can dial this machine, which is normally `advertised`. A wildcard address cannot
+/// be dialled, so it is replaced by the address of the interface that routes to one of `others`. Returns `None` if
+/// there is no such route.
 pub async fn dialable(advertised: &str, others: &[String]) -> Option<String> {
     let port = match advertised.parse::<SocketAddr>() {
         Ok(every) if every.ip().is_unspecified() => every.port(),
@@ -49,8 +51,8 @@ pub async fn dialable(advertised: &str, others: &[String]) -> Option<String> {
     None
 }
 
-/// The address of the interface by which `host:port` is reached. IPv4 where there is a choice: the result is the same at each start, and
-/// peers of earlier versions can dial it.
+/// Returns the address of the local interface that routes to `name` (`host:port`). It prefers IPv4, so that the result
+/// is the same at each start and peers of earlier versions can dial it.
 async fn own_address_towards(name: &str) -> Option<IpAddr> {
     let found = addresses(name).await.ok()?;
     let own = found
@@ -60,7 +62,8 @@ async fn own_address_towards(name: &str) -> Option<IpAddr> {
 }
 
 impl Endpoint {
-    /// Dials whoever answers first under a name. The error is a sentence for the log.
+    /// Dials the addresses of `name` (`host:port`) and returns the first connection that succeeds. The error is a
+    /// sentence for the log.
     pub async fn connect_to(&self, name: &str, expected: Expect) -> Result<Connection, String> {
         let mut found = addresses(name).await.map_err(|error| error.to_string())?;
         let own = self.local_addr().map_err(|error| error.to_string())?;

@@ -1,19 +1,19 @@
-//! What carries a link's packets.
+//! The transport underneath a link: UDP, or a TCP tunnel.
 
 use serde::{Deserialize, Serialize};
 
-/// What carries a link's packets. The link is the same on both.
+/// The transport that carries a link's QUIC packets. The link behaves the same on both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Carrier {
     /// QUIC's own UDP datagrams.
     Udp,
-    /// A TLS connection, where a network drops UDP.
+    /// A TLS tunnel over TCP, for networks that drop UDP.
     Tcp,
 }
 
 impl Carrier {
-    /// What is left to try when this one does badly.
+    /// Returns the other carrier, to be tried when this one performs badly.
     #[must_use]
     pub fn other(self) -> Self {
         match self {

@@ -1,7 +1,7 @@
-//! Reading certificates: whose they are, how long they are good, and whether the cluster's CA stands behind them.
+//! Parses certificates: their names, their validity periods, and whether they chain to the cluster's CA.
 //!
-//! Used by the CA, by identities and by the verifiers of a link. Nothing in a certificate is believed before
-//! `verify` has passed.
+//! Used by the CA, by identities and by a link's verifiers. Nothing in a certificate may be trusted until `verify` has
+//! passed.
 
 use std::net::IpAddr;
 use std::time::{Duration, SystemTime};
@@ -19,24 +19,24 @@ use crate::validity::Validity;
 /// What is wrong with a certificate.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum CertificateError {
-    /// Not PEM, or no certificate in it.
+    /// The text is not PEM, or contains no certificate.
     #[error("no certificate can be read from the PEM text: {0}")]
     Pem(String),
-    /// Not a certificate that we understand.
+    /// The certificate cannot be parsed.
     #[error("the certificate cannot be read: {0}")]
     Unreadable(webpki::Error),
-    /// The CA did not sign it, or it is not good now, or not for this use.
+    /// The CA did not sign the certificate, or it is not valid at this time or for this use.
     #[error("the certificate does not stand under this cluster's CA: {0}")]
     NotUnderAuthority(webpki::Error),
-    /// It names nobody, or several.
+    /// The certificate has no DNS name, or more than one.
     #[error("a member's certificate carries exactly one name, this one carries {0}")]
     NameCount(usize),
-    /// It names something that is not a member.
+    /// The certificate's name is not a member name.
     #[error(transparent)]
     Name(#[from] NameError),
 }
 
-/// Which end of a link a certificate is presented by.
+/// The end of a link that presents a certificate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Usage {
     Server,
@@ -54,7 +54,6 @@ pub(crate) fn all_from_pem(pem: &str) -> Result<Vec<CertificateDer<'static>>, Ce
     read.map_err(|error| CertificateError::Pem(error.to_string()))
 }
 
-/// A certificate as PEM text.
 pub(crate) fn to_pem(certificate: &CertificateDer<'_>) -> String {
     const LINE: usize = 64;
     let digits = BASE64.encode(certificate);
@@ -67,7 +66,7 @@ pub(crate) fn to_pem(certificate: &CertificateDer<'_>) -> String {
     pem
 }
 
-/// The member that a certificate names.
+/// Returns the member name in a certificate, without verifying the certificate.
 pub(crate) fn member_name(certificate: &CertificateDer<'_>) -> Result<PeerName, CertificateError> {
     let parsed = EndEntityCert::try_from(certificate).map_err(CertificateError::Unreadable)?;
     let names: Vec<&str> = parsed.valid_dns_names().collect();
@@ -77,12 +76,12 @@ pub(crate) fn member_name(certificate: &CertificateDer<'_>) -> Result<PeerName, 
     }
 }
 
-/// From when until when the first certificate of a PEM text is good.
+/// Returns the validity period of the first certificate in `pem`.
 pub fn validity_of(pem: &str) -> Result<Validity, CertificateError> {
     validity(&from_pem(pem)?)
 }
 
-/// The host names and addresses that an HTTPS certificate is for, of the first certificate of a PEM text.
+/// Returns the host names and IP addresses among the subject alternative names of the first certificate in `pem`.
 pub fn https_names(pem: &str) -> Result<Vec<String>, CertificateError> {
     let certificate = from_pem(pem)?;
     let unreadable = |_| CertificateError::Unreadable(webpki::Error::BadDer);
@@ -99,7 +98,8 @@ pub fn https_names(pem: &str) -> Result<Vec<String>, CertificateError> {
     Ok(names.iter().filter_map(text).collect())
 }
 
-/// An instant at which a certificate is good: for asking who issued it, also when it has ended.
+/// Returns an instant within the certificate's validity period. Verifying at that instant identifies the issuer even of
+/// an expired certificate.
 pub(crate) fn while_good(certificate: &CertificateDer<'_>) -> Result<UnixTime, CertificateError> {
     Ok(unix_time(validity(certificate)?.not_before))
 }
@@ -110,7 +110,8 @@ fn address(bytes: &[u8]) -> Option<IpAddr> {
         .ok()
 }
 
-/// Checks that one of the CAs stands behind this certificate for this use and that it is good at that time.
+/// Checks that `certificate` chains to one of `authorities`, and is valid for `usage` at the time `at`. `shown_with`
+/// has the intermediate certificates.
 pub(crate) fn verify(
     certificate: &CertificateDer<'_>,
     shown_with: &[CertificateDer<'_>],
@@ -139,10 +140,10 @@ pub(crate) fn verify(
         .map_err(CertificateError::NotUnderAuthority)
 }
 
-/// From when until when a certificate is good.
+/// Returns a certificate's validity period.
 ///
-/// webpki shows the two times only in its refusals, and it checks them before anything else; so it is asked about
-/// the beginning and the end of time.
+/// webpki exposes the two dates only in its errors, and checks them before anything else. So this verifies the
+/// certificate at the earliest and at the latest possible time, and reads the dates from the errors.
 pub(crate) fn validity(certificate: &CertificateDer<'_>) -> Result<Validity, CertificateError> {
     let parsed = EndEntityCert::try_from(certificate).map_err(CertificateError::Unreadable)?;
     let refusal_at = |seconds| {
@@ -172,7 +173,7 @@ fn system_time(at: UnixTime) -> SystemTime {
     SystemTime::UNIX_EPOCH + Duration::from_secs(at.as_secs())
 }
 
-/// The same instant as webpki counts it; instants before 1970 become 1970.
+/// Converts to webpki's time type, clamping instants before 1970 to 1970.
 pub(crate) fn unix_time(at: SystemTime) -> UnixTime {
     UnixTime::since_unix_epoch(at.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default())
 }

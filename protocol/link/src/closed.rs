@@ -1,61 +1,60 @@
-//! Why a link ended, in words that can stand in a log.
+//! Why a link ended, worded for the log.
 //!
-//! The one place where the transport's own errors are read; they never leave this crate.
+//! QUIC's connection errors are translated here, and never leave this crate.
 
 use std::time::Duration;
 
 use quinn::ConnectionError;
 
-/// How long a shutdown waits for peers to hear of it.
+/// The maximum time that a shutdown waits for peers to learn of the close.
 pub const SHUTDOWN_WAIT: Duration = Duration::from_secs(3);
 
 /// The codes with which we close a link.
 pub(crate) mod code {
-    /// The work is done, or the process stops.
+    /// The work is done, or the process is stopping.
     pub(crate) const DONE: u32 = 0;
     /// The peer was not admitted.
     pub(crate) const REFUSED: u32 = 1;
-    /// The peer is no member of the cluster any more.
+    /// The peer is no longer a member of the cluster.
     pub(crate) const DISMISSED: u32 = 2;
 }
 
-/// The bytes of a closing reason that are sent along.
+/// The maximum length of the reason sent with a close. A longer reason is truncated.
 pub(crate) const REASON_BYTES_MAX: usize = 200;
 
-/// TLS alerts travel in transport codes from here on, one for each of 256 alerts.
+/// The first of the 256 QUIC transport error codes that carry a TLS alert.
 const TLS_ALERT_FIRST: u64 = 0x100;
 const TLS_ALERT_LAST: u64 = 0x1ff;
-/// The alert that says that no protocol version is common to both.
+/// The TLS alert that means that ALPN found no common protocol version.
 const NO_APPLICATION_PROTOCOL: u64 = 120;
 
 /// Why a link ended.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Closed {
-    /// This side closed it.
+    /// This side closed the link.
     #[error("closed by this side")]
     Here,
-    /// The peer closed it and said why.
+    /// The peer closed the link, with this reason.
     #[error("closed by the peer: {0}")]
     ByPeer(String),
-    /// The peer says that this side is no member of the cluster any more.
+    /// The peer reports that this side is no longer a member of the cluster.
     #[error("dismissed by the peer: {0}")]
     Dismissed(String),
-    /// The peer did not admit us and said why.
+    /// The peer did not admit this side, for this reason.
     #[error("refused by the peer: {0}")]
     RefusedByPeer(String),
-    /// This side refused the peer inside the handshake.
+    /// This side refused the peer during the handshake.
     #[error("the peer was refused: {0}")]
     RefusedHere(String),
-    /// Both speak the link, but no common version of it.
+    /// The two sides have no protocol version in common.
     #[error("no protocol version in common: one side is more than one version older than the other")]
     NoCommonVersion,
-    /// Nothing was heard for longer than the idle timeout.
+    /// Nothing was received for longer than the idle timeout.
     #[error("nothing was heard from the peer for too long")]
     TimedOut,
-    /// The peer knows nothing of this link: it restarted.
+    /// The peer has restarted and no longer knows this link.
     #[error("the peer does not know this link any more: it was restarted")]
     PeerRestarted,
-    /// The transport failed.
     #[error("the transport failed: {0}")]
     Broken(String),
 }
@@ -95,7 +94,7 @@ impl From<ConnectionError> for Closed {
     }
 }
 
-/// Our own refusals come back from rustls in a wrapping; without it they are sentences. Another text stays as it is.
+/// Strips the wrapper that rustls puts around our own verifiers' error messages. Any other text is returned unchanged.
 fn in_our_words(reason: &str) -> &str {
     reason
         .strip_prefix("invalid peer certificate: Other(OtherError(")
@@ -109,7 +108,8 @@ fn alert(code: u64) -> Option<u64> {
         .then(|| code - TLS_ALERT_FIRST)
 }
 
-/// Closes a link and tells the peer why, in at most [`REASON_BYTES_MAX`] bytes. One that has ended keeps its own reason.
+/// Closes a link and sends the peer `reason`, truncated to [`REASON_BYTES_MAX`] bytes. A link that has already ended
+/// keeps its original reason.
 pub(crate) fn close(connection: &quinn::Connection, code: u32, reason: &str) {
     if connection.close_reason().is_some() {
         return;

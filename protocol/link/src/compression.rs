@@ -1,9 +1,9 @@
-//! Compression of a stream: each half that compresses carries one zstd context for the stream's whole life, so that a short
-//! message profits from all that came before it. What is inside a message is not looked at and not changed.
+//! Stream compression. Each compressed direction of a stream keeps one zstd context for the stream's whole life, so
+//! that a short message benefits from the messages before it. Message contents are treated as opaque bytes.
 //!
-//! A packed message is four bytes of its length when unpacked (big-endian), then what zstd made of it, flushed. The
-//! length is held against the stream's cap before anything is reserved, nothing longer than it is ever unpacked, and
-//! the window is bounded on both sides, so a peer can make us hold [`WINDOW_BYTES`] for a stream and no more.
+//! A packed message is its uncompressed length (four bytes, big-endian), followed by zstd's flushed output. The length
+//! is checked against the stream's cap before any memory is reserved, and decompression never goes beyond that length.
+//! Both sides bound the window, so a peer can make us keep at most [`WINDOW_BYTES`] of history per stream.
 
 use bytes::Bytes;
 use zstd::{
@@ -13,21 +13,21 @@ use zstd::{
 
 use crate::framing::FramingError;
 
-/// What a stream remembers of the past, as a power of two: 12,000 candidates' last answers lie in it.
+/// The base-2 logarithm of zstd's window size. The window fits the latest answers of 12,000 candidates.
 const WINDOW_LOG: u32 = 20;
 
-/// The same in bytes.
+/// The size of zstd's window, which is the history that each compressed stream keeps.
 pub const WINDOW_BYTES: usize = 1 << WINDOW_LOG;
 
-/// zstd's effort. Frames are a few megabytes a second at most.
+/// The zstd compression level. It only has to keep up with a few megabytes of frames a second.
 const LEVEL: i32 = 5;
 
 const LENGTH_BYTES: usize = 4;
 
-/// Packs what is sent.
+/// Compresses the outgoing messages of one stream.
 pub(crate) struct Compressor(Encoder<'static>);
 
-/// Unpacks what is received. After a failure it can do nothing more.
+/// Decompresses the incoming messages of one stream. After one failure, it refuses all further messages.
 pub(crate) struct Decompressor {
     decoder: Decoder<'static>,
     failed: bool,
@@ -47,7 +47,7 @@ impl Compressor {
         Ok(Self(encoder))
     }
 
-    /// The message as it is sent. After a failure the stream cannot be used any more.
+    /// Compresses `message` and prefixes its uncompressed length. After a failure the stream cannot be used any more.
     pub(crate) fn pack(&mut self, message: &[u8]) -> Result<Bytes, FramingError> {
         let length = u32::try_from(message.len()).map_err(failed)?;
         let bound = LENGTH_BYTES + zstd_safe::compress_bound(message.len()) + 64;
@@ -77,7 +77,8 @@ impl Decompressor {
         })
     }
 
-    /// The message back; at most `bytes_max`, exactly what it says, and nothing left over.
+    /// Decompresses one message. Fails unless its declared length is at most `bytes_max`, the output has exactly that
+    /// length, and no input is left over.
     pub(crate) fn unpack(&mut self, packed: &[u8], bytes_max: usize) -> Result<Bytes, FramingError> {
         if self.failed {
             return Err(failed("an earlier message of this stream could not be unpacked"));
@@ -95,7 +96,7 @@ impl Decompressor {
         if bytes > bytes_max {
             return Err(FramingError::TooLong { bytes, bytes_max });
         }
-        // One more than it may have, so that more shows.
+        // Reserve one extra byte, to detect output beyond the declared length.
         let mut message = Vec::with_capacity(bytes + 1);
         let mut out = OutBuffer::around(&mut message);
         let mut input = InBuffer::around(packed);
@@ -165,7 +166,7 @@ mod tests {
     #[test]
     fn a_message_that_is_longer_than_it_may_be_or_than_it_says_is_refused() {
         let mut compressor = Compressor::new().unwrap();
-        // A bomb: half a megabyte in a few bytes.
+        // A decompression bomb: half a megabyte packed into a few bytes.
         let packed = compressor.pack(&vec![7; 500_000]).unwrap();
         assert!(packed.len() < 1000, "{}", packed.len());
         let refusal = Decompressor::new().unwrap().unpack(&packed, 1000).unwrap_err();
@@ -205,7 +206,7 @@ mod tests {
         for seed in 0..200 {
             let _ = Decompressor::new().unwrap().unpack(&noise(seed, 300), MAX);
         }
-        // A window larger than ours.
+        // A message compressed with a larger window than we accept.
         let mut encoder = Encoder::new(1).unwrap();
         encoder.set_parameter(CParameter::WindowLog(24)).unwrap();
         let mut packed = vec![0; 4];

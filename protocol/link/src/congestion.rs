@@ -1,9 +1,11 @@
-//! Congestion control: quinn's NewReno, which also backs off when the line's queue grows long (`docs/decisions/0028`).
+//! Congestion control: quinn's NewReno, extended to back off when queueing delay grows (`docs/decisions/0028`).
 //!
-//! NewReno alone sends until a packet is lost. A modem's buffer, or the TCP under a tunnel, holds minutes of a slow line before it loses
-//! one. Heartbeats, the key of a paper and every other user of the line would wait that long.
+//! NewReno alone speeds up until a packet is lost. On a slow line, a modem's buffer or the TCP under a tunnel can queue
+//! minutes of traffic before it drops a packet. Heartbeats, a paper's key and every other user of the line would wait
+//! that long.
 //!
-//! quinn's default, CUBIC, grows by the clock. With round trips of seconds it overshoots: at 64 kbit/s a quarter of its bytes were dropped.
+//! quinn's default, CUBIC, grows its window with elapsed time, and so overshoots when round trips take seconds: at 64
+//! kbit/s a quarter of its bytes were dropped.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -12,16 +14,17 @@ use std::time::{Duration, Instant};
 use quinn::congestion::{Controller, ControllerFactory, NewRenoConfig};
 use quinn_proto::RttEstimator;
 
-/// A packet that waited longer in queues counts as a lost one.
+/// A packet whose queueing delay exceeds this is treated as a congestion signal, like a loss.
 const QUEUE_DELAY_MAX: Duration = Duration::from_secs(2);
 
-/// Delay shrinks the window no further than to about this, so that a queue which others fill does not starve the link.
+/// Queueing delay stops shrinking the window at about this size, so that a queue filled by other traffic does not
+/// starve the link.
 const WINDOW_FLOOR_BYTES: u64 = 8 * 1024;
 
-/// What is left of the window after a loss. Half would leave a line with a short queue idle.
+/// The fraction of the window that is kept after a loss. Halving it would leave a line with a short queue idle.
 const AFTER_LOSS: f32 = 0.7;
 
-/// Makes the controller of each link.
+/// Creates the congestion controller for each link.
 #[derive(Debug)]
 pub(crate) struct ShortQueueFactory;
 
@@ -31,7 +34,8 @@ struct ShortQueue {
     first_ack: Option<Instant>,
 }
 
-/// Bytes of the packets that the peer has acknowledged on the present path. quinn tells them to the controller alone.
+/// Returns the bytes that the peer has acknowledged on the current path. quinn reports them only to the congestion
+/// controller, so they are counted there.
 pub(crate) fn acknowledged_bytes(link: &quinn::Connection) -> u64 {
     let controller = link.congestion_state().into_any().downcast::<ShortQueue>();
     controller.map_or(0, |controller| controller.acknowledged_bytes)
@@ -60,7 +64,7 @@ impl Controller for ShortQueue {
         self.first_ack.get_or_insert(now);
         let queued = now.saturating_duration_since(sent).saturating_sub(rtt.min());
         if queued > QUEUE_DELAY_MAX && self.reno.window() > WINDOW_FLOOR_BYTES {
-            // NewReno reacts to one event in each round trip.
+            // NewReno reacts to at most one congestion event per round trip.
             self.reno.on_congestion_event(now, sent, false, 0);
         } else {
             self.reno.on_ack(now, sent, bytes, app_limited, rtt);
@@ -72,7 +76,8 @@ impl Controller for ShortQueue {
     }
 
     fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {
-        // After an outage the first packets of a dial went into a dead line. Their loss would end slow start before it begins.
+        // Ignore the loss of packets sent before the first acknowledgement. After an outage they went into a dead line,
+        // and their loss would end slow start before it begins.
         if self.first_ack.is_some_and(|first| sent >= first) {
             self.reno
                 .on_congestion_event(now, sent, is_persistent, lost_bytes);

@@ -1,6 +1,6 @@
-//! A link to a member of the cluster: streams, datagrams, and who the other side is.
+//! A link to a member of the cluster: streams, datagrams, and the peer's name.
 //!
-//! The name comes from the peer's certificate, checked under the CA, and never from what the peer says.
+//! The name always comes from the peer's certificate, verified against the CA, and never from the peer's messages.
 
 use std::net::SocketAddr;
 
@@ -16,16 +16,15 @@ use crate::name::PeerName;
 use crate::progress::Progress;
 use crate::stream::FramedStream;
 
-/// Why a peer that got through the handshake is not taken for a member.
+/// Why a peer that completed the handshake is not accepted as a member.
 #[derive(Debug, thiserror::Error)]
 pub enum MemberError {
-    /// It presented no certificate.
     #[error("it presented no certificate; a machine without one must join first")]
     NoCertificate,
-    /// Its certificate names no member.
+    /// The peer's certificate does not name a member.
     #[error(transparent)]
     Certificate(#[from] CertificateError),
-    /// It speaks no protocol of members.
+    /// ALPN did not agree on a version of the protocol between members.
     #[error("it speaks no version of the protocol between members")]
     NoProtocol,
 }
@@ -33,20 +32,18 @@ pub enum MemberError {
 /// Why a datagram was not sent.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DatagramError {
-    /// It does not fit the path.
+    /// The datagram is too large for the path, or the peer accepts no datagrams.
     #[error("a datagram of {bytes} bytes does not fit this link, which carries {bytes_max}")]
     TooLarge {
-        /// The datagram's size.
         bytes: usize,
-        /// What the link carries now; 0 if the peer takes none.
+        /// The largest datagram that the link currently carries, or 0 if the peer accepts none.
         bytes_max: usize,
     },
-    /// The link is gone.
     #[error(transparent)]
     Closed(#[from] Closed),
 }
 
-/// A link to a member. Clones share it; it closes when the last clone and its streams are dropped.
+/// A link to a member. Clones share the link, which closes when the last clone and its streams are dropped.
 #[derive(Debug, Clone)]
 pub struct Connection {
     inner: quinn::Connection,
@@ -78,40 +75,40 @@ impl Connection {
         })
     }
 
-    /// Who the other side is, by its certificate.
+    /// Returns the name in the peer's certificate.
     pub fn peer(&self) -> PeerName {
         self.peer
     }
 
-    /// The version of the protocol that both sides agreed on.
+    /// Returns the protocol version that both sides negotiated.
     pub fn protocol_version(&self) -> u16 {
         self.version
     }
 
-    /// What carries it.
     pub fn carrier(&self) -> Carrier {
         self.carrier
     }
 
-    /// What this link moves, for timeouts that measure silence.
+    /// Returns a handle that observes this link's traffic, for timeouts that measure silence.
     pub fn progress(&self) -> Progress {
         Progress::new(self.inner.clone())
     }
 
-    /// Opens a stream; waits while the peer has as many open as it allows. The peer sees it with the first message.
-    /// Cancel-safe.
+    /// Opens a stream, waiting while the peer's limit on open streams is reached. The peer learns of the stream only
+    /// with its first message. Cancel-safe.
     pub async fn open(&self) -> Result<FramedStream, Closed> {
         let streams = self.inner.open_bi().await?;
         Ok(FramedStream::new(&self.inner, streams, self.message_bytes_max))
     }
 
-    /// The next stream that the peer opens. Cancel-safe.
+    /// Waits for the next stream that the peer opens. Cancel-safe.
     pub async fn accept_stream(&self) -> Result<FramedStream, Closed> {
         let streams = self.inner.accept_bi().await?;
         Ok(FramedStream::new(&self.inner, streams, self.message_bytes_max))
     }
 
-    /// Sends a datagram: may be lost, repeated or overtaken. Never waits; the oldest waiting ones give way.
+    /// Sends a datagram, which may be lost, duplicated or reordered. Never blocks: if the queue is full, the oldest
+    /// queued datagrams are dropped.
     pub fn send_datagram(&self, datagram: Bytes) -> Result<(), DatagramError> {
         let bytes = datagram.len();
         self.inner.send_datagram(datagram).map_err(|error| match error {
@@ -125,38 +122,38 @@ impl Connection {
         })
     }
 
-    /// The next datagram from the peer. Cancel-safe.
+    /// Waits for the next datagram from the peer. Cancel-safe.
     pub async fn read_datagram(&self) -> Result<Bytes, Closed> {
         Ok(self.inner.read_datagram().await?)
     }
 
-    /// The largest datagram that fits now, `None` if the peer takes none. Changes with the path; about 1200 bytes at
-    /// first.
+    /// Returns the size of the largest datagram that can be sent now, or `None` if the peer accepts none. It is about
+    /// 1200 bytes at first, and changes with the path.
     pub fn max_datagram_size(&self) -> Option<usize> {
         self.inner.max_datagram_size()
     }
 
-    /// Closes the link and tells the peer why (the first 200 bytes of it).
+    /// Closes the link and sends the peer the first 200 bytes of `reason`.
     pub fn close(&self, reason: &str) {
         closed::close(&self.inner, code::DONE, reason);
     }
 
-    /// Closes the link and tells the peer that it is no member of the cluster any more.
+    /// Closes the link and tells the peer that it is no longer a member of the cluster.
     pub fn dismiss(&self, reason: &str) {
         closed::close(&self.inner, code::DISMISSED, reason);
     }
 
-    /// Waits until the link ends, and says why. Cancel-safe.
+    /// Waits until the link ends, and returns the reason. Cancel-safe.
     pub async fn closed(&self) -> Closed {
         self.inner.closed().await.into()
     }
 
-    /// Why the link ended, `None` while it lives.
+    /// Returns why the link ended, or `None` while it is open.
     pub fn close_reason(&self) -> Option<Closed> {
         self.inner.close_reason().map(Closed::from)
     }
 
-    /// Where the peer is; changes when it moves to another network.
+    /// Returns the peer's address, which changes if the peer moves to another network.
     pub fn remote_address(&self) -> SocketAddr {
         crate::socket::canonical(self.inner.remote_address())
     }

@@ -1,4 +1,5 @@
-//! Dialling: from the first packet to the other side's word of admission, the same for members and for machines that join.
+//! Dialling, from the first packet until the other side sends its admission byte. Members and joining machines both use
+//! it.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -12,59 +13,52 @@ use crate::limits::Limits;
 use crate::tls::TlsError;
 use crate::tunnel::{self, Closing};
 
-/// How long UDP has for itself before TCP is tried beside it.
+/// The head start that UDP gets before TCP is tried in parallel.
 const TCP_AFTER: Duration = Duration::from_secs(2);
 
-/// A link that was admitted.
+/// An outgoing link that the other side has admitted.
 pub(crate) struct Dialled {
     pub(crate) connection: quinn::Connection,
     pub(crate) socket: quinn::Endpoint,
     pub(crate) carrier: Carrier,
 }
 
-/// Whom to dial, and how.
+/// The parameters for dialling one peer.
 pub(crate) struct Call<'a> {
     pub(crate) config: quinn::ClientConfig,
-    /// The UDP address.
+    /// The peer's UDP address, from which the TCP address is derived.
     pub(crate) address: SocketAddr,
     pub(crate) server_name: String,
     pub(crate) limits: &'a Limits,
 }
 
-/// Why a peer could not be linked to.
+/// Why connecting to a peer failed.
 #[derive(Debug, thiserror::Error)]
 pub enum ConnectError {
-    /// The dialling itself is impossible here.
+    /// The QUIC handshake could not even be started, for example because the TCP tunnel could not be opened.
     #[error("{address} cannot be dialled: {reason}")]
-    NotDialled {
-        /// Whom we dialled.
-        address: SocketAddr,
-        /// Why the attempt could not begin, for the message.
-        reason: String,
-    },
-    /// Nobody answered in time.
+    NotDialled { address: SocketAddr, reason: String },
+    /// The peer did not answer in time.
     #[error("{address} did not answer within {milliseconds} ms: it is down, or UDP does not get through")]
     Unanswered {
-        /// Whom we dialled.
         address: SocketAddr,
-        /// How long we waited.
+        /// The timeout that expired.
         milliseconds: u64,
     },
-    /// The link ended before it was admitted.
+    /// The link ended before the peer had admitted this side.
     #[error("{address}: {reason}")]
     Refused {
-        /// Whom we dialled.
         address: SocketAddr,
-        /// Who refused whom, and why.
+        /// Which side ended the link, and why.
         reason: Closed,
     },
-    /// The identity or pin cannot be used.
+    /// The identity or the pinned CA fingerprint cannot be used.
     #[error(transparent)]
     Tls(#[from] TlsError),
 }
 
 impl Call<'_> {
-    /// By one carrier, or by either.
+    /// Dials over the carrier `only`, or over either carrier if `only` is `None`.
     pub(crate) async fn by(
         &self,
         only: Option<Carrier>,
@@ -78,12 +72,10 @@ impl Call<'_> {
         }
     }
 
-    /// By UDP alone.
     pub(crate) async fn by_udp(&self, socket: &quinn::Endpoint) -> Result<Dialled, ConnectError> {
         self.through(socket.clone(), self.address, Carrier::Udp).await
     }
 
-    /// By TCP alone.
     async fn by_tcp(&self, closing: Option<Closing>) -> Result<Dialled, ConnectError> {
         let not_dialled = |address, reason| ConnectError::NotDialled { address, reason };
         let address = self.limits.tcp_address(self.address);
@@ -95,7 +87,8 @@ impl Call<'_> {
         self.through(socket, address, Carrier::Tcp).await
     }
 
-    /// By UDP and, while that has no answer, by TCP beside it. What is admitted first stays: a slow line needs its time for either.
+    /// Dials over UDP and, if there is no answer after [`TCP_AFTER`], over TCP in parallel. The first link to be
+    /// admitted wins. UDP is not abandoned, because a slow line is slow for both carriers.
     async fn by_either(
         &self,
         socket: &quinn::Endpoint,
@@ -138,7 +131,7 @@ impl Call<'_> {
     }
 }
 
-/// Dials, shakes hands and waits for the word of admission, all within the handshake timeout.
+/// Dials, completes the handshake and waits for the admission byte, all within the handshake timeout.
 pub(crate) async fn dial(
     socket: &quinn::Endpoint,
     config: quinn::ClientConfig,
@@ -165,7 +158,7 @@ pub(crate) async fn dial(
     };
     let (first_answer_within, whole_within) = (limits.first_answer_timeout(), limits.handshake_timeout());
     let handshake = async {
-        // Why it failed, if it did, is told by the connection.
+        // Only the timeout matters here. Awaiting `connecting` below reports any other failure.
         let first_answer = timeout(first_answer_within, connecting.handshake_data()).await;
         drop(first_answer.map_err(|_| unanswered(first_answer_within))?);
         let connection = connecting.await.map_err(|error| refused(error.into()))?;

@@ -1,8 +1,8 @@
-//! One UDP socket that both dials and answers, and the tunnels that stand in for it where UDP is dropped.
+//! One UDP socket that both dials and accepts links, and the TCP tunnels that replace it where UDP is dropped.
 //!
-//! Node and coordinator bind one endpoint at start and shut it down last. Accepting is in two steps so that a slow
-//! handshake never holds up the next: [`Endpoint::accept`] in the owner's loop, [`crate::Incoming::establish`] in a task
-//! of its own.
+//! A node or coordinator binds one endpoint at start and shuts it down last. Accepting takes two steps, so that a slow
+//! handshake never delays the next one: call [`Endpoint::accept`] in the owner's loop, and
+//! [`crate::Incoming::establish`] in a separate task.
 
 use std::io;
 use std::net::SocketAddr;
@@ -29,25 +29,20 @@ use crate::tls::{self, Guests, TlsError};
 use crate::tunnel;
 use crate::verifier::Expect;
 
-/// Peers that came by TCP and wait to be accepted.
+/// The maximum number of peers that arrived over TCP and are queued for `accept`.
 const TUNNELLED_MAX: usize = 64;
 
-/// The pause after a failed accept: the system is out of file handles or the like.
+/// The pause after a failed TCP accept, which usually means that the system is out of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 /// Why an endpoint could not be bound.
 #[derive(Debug, thiserror::Error)]
 pub enum BindError {
-    /// The address cannot be had.
+    /// The UDP address cannot be bound.
     #[error(
         "UDP {address} cannot be bound: {source}; another process may use it, or the address is not this machine's"
     )]
-    Address {
-        /// The address that was asked for.
-        address: SocketAddr,
-        /// What the operating system said.
-        source: io::Error,
-    },
+    Address { address: SocketAddr, source: io::Error },
     /// The limits contradict each other.
     #[error(transparent)]
     Limits(#[from] LimitsError),
@@ -56,7 +51,7 @@ pub enum BindError {
     Tls(#[from] TlsError),
 }
 
-/// One UDP socket, both client and server, under one identity. Clones share it.
+/// One UDP socket that acts as both client and server under one identity. Clones share it.
 #[derive(Debug, Clone)]
 pub struct Endpoint {
     socket: quinn::Endpoint,
@@ -78,7 +73,7 @@ struct Tunnels {
 // === impl Endpoint ===
 
 impl Endpoint {
-    /// Binds the socket; for "every address" it is dual-stack. To be called within a tokio runtime.
+    /// Binds the socket, which is dual-stack for a wildcard address. Must be called within a tokio runtime.
     pub fn bind(
         address: SocketAddr,
         identity: &Identity,
@@ -88,7 +83,8 @@ impl Endpoint {
         Self::bind_by(address, identity, guests, TimeSource::default(), limits)
     }
 
-    /// The same where others than the machine's clock say at what time certificates are judged.
+    /// Like [`Self::bind`], but checks the validity of certificates against `times` instead of only the machine's
+    /// clock.
     pub fn bind_by(
         address: SocketAddr,
         identity: &Identity,
@@ -123,7 +119,7 @@ impl Endpoint {
         })
     }
 
-    /// The name under which this endpoint links.
+    /// Returns the member name in this endpoint's certificate.
     pub fn name(&self) -> PeerName {
         self.identity
             .read()
@@ -131,12 +127,12 @@ impl Endpoint {
             .name()
     }
 
-    /// The address that was bound, with the real port.
+    /// Returns the bound address, with the actual port.
     pub fn local_addr(&self) -> io::Result<SocketAddr> {
         self.socket.local_addr()
     }
 
-    /// A clone that dials coordinators by this carrier alone.
+    /// Returns a clone that dials coordinators only over `carrier`.
     #[must_use]
     pub fn only_by(&self, carrier: Carrier) -> Self {
         Self {
@@ -145,7 +141,7 @@ impl Endpoint {
         }
     }
 
-    /// Dials a member and returns once it has admitted us and is who was expected.
+    /// Dials a member. Returns once the peer has proved to match `expected` and has admitted this side.
     pub async fn connect(&self, address: SocketAddr, expected: Expect) -> Result<Connection, ConnectError> {
         let config = {
             let identity = self.identity.read().unwrap_or_else(PoisonError::into_inner);
@@ -157,7 +153,8 @@ impl Endpoint {
             server_name: expected.server_name(),
             limits: &self.limits,
         };
-        // A node's TCP port is the exam page's, and no office stands between the nodes of a district.
+        // Only coordinators are dialled over TCP too. A node's TCP port serves the exam page, and no office firewall
+        // separates the nodes of a district.
         let dialled = if matches!(
             expected,
             Expect::AnyCoordinator | Expect::Exactly(PeerName::Coordinator(_))
@@ -175,10 +172,10 @@ impl Endpoint {
         })
     }
 
-    /// The next peer that dials us; `None` once the endpoint is closed. Cancel-safe.
+    /// Waits for the next peer that dials this endpoint. Returns `None` once the endpoint is closed. Cancel-safe.
     ///
-    /// At the most connections the limits allow, further ones are refused; from half of that on, a peer must first
-    /// show that it owns its address.
+    /// UDP peers are refused while `connections_max` connections are open. From half that number on, they must first
+    /// prove that they own their address (a QUIC retry).
     pub async fn accept(&self) -> Option<Incoming> {
         loop {
             let tunnelled = async { self.tunnels.arrived.lock().await.recv().await };
@@ -191,7 +188,7 @@ impl Endpoint {
                 tracing::warn!(remote = %incoming.remote_address(), open, "too many links: one is refused");
                 incoming.refuse();
             } else if open >= self.limits.connections_max / 2 && incoming.may_retry() {
-                // It may retry, so this cannot fail; if it did, the incoming link is dropped and so refused.
+                // `may_retry` was checked, so this cannot fail. If it did, dropping `incoming` would refuse the link.
                 let _ = incoming.retry();
             } else {
                 return Some(Incoming::new(incoming, Carrier::Udp, self.limits.clone()));
@@ -199,8 +196,8 @@ impl Endpoint {
         }
     }
 
-    /// Takes links by TCP too, for as long as this is polled; they come out of [`Self::accept`]. Beyond the most connections that the
-    /// limits allow, further ones are closed.
+    /// Accepts links over TCP for as long as this future is polled, and passes them to [`Self::accept`]. TCP
+    /// connections beyond `connections_max` are closed.
     pub async fn answer_tcp(self, listener: TcpListener) {
         let places = Arc::new(Semaphore::new(self.limits.connections_max));
         let mut opening = JoinSet::new();
@@ -221,7 +218,8 @@ impl Endpoint {
         }
     }
 
-    /// Whoever opens a tunnel and sends no link through it is not worth a word: the port is scanned all day.
+    /// Sets up the tunnel on `stream` and queues the link inside it for `accept`. Failures are not logged, because the
+    /// port is scanned all day.
     async fn take_tunnel(self, stream: TcpStream, place: OwnedSemaphorePermit) -> Option<()> {
         let identity = self.identity();
         let around = tls::tunnel_server_config(&identity).ok()?;
@@ -233,12 +231,13 @@ impl Endpoint {
         self.tunnels.arrive.send(socket.accept().await?).await.ok()
     }
 
-    /// Dials a coordinator for a new certificate; works with one that has expired too, and allows nothing else.
+    /// Dials a coordinator to renew this endpoint's certificate. It works even with an expired certificate, and the
+    /// link allows nothing else.
     pub async fn ask_for_renewal(&self, address: SocketAddr) -> Result<Joining, ConnectError> {
         renewal_connect(address, &self.identity(), self.times.clone(), &self.limits).await
     }
 
-    /// Who this endpoint is now.
+    /// Returns the endpoint's current identity.
     pub fn identity(&self) -> Identity {
         self.identity
             .read()
@@ -246,7 +245,7 @@ impl Endpoint {
             .clone()
     }
 
-    /// Takes a renewed identity into use for all links from now on; open links stay.
+    /// Uses a renewed identity for all new links. Open links are not affected.
     pub fn renew(&self, identity: &Identity) -> Result<(), TlsError> {
         let server = tls::server_config(identity, self.guests, self.times.clone(), &self.limits)?;
         *self.identity.write().unwrap_or_else(PoisonError::into_inner) = identity.clone();
@@ -260,7 +259,7 @@ impl Endpoint {
         self.tunnels.closing.send_replace(true);
     }
 
-    /// Closes every link and waits, [`SHUTDOWN_WAIT`] at most, until the peers have heard of it.
+    /// Closes every link and waits, for at most [`SHUTDOWN_WAIT`], until the peers have learnt of it.
     pub async fn shutdown(&self) {
         self.close();
         if timeout(SHUTDOWN_WAIT, self.socket.wait_idle()).await.is_err() {

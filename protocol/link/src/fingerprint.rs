@@ -16,7 +16,7 @@ const FINGERPRINT_BYTES: usize = 32;
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Fingerprint([u8; FINGERPRINT_BYTES]);
 
-/// A text that is not a fingerprint.
+/// The error for text that cannot be parsed as a fingerprint.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a CA fingerprint: expected 64 hexadecimal digits, with or without colons")]
 pub struct FingerprintError(pub String);
@@ -24,14 +24,13 @@ pub struct FingerprintError(pub String);
 // === impl Fingerprint ===
 
 impl Fingerprint {
-    /// The fingerprint of a certificate.
     pub(crate) fn of(certificate: &CertificateDer<'_>) -> Self {
         let mut bytes = [0; FINGERPRINT_BYTES];
         bytes.copy_from_slice(digest(&SHA256, certificate).as_ref());
         Self(bytes)
     }
 
-    /// The digest's bytes, for tokens that carry a fingerprint.
+    /// Returns the digest's bytes, for tokens that carry a fingerprint.
     pub fn as_bytes(&self) -> &[u8; FINGERPRINT_BYTES] {
         &self.0
     }

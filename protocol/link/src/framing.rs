@@ -1,72 +1,69 @@
-//! How a message lies on a stream, as a pure function over bytes.
+//! The framing of messages on a stream, as pure functions over bytes.
 //!
-//! Four bytes of length (big-endian, counting all that follows), one byte of version, the payload. The length is held
-//! against the cap before anything is reserved for it, and the version before the payload is waited for. Used by the
-//! QUIC streams and by whatever carries the same messages where UDP is dropped.
+//! A message is a length (four bytes, big-endian, counting everything that follows), one version byte, and the payload.
+//! The length is checked against the cap before any memory is reserved, and the version is checked before waiting for
+//! the payload. The framing is the same whether the link runs over UDP or through a TCP tunnel.
 
 use bytes::{Buf, Bytes, BytesMut};
 
-/// The version of the messages that we send.
+/// The version byte of an uncompressed message.
 pub const MESSAGE_VERSION: u8 = 1;
 
-/// A message whose payload is packed ([`crate::compression`]): only on links of protocol version 2 and later.
+/// The version byte of a message with a compressed payload (see [`crate::compression`]). Allowed only on links of
+/// protocol version 2 and later.
 pub(crate) const MESSAGE_VERSION_PACKED: u8 = 2;
 
 /// The versions of messages that we read: plain and packed ones.
 pub const MESSAGE_VERSIONS: &[u8] = &[MESSAGE_VERSION, MESSAGE_VERSION_PACKED];
 
-/// The bytes before a payload.
+/// The size of the header before each payload.
 pub(crate) const HEADER_BYTES: usize = LENGTH_BYTES + VERSION_BYTES;
 
 const LENGTH_BYTES: usize = 4;
 const VERSION_BYTES: usize = 1;
 
-/// Bytes that are not a message. The stream cannot be read any further.
+/// A violation of the message framing. A stream that received such bytes cannot be read any further.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FramingError {
-    /// Longer than this stream takes.
+    /// The message exceeds the stream's size limit.
     #[error("a message of {bytes} bytes is refused: this stream takes {bytes_max} at most")]
     TooLong {
-        /// What the message says or has.
+        /// The payload's declared or actual size.
         bytes: usize,
-        /// The stream's cap.
         bytes_max: usize,
     },
-    /// No version byte.
+    /// The declared length is 0, which leaves no room for the version byte.
     #[error("a message without a version byte is refused: the other side does not speak this protocol")]
     NoVersion,
-    /// A version that we do not know.
+    /// The message has an unknown version byte.
     #[error(
         "message version {version} is refused: this side reads versions {MESSAGE_VERSIONS:?}; update the older side"
     )]
-    UnknownVersion {
-        /// The version that the message carries.
-        version: u8,
-    },
-    /// A packed message cannot be unpacked, or one cannot be packed.
+    UnknownVersion { version: u8 },
+    /// Compressing or decompressing a message failed.
     #[error("a packed message is refused: {0}; the stream cannot be used any more, open another")]
     NotPacked(String),
 }
 
-/// How a payload lies in its message.
+/// How a message's payload is encoded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Form {
-    /// As it is.
+    /// Uncompressed.
     Plain,
     /// Compressed with the stream's zstd context.
     Packed,
 }
 
-/// What the bytes so far amount to.
+/// The result of parsing the bytes received so far.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Parsed {
-    /// A whole message; it has been taken out of the buffer.
+    /// A complete message, which has been removed from the buffer.
     Message(Form, Bytes),
-    /// So many more bytes are needed before more can be said.
+    /// At least this many more bytes are needed.
     Missing(usize),
 }
 
-/// The bytes before a payload, or the refusal of a payload that is too long.
+/// Builds the header for a payload of `payload_bytes`. Fails if the payload exceeds `payload_bytes_max`.
 pub(crate) fn header(
     payload_bytes: usize,
     payload_bytes_max: usize,
@@ -88,8 +85,8 @@ pub(crate) fn header(
     Ok([a, b, c, d, version])
 }
 
-/// Takes the first message out of the buffer, or says what is missing. The buffer grows only by what a checked
-/// length needs.
+/// Removes the first message from `buffer`, or reports how many bytes are missing. It reserves memory only for a length
+/// that has passed the check against `payload_bytes_max`.
 pub(crate) fn parse(buffer: &mut BytesMut, payload_bytes_max: usize) -> Result<Parsed, FramingError> {
     let Some(length) = buffer.first_chunk::<LENGTH_BYTES>() else {
         return Ok(Parsed::Missing(HEADER_BYTES - buffer.len()));

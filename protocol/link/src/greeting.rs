@@ -1,17 +1,17 @@
-//! The word of admission: one byte that the answering side sends once it has checked the dialling one.
+//! The admission byte, which the accepting side sends once it has verified the dialling side.
 //!
-//! In TLS 1.3 the client is done before the server has looked at its certificate. Without this word `connect` would
-//! succeed and the link die a moment later for a reason that nobody connects with it.
+//! In TLS 1.3 the client finishes its handshake before the server has checked the client's certificate. Without this
+//! byte, `connect` would succeed and the link would then close for no apparent reason.
 
 use crate::closed::Closed;
 
-/// What the one byte says: admitted, under the protocol version that ALPN agreed on.
+/// The value of the admission byte. It admits the peer under the protocol version that ALPN negotiated.
 const ADMITTED: u8 = 1;
 
 /// Tells the dialling side that it is admitted.
 pub(crate) async fn admit(connection: &quinn::Connection) -> Result<(), Closed> {
     let mut stream = connection.open_uni().await?;
-    // A failure here means that the connection is gone; its reason says more than the stream's.
+    // A failure here means that the connection is gone, and its close reason is more useful than the stream's error.
     let written = stream.write_all(&[ADMITTED]).await;
     if written.is_err() || stream.finish().is_err() {
         return Err(Closed::from(connection.closed().await));
@@ -19,7 +19,7 @@ pub(crate) async fn admit(connection: &quinn::Connection) -> Result<(), Closed> 
     Ok(())
 }
 
-/// Waits for the word of the answering side.
+/// Waits for the accepting side's admission byte.
 pub(crate) async fn await_admission(connection: &quinn::Connection) -> Result<(), Closed> {
     let mut stream = connection.accept_uni().await?;
     let mut word = [0];

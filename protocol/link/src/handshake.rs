@@ -1,11 +1,12 @@
-//! What a handshake settles: which protocol both sides speak from now on, and which certificates the other side showed.
+//! The results of a handshake: the protocol that both sides will speak, and the certificates that the peer presented.
 //!
-//! The versions are offered and taken by ALPN, so a peer without a common one is refused before a message is sent.
+//! ALPN negotiates the version, so a peer without a common version is refused before any message is sent.
 
 use quinn::crypto::rustls::HandshakeData;
 use rustls_pki_types::CertificateDer;
 
-/// The versions of the protocol between members that we speak, the newest first. `docs/reference/protocol.md` says what each one adds.
+/// The supported versions of the protocol between members, newest first. `docs/reference/protocol.md` lists what each
+/// version adds.
 pub const MEMBER_PROTOCOLS: &[&str] = &[
     "pariksha/15",
     "pariksha/14",
@@ -23,32 +24,32 @@ pub const MEMBER_PROTOCOLS: &[&str] = &[
     "pariksha/2",
 ];
 
-/// The versions of the protocol of joining that we speak, the newest first.
+/// The supported versions of the protocol for joining, newest first.
 pub const JOIN_PROTOCOLS: &[&str] = &["pariksha-join/1"];
 
-/// The versions of the protocol of renewing a certificate that we speak, the newest first.
+/// The supported versions of the protocol for renewing a certificate, newest first.
 pub const RENEWAL_PROTOCOLS: &[&str] = &["pariksha-renew/1"];
 
-/// The versions of the protocol of looking at the way to the centre that we speak, the newest first.
+/// The supported versions of the protocol for probing the connection to the centre, newest first.
 pub const PROBE_PROTOCOLS: &[&str] = &["pariksha-probe/1"];
 
-/// What ALPN agreed on.
+/// The protocol that ALPN negotiated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Protocol {
-    /// Between members, in this version.
+    /// The protocol between members, in this version.
     Member(u16),
     /// A guest's link, for a machine that wants to join.
     Join,
-    /// For a new certificate.
+    /// A guest's link for renewing a certificate.
     Renewal,
-    /// To see whether the centre can be reached, and what time it is there.
+    /// A guest's link for checking that the centre is reachable, and reading its clock.
     Probe,
 }
 
 // === impl Protocol ===
 
 impl Protocol {
-    /// What ALPN agreed on for this connection.
+    /// Returns the protocol that ALPN negotiated for `connection`, or `None` if it is none of ours.
     pub(crate) fn of(connection: &quinn::Connection) -> Option<Self> {
         let data = connection.handshake_data()?.downcast::<HandshakeData>().ok()?;
         let name = String::from_utf8(data.protocol?).ok()?;
@@ -67,7 +68,7 @@ impl Protocol {
     }
 }
 
-/// The certificates that the peer presented, its own first; empty if none.
+/// Returns the certificates that the peer presented, its own first. The list is empty if it presented none.
 pub(crate) fn presented_chain(connection: &quinn::Connection) -> Vec<CertificateDer<'static>> {
     connection
         .peer_identity()

@@ -1,8 +1,8 @@
-//! TLS for HTTPS: the candidates' listener of a node and the ops API of a coordinator.
+//! TLS for HTTPS: a node's listener for candidates, and a coordinator's ops API.
 //!
-//! TLS 1.2 as well as 1.3 for the browsers of district machines, HTTP/1.1 only, and session tickets, so that a
-//! browser that comes back after a drop skips the expensive half of the handshake. No client certificates: candidates
-//! and ops show who they are by tokens.
+//! It offers TLS 1.2 as well as 1.3, for the browsers on district machines, and HTTP/1.1 only. Session tickets let a
+//! reconnecting browser skip the expensive half of the handshake. There are no client certificates: candidates and
+//! operators authenticate with tokens.
 
 use std::net::IpAddr;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -32,12 +32,12 @@ pub enum HttpsError {
     /// The key cannot be read.
     #[error("the HTTPS private key cannot be read: {0}")]
     Key(rustls_pki_types::pem::Error),
-    /// rustls refuses them, most often because the key does not belong to the certificate.
+    /// rustls refuses the certificate and key, usually because they do not belong together.
     #[error("HTTPS cannot be served with this certificate and key: {0}")]
     Rustls(#[from] rustls::Error),
 }
 
-/// The server's TLS settings for a certificate chain and its key, both in PEM.
+/// Builds the server's TLS configuration from a certificate chain and its key, both in PEM.
 pub fn server_config(
     certificate_chain_pem: &(impl AsRef<[u8]> + ?Sized),
     key_pem: &(impl AsRef<[u8]> + ?Sized),
@@ -68,7 +68,7 @@ fn read(
     ))
 }
 
-/// The settings that new connections are accepted with: changed when a certificate was renewed. Clones are the same.
+/// The TLS configuration for new HTTPS connections, which is replaced when a certificate is renewed. Clones share it.
 #[derive(Debug, Clone)]
 pub struct InUse(Arc<RwLock<Shown>>);
 
@@ -86,7 +86,8 @@ pub struct Trusted {
     is_for_an_address: bool,
 }
 
-/// Shows the trusted certificate to who asks for one of its names, and the machine's own to everybody else.
+/// Presents the browser-trusted certificate to clients that request one of its names, and the machine's own certificate
+/// to all others.
 #[derive(Debug)]
 struct ByName {
     trusted: Trusted,
@@ -94,7 +95,7 @@ struct ByName {
 }
 
 impl Trusted {
-    /// Of a chain and its key, both in PEM.
+    /// Parses a certificate chain and its key, both in PEM.
     pub fn of(chain_pem: &str, key_pem: &str) -> Result<Self, HttpsError> {
         let (chain, key) = read(chain_pem.as_bytes(), key_pem.as_bytes())?;
         let names = crate::certificate::https_names(chain_pem).unwrap_or_default();
@@ -113,7 +114,7 @@ impl Trusted {
 
 impl ResolvesServerCert for ByName {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        // A browser that was given an address names no host.
+        // A browser that connects to an IP address sends no server name.
         let fits = hello
             .server_name()
             .map_or(self.trusted.is_for_an_address, |host| {
@@ -130,7 +131,6 @@ impl ResolvesServerCert for ByName {
 // === impl InUse ===
 
 impl InUse {
-    /// These at first.
     pub fn with(settings: Arc<ServerConfig>) -> Self {
         Self(Arc::new(RwLock::new(Shown {
             own: Arc::clone(&settings),
@@ -139,17 +139,18 @@ impl InUse {
         })))
     }
 
-    /// Those of now.
+    /// Returns the configuration for accepting a new connection.
     pub fn now(&self) -> Arc<ServerConfig> {
         Arc::clone(&self.0.read().unwrap_or_else(PoisonError::into_inner).both)
     }
 
-    /// From now on these; open connections go on with theirs.
+    /// Replaces the configuration that has the machine's own certificate. Open connections are not affected.
     pub fn change(&self, settings: Arc<ServerConfig>) {
         self.update(|shown| shown.own = settings);
     }
 
-    /// From now on this certificate is shown for its names, in the place of the machine's own.
+    /// Presents `trusted` instead of the machine's own certificate, for the names that it covers. `None` removes the
+    /// trusted certificate.
     pub fn prefer(&self, trusted: Option<Trusted>) {
         self.update(|shown| shown.trusted = trusted);
     }

@@ -1,7 +1,7 @@
-//! Who this process is: its certificate, its key and the CA that it trusts, kept in one directory.
+//! This process's identity: its certificate, its key and the CAs that it trusts, stored in one directory.
 //!
-//! Loaded at start by node and coordinator, saved by `join` and by renewal. A renewal asks for a certificate for the
-//! same key, so that a crash between two files never leaves a pair that does not fit.
+//! Nodes and coordinators load it at start, and save it when they join or renew. A renewal keeps the same key, so a
+//! crash between writing two files never leaves a key and certificate that do not match.
 
 use std::fs;
 use std::io;
@@ -21,19 +21,19 @@ use crate::name::PeerName;
 use crate::private_key::{KeyError, PrivateKey};
 use crate::validity::Validity;
 
-/// The member's own certificate, in PEM.
+/// The file with the member's own certificate, in PEM.
 pub const CERTIFICATE_FILE: &str = "identity.crt";
-/// The member's private key, in PEM, readable by its owner only.
+/// The file with the member's private key, in PEM, readable by its owner only.
 pub const KEY_FILE: &str = "identity.key";
-/// The certificate of the cluster's CA, in PEM.
+/// The file with the cluster's CA certificates, in PEM.
 pub const CA_FILE: &str = "ca.crt";
 
 const DIRECTORY_MODE: u32 = 0o700;
 
-/// Why an identity cannot be used or kept.
+/// Why an identity cannot be used or saved.
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
-    /// The directory has no identity: the machine never joined.
+    /// A file of the identity is missing, usually because the machine never joined.
     #[error(
         "{0} is missing: this machine has not joined a cluster yet, or its identity was moved; join it first"
     )]
@@ -42,26 +42,19 @@ pub enum IdentityError {
     #[error(
         "{path}: {source}; check that the directory exists and belongs to the user that runs the service"
     )]
-    File {
-        /// The file that was being accessed.
-        path: PathBuf,
-        /// What the operating system said.
-        source: io::Error,
-    },
-    /// The certificate is at fault.
+    File { path: PathBuf, source: io::Error },
     #[error("the identity cannot be used: {0}")]
     Certificate(#[from] CertificateError),
-    /// The key is at fault.
     #[error("the identity cannot be used: {0}")]
     Key(#[from] KeyError),
-    /// Certificate and key do not fit.
+    /// The certificate is not for this private key, or a renewed certificate names another member.
     #[error(
         "the identity of {0} cannot be used: its private key does not belong to its certificate; join again"
     )]
     KeyMismatch(PeerName),
 }
 
-/// A member's name with the proof of it.
+/// A member's name, with the certificate and private key that prove it.
 #[derive(Debug, Clone)]
 pub struct Identity {
     name: PeerName,
@@ -75,8 +68,8 @@ pub struct Identity {
 // === impl Identity ===
 
 impl Identity {
-    /// Puts an identity together from its three parts and checks that they fit. Whether the certificate is still
-    /// good is not checked here, so that an expired identity can say so: see [`Identity::validity`].
+    /// Builds an identity, checking that the CA signed the certificate and that the key matches it. Expiry is not
+    /// checked, so that an expired identity can be loaded and reported: see [`Identity::validity`].
     pub fn new(certificate_pem: &str, key: PrivateKey, authority_pem: &str) -> Result<Self, IdentityError> {
         let certificate = certificate::from_pem(certificate_pem)?;
         let authorities = Authorities::from_pem(authority_pem)?;
@@ -98,8 +91,8 @@ impl Identity {
         })
     }
 
-    /// The same member with a new certificate, and perhaps a new CA. Whoever brought them need not be trusted: a CA of now must stand
-    /// behind both.
+    /// Returns this identity with a new certificate and possibly a new CA. The sender need not be trusted, because both
+    /// must chain to a CA that is already trusted.
     pub fn renewed(&self, certificate_pem: &str, authority_pem: &str) -> Result<Self, IdentityError> {
         let renewed = Self::new(certificate_pem, self.key.clone(), authority_pem)?;
         if renewed.name != self.name {
@@ -120,8 +113,8 @@ impl Identity {
         Self::new(&certificate_pem, key, &read(&directory.join(CA_FILE))?)
     }
 
-    /// Writes the three files, each replaced whole and made durable; the certificate last, because its presence is
-    /// what says that this machine has joined.
+    /// Writes the three files, replacing each atomically and durably. The certificate is written last, because its
+    /// presence marks the machine as joined.
     pub fn save(&self, directory: &Path) -> Result<(), IdentityError> {
         let failed = |source| IdentityError::File {
             path: directory.to_owned(),
@@ -145,50 +138,49 @@ impl Identity {
         )
     }
 
-    /// The member's name, as its certificate says it.
     pub fn name(&self) -> PeerName {
         self.name
     }
 
-    /// From when until when the certificate is good.
+    /// Returns the certificate's validity period.
     pub fn validity(&self) -> Validity {
         self.validity
     }
 
-    /// Whether a third of the certificate's time has passed.
+    /// Returns whether a third of the certificate's lifetime has passed.
     pub fn needs_renewal(&self, now: SystemTime) -> bool {
         self.validity.needs_renewal(now)
     }
 
-    /// The member's key, for the signing request of a renewal.
+    /// Returns the member's private key, for the signing request of a renewal.
     pub fn key(&self) -> &PrivateKey {
         &self.key
     }
 
-    /// The member's certificate in PEM.
     pub fn certificate_pem(&self) -> &str {
         &self.certificate_pem
     }
 
-    /// Whom it trusts.
+    /// Returns the CAs that this member trusts.
     pub fn authorities(&self) -> &Authorities {
         &self.authorities
     }
 
-    /// The CA that issued its certificate.
+    /// Returns the fingerprint of the CA that issued this member's certificate.
     pub fn issuer(&self) -> Fingerprint {
         let issuer = self.authorities.issuer_of(&self.certificate_pem);
         issuer.unwrap_or_else(|| self.authorities.fingerprint())
     }
 
-    /// The same identity under a CA that did not sign it, as an intruder would have it.
+    /// Returns this identity, changed to trust a CA that did not sign it, as an intruder would set it up.
     #[cfg(test)]
     pub(crate) fn trusting(mut self, authority_pem: &str) -> Self {
         self.authorities = Authorities::from_pem(authority_pem).unwrap();
         self
     }
 
-    /// What is presented: the own certificate and the CAs', which a joining machine needs to check its pin.
+    /// Returns the chain to present in a handshake: this member's certificate, then the CA certificates. A joining
+    /// machine needs those to check its pinned fingerprint.
     pub(crate) fn chain(&self) -> Vec<CertificateDer<'static>> {
         [
             std::slice::from_ref(&self.certificate),

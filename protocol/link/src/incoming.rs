@@ -1,7 +1,6 @@
-//! A peer that dials us: from its first packet to a member's connection or a guest's.
+//! An incoming link, from its first packet until it becomes a member's connection or a guest's.
 //!
-//! Members and guests come out as different types, so that a machine that has no certificate can never be taken for
-//! one that has.
+//! Members and guests have different types, so a machine without a certificate can never be mistaken for a member.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -24,42 +23,32 @@ pub struct Incoming {
     limits: Arc<Limits>,
 }
 
-/// A peer that was let in.
+/// A peer that was admitted.
 #[derive(Debug)]
 pub enum Accepted {
-    /// A member of the cluster, by its certificate.
+    /// A member of the cluster, authenticated by its certificate.
     Member(Connection),
-    /// A machine without proof of who it is: it wants to join, or to renew its certificate.
+    /// An unauthenticated machine that wants to join, renew its certificate or probe the connection.
     Guest(Guest),
 }
 
-/// Why a dialling peer was not let in.
+/// Why a dialling peer was not admitted.
 #[derive(Debug, thiserror::Error)]
 pub enum AcceptError {
-    /// The handshake failed: another cluster's certificate, an expired one, no common version.
+    /// The handshake failed, for example because of another cluster's certificate, an expired certificate, or no common
+    /// version.
     #[error("{remote} was not let in: {reason}")]
-    Handshake {
-        /// Where it dials from.
-        remote: SocketAddr,
-        /// What went wrong.
-        reason: Closed,
-    },
+    Handshake { remote: SocketAddr, reason: Closed },
     /// The handshake took too long.
     #[error("{remote} was not let in: its handshake took longer than {milliseconds} ms")]
     TimedOut {
-        /// Where it dials from.
         remote: SocketAddr,
-        /// How long we waited.
+        /// The handshake timeout that expired.
         milliseconds: u64,
     },
     /// The certificate is missing or names no member.
     #[error("{remote} was not let in: {source}")]
-    NotAMember {
-        /// Where it dials from.
-        remote: SocketAddr,
-        /// What is wrong with it.
-        source: MemberError,
-    },
+    NotAMember { remote: SocketAddr, source: MemberError },
 }
 
 // === impl Incoming ===
@@ -73,13 +62,12 @@ impl Incoming {
         }
     }
 
-    /// Where the peer dials from.
     pub fn remote_address(&self) -> SocketAddr {
         crate::socket::canonical(self.inner.remote_address())
     }
 
-    /// Shakes hands, checks who the peer is and tells it that it is admitted, or why not. Bounded by the handshake
-    /// timeout; run it in a task of its own.
+    /// Completes the handshake, authenticates the peer, and tells it that it is admitted or why not. This can take up
+    /// to the handshake timeout, so run it in its own task.
     pub async fn establish(self) -> Result<Accepted, AcceptError> {
         let remote = self.remote_address();
         let milliseconds = self.limits.handshake_timeout_ms;

@@ -1,8 +1,9 @@
-//! The link of a machine that shows no certificate: it is not a member yet, or its certificate is to be renewed, and may have expired.
+//! Links of machines that present no certificate, because they are not members yet or are renewing a certificate that
+//! may have expired.
 //!
-//! `pariksha-node join` dials a coordinator knowing nothing but the fingerprint of the cluster's CA; the coordinator
-//! sees a [`Guest`]. A guest has no name and no way to become a [`crate::Connection`]: it gets a certificate over
-//! this link and dials again.
+//! `pariksha-node join` dials a coordinator knowing only the fingerprint of the cluster's CA, and the coordinator sees
+//! a [`Guest`]. A guest has no name and can never become a [`crate::Connection`]. It obtains a certificate over this
+//! link and dials again.
 
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
@@ -25,32 +26,34 @@ use crate::time_source::TimeSource;
 use crate::tls;
 use crate::verifier::{Expect, Trust, pinned};
 
-/// A guest's messages are small: a token, a signing request, a certificate.
+/// The maximum size of a message on a guest's link. Such messages are small: a token, a signing request or a
+/// certificate.
 pub const GUEST_MESSAGE_BYTES_MAX: usize = 64 * 1024;
 
-/// How long a guest and its coordinator wait for each other after the handshake, in all. The longest message needs 35 s at 16 kbit/s.
+/// The total time that a guest and its coordinator wait for each other after the handshake. The longest message needs
+/// 35 s at 16 kbit/s.
 pub const GUEST_TIME_MAX: Duration = Duration::from_secs(45);
 
-/// A guest may have this many streams open at once; joining needs one.
+/// The maximum number of streams that a guest may have open at once. Joining needs one.
 pub const GUEST_STREAMS_MAX: u8 = 4;
 
-/// What a guest comes for.
+/// Why a guest connects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum GuestPurpose {
     /// To become a member.
     Join,
-    /// For a certificate in the place of one that ends, or has ended.
+    /// To replace a certificate that is expiring or has expired.
     Renewal,
-    /// To see whether the centre can be reached, and what time it is there.
+    /// To check that the centre is reachable, and to read its clock.
     Probe,
 }
 
-/// By what a machine knows its cluster.
+/// How a machine recognises its cluster's coordinators.
 #[derive(Debug, Clone)]
 pub enum TrustAnchor {
-    /// By a token's fingerprint.
+    /// By the CA fingerprint in a join token.
     Pinned(Fingerprint),
-    /// As a member.
+    /// By the CAs that it trusts as a member.
     Trusted(Authorities),
 }
 
@@ -61,7 +64,7 @@ pub struct Guest {
     purpose: GuestPurpose,
 }
 
-/// The guest's end: the answering side is a coordinator under the pinned CA.
+/// The guest's end of a link. The other side is a coordinator, verified against the pinned or trusted CA.
 #[derive(Debug)]
 pub struct Joining {
     inner: quinn::Connection,
@@ -69,8 +72,8 @@ pub struct Joining {
     authority_pem: String,
 }
 
-/// Dials a coordinator in order to join, from a socket of its own. Returns once a coordinator under the CA with this
-/// fingerprint has answered.
+/// Dials a coordinator from a new socket, in order to join. Returns once a coordinator under the CA with `fingerprint`
+/// has answered.
 pub async fn join_connect(
     address: SocketAddr,
     fingerprint: Fingerprint,
@@ -96,7 +99,8 @@ pub async fn join_connect(
     })
 }
 
-/// The same for a member that wants a new certificate: it knows whom it trusts, and shows no certificate.
+/// Dials a coordinator as a guest, to renew the certificate of `identity`. It verifies the coordinator against the
+/// identity's CAs, and presents no certificate.
 pub(crate) async fn renewal_connect(
     address: SocketAddr,
     identity: &Identity,
@@ -112,7 +116,7 @@ pub(crate) async fn renewal_connect(
     })
 }
 
-/// Dials a coordinator for a look, by one carrier and whatever this machine's clock says.
+/// Dials a coordinator over `carrier` to probe the connection. It works even if this machine's clock is wrong.
 pub async fn probe_connect(
     address: SocketAddr,
     known: TrustAnchor,
@@ -135,7 +139,7 @@ pub async fn probe_connect(
     })
 }
 
-/// Dials from a socket of its own, so that nothing of it stands with the members' links.
+/// Dials from a new socket, so that the guest link shares no state with the member links.
 async fn dial_as_guest(
     address: SocketAddr,
     config: quinn::ClientConfig,
@@ -173,12 +177,11 @@ impl Guest {
         Self { inner, purpose }
     }
 
-    /// What it comes for.
     pub fn purpose(&self) -> GuestPurpose {
         self.purpose
     }
 
-    /// The next stream that the guest opens. Cancel-safe.
+    /// Waits for the next stream that the guest opens. Cancel-safe.
     pub async fn accept_stream(&self) -> Result<FramedStream, Closed> {
         let streams = self.inner.accept_bi().await?;
         Ok(FramedStream::with_guest(
@@ -188,7 +191,6 @@ impl Guest {
         ))
     }
 
-    /// Where the guest dials from.
     pub fn remote_address(&self) -> SocketAddr {
         crate::socket::canonical(self.inner.remote_address())
     }
@@ -198,7 +200,7 @@ impl Guest {
         closed::close(&self.inner, code::DONE, reason);
     }
 
-    /// Waits until the link ends, and says why. Cancel-safe.
+    /// Waits until the link ends, and returns the reason. Cancel-safe.
     pub async fn closed(&self) -> Closed {
         self.inner.closed().await.into()
     }
@@ -207,12 +209,13 @@ impl Guest {
 // === impl Joining ===
 
 impl Joining {
-    /// The certificate of the cluster's CA in PEM, checked against the fingerprint.
+    /// Returns the cluster's CA in PEM. When joining, it was checked against the fingerprint. When renewing, it is the
+    /// member's own list of CAs, and for a probe it is empty.
     pub fn authority_pem(&self) -> &str {
         &self.authority_pem
     }
 
-    /// Opens a stream; the coordinator sees it with the first message. Cancel-safe.
+    /// Opens a stream. The coordinator learns of it only with its first message. Cancel-safe.
     pub async fn open(&self) -> Result<FramedStream, Closed> {
         let streams = self.inner.open_bi().await?;
         Ok(FramedStream::with_guest(
@@ -222,7 +225,8 @@ impl Joining {
         ))
     }
 
-    /// Asks the one thing for which a newcomer comes, and closes the link; `None` if the coordinator gives no answer.
+    /// Sends one request, reads the response and closes the link. Returns `None` if the coordinator ends the stream
+    /// without a response.
     pub async fn ask<Answer: DeserializeOwned>(
         self,
         question: &impl Serialize,
@@ -238,10 +242,10 @@ impl Joining {
         answer
     }
 
-    /// Closes the link and waits a moment until the coordinator has heard of it.
+    /// Closes the link and waits briefly until the coordinator has learnt of it.
     pub async fn close(self, reason: &str) {
         closed::close(&self.inner, code::DONE, reason);
-        // Not heard in time is no harm: the coordinator notices by its idle timeout.
+        // A timeout is harmless: the coordinator's idle timeout then closes its end.
         let _ = timeout(SHUTDOWN_WAIT, self.socket.wait_idle()).await;
     }
 }

@@ -1,24 +1,27 @@
 //! The link between members of a cluster: QUIC under mutual TLS with the cluster's own CA.
 //!
-//! Node and coordinator stand on this crate and never name quinn or make a certificate themselves.
+//! Nodes and coordinators build on this crate, and never use quinn or create a certificate themselves.
 //!
-//! - **Who is who**: a [`CertificateAuthority`] issues each member a certificate with its [`PeerName`] in it; a member
-//!   keeps an [`Identity`] in a directory and renews it at a third of its [`Validity`].
-//! - **Linking**: an [`Endpoint`] is one UDP socket that dials ([`Endpoint::connect`], which returns once the peer has
-//!   admitted us and is whom we [`Expect`]) and answers ([`Endpoint::accept`], then [`Incoming::establish`] in a task
-//!   of its own). Both sides read [`Connection::peer`] from the other's certificate.
-//! - **Talking**: a [`Connection`] carries datagrams and any number of [`FramedStream`]s of messages, each with its
-//!   length checked against a cap before it is read, a version byte, and a payload. The caps are [`Limits`].
-//! - **Waiting**: [`Progress::timeout`] bounds a wait by silence, so that a transfer may take as long as its line needs.
-//! - **Joining**: a machine without a certificate calls [`join_connect`] with the CA's [`Fingerprint`]; the coordinator
-//!   gets a [`Guest`], which is another type than a [`Connection`] and has no name.
-//! - **Renewing**: a member calls [`Endpoint::ask_for_renewal`], also when its certificate has expired; the coordinator gets a [`Guest`]
-//!   here too, and issues for the same key and names ([`CertificateAuthority::renew`]).
-//! - **Replacing the CA**: [`CertificateAuthority::successor`] makes the next one; members trust both for a while ([`Authorities`]).
-//! - **Failing**: a link ends with a [`Closed`] that says why; wait by [`Backoff`] and dial again.
-//! - **HTTPS**: [`https::server_config`] for browsers and the ops API; [`web`] for certificates that browsers trust.
-//! - **IPv4 and IPv6**: "every address" is both, for links and for the programs' listeners ([`socket`]).
-//! - **Without UDP**: a coordinator that does not answer is dialled by TCP too ([`Carrier`], [`Endpoint::answer_tcp`]).
+//! - **Identity**: a [`CertificateAuthority`] issues each member a certificate that contains its [`PeerName`]. A member
+//!   stores its [`Identity`] in a directory, and renews it after a third of its [`Validity`].
+//! - **Connecting**: an [`Endpoint`] is one UDP socket that dials and accepts. [`Endpoint::connect`] returns once the
+//!   peer has admitted us and is the member that we [`Expect`]. To accept, call [`Endpoint::accept`], then
+//!   [`Incoming::establish`] in a separate task. Each side reads [`Connection::peer`] from the other's certificate.
+//! - **Messages**: a [`Connection`] carries datagrams and [`FramedStream`]s of messages. A message has a length, which
+//!   is checked against a cap before it is read, a version byte, and a payload. The caps are in [`Limits`].
+//! - **Timeouts**: [`Progress::timeout`] counts only silence, so that a transfer may take as long as its line needs.
+//! - **Joining**: a machine without a certificate calls [`join_connect`] with the CA's [`Fingerprint`]. The coordinator
+//!   gets a [`Guest`], which is a different type from [`Connection`] and has no name.
+//! - **Renewing**: a member calls [`Endpoint::ask_for_renewal`], even if its certificate has expired. The coordinator
+//!   gets a [`Guest`] here too, and issues a certificate for the same key and names ([`CertificateAuthority::renew`]).
+//! - **Replacing the CA**: [`CertificateAuthority::successor`] creates the next CA. Members trust both for a while
+//!   ([`Authorities`]).
+//! - **Failures**: a link ends with a [`Closed`] that gives the reason. Wait for the [`Backoff`] delay and dial again.
+//! - **HTTPS**: [`https::server_config`] serves browsers and the ops API. [`web`] handles certificates that browsers
+//!   trust.
+//! - **IPv4 and IPv6**: a wildcard address binds both, for links and for the programs' listeners ([`socket`]).
+//! - **Without UDP**: a coordinator that does not answer is also dialled over TCP ([`Carrier`],
+//!   [`Endpoint::answer_tcp`]).
 //!
 //! ```text
 //! loop {
@@ -30,8 +33,8 @@
 //! }
 //! ```
 //!
-//! There is no 0-RTT and no resumption on a link, and nothing here decides what a member may do: that is the caller's,
-//! by the peer's name. No type of quinn shows in the public face.
+//! Links use neither 0-RTT nor session resumption. This crate does no authorisation: the caller decides what a member
+//! may do, by the peer's name. No quinn type appears in the public API.
 
 mod authorities;
 mod backoff;

@@ -1,51 +1,56 @@
-//! The bounds and times of a link, as settings with defaults that work.
+//! A link's limits and timeouts, as settings with working defaults.
 //!
-//! Node and coordinator take this as a section of their configuration and hand it to [`crate::Endpoint::bind`].
+//! Nodes and coordinators read them as a section of their configuration and pass them to [`crate::Endpoint::bind`].
 
 use std::net::SocketAddr;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// No idle time may be longer: a dead peer would be taken for alive.
+/// The longest allowed idle timeout. With a longer one, a dead peer would be considered alive for too long.
 pub const IDLE_TIMEOUT_MS_MAX: u64 = 10 * 60 * 1000;
 
-/// A satellite's line needs four seconds for the first answer, and a lost packet three more.
+/// The minimum wait for a peer's first answer. A satellite line needs four seconds for it, and three more if a packet
+/// is lost.
 const FIRST_ANSWER_MIN: Duration = Duration::from_secs(10);
 
-/// The port that offices leave open.
+/// The default TCP port for tunnels. Office firewalls leave the HTTPS port open.
 pub const TCP_PORT: u16 = 443;
 
-/// The bounds and times of a link.
+/// A link's limits and timeouts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Limits {
-    /// How often an idle link shows that it is alive. Default 10 s: under every NAT's timeout that we know of.
+    /// The interval between keep-alives on an idle link. Default 10 s, which is below every NAT timeout that we know
+    /// of.
     pub keep_alive_ms: u64,
-    /// After so long without a sign of life the link counts as lost. Default 30 s, at least twice the keep-alive.
+    /// The link counts as lost if nothing is received for this long. Default 30 s. Must be at least twice
+    /// `keep_alive_ms`.
     pub idle_timeout_ms: u64,
-    /// How long a handshake may take, from the first packet to the peer's word of admission. Default 30 s: enough for several
-    /// at once at 16 kbit/s. A peer that does not answer at all is given up after a third of it, but no sooner than after 10 s.
+    /// The time allowed from the first packet to the peer's admission byte. Default 30 s, which is enough for several
+    /// handshakes at once at 16 kbit/s. If the peer does not answer at all, the dial fails after a third of this time
+    /// or 10 s, whichever is longer.
     pub handshake_timeout_ms: u64,
-    /// How many links may be open at once; more are refused unanswered. Default 2048.
+    /// The maximum number of open links. Further links are refused. Default 2048.
     pub connections_max: usize,
-    /// How many streams the peer may have open at once on one link. Default 128.
+    /// The maximum number of streams that the peer may have open on one link. Default 128.
     pub streams_max: u32,
     /// Bytes that a peer may send on one stream before we read them. Default 2 MiB.
     pub stream_window_bytes: u32,
     /// Bytes that a peer may send on one link before we read them. Default 8 MiB.
     pub connection_window_bytes: u32,
-    /// Bytes that we hand to one link before the peer acknowledges them. Default 8 MiB.
+    /// Bytes that we may send on one link before the peer acknowledges them. Default 8 MiB.
     pub send_window_bytes: u32,
-    /// Bytes of datagrams that wait in either direction; the oldest are dropped beyond. Default 256 KiB.
+    /// The size of the datagram queue in each direction. When it is full, the oldest datagrams are dropped. Default 256
+    /// KiB.
     pub datagram_buffer_bytes: usize,
-    /// The longest message on a stream unless the stream says otherwise. Default 1 MiB.
+    /// The maximum size of a message's payload, unless a stream sets its own limit. Default 1 MiB.
     pub message_bytes_max: usize,
-    /// The TCP port at which coordinators are dialled too where UDP gets no answer; 0 for none. Default 443.
+    /// The TCP port on which coordinators are also dialled if UDP gets no answer, or 0 to disable TCP. Default 443.
     pub tcp_port: u16,
 }
 
-/// Settings that cannot work together.
+/// The error for limits that are out of range or contradict each other.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the link's limits cannot work: {0}")]
 pub struct LimitsError(&'static str);
@@ -71,7 +76,7 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Checks that the settings make sense together.
+    /// Checks that the limits are in range and consistent with each other.
     pub fn check(&self) -> Result<(), LimitsError> {
         let rules = [
             (self.keep_alive_ms > 0, "keep_alive_ms must not be 0"),
@@ -116,8 +121,8 @@ impl Limits {
             .map_or(Ok(()), |(_, rule)| Err(LimitsError(rule)))
     }
 
-    /// Where the coordinator with this UDP address is found by TCP. On loopback the usual port is somebody else's, and no office drops
-    /// UDP there.
+    /// Returns the TCP address of the coordinator at the UDP address `udp`, or `None` if TCP is not to be tried. The
+    /// default port is not tried on loopback, where it belongs to another program and no firewall drops UDP.
     pub fn tcp_address(&self, udp: SocketAddr) -> Option<SocketAddr> {
         let is_off = self.tcp_port == 0 || (self.tcp_port == TCP_PORT && udp.ip().is_loopback());
         (!is_off).then(|| SocketAddr::new(udp.ip(), self.tcp_port))

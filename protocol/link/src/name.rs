@@ -1,14 +1,14 @@
-//! Who a member of the cluster is, and how that stands in its certificate.
+//! The names of cluster members, and their form in certificates.
 //!
-//! A member's certificate carries exactly one DNS name as its subject alternative name. Both sides of a link read
-//! the other's name from there and from nowhere else, so this file must never accept two spellings of one name.
+//! A member's certificate has exactly one DNS name as its subject alternative name. Each side of a link reads the
+//! peer's name only from there, so this file must never accept two spellings of one name.
 
 use std::fmt;
 use std::str::FromStr;
 
 use crate::text::serde_as_text;
 
-/// The domain below which member names live. Names for HTTPS may not end in it.
+/// The parent domain of all member names. Names in HTTPS certificates may not be under it.
 pub const MEMBER_DOMAIN: &str = "pariksha.internal";
 
 const NODE_DOMAIN: &str = "node.pariksha.internal";
@@ -23,7 +23,7 @@ pub enum PeerName {
     Coordinator(u64),
 }
 
-/// A text that is not the name of a member.
+/// The error for text that is not a member's name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a member's name: expected n<number>.{NODE_DOMAIN} or c<number>.{COORDINATOR_DOMAIN}")]
 pub struct NameError(pub String);
@@ -31,7 +31,7 @@ pub struct NameError(pub String);
 // === impl PeerName ===
 
 impl PeerName {
-    /// The DNS name that stands in the certificate.
+    /// Returns the DNS name that appears in the member's certificate.
     pub fn dns_name(self) -> String {
         match self {
             Self::Node(id) => format!("n{id}.{NODE_DOMAIN}"),
@@ -39,12 +39,10 @@ impl PeerName {
         }
     }
 
-    /// Whether this is a coordinator.
     pub fn is_coordinator(self) -> bool {
         matches!(self, Self::Coordinator(_))
     }
 
-    /// Whether this is a district node.
     pub fn is_node(self) -> bool {
         matches!(self, Self::Node(_))
     }
@@ -67,7 +65,7 @@ impl FromStr for PeerName {
             (Some("c"), COORDINATOR_DOMAIN) => Self::Coordinator(label[1..].parse().map_err(|_| wrong())?),
             _ => return Err(wrong()),
         };
-        // `n+1`, `n01` parse as numbers but are other spellings.
+        // Reject alternative spellings such as `n+1` and `n01`, which also parse as numbers.
         if name.dns_name() == text {
             Ok(name)
         } else {

@@ -1,8 +1,8 @@
-//! The cluster's certificate authority: made once by `pariksha-coordinator init`, used by coordinators to admit
-//! members and to give nodes their HTTPS certificates.
+//! The cluster's certificate authority. `pariksha-coordinator init` creates it, and coordinators use it to admit
+//! members and to issue the nodes' HTTPS certificates.
 //!
-//! Its key never leaves the coordinators; whoever stores [`CertificateAuthority::key_pem`] wraps it first. A signing
-//! request is only believed about the key: names, uses and times are decided here.
+//! Its key never leaves the coordinators, and [`CertificateAuthority::key_pem`] must be wrapped (encrypted) before it
+//! is stored. Only the public key is taken from a signing request. The CA decides the names, uses and validity.
 
 use std::net::IpAddr;
 use std::time::{Duration, SystemTime};
@@ -22,7 +22,7 @@ use crate::name::{MEMBER_DOMAIN, PeerName};
 use crate::private_key::{KeyError, PrivateKey};
 use crate::validity::Validity;
 
-/// A signing request longer than this is refused unread; ours have about 400 bytes.
+/// The maximum size of a signing request. A longer request is refused without parsing. Ours have about 400 bytes.
 pub const SIGNING_REQUEST_BYTES_MAX: usize = 16 * 1024;
 
 /// The most names one HTTPS certificate may carry.
@@ -30,29 +30,22 @@ pub const HTTPS_NAMES_MAX: usize = 64;
 
 const SERIAL_BYTES: usize = 16;
 
-/// Why the authority could not be made, read, or would not issue.
+/// Why a CA could not be created or loaded, or refused to issue a certificate.
 #[derive(Debug, thiserror::Error)]
 pub enum PkiError {
-    /// The private key is at fault.
     #[error(transparent)]
     Key(#[from] KeyError),
-    /// A certificate is at fault.
     #[error(transparent)]
     Certificate(#[from] CertificateError),
-    /// The key is not the one in the certificate.
+    /// The CA's private key does not match its certificate.
     #[error("the CA's private key does not belong to the CA's certificate: take both from the same backup")]
     KeyMismatch,
-    /// The request cannot be read or its signature is wrong.
+    /// The signing request is malformed, wrongly signed, or otherwise not acceptable.
     #[error("the certificate signing request is refused: {0}")]
     BadRequest(String),
     /// A name that an HTTPS certificate may not carry.
     #[error("an HTTPS certificate cannot carry `{name}`: {reason}")]
-    HttpsName {
-        /// The refused name.
-        name: String,
-        /// Why it is refused.
-        reason: &'static str,
-    },
+    HttpsName { name: String, reason: &'static str },
     /// rcgen could not sign the certificate.
     #[error("the certificate could not be signed: {0}")]
     NotSigned(rcgen::Error),
@@ -67,7 +60,7 @@ pub struct CertificateAuthority {
 // === impl CertificateAuthority ===
 
 impl CertificateAuthority {
-    /// Makes a new authority; `cluster` is shown to people in the certificate's subject.
+    /// Creates a CA with a new key. `cluster` appears in the certificate's subject, for people to read.
     pub fn generate(cluster: &str, now: SystemTime) -> Result<Self, PkiError> {
         let key = PrivateKey::generate()?;
         let params = authority_params(cluster, Validity::authority(now))?;
@@ -75,12 +68,14 @@ impl CertificateAuthority {
         Self::from_pem(&certificate.pem(), &key.to_pem())
     }
 
-    /// The authority that takes this one's place, with a new key; it trusts this one too. `cluster` is as it was at first: a CA of an
-    /// earlier version may have no CA below it, and under the same subject most verifiers do not count the handover as one.
+    /// Creates the CA that replaces this CA. It has a new key, and its list of trusted CAs still includes this CA.
+    ///
+    /// `cluster` must be the original name. A CA created by an earlier version allows no intermediate CA, but most
+    /// verifiers do not count the handover certificate as an intermediate if it has the same subject.
     pub fn successor(&self, cluster: &str, now: SystemTime) -> Result<Self, PkiError> {
         let key = PrivateKey::generate()?;
         let mut validity = Validity::authority(now);
-        // Their beginnings say which is the later.
+        // CAs are ordered by `not_before`, so the successor's must be strictly later.
         let earliest = self.authorities.validity().not_before + Duration::from_secs(1);
         validity.not_before = validity.not_before.max(earliest);
         let own = authority_params(cluster, validity)?.self_signed(key.pair());
@@ -95,7 +90,7 @@ impl CertificateAuthority {
         Self::from_pem(&all.concat(), &key.to_pem())
     }
 
-    /// Reads an authority back from its certificate and key.
+    /// Loads a CA from its certificates and private key, and checks that they match.
     pub fn from_pem(certificate_pem: &str, key_pem: &str) -> Result<Self, PkiError> {
         let authorities = Authorities::from_pem(certificate_pem)?;
         let key = PrivateKey::from_pem(key_pem)?.into_pair();
@@ -107,22 +102,22 @@ impl CertificateAuthority {
         Ok(Self { authorities, issuer })
     }
 
-    /// Whom members trust.
+    /// Returns the CA certificates that members trust.
     pub fn authorities(&self) -> &Authorities {
         &self.authorities
     }
 
-    /// The same in PEM: what members keep as `ca.crt`.
+    /// Returns the trusted CA certificates in PEM, which members store as `ca.crt`.
     pub fn certificate_pem(&self) -> &str {
         self.authorities.pem()
     }
 
-    /// The CA's private key in PEM. The secret of the cluster: store it only wrapped.
+    /// Returns the CA's private key in PEM. This is the cluster's secret, so store it only wrapped (encrypted).
     pub fn key_pem(&self) -> String {
         self.issuer.key().serialize_pem()
     }
 
-    /// The fingerprint that a join token carries.
+    /// Returns the fingerprint that a join token carries.
     pub fn fingerprint(&self) -> Fingerprint {
         self.authorities.fingerprint()
     }
@@ -149,8 +144,8 @@ impl CertificateAuthority {
         Ok(certificate.pem())
     }
 
-    /// Issues an HTTPS certificate, in PEM, for DNS names and IP addresses. It cannot be used to link: it is for
-    /// servers only and carries no member's name.
+    /// Issues an HTTPS certificate, in PEM, for DNS names and IP addresses. It cannot authenticate a link, because it
+    /// is for servers only and has no member name.
     pub fn issue_https(
         &self,
         names: &[String],
@@ -159,7 +154,7 @@ impl CertificateAuthority {
     ) -> Result<String, PkiError> {
         let mut params = self.leaf_params(validity)?;
         params.subject_alt_names = https_sans(names)?;
-        // Browsers read the subject's common name no more, people still do.
+        // Browsers ignore the subject's common name, but people still read it.
         params
             .distinguished_name
             .push(DnType::CommonName, "Pariksha node");
@@ -167,8 +162,9 @@ impl CertificateAuthority {
         Ok(self.sign(&params, signing_request_pem)?.pem())
     }
 
-    /// A member's new certificate in the place of one that this authority issued, whenever that ended; with the name that both carry.
-    /// Whoever asks shows by the signing request that they have the key.
+    /// Renews a member certificate that a trusted CA issued, however long ago it expired. The signing request must be
+    /// for the same key, which proves that the requester has that key. Returns the member's name and the new
+    /// certificate in PEM.
     pub fn renew(
         &self,
         certificate_pem: &str,
@@ -180,7 +176,7 @@ impl CertificateAuthority {
         Ok((name, self.issue(name, signing_request_pem, validity)?))
     }
 
-    /// The same for an HTTPS certificate.
+    /// Like [`Self::renew`], but renews an HTTPS certificate, for the same names.
     pub fn renew_https(
         &self,
         certificate_pem: &str,
@@ -213,7 +209,8 @@ impl CertificateAuthority {
     }
 
     fn leaf_params(&self, validity: Validity) -> Result<CertificateParams, PkiError> {
-        // It may outlive the CA: coordinators whose CA has ended must still link in order to replace it.
+        // `not_after` is deliberately not capped at the CA's. Coordinators whose CA has expired must still be able to
+        // link in order to replace it.
         let not_before = validity.not_before.max(self.authorities.validity().not_before);
         let mut params = params_for(Validity {
             not_before,
@@ -247,7 +244,7 @@ impl std::fmt::Debug for CertificateAuthority {
     }
 }
 
-/// A signing request whose signature is right: who made it has the key.
+/// Parses a signing request and verifies its signature, which proves that its creator has the private key.
 pub(crate) fn read_request(signing_request_pem: &str) -> Result<CertificateSigningRequestParams, PkiError> {
     if signing_request_pem.len() > SIGNING_REQUEST_BYTES_MAX {
         let bytes = signing_request_pem.len();
@@ -267,7 +264,8 @@ fn authority_params(cluster: &str, validity: Validity) -> Result<CertificatePara
     let mut params = params_for(validity)?;
     let name = DnValue::Utf8String(format!("Pariksha CA {cluster}"));
     params.distinguished_name.push(DnType::CommonName, name);
-    // Room for the handover: Go and Firefox count it, though RFC 5280 exempts a certificate with its issuer's subject.
+    // Allow one intermediate, for the handover certificate. Go and Firefox count it, although RFC 5280 exempts a
+    // certificate that has its issuer's subject.
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(1));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     Ok(params)
@@ -285,7 +283,8 @@ pub(crate) fn params_for(validity: Validity) -> Result<CertificateParams, PkiErr
     Ok(params)
 }
 
-/// 128 random bits, the first bit clear and the second set: positive, and always of the same length.
+/// Returns a random 128-bit serial number with the top bit clear and the next bit set, so that it is positive and
+/// always has the same length.
 fn random_serial() -> SerialNumber {
     let mut bytes: [u8; SERIAL_BYTES] = rand::random();
     bytes[0] = (bytes[0] & 0x7f) | 0x40;

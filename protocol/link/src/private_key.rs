@@ -1,23 +1,21 @@
-//! A member's private key: made here, kept in a file only its owner can read, never shown.
+//! A member's private key. It is generated locally, stored in a file that only its owner can read, and never displayed.
 //!
-//! ECDSA P-256, because it is what rustls, OpenSSL and every browser verify, so that members' and HTTPS
-//! certificates are made alike. The key never travels: a certificate is asked for with a signing request.
+//! It is ECDSA P-256, which rustls, OpenSSL and every browser can verify, so member and HTTPS certificates are made
+//! alike. The key never leaves the machine: certificates are requested with a signing request.
 
 use std::fmt;
 
 use rcgen::{CertificateParams, DistinguishedName, KeyPair, PKCS_ECDSA_P256_SHA256};
 use rustls_pki_types::{PrivateKeyDer, PrivatePkcs8KeyDer};
 
-/// Why a key could not be made or read.
+/// Why a key or signing request could not be created or parsed.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
     /// The text is not a PKCS #8 P-256 key in PEM.
     #[error("the private key cannot be read (PKCS #8 PEM with an ECDSA P-256 key is expected): {0}")]
     Unreadable(rcgen::Error),
-    /// The key could not be made.
     #[error("a private key could not be made: {0}")]
     NotMade(rcgen::Error),
-    /// The signing request could not be made.
     #[error("a certificate signing request could not be made: {0}")]
     RequestNotMade(rcgen::Error),
 }
@@ -28,7 +26,7 @@ pub struct PrivateKey(KeyPair);
 // === impl PrivateKey ===
 
 impl PrivateKey {
-    /// A new key from the operating system's randomness.
+    /// Generates a key from the operating system's randomness.
     pub fn generate() -> Result<Self, KeyError> {
         KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)
             .map(Self)
@@ -42,13 +40,13 @@ impl PrivateKey {
             .map_err(KeyError::Unreadable)
     }
 
-    /// The key as PKCS #8 PEM. A secret: write it with owner-only permissions or wrapped.
+    /// Returns the key as PKCS #8 PEM. This is a secret: store it with owner-only permissions, or encrypted.
     pub fn to_pem(&self) -> String {
         self.0.serialize_pem()
     }
 
-    /// A certificate signing request in PEM. It proves the possession of the key and claims no name: the authority
-    /// decides who the asker is.
+    /// Creates a certificate signing request in PEM. It proves possession of the key and claims no name, because the CA
+    /// decides the requester's name.
     pub fn signing_request(&self) -> Result<String, KeyError> {
         let mut params = CertificateParams::default();
         params.distinguished_name = DistinguishedName::new();

@@ -1,8 +1,8 @@
 //! Timeouts that measure silence, not the length of a transfer.
 //!
-//! A message of 256 KiB needs two minutes at 16 kbit/s, and an answer waits behind whatever else shares the line. So a wait on a link
-//! does not count the time in which the link moves data. Heartbeats and keep-alives are too small to count as data: a peer whose
-//! transport lives but which does not answer is still noticed.
+//! A message of 256 KiB needs two minutes at 16 kbit/s, and a response queues behind whatever else shares the line. So
+//! these timeouts restart whenever the link transfers data. Heartbeats and keep-alives are too small to count as data,
+//! so a peer whose transport is alive but which does not respond still times out.
 
 use std::time::Duration;
 
@@ -10,41 +10,41 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::congestion;
 
-/// How often a wait looks at the link's counters.
+/// The interval at which a timer polls the link's counters.
 const POLL_EVERY: Duration = Duration::from_millis(250);
 
-/// So many bytes between two looks are a transfer. QUIC fills its packets, and the smallest full one has 1,200 bytes.
+/// The minimum number of bytes between two polls that counts as a transfer. QUIC fills its packets, and the smallest
+/// full packet has 1,200 bytes.
 const FULL_PACKET_BYTES: u64 = 1_100;
 
-/// Allowed on top of the silence: one for question and answer, and 1 + 2 + 4 for QUIC's probes after losses in a row. With three, a line
-/// that loses a tenth of its packets was taken for cut every minute.
+/// The number of round trips added to the allowed silence: one for the request and response, and 1 + 2 + 4 for QUIC's
+/// probes after consecutive losses. With three, a line that loses a tenth of its packets timed out every minute.
 const ROUND_TRIPS: u32 = 8;
 
-/// What a link has moved. Clones watch the same link.
+/// Observes the traffic on a link. Clones observe the same link.
 #[derive(Debug, Clone)]
 pub struct Progress {
     link: quinn::Connection,
 }
 
-/// Bytes of UDP payload since the link was dialled.
+/// A link's counters, in bytes of UDP payload since it was dialled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Traffic {
-    /// Handed to the network, retransmissions included.
+    /// Bytes sent, including retransmissions.
     pub sent_bytes: u64,
-    /// The part of `sent_bytes` that is known to have arrived. Begins anew when the peer's address changes.
+    /// The part of `sent_bytes` that is known to have arrived. It restarts from 0 when the peer's address changes.
     pub acknowledged_bytes: u64,
-    /// Taken from the network.
     pub received_bytes: u64,
     /// The part of `sent_bytes` that is known to be lost.
     pub lost_bytes: u64,
 }
 
-/// The link moved no data for as long as was allowed.
+/// The error for a link that transferred no data within the timeout.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the peer was silent for too long")]
 pub struct Silent;
 
-/// A running wait for silence; see [`Progress::timer`].
+/// A running silence timeout, created by [`Progress::timer`].
 #[derive(Debug)]
 pub struct SilenceTimer {
     progress: Progress,
@@ -61,7 +61,7 @@ impl Progress {
         Self { link }
     }
 
-    /// The link's counters now.
+    /// Returns the link's current counters.
     pub fn traffic(&self) -> Traffic {
         let stats = self.link.stats();
         Traffic {
@@ -72,18 +72,19 @@ impl Progress {
         }
     }
 
-    /// Like [`tokio::time::timeout`], but the time begins anew whenever the link moves data, and eight round trips are allowed on top.
-    /// Only for peers that have proved who they are: a stranger could hold the wait open for ever.
+    /// Like [`tokio::time::timeout`], but the timeout restarts whenever the link transfers data, and eight round trips
+    /// are added to it. Use it only with authenticated peers, because a stranger could extend the wait for ever.
     pub async fn timeout<T>(&self, silence: Duration, future: impl Future<Output = T>) -> Result<T, Silent> {
         tokio::select! {
             biased;
             done = future => Ok(done),
-            // Begun at its first poll, so a future that is ready at once costs no look at the counters.
+            // The timer is created at the first poll of this branch, so a future that is ready at once never reads the
+            // counters.
             () = async { self.timer(silence).expired().await } => Err(Silent),
         }
     }
 
-    /// The timer of [`Self::timeout`] alone, for a wait that spans several turns of a `select!` loop.
+    /// Returns the timer that [`Self::timeout`] uses, for a wait that spans several iterations of a `select!` loop.
     pub fn timer(&self, silence: Duration) -> SilenceTimer {
         let now = Instant::now();
         SilenceTimer {
@@ -99,7 +100,7 @@ impl Progress {
 // === impl Traffic ===
 
 impl Traffic {
-    /// What was moved after `earlier`.
+    /// Returns the traffic since the snapshot `earlier`.
     #[must_use]
     pub fn since(self, earlier: Self) -> Self {
         Self {
@@ -110,7 +111,7 @@ impl Traffic {
         }
     }
 
-    /// Whether a full packet's worth arrived, at either end.
+    /// Returns whether at least a full packet's worth of bytes arrived at either end.
     pub fn is_transfer(self) -> bool {
         self.received_bytes.max(self.acknowledged_bytes) >= FULL_PACKET_BYTES
     }

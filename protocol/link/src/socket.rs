@@ -1,5 +1,5 @@
-//! Dual-stack sockets. "Every address" means both IPv4 and IPv6, whether a configuration writes it `0.0.0.0` or `[::]`. Where IPv6
-//! cannot be had, the socket is IPv4 alone. Any other address is bound as it is given.
+//! Dual-stack sockets. A wildcard address binds both IPv4 and IPv6, whether it is written `0.0.0.0` or `[::]`. If IPv6
+//! is unavailable, the socket is IPv4 only. Any other address is bound as given.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -7,18 +7,19 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use socket2::{Domain, Socket, Type};
 use tokio::net::TcpListener;
 
-/// Connections that wait to be accepted: the number that std and tokio use.
+/// The listen backlog, the same as std and tokio use.
 const BACKLOG: i32 = 128;
 
-/// Room for datagrams that arrive while the process is busy. Linux grants at most `net.core.rmem_max`. With its usual 208 KiB, coordinators
-/// with 568 links each dropped thousands, Raft's among them.
+/// The UDP receive buffer, for datagrams that arrive while the process is busy. Linux grants at most
+/// `net.core.rmem_max`. With the usual 208 KiB, coordinators with 568 links each dropped thousands of datagrams,
+/// including Raft's.
 const RECEIVE_BUFFER_BYTES: usize = 4 << 20;
 
-/// Listens for TCP. To be called within a tokio runtime.
+/// Binds a TCP listener. Must be called within a tokio runtime.
 pub fn listen(address: SocketAddr) -> io::Result<TcpListener> {
     let socket = dual_stack(address, |address| {
         let socket = open(address, Type::STREAM)?;
-        // A restart must not wait for the connections of the process before.
+        // After a restart, bind without waiting for the previous process's connections to time out.
         socket.set_reuse_address(true)?;
         socket.bind(&address.into())?;
         socket.listen(BACKLOG)?;
@@ -39,18 +40,19 @@ pub(crate) fn bind_udp(address: SocketAddr) -> io::Result<UdpSocket> {
     })
 }
 
-/// Whether a socket that was bound at `own` can send to `other`.
+/// Returns whether a socket bound to `own` can send to `other`.
 pub(crate) fn can_dial(own: SocketAddr, other: SocketAddr) -> bool {
     own.ip() == Ipv6Addr::UNSPECIFIED || own.is_ipv4() == other.is_ipv4()
 }
 
-/// A peer's address as people know it: a dual-stack socket reports IPv4 peers as `::ffff:a.b.c.d`.
+/// Converts an IPv4-mapped address to plain IPv4. A dual-stack socket reports IPv4 peers as `::ffff:a.b.c.d`.
 pub fn canonical(mut address: SocketAddr) -> SocketAddr {
     address.set_ip(address.ip().to_canonical());
     address
 }
 
-/// The address from which this machine sends to another; an error where it has no route there. Nothing is sent.
+/// Returns the local address from which this machine would send to `towards`, without sending anything. Fails if there
+/// is no route.
 pub fn source_address(towards: SocketAddr) -> io::Result<IpAddr> {
     let socket = open(towards, Type::DGRAM)?;
     socket.connect(&towards.into())?;
@@ -60,13 +62,14 @@ pub fn source_address(towards: SocketAddr) -> io::Result<IpAddr> {
 fn open(address: SocketAddr, kind: Type) -> io::Result<Socket> {
     let socket = Socket::new(Domain::for_address(address), kind, None)?;
     if address.is_ipv6() {
-        // The default is the administrator's: `net.ipv6.bindv6only`.
+        // Set this explicitly, because the default depends on `net.ipv6.bindv6only`.
         socket.set_only_v6(false)?;
     }
     Ok(socket)
 }
 
-/// Falls back after any error: the kernel may lack IPv6, or another program may hold the port for IPv6 alone.
+/// Calls `bind` for `address`. For a wildcard address, it tries dual-stack IPv6 first and falls back to IPv4 after any
+/// error: the kernel may lack IPv6, or another program may have bound the port for IPv6 only.
 fn dual_stack<T>(address: SocketAddr, bind: impl Fn(SocketAddr) -> io::Result<T>) -> io::Result<T> {
     if !address.ip().is_unspecified() {
         return bind(address);
@@ -91,7 +94,7 @@ mod tests {
     fn a_links_socket_has_more_room_than_the_systems_default() {
         let room = |socket: UdpSocket| Socket::from(socket).recv_buffer_size().unwrap();
         let own = bind_udp(address("127.0.0.1:0")).unwrap();
-        // Linux doubles what it grants, so this holds also where the maximum is the default.
+        // Linux doubles the size that it grants, so this is true even if `rmem_max` equals the default size.
         assert!(room(own) > room(UdpSocket::bind("127.0.0.1:0").unwrap()));
     }
 

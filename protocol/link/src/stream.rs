@@ -1,7 +1,8 @@
 //! Messages over one bidirectional stream of a link.
 //!
-//! A request and its answer, a subscription, a shipment of frames: each takes a stream of its own, so that a slow
-//! one holds up nobody else. A stream that was refused or torn stays unusable; open another.
+//! Each request with its response, each subscription and each shipment of frames uses its own stream, so that a slow
+//! one blocks no other. A stream stays unusable after a message was refused or only partly sent (*torn*). Open another
+//! stream then.
 
 use bytes::{Bytes, BytesMut};
 use quinn::{ReadError, RecvStream, SendStream, VarInt, WriteError};
@@ -13,58 +14,56 @@ use crate::compression::{Compressor, Decompressor};
 use crate::framing::{self, Form, FramingError, Parsed};
 use crate::progress::Progress;
 
-/// The longest message of a stream by default.
+/// The default maximum size of a message's payload.
 pub const MESSAGE_BYTES_MAX: usize = 1 << 20;
 
-/// Short messages are read in gulps of this size, so that a burst of them takes few wake-ups.
+/// Reads request at least this many bytes, so that a burst of short messages needs few wake-ups.
 const READ_AHEAD_BYTES: usize = 16 * 1024;
 
-/// The code with which a stream is stopped or reset because its bytes are not messages.
+/// The error code for stopping a stream whose bytes are not valid messages.
 const STREAM_REFUSED: VarInt = VarInt::from_u32(1);
-/// The code with which a stream is stopped or reset because its owner wants no more of it.
+/// The error code for resetting a stream that was dropped with a message only partly sent.
 const STREAM_ABANDONED: VarInt = VarInt::from_u32(2);
 
 /// Why a message was not sent or received.
 #[derive(Debug, thiserror::Error)]
 pub enum StreamError {
-    /// The bytes are not a message that this side takes.
     #[error(transparent)]
     Framing(#[from] FramingError),
-    /// The payload is not the value that was expected, or a value cannot be encoded.
+    /// The payload cannot be decoded as the expected type, or a value cannot be encoded.
     #[error(transparent)]
     Codec(#[from] protocol::codec::CodecError),
-    /// The peer ended the stream within a message.
+    /// The peer ended the stream in the middle of a message.
     #[error("the peer ended the stream within a message, after {bytes} bytes of it")]
     Truncated {
-        /// What had come of the message.
+        /// The number of bytes received of the incomplete message.
         bytes: usize,
     },
     /// An earlier send was cancelled or failed half-way.
     #[error("an earlier message was sent only in part: this stream cannot be used any more, open another")]
     Torn,
-    /// This side ended or abandoned the stream before.
+    /// This side has already finished or abandoned the stream.
     #[error("this side has ended the stream")]
     Ended,
-    /// The peer reads no more.
+    /// The peer has stopped reading, with this error code.
     #[error("the peer reads no more of this stream (code {0})")]
     StoppedByPeer(u64),
-    /// The peer abandoned the stream.
+    /// The peer has reset the stream, with this error code.
     #[error("the peer abandoned the stream (code {0})")]
     AbandonedByPeer(u64),
-    /// The link is gone.
     #[error(transparent)]
     Closed(#[from] Closed),
 }
 
-/// Both halves of a stream.
+/// A bidirectional stream of length-prefixed messages.
 #[derive(Debug)]
 pub struct FramedStream {
     send: SendHalf,
     recv: RecvHalf,
 }
 
-/// The half that sends. Dropping it ends the stream; a peer that waits for more sees a clean end, or a truncated
-/// message if one was under way.
+/// The sending half of a stream. Dropping it ends the stream cleanly, or resets the stream if a message was only partly
+/// sent.
 #[derive(Debug)]
 pub struct SendHalf {
     stream: SendStream,
@@ -73,13 +72,13 @@ pub struct SendHalf {
     compressor: Option<Compressor>,
 }
 
-/// The half that receives. Dropping it tells the peer to send no more.
+/// The receiving half of a stream. Dropping it tells the peer to stop sending.
 #[derive(Debug)]
 pub struct RecvHalf {
     stream: RecvStream,
     buffer: BytesMut,
     bytes_max: usize,
-    /// Whether packed messages are read: members' are, not those of a machine that has not proved who it is.
+    /// Whether compressed messages are accepted. They are accepted from members, but not from unauthenticated guests.
     takes_packed: bool,
     decompressor: Option<Decompressor>,
     progress: Progress,
@@ -88,7 +87,7 @@ pub struct RecvHalf {
 // === impl FramedStream ===
 
 impl FramedStream {
-    /// A stream between members.
+    /// Wraps a stream between members.
     pub(crate) fn new(
         link: &quinn::Connection,
         (stream_out, stream_in): (SendStream, RecvStream),
@@ -112,7 +111,7 @@ impl FramedStream {
         }
     }
 
-    /// A stream with a machine that joins: nothing is packed there.
+    /// Wraps a stream on a guest's link, where compression is disabled in both directions.
     pub(crate) fn with_guest(
         link: &quinn::Connection,
         streams: (SendStream, RecvStream),
@@ -123,7 +122,7 @@ impl FramedStream {
         stream
     }
 
-    /// The same stream with another cap on the payload, in both directions. To be set before the first message.
+    /// Sets the maximum payload size for both directions. Call it before the first message.
     #[must_use]
     pub fn with_message_bytes_max(mut self, bytes_max: usize) -> Self {
         self.send.bytes_max = bytes_max;
@@ -131,8 +130,8 @@ impl FramedStream {
         self
     }
 
-    /// The same stream, which packs what is sent from now on: for a flow of many messages that resemble each other. Changes
-    /// nothing where a machine joins. Costs some megabytes here and one at the peer.
+    /// Compresses all messages sent from now on, which suits a long flow of similar messages. It has no effect on a
+    /// guest's link. It costs a few megabytes of memory here and one megabyte at the peer.
     pub fn packed(mut self) -> Result<Self, StreamError> {
         if self.recv.takes_packed && self.send.compressor.is_none() {
             self.send.compressor = Some(Compressor::new()?);
@@ -140,12 +139,12 @@ impl FramedStream {
         Ok(self)
     }
 
-    /// What the stream's link moves, for timeouts that measure silence.
+    /// Returns a handle that observes the traffic of the stream's link, for timeouts that measure silence.
     pub fn progress(&self) -> Progress {
         self.recv.progress()
     }
 
-    /// The two halves, for two tasks.
+    /// Splits the stream, so that separate tasks can send and receive.
     pub fn split(self) -> (SendHalf, RecvHalf) {
         (self.send, self.recv)
     }
@@ -165,12 +164,12 @@ impl FramedStream {
         self.send.send_message(message).await
     }
 
-    /// The next message, or `None` at the stream's end. Cancel-safe: see [`RecvHalf::recv`].
+    /// Receives the next message, or `None` at the stream's end. Cancel-safe: see [`RecvHalf::recv`].
     pub async fn recv(&mut self) -> Result<Option<Bytes>, StreamError> {
         self.recv.recv().await
     }
 
-    /// The next message, decoded. Cancel-safe: see [`RecvHalf::recv`].
+    /// Receives and decodes the next message. Cancel-safe: see [`RecvHalf::recv`].
     pub async fn recv_message<T: DeserializeOwned>(&mut self) -> Result<Option<T>, StreamError> {
         self.recv.recv_message().await
     }
@@ -189,9 +188,9 @@ impl FramedStream {
 // === impl SendHalf ===
 
 impl SendHalf {
-    /// Sends one message, copying it. Returns when it is handed to the link, not when the peer has it.
+    /// Sends one message, copying it. Returns once QUIC has buffered the message, not when the peer has received it.
     ///
-    /// Not cancel-safe: a send that is dropped half-way tears the stream, and every later send says so.
+    /// Not cancel-safe: if the future is dropped half-way, every later send fails with [`StreamError::Torn`].
     pub async fn send(&mut self, payload: &[u8]) -> Result<(), StreamError> {
         self.send_bytes(Bytes::copy_from_slice(payload)).await
     }
@@ -219,7 +218,7 @@ impl SendHalf {
         self.send_bytes(protocol::codec::encode(message)?.into()).await
     }
 
-    /// Ends the stream cleanly: the peer's next `recv` after the last message gives `None`.
+    /// Ends the stream cleanly. After the last message, the peer's `recv` returns `None`.
     pub fn finish(&mut self) -> Result<(), StreamError> {
         if self.torn {
             return Err(StreamError::Torn);
@@ -227,8 +226,8 @@ impl SendHalf {
         self.stream.finish().map_err(|_| StreamError::Ended)
     }
 
-    /// Waits until the peer's transport has everything that was sent; call [`SendHalf::finish`] before. It says
-    /// nothing about the peer having acted on it: for that the protocol has acknowledgements. Cancel-safe.
+    /// Waits until the peer's transport has received everything that was sent. Call [`SendHalf::finish`] first. This
+    /// does not mean that the peer has processed the messages: the protocol has acknowledgements for that. Cancel-safe.
     pub async fn delivered(&mut self) -> Result<(), StreamError> {
         match self.stream.stopped().await {
             Ok(None) => Ok(()),
@@ -237,14 +236,14 @@ impl SendHalf {
         }
     }
 
-    /// Urgency against the link's other streams, 0 by default: live traffic goes before catching up. Has no effect
-    /// on a stream that has ended.
+    /// Sets the stream's priority relative to the link's other streams, so that live traffic can go before catch-up
+    /// traffic. Higher values go first, and the default is 0. Has no effect on a stream that has ended.
     pub fn set_priority(&self, priority: i32) {
-        // The only failure is that the stream has ended.
+        // This fails only if the stream has ended.
         let _ = self.stream.set_priority(priority);
     }
 
-    /// The bare stream, for tests that send what no sender would.
+    /// Returns the underlying QUIC stream, for tests that send malformed data.
     #[cfg(test)]
     pub(crate) fn raw(&mut self) -> &mut SendStream {
         &mut self.stream
@@ -254,7 +253,7 @@ impl SendHalf {
 impl Drop for SendHalf {
     fn drop(&mut self) {
         if self.torn {
-            // A torn message must not look like a clean end.
+            // Reset the stream, so that a partly sent message does not look like a clean end.
             let _ = self.stream.reset(STREAM_ABANDONED);
         }
     }
@@ -263,15 +262,15 @@ impl Drop for SendHalf {
 // === impl RecvHalf ===
 
 impl RecvHalf {
-    /// What the stream's link moves, for timeouts that measure silence.
+    /// Returns a handle that observes the traffic of the stream's link, for timeouts that measure silence.
     pub fn progress(&self) -> Progress {
         self.progress.clone()
     }
 
-    /// The next message; `None` when the peer ended the stream cleanly.
+    /// Receives the next message, or `None` if the peer ended the stream cleanly.
     ///
-    /// Cancel-safe: what has come of a message is kept for the next call. A message that is refused stops the stream,
-    /// and every later call refuses it again.
+    /// Cancel-safe: a partly received message is kept for the next call. An invalid message stops the stream, which
+    /// must not be used afterwards.
     pub async fn recv(&mut self) -> Result<Option<Bytes>, StreamError> {
         loop {
             let parsed = match framing::parse(&mut self.buffer, self.bytes_max) {
@@ -284,7 +283,7 @@ impl RecvHalf {
                 Ok(Ok(message)) => return Ok(Some(message)),
                 Ok(Err(missing)) => missing,
                 Err(refusal) => {
-                    // The only failure is that it is stopped already.
+                    // This fails only if the stream is already stopped.
                     let _ = self.stream.stop(STREAM_REFUSED);
                     return Err(refusal.into());
                 }
@@ -317,7 +316,7 @@ impl RecvHalf {
         decompressor.unpack(message, self.bytes_max)
     }
 
-    /// The next message, decoded; all its bytes must be the value's. Cancel-safe, like [`RecvHalf::recv`].
+    /// Receives and decodes the next message, failing if bytes are left over. Cancel-safe, like [`RecvHalf::recv`].
     pub async fn recv_message<T: DeserializeOwned>(&mut self) -> Result<Option<T>, StreamError> {
         match self.recv().await? {
             Some(payload) => Ok(Some(protocol::codec::decode(&payload)?)),

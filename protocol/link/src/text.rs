@@ -1,7 +1,7 @@
-//! Values that settings, tokens and wire messages carry as their text: what `Display` writes and `FromStr` reads, and no
-//! second spelling beside it. Used by the crate's names and fingerprints.
+//! Serde support for values that settings, tokens and wire messages carry as text. It uses `Display` and `FromStr`, so
+//! there is no second format. Used for this crate's names and fingerprints.
 
-/// Serialises a type as its text.
+/// Implements `Serialize` and `Deserialize` for a type through its `Display` and `FromStr`.
 macro_rules! serde_as_text {
     ($value:ty) => {
         impl serde::Serialize for $value {

@@ -1,5 +1,5 @@
-//! What time it may be where certificates are judged. A member that was off, or whose clock is wrong, learns the time over a link: so it
-//! must link before it knows.
+//! The times at which certificates are validated. A member that was switched off, or whose clock is wrong, learns the
+//! time over a link, so it must be able to link before it knows the time.
 
 use std::{fmt, sync::Arc, time::SystemTime};
 
@@ -7,18 +7,19 @@ use rustls_pki_types::UnixTime;
 
 use crate::certificate::unix_time;
 
-/// Says what time it may be; several where that is in question. A certificate counts that is good at one of them. By default it is the
-/// machine's clock.
+/// Supplies the possible current times, of which there are several if the clock is in doubt. A certificate is accepted
+/// if it is valid at any of them. The default is the machine's clock.
 #[derive(Clone, Default)]
 pub struct TimeSource(Option<Arc<dyn Fn() -> Vec<SystemTime> + Send + Sync>>);
 
 impl TimeSource {
-    /// As `source` says, each time anew.
+    /// Creates a time source that calls `source` for each validation.
     pub fn by(source: impl Fn() -> Vec<SystemTime> + Send + Sync + 'static) -> Self {
         Self(Some(Arc::new(source)))
     }
 
-    /// Judges at each of them until it is good; else why not at the first. `machine`: what the machine's clock says.
+    /// Calls `judge` with each possible time until it succeeds, and otherwise returns the first error. `machine`, the
+    /// time on the machine's clock, is used only if the source supplies no time.
     pub(crate) fn judge<T, E>(
         &self,
         machine: UnixTime,

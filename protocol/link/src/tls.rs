@@ -1,8 +1,7 @@
 //! The TLS and QUIC settings of a link, in one place.
 //!
-//! The crypto provider is named in every configuration and never taken from the process. Sessions are not resumed
-//! and there is no 0-RTT: a resumed session would skip the check of the peer's certificate, and early data can be
-//! replayed.
+//! Every configuration names its crypto provider and never uses the process's default. Sessions are not resumed and
+//! there is no 0-RTT: a resumed session would skip the check of the peer's certificate, and early data can be replayed.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,39 +22,42 @@ use crate::limits::Limits;
 use crate::time_source::TimeSource;
 use crate::verifier::{ClientVerifier, Expect, PeerVerifier, Trust};
 
-/// A server admits a client with one short stream of its own; a client opens none.
+/// The number of unidirectional streams that a server may open. It needs one for the admission byte, and a client may
+/// open none.
 const GREETING_STREAMS_MAX: u8 = 1;
 
-/// The round trip that a dial assumes until it has measured one: QUIC's own default. It sends its first packet again after three.
+/// The round-trip time that a dial assumes until it has measured one. This is QUIC's default. The first packet is
+/// retransmitted after three times this duration.
 const FIRST_RTT: Duration = Duration::from_millis(333);
 
-/// The same over a district's line. At 16 kbit/s the first answer takes two seconds, and earlier repeats would clog the line.
+/// The initial round-trip time for dialling over a district's WAN line. At 16 kbit/s the first answer takes two
+/// seconds, and earlier retransmissions would clog the line.
 const WAN_FIRST_RTT: Duration = Duration::from_secs(1);
 
-/// Whether machines that have no certificate yet may link in order to join.
+/// Whether an endpoint accepts links from machines that present no certificate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Guests {
-    /// Members only: what a node wants.
+    /// Accept members only, as a node does.
     Refused,
-    /// Clients that show no certificate may open a link for joining, or to renew theirs: what a coordinator wants.
+    /// Also accept clients without a certificate for joining, renewing or probing, as a coordinator does.
     Welcome,
 }
 
-/// The settings of TLS cannot be made from this identity.
+/// Why a TLS configuration cannot be built.
 #[derive(Debug, thiserror::Error)]
 pub enum TlsError {
     /// rustls refuses the certificate or key.
     #[error("TLS cannot be set up with this identity: {0}")]
     Rustls(#[from] rustls::Error),
-    /// The CA's certificate cannot be a root.
+    /// The CA's certificate cannot be used as a trust root.
     #[error("TLS cannot be set up with this CA: {0}")]
     Verifier(#[from] rustls::server::VerifierBuilderError),
-    /// The provider lacks what QUIC needs.
+    /// The crypto provider lacks the cipher suite that QUIC needs.
     #[error("QUIC cannot be set up: {0}")]
     Quic(#[from] NoInitialCipherSuite),
 }
 
-/// The crypto provider of every configuration that we make.
+/// Returns the crypto provider for all our TLS configurations.
 pub(crate) fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::aws_lc_rs::default_provider())
 }
@@ -71,7 +73,7 @@ pub(crate) fn server_config(
     for authority in identity.authorities().certificates() {
         roots.add(authority.clone())?;
     }
-    // A client without certificate gets through the handshake to be told why it is refused, or to join.
+    // A client without a certificate may complete the handshake, either as a guest or to be told why it is refused.
     let rules = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone())
         .allow_unauthenticated()
         .build()?;
@@ -108,7 +110,7 @@ pub(crate) fn member_client_config(
     let authorities = identity.authorities().clone();
     let tls = client_builder(Trust::Member { authorities, expect }, times)?
         .with_client_auth_cert(identity.chain(), identity.key().der())?;
-    // Only a node takes any coordinator.
+    // Only nodes dial `AnyCoordinator`, so that dial crosses the WAN.
     let first_rtt = if expect == Expect::AnyCoordinator {
         WAN_FIRST_RTT
     } else {
@@ -140,7 +142,8 @@ pub(crate) fn probe_client_config(trust: Trust, limits: &Limits) -> Result<Clien
     client_config(tls, PROBE_PROTOCOLS, limits, WAN_FIRST_RTT)
 }
 
-/// The TLS around a tunnel. It takes any certificate, also that of a firewall which looks inside: the link within trusts nobody for it.
+/// Builds the client configuration for a tunnel's outer TLS. It accepts any certificate, even that of a firewall which
+/// intercepts TLS, because the link inside does its own authentication.
 pub(crate) fn tunnel_client_config() -> Result<Arc<rustls::ClientConfig>, TlsError> {
     Ok(Arc::new(
         client_builder(Trust::Anybody, TimeSource::default())?.with_no_client_auth(),
@@ -208,7 +211,7 @@ fn transport(limits: &Limits, uni_streams_max: u8) -> TransportConfig {
     transport
 }
 
-/// What an intruder would dial with: the members' protocol, and no certificate.
+/// Builds a client that offers the members' protocol but has no certificate, as an intruder would.
 #[cfg(test)]
 pub(crate) fn anonymous_member(
     fingerprint: &Fingerprint,

@@ -1,7 +1,8 @@
-//! A link's packets inside TLS on TCP, for networks that drop UDP (`docs/decisions/0023`).
+//! Tunnels a link's QUIC packets through TLS over TCP, for networks that drop UDP (`docs/decisions/0023`).
 //!
-//! Each packet follows its length in two bytes, big-endian. The TLS around them is there for firewalls and proves nothing: who is who is
-//! settled by the handshake inside. Each tunnel is the socket of an endpoint of its own, and ends with that.
+//! Each packet is prefixed with its length (two bytes, big-endian). The outer TLS is only there to pass firewalls and
+//! authenticates nobody: the QUIC handshake inside does that. Each tunnel is the socket of its own quinn endpoint, and
+//! ends with that endpoint.
 
 use std::io::{self, IoSliceMut};
 use std::net::SocketAddr;
@@ -21,16 +22,18 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 
 use crate::tls;
 
-/// Packets that wait in either direction. Further ones to be sent are dropped, as by a router, and QUIC slows down.
+/// The maximum number of packets queued in each direction. Further outgoing packets are dropped, as a router would drop
+/// them, and QUIC slows down.
 const PACKETS_MAX: usize = 256;
 
-/// Packets that are written at once: a TLS record's worth.
+/// The maximum number of packets in one write, which is about one TLS record.
 const WRITTEN_MAX: usize = 12;
 
-/// The link learns of the tunnel's end so much later, so that the peer's last packet, which says why, is read first.
+/// The delay before the link learns that its tunnel has ended, so that it first reads the peer's last packet with the
+/// close reason.
 const LINGER: Duration = Duration::from_secs(1);
 
-/// Says `true` when all tunnels of an endpoint are to end.
+/// A flag that becomes `true` when all tunnels of an endpoint must end.
 pub(crate) type Closing = watch::Receiver<bool>;
 
 #[derive(Debug)]
@@ -54,7 +57,7 @@ pub(crate) async fn open(address: SocketAddr, closing: Option<Closing>) -> io::R
     endpoint(stream.into(), None, closing, None)
 }
 
-/// Takes a tunnel that somebody opened; it holds its place until it ends.
+/// Accepts a tunnel on an incoming TCP connection. The tunnel keeps the permit `place` until it ends.
 pub(crate) async fn take(
     stream: TcpStream,
     (around, mut inside): (Arc<rustls::ServerConfig>, quinn::ServerConfig),
@@ -62,7 +65,7 @@ pub(crate) async fn take(
     place: OwnedSemaphorePermit,
 ) -> io::Result<quinn::Endpoint> {
     let stream = TlsAcceptor::from(around).accept(stream).await?;
-    // It carries one link; what a second one sends is not kept.
+    // A tunnel carries one link, so do not buffer the packets of a second incoming link.
     inside.max_incoming(1).incoming_buffer_size_total(64 << 10);
     endpoint(stream.into(), Some(inside), Some(closing), Some(place))
 }
@@ -133,7 +136,7 @@ impl AsyncUdpSocket for Tunnel {
 
     fn try_send(&self, transmit: &Transmit<'_>) -> io::Result<()> {
         let length = u16::try_from(transmit.contents.len()).map_err(io::Error::other)?;
-        // What finds no room is lost, and sent again by QUIC.
+        // If the queue is full the packet is dropped, and QUIC retransmits it.
         let _ = self
             .to_send
             .try_send([&length.to_be_bytes(), transmit.contents].concat());

@@ -1,8 +1,8 @@
-//! Who may answer when we dial: the checks of a server's certificate inside the handshake.
+//! Verifies the peer's certificate during the handshake.
 //!
-//! For who dials us the checks are those of webpki ([`ClientVerifier`]). For who answers there is one verifier with its measures ([`Trust`]): a member judges by the cluster's CA and the expected name, a machine that
-//! joins knows nothing but the CA's fingerprint. The name that the caller dialled is checked here and not by SNI, because
-//! "any coordinator" is not a host name.
+//! Clients are verified by webpki's rules ([`ClientVerifier`]). Servers are verified according to a [`Trust`] policy: a
+//! member checks the cluster's CA and the expected name, while a joining machine knows only the CA's fingerprint. The
+//! expected name is checked here and not through SNI, because "any coordinator" is not a host name.
 
 use std::fmt;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::fingerprint::Fingerprint;
 use crate::name::PeerName;
 use crate::time_source::TimeSource;
 
-/// Whom the caller expects at the other end.
+/// The peer that the caller expects to reach.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Expect {
     /// Exactly this member.
@@ -30,7 +30,8 @@ pub enum Expect {
     AnyNode,
 }
 
-/// Why the answering peer's certificate was refused. rustls shows it by `Debug`, so that says it in words too.
+/// Why a server's certificate was refused. rustls formats it with `Debug`, so `Debug` prints the same sentence as
+/// `Display`.
 #[derive(thiserror::Error)]
 pub(crate) enum Refusal {
     #[error(transparent)]
@@ -43,19 +44,19 @@ pub(crate) enum Refusal {
     WrongFingerprint(Fingerprint),
 }
 
-/// By what the answering side is judged.
+/// The policy for verifying the server's certificate.
 #[derive(Debug)]
 pub(crate) enum Trust {
-    /// It is a member under one of these CAs, and whom the caller expects.
+    /// The server must be a member under one of `authorities`, and match `expect`.
     Member {
         authorities: Authorities,
         expect: Expect,
     },
-    /// It is a coordinator, and the CA that it presents has this fingerprint.
+    /// The server must be a coordinator under a CA that it presents and that has this fingerprint.
     Pinned(Fingerprint),
-    /// As that, whatever the time is: for a look that tells a machine how wrong its clock is.
+    /// The inner policy, ignoring the current time. A probe uses it to tell a machine how wrong its clock is.
     Whenever(Box<Trust>),
-    /// Not at all: for the TLS around a tunnel, never for a link.
+    /// No verification. Only for a tunnel's outer TLS, never for a link.
     Anybody,
 }
 
@@ -69,7 +70,7 @@ pub(crate) struct PeerVerifier {
 // === impl Expect ===
 
 impl Expect {
-    /// Whether this member is whom the caller expects.
+    /// Returns whether the member `name` matches this expectation.
     pub fn admits(self, name: PeerName) -> bool {
         match self {
             Self::Exactly(expected) => expected == name,
@@ -78,7 +79,7 @@ impl Expect {
         }
     }
 
-    /// The name to send along in the handshake; only shown in logs, the checks are in the verifiers.
+    /// Returns the server name (SNI) to send in the handshake. It only appears in logs: the verifiers do the checking.
     pub(crate) fn server_name(self) -> String {
         match self {
             Self::Exactly(name) => name.dns_name(),
@@ -123,7 +124,7 @@ fn check_member(
     }
 }
 
-/// The certificate in a chain that has the pinned fingerprint.
+/// Finds the certificate in `chain` that has the pinned `fingerprint`.
 pub(crate) fn pinned<'a, 'b>(
     chain: &'a [CertificateDer<'b>],
     fingerprint: Fingerprint,
@@ -182,7 +183,7 @@ impl Trust {
     }
 }
 
-/// Who may dial us: webpki's rules, at the times that it may be.
+/// Verifies client certificates by webpki's rules, at each of the possible current times.
 #[derive(Debug)]
 pub(crate) struct ClientVerifier {
     pub(crate) rules: Arc<dyn ClientCertVerifier>,

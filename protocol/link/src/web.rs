@@ -1,5 +1,6 @@
-//! Certificates that browsers trust without a warning. A node asks for its name with a signing [`Request`]; a public CA answers it, or a
-//! [`WebAuthority`] of the board's own, which can speak for one domain alone and is apart from the cluster's CA.
+//! Certificates that browsers trust without a warning. A node asks for a certificate for its name with a signing
+//! [`Request`]. The issuer is a public CA or the board's own [`WebAuthority`], which is limited to one domain and
+//! separate from the cluster's CA.
 
 use std::net::IpAddr;
 use std::time::SystemTime;
@@ -16,10 +17,10 @@ use crate::pki::{PkiError, dns_san, params_for, read_request};
 use crate::private_key::PrivateKey;
 use crate::validity::Validity;
 
-/// What a signing request asks for.
+/// A parsed signing request for one host name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Request {
-    /// The one host name, in lower case.
+    /// The requested host name, in lower case.
     pub name: String,
     key: Vec<u8>,
 }
@@ -31,7 +32,8 @@ pub struct WebAuthority {
     issuer: Issuer<'static, KeyPair>,
 }
 
-/// The host of a URL, if it is a name that a CA can vouch for: no address, and not this machine's word for itself.
+/// Returns the host of `url` in lower case, if a CA can certify it. Returns `None` for an IP address, a name without a
+/// dot, or a localhost name.
 pub fn name_in(url: &str) -> Option<String> {
     let authority = url.split_once("://")?.1.split('/').next()?;
     let host = authority
@@ -43,7 +45,7 @@ pub fn name_in(url: &str) -> Option<String> {
     (is_name && host.contains('.') && !host.ends_with(".localhost")).then_some(host)
 }
 
-/// Whether the first certificate of a PEM text is for a host.
+/// Returns whether the first certificate in `chain_pem` covers `host`.
 pub fn is_for(chain_pem: &str, host: &str) -> bool {
     let (Ok(leaf), Ok(name)) = (certificate::from_pem(chain_pem), ServerName::try_from(host)) else {
         return false;
@@ -51,7 +53,7 @@ pub fn is_for(chain_pem: &str, host: &str) -> bool {
     EndEntityCert::try_from(&leaf).is_ok_and(|leaf| leaf.verify_is_valid_for_subject_name(&name).is_ok())
 }
 
-/// The certificates of a PEM text, without whatever else stands there: a private key must not travel with them.
+/// Returns only the certificates in `pem`, so that a private key in the same text is not passed on with them.
 pub fn certificates_in(pem: &str) -> Result<String, CertificateError> {
     Ok(certificate::all_from_pem(pem)?
         .iter()
@@ -62,7 +64,7 @@ pub fn certificates_in(pem: &str) -> Result<String, CertificateError> {
 // === impl Request ===
 
 impl Request {
-    /// A signing request for a name, PEM, as ACME clients take it.
+    /// Creates a signing request for `name` in PEM, in the form that ACME clients accept.
     pub fn make(key: &PrivateKey, name: &str) -> Result<String, PkiError> {
         let mut params = CertificateParams::default();
         params.distinguished_name = DistinguishedName::new();
@@ -74,7 +76,8 @@ impl Request {
             .map_err(PkiError::NotSigned)
     }
 
-    /// Reads one that asks for one name and nothing else. An ACME client asks for whatever a request names.
+    /// Parses a signing request, which must ask for exactly one host name and nothing else. This matters because an
+    /// ACME client orders whatever a request names.
     pub fn read(pem: &str) -> Result<Self, PkiError> {
         let request = read_request(pem)?;
         let refused = || PkiError::BadRequest("it does not ask for exactly one host name".to_owned());
@@ -83,7 +86,7 @@ impl Request {
         };
         let mut subject = DistinguishedName::new();
         subject.push(DnType::CommonName, name.as_str());
-        // Compared as bytes too: of a part that stands twice in the subject, the reading keeps one.
+        // Also count the common names in the raw request, because rcgen keeps only one copy of a repeated attribute.
         if request.params.distinguished_name != subject || common_names(pem) != Some(1) {
             return Err(refused());
         }
@@ -93,7 +96,7 @@ impl Request {
         })
     }
 
-    /// From when until when a chain is good that answers this request; an error where it is for another key or name.
+    /// Checks that `chain_pem` certifies this request's key and name, and returns its validity period.
     pub fn answered_by(&self, chain_pem: &str) -> Result<Validity, String> {
         let leaf = certificate::from_pem(chain_pem).map_err(|error| error.to_string())?;
         let parsed = EndEntityCert::try_from(&leaf).map_err(|error| error.to_string())?;
@@ -126,7 +129,7 @@ fn common_names(pem: &str) -> Option<usize> {
 // === impl WebAuthority ===
 
 impl WebAuthority {
-    /// A new one for the names under a domain, and for no address.
+    /// Creates a CA that may certify only names under `domain`, and no IP addresses.
     pub fn generate(domain: &str, now: SystemTime) -> Result<Self, PkiError> {
         if name_in(&format!("https://{domain}")).as_deref() != Some(domain) {
             return Err(PkiError::HttpsName {
@@ -150,7 +153,6 @@ impl WebAuthority {
         Self::from_pem(&certificate.pem(), &key.to_pem())
     }
 
-    /// Reads one back.
     pub fn from_pem(certificate_pem: &str, key_pem: &str) -> Result<Self, PkiError> {
         let key = PrivateKey::from_pem(key_pem)?.into_pair();
         let issuer = Issuer::from_ca_cert_der(&certificate::from_pem(certificate_pem)?, key);
@@ -160,17 +162,18 @@ impl WebAuthority {
         })
     }
 
-    /// What the halls' computers are given.
+    /// Returns the CA's certificate, to be installed on the halls' computers.
     pub fn certificate_pem(&self) -> &str {
         &self.certificate_pem
     }
 
-    /// The authority's private key as PEM; it must be kept secret.
+    /// Returns the CA's private key in PEM. It must be kept secret.
     pub fn key_pem(&self) -> String {
         self.issuer.key().serialize_pem()
     }
 
-    /// The certificate for a node's signing request. What a browser would refuse is refused here.
+    /// Issues a certificate for a node's signing request. Fails if the result would not verify in a browser, for
+    /// example because the name is outside the CA's domain.
     pub fn issue(&self, request_pem: &str, validity: Validity) -> Result<String, PkiError> {
         let name = Request::read(request_pem)?.name;
         let mut params = params_for(validity)?;

@@ -1,5 +1,5 @@
-//! `#[numbered]` for enums that are stored or sent: the number beside a variant is what stands for it in the bytes, wherever
-//! the variant stands in the source.
+//! `#[numbered]` is for enums that are stored or sent. The number beside a variant is its tag in the encoded bytes,
+//! whatever the variant's position in the source.
 //!
 //! ```
 //! #[numbered]
@@ -10,12 +10,12 @@
 //! }
 //! ```
 //!
-//! serde counts variants by their places, so the macro hands them on in the order of their numbers. A new variant takes the
-//! next number. None is left out or used again: what was once written is read for ever.
+//! serde tags variants by their position, so the macro reorders them by their numbers. A new variant takes the next
+//! number. No number may be skipped or reused, because data that was once written must stay readable for ever.
 
 use proc_macro::{Group, TokenStream, TokenTree};
 
-/// See the crate.
+/// Fixes the encoded tag of each variant of an enum. See the crate's documentation.
 #[proc_macro_attribute]
 pub fn numbered(_: TokenStream, item: TokenStream) -> TokenStream {
     by_number(item).unwrap_or_else(|fault| {
@@ -29,7 +29,7 @@ fn by_number(item: TokenStream) -> Result<TokenStream, String> {
     let Some(TokenTree::Group(body)) = item.pop() else {
         return Err("#[numbered] stands on an enum with variants".into());
     };
-    // A derive above it has counted the variants already.
+    // A derive above this attribute would already have seen the variants in their source order.
     if !item.iter().any(|token| token.to_string().starts_with("[derive")) {
         return Err("#[numbered] stands above #[derive(...)]".into());
     }
@@ -50,7 +50,7 @@ fn by_number(item: TokenStream) -> Result<TokenStream, String> {
     Ok(item.into_iter().collect())
 }
 
-/// The number, and what stands before it.
+/// Splits a variant into its number and the tokens before the `=`.
 fn numbered_variant(variant: &[TokenTree]) -> Result<(usize, &[TokenTree]), String> {
     if let [variant @ .., sign, TokenTree::Literal(number)] = variant
         && is(sign, '=')
@@ -65,7 +65,7 @@ fn is(token: &TokenTree, sign: char) -> bool {
     matches!(token, TokenTree::Punct(punct) if punct.as_char() == sign)
 }
 
-/// Checks sorted numbers: from 0 on, each once.
+/// Checks that the sorted `numbers` run from 0 without gaps or duplicates.
 fn check(numbers: impl Iterator<Item = usize>) -> Result<(), String> {
     for (expected, number) in numbers.enumerate() {
         if number < expected {

@@ -1,4 +1,4 @@
-//! What can be wrong with a configuration, in the words of the person who must put it right.
+//! Configuration errors, worded for the person who has to fix them.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -10,30 +10,21 @@ use super::{FILE_BYTES_MAX, Origin};
 /// Why the settings could not be loaded.
 #[derive(Debug, thiserror::Error)]
 pub enum SettingsError {
-    /// The file is not there or may not be read.
+    /// The file is missing or unreadable.
     #[error("cannot read the configuration file {}: {source}", path.display())]
-    Unreadable {
-        /// The configuration file, as it was named.
-        path: PathBuf,
-        /// What the system said.
-        source: io::Error,
-    },
-    /// The file cannot be a configuration file.
+    Unreadable { path: PathBuf, source: io::Error },
+    /// The file is too large to be a configuration file.
     #[error("the configuration file {} is larger than {FILE_BYTES_MAX} bytes; is it the right file?", path.display())]
-    TooLarge {
-        /// The configuration file, as it was named.
-        path: PathBuf,
-    },
-    /// The file is not TOML. The text of the line is left out: it may be a secret.
+    TooLarge { path: PathBuf },
+    /// The file is not valid TOML. The offending line is not quoted, because it may contain a secret.
     #[error("{} is not valid TOML at line {line}, column {column}: {problem}", path.display())]
     Syntax {
-        /// The configuration file, as it was named.
         path: PathBuf,
-        /// Counted from 1.
+        /// The line number, counted from 1.
         line: usize,
-        /// In characters, counted from 1.
+        /// The column in characters, counted from 1.
         column: usize,
-        /// What the parser said.
+        /// The TOML parser's message.
         problem: String,
     },
     /// A variable's value is not UTF-8.
@@ -47,9 +38,8 @@ pub enum SettingsError {
     UnknownKey {
         /// The setting's full name, with dots between its sections.
         key: String,
-        /// Who set it.
         origin: Origin,
-        /// The names that would be accepted in its place.
+        /// The keys that are valid in the same section.
         known: Vec<String>,
     },
     /// A setting without a default is not set.
@@ -58,17 +48,16 @@ pub enum SettingsError {
         /// The setting's full name, with dots between its sections.
         key: String,
     },
-    /// A value does not fit its setting.
+    /// A value has the wrong type or is otherwise invalid for its setting.
     #[error("the setting \"{key}\" ({origin}) is not valid: {problem}")]
     Invalid {
         /// The setting's full name, with dots between its sections.
         key: String,
-        /// Who set it.
         origin: Origin,
-        /// What is wrong with the value; without the value if it is a secret.
+        /// What is wrong with the value. The value itself is omitted if it is a secret.
         problem: String,
     },
-    /// A mistake in the program.
+    /// The built-in defaults cannot be serialised as a struct, which is a programming error.
     #[error("the built-in settings cannot be used: {0}")]
     Defaults(String),
 }
@@ -121,7 +110,7 @@ impl SettingsError {
     }
 }
 
-/// `name` below `path`, unless the path ends in it already.
+/// Appends `name` to the dotted `path`, unless the path already ends in it.
 fn below(path: &str, name: &str) -> String {
     match path.rsplit('.').next() {
         Some(last) if last == name => path.to_owned(),

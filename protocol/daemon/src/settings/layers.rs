@@ -17,7 +17,7 @@ use super::{FILE_BYTES_MAX, Origin, SettingsError};
 const ENVIRONMENT: &str = "environment";
 const COMMAND_LINE: &str = "command line";
 
-/// One source's values.
+/// The values from one source of settings.
 #[derive(Debug)]
 pub(super) struct Layer {
     metadata: Metadata,
@@ -75,7 +75,7 @@ impl Layer {
     }
 }
 
-/// One layer for each variable that begins with `prefix`, in the order of their names.
+/// Builds one layer for each variable that begins with `prefix`, sorted by variable name.
 pub(super) fn environment(
     prefix: &str,
     variables: impl IntoIterator<Item = (OsString, OsString)>,
@@ -84,7 +84,7 @@ pub(super) fn environment(
 ) -> Result<Vec<Layer>, SettingsError> {
     let mut found = BTreeMap::new();
     for (name, value) in variables {
-        // A name that is not text cannot begin with the prefix and be meant for us.
+        // A name that is not UTF-8 cannot be one of our settings.
         let Ok(name) = name.into_string() else { continue };
         let Some(rest) = name.strip_prefix(prefix) else {
             continue;
@@ -105,17 +105,17 @@ pub(super) fn environment(
     Ok(found.into_iter().map(layer).collect())
 }
 
-/// Text from the environment as the kind of value that the default is, so that an access code of digits stays text.
+/// Parses a variable's text as the type of the setting's default, so that an access code of digits stays a string.
 fn typed(text: &str, default: Option<&Value>) -> Value {
     let parsed = || {
         text.parse()
             .unwrap_or_else(|never: std::convert::Infallible| match never {})
     };
     match default {
-        // Both brackets, as a list may begin with an address such as `[::1]:8443`.
+        // Check both brackets, because a comma-separated list may begin with an address such as `[::1]:8443`.
         Some(Value::Array(..)) if !(text.starts_with('[') && text.ends_with(']')) => list(text),
         Some(Value::Bool(..) | Value::Num(..) | Value::Dict(..) | Value::Array(..)) => parsed(),
-        // Nothing is known of the type: an optional setting or an entry of a map.
+        // The type is unknown for an optional setting or an entry of a map.
         Some(Value::Empty(..)) | None if text.starts_with(['[', '{']) => parsed(),
         Some(Value::String(..) | Value::Char(..) | Value::Empty(..)) | None => Value::from(text),
     }
@@ -137,7 +137,7 @@ fn nest(key: &str, value: Value) -> Dict {
     Dict::from([(first.to_owned(), value)])
 }
 
-/// Where the layer that carries this metadata came from.
+/// Returns the origin of the layer that carries `metadata`.
 pub(super) fn origin(metadata: &Metadata) -> Origin {
     match &metadata.source {
         Some(Source::File(path)) => Origin::File(path.clone()),

@@ -1,4 +1,4 @@
-//! What `config show` prints: every key, its value, and who set it.
+//! The output of `config show`: every key with its value and origin.
 
 use std::fmt;
 
@@ -9,14 +9,13 @@ use super::Origin;
 const HIDDEN: &str = "(hidden)";
 const NOT_SET: &str = "(not set)";
 
-/// One setting as a person may see it.
+/// A setting prepared for display, with a secret value hidden.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Shown {
-    /// Dotted, as in `http.port`.
+    /// The dotted key, such as `http.port`.
     pub key: String,
-    /// As TOML would write it, or `(hidden)`, or `(not set)`.
+    /// The value in TOML syntax, or `(hidden)`, or `(not set)`.
     pub value: String,
-    /// Who set it.
     pub origin: Origin,
 }
 
@@ -37,8 +36,8 @@ impl fmt::Display for Origin {
     }
 }
 
-/// Calls `each` with the key, the shown value and the tag of every leaf, in the order of the keys. The depth is that
-/// of the settings struct and of files that the TOML parser has accepted, which limits it.
+/// Calls `each` with the key, the displayed value and the tag of every leaf, in key order. The recursion depth is
+/// bounded by the nesting of the settings struct and by the TOML parser's own limit.
 pub(super) fn flatten(
     value: &Value,
     key: &str,

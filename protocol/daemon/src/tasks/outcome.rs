@@ -1,10 +1,9 @@
-//! How a task ended and how a daemon ended: the values that [`Tasks`](super::Tasks) hands to main.
+//! How a task ended and how a daemon ended: the values that [`Tasks`](super::Tasks) returns to `main`.
 
 use std::fmt;
 
-/// What a task may give back: nothing, or a result whose error can be shown.
+/// A task's return type: `()`, or a `Result` whose error implements `Display`.
 pub trait TaskResult: Send + 'static {
-    /// The same as a way of ending.
     fn into_ended(self) -> Ended;
 }
 
@@ -18,7 +17,7 @@ impl<E: fmt::Display + Send + 'static> TaskResult for Result<(), E> {
     fn into_ended(self) -> Ended {
         match self {
             Ok(()) => Ended::Returned,
-            // The alternate form makes an error that knows its causes show them all.
+            // The alternate format makes errors such as anyhow's print their whole chain of causes.
             Err(error) => Ended::Failed(format!("{error:#}")),
         }
     }
@@ -27,18 +26,18 @@ impl<E: fmt::Display + Send + 'static> TaskResult for Result<(), E> {
 /// How a task ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Ended {
-    /// It came to its end without an error.
+    /// The task finished without an error.
     Returned,
-    /// It gave this error.
+    /// The task returned an error with this text.
     Failed(String),
-    /// It panicked with this text.
+    /// The task panicked with this message.
     Panicked(String),
-    /// It was thrown away before its end: aborted after the grace time, or its runtime was.
+    /// The task was dropped before it finished: it was aborted after the grace period, or its runtime was dropped.
     Dropped,
 }
 
 impl Ended {
-    /// Whether something went wrong inside the task.
+    /// Returns whether the task returned an error or panicked.
     pub fn is_failure(&self) -> bool {
         match self {
             Self::Failed(_) | Self::Panicked(_) => true,
@@ -61,9 +60,8 @@ impl fmt::Display for Ended {
 /// A task and how it ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TaskEnd {
-    /// As given when it was started.
+    /// The name with which the task was spawned.
     pub name: String,
-    /// How it ended.
     pub ended: Ended,
 }
 
@@ -77,21 +75,21 @@ impl fmt::Display for TaskEnd {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[must_use = "a daemon that lost a critical task must not exit as if all were well"]
 pub struct ShutdownOutcome {
-    /// The critical task whose end stopped the daemon; `None` when it was asked to stop.
+    /// The critical task whose end stopped the daemon, or `None` if the shutdown was requested.
     pub cause: Option<TaskEnd>,
-    /// Critical tasks that failed after the stop had begun.
+    /// Critical tasks that failed after the shutdown had begun.
     pub failed_while_stopping: Vec<TaskEnd>,
-    /// Tasks that had not ended when the grace time was over, in the order in which they were started.
+    /// The names of the tasks still running at the end of the grace period, in the order in which they were started.
     pub stragglers: Vec<String>,
 }
 
 impl ShutdownOutcome {
-    /// Whether the daemon was asked to stop and everything ended in time and without an error.
+    /// Returns whether the shutdown was requested and every task ended in time, with no failure of a critical task.
     pub fn is_clean(&self) -> bool {
         self.cause.is_none() && self.failed_while_stopping.is_empty() && self.stragglers.is_empty()
     }
 
-    /// `Ok` for a clean end, otherwise the worst that happened, for main to return.
+    /// Returns `Ok` after a clean shutdown, and otherwise the most serious problem, for `main` to return.
     pub fn into_result(self) -> Result<(), TasksError> {
         if let Some(cause) = self.cause {
             return Err(TasksError::Lost(cause));
@@ -107,7 +105,7 @@ impl ShutdownOutcome {
     }
 }
 
-/// Why a daemon did not end well.
+/// Why a daemon did not shut down cleanly.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TasksError {
     /// A critical task ended before shutdown.

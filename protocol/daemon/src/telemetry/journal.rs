@@ -1,5 +1,5 @@
-//! Where stderr is systemd's journal, each line begins with its level as `<4>`. The journal takes that off and keeps it, so that
-//! `journalctl -p warning` finds what it should.
+//! Prefixes each log line with its syslog level, such as `<4>`, when stderr is systemd's journal. The journal strips
+//! the prefix and stores the level, so that `journalctl -p warning` works.
 
 use std::io::{self, Write};
 
@@ -8,13 +8,13 @@ use tracing_subscriber::fmt::MakeWriter;
 
 use super::lines::Lines;
 
-/// Makes the writer of each line.
+/// Creates a [`Line`] writer for each event, with the prefix for the event's level.
 pub(super) struct Levelled {
     lines: Lines,
     is_journal: bool,
 }
 
-/// Writes one line.
+/// A writer for one log line, which prepends `level`.
 pub(super) struct Line {
     lines: Lines,
     level: &'static [u8],
@@ -22,7 +22,8 @@ pub(super) struct Line {
 
 impl Levelled {
     pub(super) fn for_stderr(lines: Lines) -> Self {
-        // The variable is inherited also by programs whose stderr is something else.
+        // Programs whose stderr is not the journal also inherit `JOURNAL_STREAM`, so compare it with stderr's device
+        // and inode.
         let stderr = rustix::fs::fstat(io::stderr()).map(|stat| format!("{}:{}", stat.st_dev, stat.st_ino));
         let is_journal = stderr.is_ok_and(|stderr| std::env::var("JOURNAL_STREAM") == Ok(stderr));
         Self { lines, is_journal }

@@ -1,5 +1,5 @@
-//! Where log lines go: a thread of its own writes them. **Whoever logs never waits and never fails**: what a full disk, a closed
-//! pipe or a reader that stands still does not take is dropped and counted.
+//! Writes log lines on a dedicated thread. **Logging never blocks and never fails**: lines that cannot be written
+//! because of a full disk, a closed pipe or a stalled reader are dropped and counted.
 
 use std::{
     io::{self, Write},
@@ -12,14 +12,15 @@ use std::{
     time::Duration,
 };
 
-/// Lines that wait for a reader who stands still.
+/// The maximum number of lines queued while the reader is stalled.
 const LINES_MAX: usize = 4096;
 
-/// How long [`Lines::flush`] waits, in so many steps.
+/// [`Lines::flush`] tries this many times, [`FLUSH_STEP`] apart, to enqueue its request. It then waits up to the same
+/// total time for the reply.
 const FLUSH_STEPS: u32 = 100;
 const FLUSH_STEP: Duration = Duration::from_millis(10);
 
-/// Takes whole lines. Clones share the thread.
+/// A writer that queues whole lines for the logging thread. Clones share the thread.
 #[derive(Debug, Clone)]
 pub(super) struct Lines {
     queue: SyncSender<Message>,
@@ -29,12 +30,12 @@ pub(super) struct Lines {
 #[derive(Debug)]
 enum Message {
     Line(Vec<u8>),
-    /// Answered when all before it was written or dropped.
+    /// Acknowledged once all earlier lines have been written or dropped.
     Flush(SyncSender<()>),
 }
 
 impl Lines {
-    /// Starts the thread, which ends with the last clone.
+    /// Starts the thread that writes to `writer`. The thread ends when the last clone is dropped.
     pub(super) fn to(writer: impl Write + Send + 'static) -> io::Result<Self> {
         let (queue, waiting) = sync_channel(LINES_MAX);
         let dropped = Arc::new(AtomicU64::new(0));
@@ -45,17 +46,18 @@ impl Lines {
         Ok(Self { queue, dropped })
     }
 
-    /// Lines that nobody will read.
+    /// Returns the number of lines dropped so far.
     pub(super) fn dropped(&self) -> u64 {
         self.dropped.load(Ordering::Relaxed)
     }
 
-    /// Waits until what was logged is written, for a second at most.
+    /// Waits until the queued lines are written: up to a second for room in the queue, and up to a second for the
+    /// writing.
     pub(super) fn flush(&self) {
         let (done, written) = sync_channel(1);
         for _ in 0..FLUSH_STEPS {
             if self.queue.try_send(Message::Flush(done.clone())).is_ok() {
-                // A reader who stands still keeps nobody from ending.
+                // Time out, so that a stalled reader cannot keep the process from exiting.
                 let _ = written.recv_timeout(FLUSH_STEP * FLUSH_STEPS);
                 return;
             }
@@ -64,7 +66,7 @@ impl Lines {
     }
 }
 
-/// `tracing` hands over each line with one call.
+/// `tracing` passes each line in a single `write` call.
 impl Write for Lines {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         if self.queue.try_send(Message::Line(line.to_vec())).is_err() {
@@ -84,12 +86,12 @@ fn write_lines(waiting: &Receiver<Message>, mut writer: impl Write, dropped: &At
         let line = match message {
             Message::Line(line) => line,
             Message::Flush(done) => {
-                // Whoever asked may have given up.
+                // The caller of `flush` may have timed out.
                 let _ = done.try_send(());
                 continue;
             }
         };
-        // A line may have been written in part before the disk was full.
+        // The previous line may have been cut short by a full disk, so end it first.
         let rest = if is_broken_off {
             writer.write_all(b"\n")
         } else {
@@ -115,7 +117,7 @@ mod tests {
 
     use super::*;
 
-    /// Takes lines only while it is open.
+    /// A pipe's reader that accepts lines only while `is_open` is set.
     #[derive(Clone, Default)]
     struct Reader(Arc<Pipe>);
 
@@ -152,7 +154,7 @@ mod tests {
         for _ in 0..LINES_MAX + 10 {
             lines.write_all(b"a line\n").unwrap();
         }
-        // One may be in the thread's hands.
+        // The writer thread may already have taken one line from the queue.
         assert!((9..=10).contains(&lines.dropped()), "{}", lines.dropped());
         reader.0.state.lock().unwrap().is_open = true;
         reader.0.opened.notify_all();
@@ -163,7 +165,8 @@ mod tests {
 
     #[test]
     fn what_a_full_disk_refuses_is_counted_and_the_next_line_begins_anew() {
-        /// Takes three bytes, then refuses as often, then takes all.
+        /// A disk that accepts three bytes of the first write, fails the next three writes, and then accepts
+        /// everything.
         struct Disk(Vec<u8>, u32, Arc<Mutex<Vec<u8>>>);
         impl Write for Disk {
             fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {

@@ -1,9 +1,10 @@
-//! A coordinator among the other machines: consensus with its peers, and the links of the nodes.
+//! Everything that connects a coordinator to other machines: Raft consensus with its peers, and the links of the nodes.
 //!
-//! [`raft`] replicates the state machine, and gives the [`raft::Centre`] through which everything else reads the state and proposes
-//! commands. [`gateway`] serves nodes, [`sessions`] has what they last reported, and [`accept`] hands each new link to Raft or the gateway.
-//! [`keys`] has the cluster's secrets, and [`clock`] the time that a majority agrees on. [`backup`] keeps a copy of everything on another disk,
-//! and [`evidence_files`] stores what candidates attach to objections.
+//! [`raft`] replicates the state machine, and provides the [`raft::Centre`] through which everything else reads the
+//! state and proposes commands. [`gateway`] serves nodes, [`sessions`] stores what they last reported, and [`accept`]
+//! hands each new link to Raft or the gateway. [`keys`] manages the cluster's secrets, and [`clock`] the time that a
+//! majority agrees on. [`backup`] keeps a copy of everything on another disk, and [`evidence_files`] stores what
+//! candidates attach to objections.
 
 pub mod accept;
 pub mod backup;

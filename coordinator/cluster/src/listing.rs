@@ -2,7 +2,7 @@
 
 use std::{fs, io, path::Path};
 
-/// Returns the names in a folder, in no order. A folder that does not exist has none.
+/// Returns the names in a folder, unsorted. A missing folder counts as empty.
 pub(crate) fn names_in(folder: &Path) -> io::Result<Vec<String>> {
     match fs::read_dir(folder) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),

@@ -1,22 +1,23 @@
-//! The coordinators' agreement: one log of commands in one order, on the disks of a majority before it counts.
+//! Raft consensus among the coordinators: one ordered log of commands, each committed once it is on the disks of a
+//! majority.
 //!
-//! [`start`] opens what this coordinator has and gives a [`Centre`], through which everything else reads the state and
-//! proposes commands. Only the files below name openraft. What the files are for:
+//! [`start`] opens this coordinator's storage and returns a [`Centre`], through which everything else reads the state
+//! and proposes commands. Only the submodules use openraft.
 //!
-//! | file | what |
+//! | module | purpose |
 //! |---|---|
-//! | `wal`, `log_store`, `purge` | votes and entries, on the disk before they are answered and until nobody needs them |
-//! | `state_disk`, `restore`, `state_machine`, `snapshot` | the state on the disk and in memory, applied in one durable batch |
-//! | `message`, `peers`, `network`, `server` | coordinators talking to each other over the link |
-//! | `appender`, `target`, `activity` | transfers that take long, and the waits that depend on them |
+//! | `wal`, `log_store`, `purge` | store votes and entries durably before they are acknowledged, and purge entries that nobody needs |
+//! | `state_disk`, `restore`, `state_machine`, `snapshot` | the state machine on disk and in memory, applied in durable batches |
+//! | `message`, `peers`, `network`, `server` | RPCs between coordinators |
+//! | `appender`, `target`, `activity` | slow transfers, and the timeouts that allow for them |
 //! | `lag`, `lag_history` | how long each coordinator has been behind |
-//! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | who runs, how far, and whether a disk was put back or copied |
-//! | `centre`, `loading`, `proposer`, `membership` | what the rest of the coordinator calls |
-//! | `backup` | the state and all frames as a row of pieces, and back |
-//! | `archiver`, `scrubber`, `repair` | evicted frames move to files, which are checked and repaired |
+//! | `local_member`, `peer_heartbeat`, `rollback_guard`, `peer_table` | which peers are running, what they have applied, and whether a disk was rolled back or cloned |
+//! | `centre`, `loading`, `proposer`, `membership` | the API for the rest of the coordinator |
+//! | `backup` | writes the state and all frames as a sequence of pieces, and restores them |
+//! | `archiver`, `scrubber`, `repair` | move evicted frames to files, and check and repair those files |
 //! | `changes` | applied entries for the continuous backup |
-//! | `storage_reports` | each coordinator's backup and evidence, as the others learn of them |
-//! | `recover` | what a person does to a coordinator that does not run |
+//! | `storage_reports` | shares the status of each coordinator's backup and evidence with its peers |
+//! | `recover` | manual recovery of a stopped coordinator |
 
 mod activity;
 mod appender;

@@ -32,8 +32,8 @@ const CERTAIN_WITHIN: Duration = Duration::from_secs(2);
 /// How long the result of `Gateway::is_current` is cached.
 const PROVED_FOR: Duration = Duration::from_secs(1);
 
-/// The time after an exam by which its nodes have delivered it and had their documents compared. Its pages are then
-/// compared by revision only.
+/// The time after a sitting closes by which its nodes have delivered it and had their documents compared. Older roster
+/// pages are then compared by revision only.
 const SETTLED_AFTER_MS: i64 = 30 * 86_400_000;
 
 impl Gateway {

@@ -1,9 +1,10 @@
-//! A backup's file: its pieces, each encrypted under a key that is made of the cluster key.
+//! The format of a backup file: a sequence of pieces, each encrypted under a key derived from the cluster key.
 //!
 //! ```text
 //! "pariksha backup 1\n", 16 random bytes, then for each piece: its length u32 (big-endian), the piece as `papers::wrap` makes it
 //! ```
-//! The random bytes go into the key, and a piece's number is its context: none can be left out, moved, or taken from another backup.
+//! The random bytes salt the key, and each piece is authenticated with its number. So a piece cannot be skipped, moved,
+//! or taken from another backup unnoticed.
 
 use std::io::{self, Read};
 
@@ -15,9 +16,9 @@ use crate::keys::cluster_key::ClusterKey;
 
 const MAGIC: &[u8; 18] = b"pariksha backup 1\n";
 
-/// The magic and the salt.
+/// The length of the header: the magic and the salt.
 pub(crate) const HEADER_BYTES: u64 = MAGIC.len() as u64 + 16;
-/// No piece is longer.
+/// The maximum length of an encrypted piece.
 const PIECE_BYTES_MAX: u32 = 4 << 20;
 
 fn key_of(cluster_key: &ClusterKey, salt: &[u8; 16]) -> [u8; 32] {
@@ -31,7 +32,7 @@ pub(crate) struct Sealer {
 }
 
 impl Sealer {
-    /// Also returns the file's first bytes.
+    /// Creates a sealer with a random salt. Also returns the header that the file must begin with.
     pub(crate) fn begin(cluster_key: &ClusterKey) -> (Self, Vec<u8>) {
         let salt = rand::random();
         (
@@ -50,7 +51,7 @@ impl Sealer {
     }
 }
 
-/// The file's bytes, as the pieces come.
+/// Encrypts `pieces` lazily, and yields the bytes of a backup file, beginning with its header.
 pub fn sealed<E: Into<ChunkError>, P: Iterator<Item = Result<Vec<u8>, E>>>(
     cluster_key: &ClusterKey,
     pieces: P,
@@ -60,7 +61,7 @@ pub fn sealed<E: Into<ChunkError>, P: Iterator<Item = Result<Vec<u8>, E>>>(
     [Ok(header)].into_iter().chain(pieces)
 }
 
-/// The pieces of a file, as far as it goes.
+/// Checks a backup file's header, and decrypts its pieces lazily. A truncated file ends the iterator without an error.
 pub fn opened<R: Read>(
     cluster_key: &ClusterKey,
     mut file: R,

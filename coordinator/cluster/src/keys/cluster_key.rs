@@ -1,5 +1,5 @@
-//! The cluster key: under it the CA's key, paper keys and answer keys lie in the state. It is given by a file that is
-//! the same at every coordinator and stands in no backup of theirs; it never enters the state, a log or a message.
+//! The cluster key, which encrypts the CA's key, paper keys and answer keys in the state. Every coordinator reads it
+//! from an identical file, which is in none of their backups. It never enters the state, a log or a message.
 
 use std::{
     fmt, io,
@@ -13,36 +13,28 @@ use protocol::{
 };
 use store::whole_file;
 
-/// Why there is no cluster key.
+/// Why the cluster key cannot be read or created.
 #[derive(Debug, thiserror::Error)]
 pub enum ClusterKeyError {
-    /// The file is not there.
     #[error(
         "the main server's key file {0} is missing: copy it from where it is kept; without it this machine can open neither papers nor the CA's key"
     )]
     Missing(PathBuf),
-    /// It cannot be read or written.
     #[error(
         "the main server's key file {path}: {source}; check that it belongs to the user that runs the main server"
     )]
-    File {
-        /// Where the key file was expected.
-        path: PathBuf,
-        /// What the system said.
-        source: io::Error,
-    },
-    /// It holds something else.
+    File { path: PathBuf, source: io::Error },
     #[error(
         "the main server's key file {0} does not hold a key: 64 hexadecimal digits are expected; is it the right file?"
     )]
     Malformed(PathBuf),
 }
 
-/// 32 secret bytes.
+/// The cluster's 32-byte master secret.
 #[derive(Clone)]
 pub struct ClusterKey([u8; 32]);
 
-/// What a wrapped secret is; unwrapping as anything else fails.
+/// The purpose that a wrapped secret is bound to. Unwrapping it for another purpose fails.
 #[derive(Debug, Clone, Copy)]
 pub enum Secret {
     /// The CA's private key, PEM.
@@ -57,9 +49,9 @@ pub enum Secret {
     Tags(PaperRef),
     /// The deal of the draw with this number, which lists each paper's questions.
     Deal(u32),
-    /// The Ed25519 secret that the cluster endorses nodes with.
+    /// The Ed25519 secret key with which the cluster endorses nodes.
     Endorsing,
-    /// The X25519 secret that exported logs are sealed to.
+    /// The X25519 secret key that decrypts exported logs.
     Sealing,
     /// The TOTP secret of the account with this number.
     Totp(u64),
@@ -88,7 +80,7 @@ impl fmt::Debug for ClusterKey {
 }
 
 impl ClusterKey {
-    /// Reads the key.
+    /// Reads the key from a file of 64 hexadecimal digits.
     pub fn read(path: &Path) -> Result<Self, ClusterKeyError> {
         let text = std::fs::read_to_string(path).map_err(|source| match source.kind() {
             io::ErrorKind::NotFound => ClusterKeyError::Missing(path.to_owned()),
@@ -104,7 +96,7 @@ impl ClusterKey {
         Ok(Self(key))
     }
 
-    /// Reads the key, or makes one from these random bytes if there is no such file.
+    /// Reads the key. If the file does not exist, creates it with `random` as the key.
     pub fn read_or_create(path: &Path, random: [u8; 32]) -> Result<Self, ClusterKeyError> {
         match whole_file::create(path, Self(random).to_file().as_bytes()) {
             Ok(()) => Ok(Self(random)),
@@ -116,17 +108,18 @@ impl ClusterKey {
         }
     }
 
-    /// The content of the key's file.
+    /// Returns the key as it is written in its file.
     pub fn to_file(&self) -> String {
         format!("{}\n", hex::encode(self.0))
     }
 
-    /// A key for one use alone; it says nothing of the cluster key.
+    /// Derives a key for the single purpose named by `context`. It reveals nothing about the cluster key.
     pub fn derived(&self, context: &str) -> [u8; 32] {
         blake3::derive_key(context, &self.0)
     }
 
-    /// The operators' token of an installation that began on one PC. It is derived, so that a backup and this key restore everything.
+    /// Derives the operators' token of an installation that began on one PC. Because it is derived, a backup and this
+    /// key restore everything.
     pub fn one_pc_ops_token(&self) -> String {
         format!(
             "pko1-{}",
@@ -134,17 +127,17 @@ impl ClusterKey {
         )
     }
 
-    /// A MAC for one use alone. Its comparison is constant-time.
+    /// Computes a MAC of `message` for the single purpose named by `context`. The result compares in constant time.
     pub fn mac(&self, context: &str, message: &str) -> blake3::Hash {
         blake3::keyed_hash(&self.derived(context), message.as_bytes())
     }
 
-    /// What the access code on one slip is made from. `holder` names the exam and the candidate.
+    /// Derives the secret from which a slip's access code is made. `holder` names the exam and the candidate.
     pub fn slip_secret(&self, holder: &str) -> Hash {
         Hash(self.mac("pariksha slips v1", holder).into())
     }
 
-    /// The secret of one district's telephone codes.
+    /// Derives the secret for one district's telephone codes.
     pub fn telephone_key(&self, district: DistrictId) -> Hash {
         Hash(
             self.mac("pariksha telephone codes v1", &district.to_string())
@@ -152,22 +145,24 @@ impl ClusterKey {
         )
     }
 
-    /// What the keys of sites are derived from. It is derived itself, so a restored centre makes the keys that the nodes have.
+    /// Derives the secret from which the sites' keys are derived in turn, so that a restored centre arrives at the keys
+    /// that the nodes already have.
     pub fn site_secret(&self) -> Hash {
         Hash(self.derived("pariksha site keys v1"))
     }
 
-    /// The key that signs answer sheets. It is derived, so a restored centre has the same.
+    /// Derives the key that signs answer sheets. A restored centre derives the same key.
     pub fn board_key(&self) -> exams::tlog::BoardKey {
         exams::tlog::BoardKey::new(self.derived("pariksha board signing key v1"))
     }
 
-    /// The secret behind candidates' records and certificates. It is derived, so a restored centre opens the same objections.
+    /// Derives the secret for candidates' records and certificates. A restored centre derives the same secret, and so
+    /// can still decrypt objections.
     pub fn portal_key(&self) -> portal_format::CentreKey {
         portal_format::CentreKey::new(self.derived("pariksha portal key v1"))
     }
 
-    /// By this a node proves that an edition of an exam's sheets was signed.
+    /// Computes the MAC with which a node can prove that this edition of an exam's answer sheets was signed.
     pub fn edition_mac(&self, exam: protocol::exam::ExamId, number: u32) -> Hash {
         Hash(
             self.mac("pariksha signed edition v1", &format!("{} {number}", exam.0))
@@ -175,7 +170,8 @@ impl ClusterKey {
         )
     }
 
-    /// A wrapped answer key as a publication has it. The salt keeps a reader of the closing from guessing the key by its hash.
+    /// Decrypts a wrapped answer key and formats it as the line that a publication contains. The salt keeps a reader of
+    /// the closing from guessing the answer key from its hash.
     pub fn key_line(&self, paper: PaperRef, wrapped: &[u8]) -> Result<String, String> {
         let stored = self
             .unwrap(Secret::Answers(paper), wrapped)
@@ -184,7 +180,7 @@ impl ClusterKey {
         results::keys::line(salt, &stored).map_err(|error| error.0)
     }
 
-    /// By what it is told from another key.
+    /// Returns a fingerprint that tells this key from others without revealing it.
     pub fn check_value(&self) -> Hash {
         Hash(self.derived("pariksha cluster key check v1"))
     }

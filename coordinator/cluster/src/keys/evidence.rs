@@ -1,5 +1,6 @@
-//! The cluster's own keys in use: endorsing nodes, signing the list of logs, opening exported logs. The first coordinator that finds none in the
-//! state makes them; the secrets lie there only wrapped under the cluster key and are unwrapped for each use.
+//! Uses the cluster's evidence keys, which endorse nodes, sign the list of logs and decrypt exported logs. The first
+//! coordinator that finds none in the state generates them. The state stores the secrets only wrapped under the cluster
+//! key, and they are unwrapped for each use.
 
 use std::time::Duration;
 
@@ -19,30 +20,28 @@ use crate::{
     raft::{Centre, ProposeError},
 };
 
-/// How long keys that were just proposed may take until this coordinator has them.
+/// The timeout for this coordinator to apply keys that it has just proposed.
 const KNOWN_WITHIN: Duration = Duration::from_secs(5);
 
 /// Why the cluster's keys cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum EvidenceError {
-    /// They could not be wrapped or unwrapped.
     #[error(transparent)]
     Wrap(#[from] WrapError),
-    /// They could not be made.
+    /// The sealing key could not be generated.
     #[error(transparent)]
     Export(#[from] ExportError),
-    /// They could not be put into the state.
     #[error(transparent)]
     Propose(#[from] ProposeError),
-    /// They are not here yet.
+    /// The keys were committed, but this coordinator has not applied them in time.
     #[error("this machine does not know the main server's keys yet; ask again in a moment")]
     NotHere,
-    /// They are not what they should be.
+    /// The named secret has the wrong length.
     #[error("the main server's {0} in the state is not a key; restore this machine from the others")]
     Malformed(&'static str),
 }
 
-/// The cluster's keys; made now where there are none.
+/// Returns the cluster's evidence keys, generating and proposing them if the state has none.
 pub async fn keys(centre: &Centre, cluster_key: &ClusterKey) -> Result<EvidenceKeys, EvidenceError> {
     if let Some(held) = centre.read(|state| state.evidence_keys().cloned()) {
         return Ok(held);
@@ -51,7 +50,7 @@ pub async fn keys(centre: &Centre, cluster_key: &ClusterKey) -> Result<EvidenceK
     centre
         .propose("coordinator", Command::SetEvidenceKeys(made))
         .await?;
-    // Another coordinator's may have come first: what the state has is what counts.
+    // Another coordinator's proposal may have won, so return the keys from the state.
     let mut applied = centre.applied();
     let known = async {
         loop {
@@ -79,7 +78,7 @@ fn make(cluster_key: &ClusterKey) -> Result<EvidenceKeys, EvidenceError> {
     })
 }
 
-/// What a node of this district with this key gets.
+/// Signs the cluster's endorsement of a node, its district and its signing key, and returns the node's credentials.
 pub fn endorse(
     keys: &EvidenceKeys,
     cluster_key: &ClusterKey,
@@ -99,7 +98,7 @@ pub fn endorse(
     })
 }
 
-/// The secret with which the cluster gives its word: for nodes, and for the list of logs.
+/// Unwraps the key with which the cluster signs endorsements of nodes and the list of logs.
 pub fn signing_secret(keys: &EvidenceKeys, cluster_key: &ClusterKey) -> Result<SigningKey, EvidenceError> {
     let secret = cluster_key.unwrap(Secret::Endorsing, &keys.wrapped_signing)?;
     let secret: [u8; 32] = secret
@@ -108,7 +107,7 @@ pub fn signing_secret(keys: &EvidenceKeys, cluster_key: &ClusterKey) -> Result<S
     Ok(SigningKey::from_bytes(&secret))
 }
 
-/// The secret that opens exported logs.
+/// Unwraps the secret key that decrypts exported logs.
 pub fn sealing_secret(keys: &EvidenceKeys, cluster_key: &ClusterKey) -> Result<[u8; 32], EvidenceError> {
     let secret = cluster_key.unwrap(Secret::Sealing, &keys.wrapped_sealing)?;
     secret

@@ -33,25 +33,26 @@ const NETWORKS: [&str; 5] = [
     "fc00::/7",
 ];
 
-/// A kind of name without a permitted subtree would be unrestricted. RFC 6761 reserves this domain, so it permits no real name.
+/// The only domain that the CA permits, because a kind of name without any permitted subtree would be unrestricted. RFC
+/// 6761 reserves this domain, so no real name matches.
 const NO_DOMAIN: &str = "invalid";
 
-/// The most former chains that are kept for one machine.
+/// The maximum number of former certificate chains kept for one machine.
 const ARCHIVED_MAX: usize = 16;
 
-/// What decides whether a machine gets a new certificate, and which.
+/// The inputs from which [`issue_if_due`] decides whether a machine gets a new certificate.
 pub struct LeafRequest<'a> {
     /// The address under which the machine is registered. Names in the signing request are ignored.
     pub address: IpAddr,
     /// The signing request, PEM.
     pub signing_request: &'a str,
-    /// The chain that the machine has now, or an empty text.
+    /// The machine's current certificate chain, or an empty string.
     pub held: &'a str,
     /// The file in which this coordinator keeps the machine's former chains.
     pub archive: &'a Path,
 }
 
-/// The host of a URL, if it is an address that the CA may sign for.
+/// Returns the host of `url` if it is an IP address that the LAN CA may sign for.
 pub fn address_in(url: &str) -> Option<IpAddr> {
     let address: IpAddr = authority::host_of(url)?.parse().ok()?;
     networks()
@@ -59,7 +60,8 @@ pub fn address_in(url: &str) -> Option<IpAddr> {
         .then_some(address)
 }
 
-/// Makes the CA of the installation with this name. The root's key signs the intermediate, and is then dropped.
+/// Generates the LAN CA for the installation called `name`. The root's key signs the intermediate, and is then
+/// discarded.
 pub fn generate(name: &str, cluster_key: &ClusterKey, now: SystemTime) -> Result<LanAuthority> {
     // A common name has 64 characters at most. The suffix keeps two installations of one name apart in a browser's list.
     let subject = format!("Pariksha {name:.40} {}", hex::encode(rand::random::<[u8; 3]>()));
@@ -74,7 +76,7 @@ pub fn generate(name: &str, cluster_key: &ClusterKey, now: SystemTime) -> Result
     })
 }
 
-/// The certificate that people install, PEM.
+/// Returns the root certificate, which people install, as PEM.
 pub fn root_of(ca: &LanAuthority) -> &str {
     &ca.certificate[ca.certificate.rfind("-----BEGIN CERTIFICATE-----").unwrap_or(0)..]
 }
@@ -96,9 +98,11 @@ fn ca_params(subject: (DnType, &str), intermediates: u8, now: SystemTime) -> Cer
     params
 }
 
-/// The chain that replaces the held one, or `None` while that fits and is not due for renewal. It ends with the root. This blocks on the disk.
+/// Returns a new certificate chain, ending with the root, or `None` if the current chain matches the request and is not
+/// due for renewal. Blocks on the disk.
 ///
-/// An address that comes back gets the chain that it had, because a browser accepts a warning for one certificate only.
+/// A machine that returns to a former address gets its former chain, because a browser remembers an accepted warning
+/// for one certificate only.
 pub fn issue_if_due(
     ca: &LanAuthority,
     cluster_key: &ClusterKey,
@@ -136,7 +140,8 @@ pub fn issue_if_due(
     Ok(Some(leaf + &ca.certificate))
 }
 
-/// Returns all chains of the archive, the newest first. A lost archive only costs a warning, so no failure here withholds a certificate.
+/// Adds `chain` to the archive in `file`, and returns all archived chains, newest first. Failures are not returned: a
+/// lost archive only costs a browser warning, and must not prevent a certificate.
 fn add_to_archive(file: &Path, chain: &str) -> Vec<String> {
     let mut chains: Vec<String> =
         serde_json::from_slice(&fs::read(file).unwrap_or_default()).unwrap_or_default();
@@ -151,7 +156,7 @@ fn add_to_archive(file: &Path, chain: &str) -> Vec<String> {
     chains
 }
 
-/// The SHA-256 and the SHA-1 fingerprint of a certificate, in groups that people can compare.
+/// Returns a certificate's SHA-256 and SHA-1 fingerprints, grouped so that people can compare them.
 pub fn fingerprints(certificate: &str) -> Option<(String, String)> {
     let der = CertificateDer::from_pem_slice(certificate.as_bytes()).ok()?;
     let grouped = |algorithm| {

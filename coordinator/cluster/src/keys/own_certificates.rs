@@ -1,5 +1,5 @@
-//! A coordinator's own certificates. It has the cluster's CA, so it renews them by itself: also where those of all coordinators have
-//! expired and nobody can link to anybody.
+//! Renews a coordinator's own certificates. It has the cluster's CA, so it needs no peer for that, even when all
+//! coordinators' certificates have expired and none can connect to another.
 
 use std::{
     fs,
@@ -21,28 +21,30 @@ use crate::{
 
 /// The directory of certificates and keys in a data directory.
 pub const IDENTITY_DIRECTORY: &str = "identity";
-/// The HTTPS certificate in it, PEM.
+/// The ops API's HTTPS certificate within [`IDENTITY_DIRECTORY`], as PEM.
 pub const HTTPS_CERTIFICATE_FILE: &str = "https.crt";
-/// The HTTPS key in it, PEM.
+/// The ops API's HTTPS key within [`IDENTITY_DIRECTORY`], as PEM.
 pub const HTTPS_KEY_FILE: &str = "https.key";
 
-/// What they are and where they are used.
+/// The places where a running coordinator stores and uses its certificates.
 #[derive(Clone)]
 pub struct OwnCertificates {
-    /// The link's endpoint, which takes a renewed certificate while it runs.
+    /// The link's endpoint, which accepts a renewed certificate without a restart.
     pub endpoint: Endpoint,
-    /// The directory that holds the certificate files.
     pub directory: PathBuf,
-    /// The ops API's.
+    /// The ops API's current TLS configuration.
     pub served: https::InUse,
-    /// The time by which a certificate is issued and judged.
+    /// The clock by which certificates are issued and checked for renewal.
     pub clock: CentreClock,
 }
 
 impl OwnCertificates {
-    /// Takes new ones into use once a third of their time has passed or the CA has changed, and where the ops API's is not good for all
-    /// `names` by which this coordinator is reached. While this machine's clock contradicts the others', they stay: new ones would be good
-    /// at the wrong time.
+    /// Renews the certificates and puts them into use once a third of their lifetime has passed or the CA has changed.
+    /// Also renews the ops API's certificate if it does not cover all of `names`, under which this coordinator is
+    /// reached.
+    ///
+    /// Does nothing while this machine's clock contradicts the other coordinators', because new certificates would get
+    /// the wrong validity period.
     pub fn renew_if_due(&self, centre: &Centre, cluster_key: &ClusterKey, names: &[String]) -> Result<()> {
         let Ok(cluster) = authority::cluster(centre) else {
             return Ok(());
@@ -56,9 +58,10 @@ impl OwnCertificates {
             .doubts()
             .iter()
             .any(|doubt| doubt.coordinator == centre.id());
-        // On one PC a person has said what time it is, and a new address needs its certificate whatever the machine's clock shows.
+        // On one PC a person has confirmed the time, and a new address needs its certificate whatever the machine's
+        // clock shows.
         let is_doubted = is_doubted && !(centre.read(state::State::is_one_pc) && centre.members().len() == 1);
-        // After a start the state passes through what was true earlier.
+        // After a start, the state may have an older CA until it has caught up.
         if is_doubted || held.authorities().are_later_than(&theirs) {
             return Ok(());
         }
@@ -84,7 +87,7 @@ impl OwnCertificates {
         Ok(())
     }
 
-    /// What it has now.
+    /// Returns the expiry times and issuers of the current certificates.
     pub fn in_use(&self) -> Result<CertificatesInUse> {
         let held = self.endpoint.identity();
         let shown = fs::read_to_string(self.directory.join(HTTPS_CERTIFICATE_FILE))?;
@@ -100,7 +103,7 @@ impl OwnCertificates {
     }
 }
 
-/// Renews the files of a coordinator that does not run, due or not.
+/// Renews the certificate files of a stopped coordinator, whether or not they are due.
 pub fn renew_files(
     directory: &Path,
     held: &Identity,
@@ -126,7 +129,7 @@ fn renew_link(
     Ok(renewed)
 }
 
-/// The ops API's certificate, unless others issued it: then it is theirs to renew.
+/// Returns the ops API's certificate, or `None` if an outside CA issued it and so must renew it.
 fn own_https(directory: &Path, authorities: &Authorities) -> Result<Option<String>> {
     let shown = fs::read_to_string(directory.join(HTTPS_CERTIFICATE_FILE))?;
     Ok(authorities.issuer_of(&shown).map(|_| shown))

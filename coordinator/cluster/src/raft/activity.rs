@@ -1,5 +1,6 @@
-//! When a transfer of log entries or of a snapshot last made progress. A proposal waits behind whatever the majority still lacks, which
-//! takes minutes on a slow line. So its timeout counts only the time in which no such transfer goes on.
+//! Tracks when a transfer of log entries or of a snapshot last made progress. A proposal queues behind whatever the
+//! majority still lacks, which takes minutes on a slow line. So it times out only once no such transfer is making
+//! progress.
 
 use std::{
     sync::{Arc, Mutex, PoisonError},
@@ -19,7 +20,7 @@ impl Activity {
         *self.last.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
     }
 
-    /// Returns once the last progress is older than `silence`; at once if there was none.
+    /// Waits until the last progress is older than `silence`. Returns at once if there has been none.
     pub(super) async fn stalled(&self, silence: Duration) {
         loop {
             let last = *self.last.lock().unwrap_or_else(PoisonError::into_inner);
@@ -30,7 +31,7 @@ impl Activity {
         }
     }
 
-    /// Waits for a future until the deadline, and beyond it until the last progress is older than `silence`.
+    /// Awaits `future`. Returns `None` once `deadline` has passed and the last progress is older than `silence`.
     pub(super) async fn timeout_at<T>(
         &self,
         deadline: Instant,
@@ -48,7 +49,7 @@ impl Activity {
         }
     }
 
-    /// Waits for a future until `silence` has passed without progress.
+    /// Awaits `future`. Returns `None` once `silence` has passed without progress.
     pub(super) async fn timeout<T>(&self, silence: Duration, future: impl Future<Output = T>) -> Option<T> {
         self.timeout_at(Instant::now() + silence, silence, future).await
     }

@@ -1,8 +1,9 @@
-//! Sending log entries to one follower, over a line of any speed.
+//! Replicates log entries to one follower, over a line of any speed.
 //!
-//! openraft drops each call after one heartbeat interval and calls again. A single entry can take longer than that, so smaller batches
-//! (`PayloadTooLarge`) are no cure. Here the transfer outlives the call: the next call waits for the same transfer, and no second one
-//! begins before it has ended. It is no task, and runs only while openraft calls.
+//! openraft cancels each `AppendEntries` call after one heartbeat interval, and calls again. Even a single entry can
+//! take longer than that, so smaller batches (`PayloadTooLarge`) do not help. Here the transfer outlives the call: the
+//! next call awaits the same transfer, and no second transfer begins until it has ended. The transfer is a stored
+//! future, not a task, so it runs only during openraft's calls.
 
 use std::{
     sync::{Mutex, PoisonError},
@@ -20,7 +21,7 @@ use super::{
     types::{EntryId, Vote},
 };
 
-/// A batch is sized to take about so long. A follower of link version 7 or older gives up on a message after 10 s.
+/// Batches are sized to take about this long. A follower of link version 7 or older times out on a message after 10 s.
 const BATCH_TIME: Duration = Duration::from_secs(2);
 
 type Appended = Result<AppendEntriesResponse<u64>, AskError>;
@@ -29,19 +30,20 @@ type Appended = Result<AppendEntriesResponse<u64>, AskError>;
 pub(super) struct Appender {
     target: Target,
     pace: Pace,
-    /// Never locked: the mutex makes the future `Sync`, as openraft wants it.
+    /// The transfer in progress. The mutex is never locked: it only makes the future `Sync`, as openraft requires.
     in_flight: Mutex<Option<BoxFuture<'static, TransferOutcome>>>,
 }
 
-/// What the transfers so far say of the next.
+/// What earlier transfers have shown about the follower's log and the right batch size.
 #[derive(Debug, Clone, Copy)]
 struct Pace {
-    /// The follower has this entry and lacks the next.
+    /// The last entry that the follower is known to have, where the next batch starts. `None` if that must be probed
+    /// first.
     follower_end: Option<EntryId>,
     entries_max: usize,
 }
 
-/// How a transfer ended. Every success is a [`PartialSuccess`], which names the last entry that the follower has.
+/// The result of a transfer. Every success is a [`PartialSuccess`], which names the last entry that the follower has.
 struct TransferOutcome {
     request: (Vote, Option<EntryId>),
     appended: Appended,
@@ -60,7 +62,8 @@ impl Appender {
         }
     }
 
-    /// Appends some of these entries, one at least. Cancel-safe: a later call goes on where this one was dropped.
+    /// Replicates a prefix of the entries, at least one. Cancel-safe: a later call resumes the transfer where this call
+    /// was dropped.
     pub(super) async fn append(&mut self, append: Append) -> Appended {
         let request = (append.vote, append.prev_log_id);
         let last = append.entries.last().map(|entry| entry.log_id);
@@ -90,7 +93,7 @@ async fn transfer(target: Target, append: Append, mut pace: Pace) -> TransferOut
         appended = deliver(&target, append, &mut pace) => appended,
         higher = target.keep_following(request.0) => Ok(HigherVote(higher)),
     };
-    // A follower that lacks more is catching up, also where each batch is through before a heartbeat is due.
+    // Record progress while the follower is still catching up, even if each batch finishes before a heartbeat is due.
     if let Ok(PartialSuccess(Some(held))) = &appended
         && target.own(|metrics| metrics.last_log_index).flatten() > Some(held.index)
     {
@@ -103,7 +106,8 @@ async fn transfer(target: Target, append: Append, mut pace: Pace) -> TransferOut
     }
 }
 
-/// Sends no entry that the follower has or would refuse. openraft would: it searches for the end of the follower's log with full batches.
+/// Sends one batch, first probing so that no entry is sent that the follower already has or would reject. openraft
+/// itself searches for the end of the follower's log with full batches.
 async fn deliver(target: &Target, mut append: Append, pace: &mut Pace) -> Appended {
     let follower_end = pace.follower_end.take();
     if follower_end.is_none() || follower_end != append.prev_log_id {
@@ -134,10 +138,11 @@ async fn deliver(target: &Target, mut append: Append, pace: &mut Pace) -> Append
     })
 }
 
-/// How many of these entries the follower has, by binary search: who has an entry has all before it.
+/// Returns how many of the entries the follower already has. It uses binary search, because a follower that has an
+/// entry has all earlier ones.
 async fn count_held(target: &Target, append: &Append) -> Result<usize, AskError> {
     let (mut least, mut most) = (0, append.entries.len());
-    // Most followers lack the first already.
+    // Probe the first entry first, because most followers lack it.
     let mut count = 1;
     while least < most {
         let entry = append.entries[count - 1].log_id;
@@ -151,7 +156,7 @@ async fn count_held(target: &Target, append: &Append) -> Result<usize, AskError>
     Ok(least)
 }
 
-/// An append without entries, which succeeds if the follower has `entry`.
+/// Builds an `AppendEntries` request without entries, which succeeds if the follower has `entry`.
 fn probe(append: &Append, entry: Option<EntryId>) -> Append {
     Append {
         vote: append.vote,
@@ -161,7 +166,8 @@ fn probe(append: &Append, entry: Option<EntryId>) -> Append {
     }
 }
 
-/// How many entries take [`BATCH_TIME`] if `count` of them took so long; one at least.
+/// Returns how many entries fit into [`BATCH_TIME`], given that `count` entries needed the time `took`. The result is
+/// at least 1.
 fn entries_in_time(count: usize, took: Duration) -> usize {
     let entries = (count as u128 * BATCH_TIME.as_millis()).div_ceil(took.as_millis().max(1));
     usize::try_from(entries).unwrap_or(usize::MAX).max(1)

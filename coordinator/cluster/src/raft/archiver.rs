@@ -11,10 +11,10 @@ use super::{
     state_disk::StateDiskError,
 };
 
-/// An older program would not find archived frames.
+/// The level from which frames are archived. An older program would not find archived frames.
 const ARCHIVE_LEVEL: u16 = 11;
 const PAUSE: Duration = Duration::from_mins(1);
-/// A new file must leave this much of the disk to answers.
+/// Frames are archived only while this much disk space remains free for answers.
 const FREE_BYTES_MIN: u64 = 512 << 20;
 
 impl Centre {
@@ -32,7 +32,8 @@ impl Centre {
         }
     }
 
-    /// Only what a stored summary covers is archived, so that a start never needs a file.
+    /// Copies evicted frames to the archive. Only frames that a stored summary covers are archived, so that startup
+    /// never needs an archive file.
     fn copy_evicted(&self) -> Result<()> {
         let disk = self.inner.machine.state_disk();
         for (log, evicted) in disk.evicted()? {
@@ -46,7 +47,8 @@ impl Centre {
         Ok(())
     }
 
-    /// The delay protects a `tar` of the running coordinator, which may read the archive first and the database hours later.
+    /// Deletes archived frames from the database once their file is `rest_after_ms` old. The delay protects a `tar` of
+    /// the running coordinator, which may read the archive first and the database hours later.
     fn remove_archived(&self) -> Result<()> {
         let (disk, due) = (
             self.inner.machine.state_disk(),
@@ -69,7 +71,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Whether another disk has all that was applied at that time. With two voters or more, any majority includes another coordinator.
+    /// Returns whether another disk, a peer's or the backup's, has everything that was applied at `applied_at`. With
+    /// two voters or more, any majority includes another coordinator.
     fn may_archive(&self, applied_at: Instant) -> bool {
         let has_peer = self
             .other_members()

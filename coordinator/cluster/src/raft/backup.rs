@@ -1,5 +1,6 @@
-//! A backup as a row of pieces: every frame, then a snapshot's rows, then a last piece without which nothing counts. It is taken back the way
-//! a newcomer takes a snapshot over, so every log's chain and the rows' sum are verified. [`crate::keys::backup_file`] encrypts the pieces.
+//! Writes and restores a backup as a sequence of pieces: all frames, then a snapshot's rows, then an end marker without
+//! which the backup is invalid. Restoring works like installing a snapshot on a new coordinator, so every log's hash
+//! chain and the rows' checksum are verified. [`crate::keys::backup_file`] encrypts the pieces.
 
 use std::{path::Path, sync::Arc};
 
@@ -27,15 +28,15 @@ use super::{
     types::SnapshotMeta,
 };
 
-/// One piece. The number behind a variant stands for it in the file.
+/// One piece of a backup. Each variant's discriminant is its tag in the file.
 #[numbered]
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 enum Piece {
-    /// Of one log, in order.
+    /// Consecutive frames of one log.
     Frames(Vec<Bytes>) = 0,
     /// The next bytes of the snapshot.
     Rows(Bytes) = 1,
-    /// That was all.
+    /// The end marker, with the coordinator that made the backup and the time.
     End {
         by: CoordinatorId,
         made: Instant,
@@ -43,32 +44,32 @@ enum Piece {
     } = 2,
 }
 
-/// What a backup held.
+/// A summary of a restored backup.
 #[derive(Debug)]
 pub struct Restored {
-    /// Who made it.
+    /// The coordinator that made the backup or, if that one has been removed, another member.
     pub by: CoordinatorId,
     /// When the backup was made, or the time of the last change that followed it.
     pub made: Instant,
     /// The identity of the cluster that the backup is from.
     pub cluster: state::Cluster,
-    /// Where the coordinators were.
+    /// The link addresses of the coordinators in the backup.
     pub coordinators: Vec<String>,
-    /// What is in it, in words.
+    /// The numbers of candidates, papers, sittings and answers, as English text.
     pub holds: String,
-    /// Says in English what could not be used, or did not come out as it was.
+    /// English descriptions of anything that could not be restored exactly.
     pub warnings: Vec<String>,
 }
 
 impl Centre {
-    /// The pieces of all that is applied now. They are read from the disk as they are taken, which blocks.
+    /// Returns the pieces of a backup of everything applied so far. The iterator reads from the disk, and blocks.
     pub fn backup(
         &self,
     ) -> Result<impl Iterator<Item = Result<Vec<u8>, StateDiskError>> + use<>, StateDiskError> {
         Ok(self.backup_with_index()?.1)
     }
 
-    /// Does the same, and also gives the index of the last entry that the backup covers.
+    /// Like [`Self::backup`], but also returns the index of the last entry that the backup covers.
     pub(crate) fn backup_with_index(
         &self,
     ) -> Result<(u64, impl Iterator<Item = Result<Vec<u8>, StateDiskError>> + use<>), StateDiskError> {
@@ -104,7 +105,7 @@ impl Centre {
     }
 }
 
-/// Writes the state of a backup into a data directory that has none. Blocks.
+/// Restores a backup's pieces into a data directory that has no state yet. Blocks.
 pub fn take_back(
     data: &Path,
     settings: &RaftSettings,
@@ -113,7 +114,7 @@ pub fn take_back(
     take_back_with_changes(data, settings, pieces, std::iter::empty())
 }
 
-/// Reads all pieces without restoring them, and fails unless the last one ends the backup.
+/// Reads all pieces without restoring them, and checks that the last is the end marker.
 pub(crate) fn check_whole(mut pieces: impl Iterator<Item = Result<Vec<u8>>>) -> Result<()> {
     let last = pieces.try_fold(Vec::new(), |_, piece| piece)?;
     anyhow::ensure!(
@@ -173,7 +174,8 @@ pub(crate) fn take_back_with_changes(
     bail!("its end is missing: it was not copied whole")
 }
 
-/// Returns the time of the last change, and a warning if the rows differ from those that the coordinator had.
+/// Applies `changes` to the state machine. Returns the time of the last change, and a warning if the resulting checksum
+/// differs from the one that the coordinator recorded.
 fn replay(
     machine: &Machine,
     mut made: Instant,

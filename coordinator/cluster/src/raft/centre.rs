@@ -1,5 +1,6 @@
-//! The handle through which the rest of the coordinator reads the state and reaches the others. Cheap to clone. Reading
-//! is local: a follower may lag the leader by a moment, [`Centre::applied`] says how far it is.
+//! The handle through which the rest of the coordinator reads the state and queries the other coordinators. It is cheap
+//! to clone. Reads are local, so a follower may lag the leader by a moment. [`Centre::applied`] reports its applied
+//! index.
 
 use std::{
     iter,
@@ -40,19 +41,20 @@ use crate::{
     sessions::{NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
-/// How long another coordinator may be silent when it is asked for its sessions: status pages do not wait for the dead.
+/// How long a status query to another coordinator may go without progress. It is short, so that status pages do not
+/// wait for a coordinator that is down.
 const SESSIONS_WITHIN: Duration = Duration::from_millis(800);
 
-/// How long they wait at most where the link is busy: less than Prometheus gives a scrape.
+/// The overall timeout of a status query on a busy link. It is shorter than Prometheus's scrape timeout.
 const SESSIONS_TIME_MAX: Duration = Duration::from_secs(4);
 
-/// How long a read barrier stays with a silent leader before it looks for another.
+/// How long a read barrier waits for an unresponsive leader before it looks up the leader again.
 const BARRIER_TRY_WITHIN: Duration = Duration::from_secs(2);
 
 /// The pause before the leader is asked again for the read index.
 const ASK_AGAIN_AFTER: Duration = Duration::from_millis(100);
 
-/// The centre as this coordinator knows it.
+/// This coordinator's handle to the replicated state and the Raft cluster.
 #[derive(Clone)]
 pub struct Centre {
     pub(super) inner: Arc<Inner>,
@@ -71,72 +73,74 @@ pub(super) struct Inner {
     pub(super) guard: RwLock<RollbackGuard>,
     pub(super) files: RaftFiles,
     pub(super) changing: Arc<tokio::sync::Mutex<()>>,
-    /// Transfers to followers, while this coordinator leads.
+    /// The progress of transfers to followers, while this coordinator is the leader.
     pub(super) sending: Activity,
-    /// Transfers from the leader.
+    /// The progress of transfers from the leader.
     pub(super) receiving: Activity,
     pub(super) lag_history: Mutex<LagHistory>,
     pub(super) tasks: Tasks,
-    /// The index of the last entry that the continuous backup has, or the maximum if there is no such backup.
+    /// The index of the last entry in the continuous backup, or `u64::MAX` if there is no such backup.
     pub(super) backed_up: std::sync::atomic::AtomicU64,
     pub(super) storage_reports:
         Mutex<std::collections::BTreeMap<CoordinatorId, super::message::StorageReport>>,
     pub(super) evidence: crate::evidence_files::EvidenceFiles,
 }
 
-/// A coordinator as Raft's membership has it.
+/// A coordinator in Raft's membership.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Member {
     /// The coordinator's id, which is its Raft node id too.
     pub id: CoordinatorId,
-    /// Where the others reach it (QUIC).
+    /// The QUIC address at which the other coordinators reach it.
     pub link_address: String,
-    /// Whether it votes.
     pub role: MemberRole,
-    /// Whether the one that is asked heard of it within the last election's time. Only the leader knows this of
-    /// others; `None` at a follower.
+    /// Whether it answered this coordinator within the maximum election timeout. Only the leader tracks this, so a
+    /// follower has `None` for every member but itself.
     pub up: Option<bool>,
-    /// The last entry it is known to have: the leader knows it at once, others by what it said a second or two ago.
+    /// The index of the last entry that it is known to have. The leader knows its match index, while a follower uses
+    /// the applied index from a peer heartbeat a second or two ago.
     pub matched: Option<u64>,
 }
 
-/// What a member does.
+/// A member's role in Raft.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberRole {
     /// It counts towards the majority in elections and commits.
     Voter,
-    /// It gets every entry and does not vote (yet).
+    /// It receives every entry, but does not vote.
     Learner,
 }
 
 impl Centre {
-    /// The id of the coordinator that this process is.
+    /// Returns this coordinator's id.
     pub fn id(&self) -> CoordinatorId {
         self.inner.id
     }
 
-    /// Reads the state. Keep it short: applying waits meanwhile.
+    /// Calls `read` with the local state. Keep it short, because no entries are applied meanwhile.
     pub fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
         self.inner.machine.read(read)
     }
 
-    /// Grows with each change of the state other than an ordinary delivery or a record of access, before any reader can see that change.
+    /// Returns a counter that grows with each change of the state, except ordinary deliveries and records of access. It
+    /// grows before any reader can see the change.
     pub fn version(&self) -> u64 {
         self.inner.machine.version()
     }
 
-    /// The index of the last entry that is applied and on the disk; changes wake.
+    /// Returns a watch on the index of the last entry that is applied and on the disk.
     pub fn applied(&self) -> watch::Receiver<u64> {
         self.inner.machine.applied()
     }
 
-    /// A log's frames from the one that holds sequence `from` on, in order; at most about `max_bytes`, but at least one
-    /// if there is one. Only what the state counts as held.
+    /// Returns a log's frames in order, starting with the frame that contains sequence `from`. Returns at most about
+    /// `max_bytes`, but at least one frame if any exists, and nothing beyond the log's watermark.
     pub fn frames(&self, log: LogId, from: Sequence, max_bytes: usize) -> Result<Vec<Frame>, StateDiskError> {
         self.inner.machine.frames(log, from, max_bytes)
     }
 
-    /// The same to the log's end, read from the disk in pieces of about `max_bytes`.
+    /// Like [`Self::frames`], but iterates to the end of the log in batches of about `max_bytes`. The iterator reads
+    /// from the disk.
     pub fn all_frames(
         &self,
         log: LogId,
@@ -153,28 +157,29 @@ impl Centre {
         })
     }
 
-    /// What was alarmed since this coordinator started, newest last, bounded.
+    /// Returns a bounded list of the alarms raised since this coordinator started, newest last.
     pub fn alarms(&self) -> Vec<Alarm> {
         self.inner.machine.alarms()
     }
 
-    /// Who leads, as far as is known here.
+    /// Returns the current leader, if this coordinator knows of one.
     pub fn leader(&self) -> Option<CoordinatorId> {
         let leader = self.inner.raft.metrics().borrow().current_leader;
-        // One that was removed takes itself for the leader until the others have elected another.
+        // A removed leader still counts as the leader until the others have elected a new one.
         leader
             .map(CoordinatorId)
             .filter(|leader| !self.was_removed(*leader))
     }
 
-    /// Whether this coordinator leads, as far as it knows: another may have been elected behind a partition.
+    /// Returns whether this coordinator believes that it is the leader. Another may have been elected across a network
+    /// partition.
     pub fn is_leader(&self) -> bool {
         let state = self.inner.raft.metrics().borrow().state;
         state == ServerState::Leader && !self.was_removed(self.id())
     }
 
-    /// Waits until what is read here is as new as anything that the cluster had agreed on when this was called. `false` where
-    /// that cannot be known: nobody leads, or not in time.
+    /// Waits until the local state includes everything that was committed before this call, using Raft's read index.
+    /// Returns `false` if there is no leader, or on timeout.
     pub async fn is_up_to_date(&self, within: Duration) -> bool {
         let known = timeout(within, self.read_index()).await;
         match known {
@@ -183,7 +188,8 @@ impl Centre {
         }
     }
 
-    /// Like [`Self::may_speak`], and waits through an election. Gives up early when no majority is heard.
+    /// Like [`Self::may_speak`], but retries through an election. Returns `false` early if this coordinator is not in
+    /// contact with a majority.
     pub async fn read_barrier(&self, within: Duration) -> bool {
         let passed = async {
             while !self.may_speak(BARRIER_TRY_WITHIN).await {
@@ -197,7 +203,8 @@ impl Centre {
         timeout(within, passed).await.unwrap_or(false)
     }
 
-    /// Whether nodes may be told that what is read here is all there is. A leader of an earlier version cannot be asked, and is believed.
+    /// Like [`Self::is_up_to_date`], but returns `true` if the leader is too old to serve a read index. It decides
+    /// whether nodes may be told that they have everything.
     pub async fn may_speak(&self, within: Duration) -> bool {
         let Some(leader) = self.leader() else {
             return false;
@@ -212,7 +219,8 @@ impl Centre {
         self.is_up_to_date(within).await
     }
 
-    /// Asks until the leader knows: it waits only one heartbeat for its majority. `None` if there is no leader that can be asked.
+    /// Requests the read index from the leader. It retries, because the leader waits only one heartbeat for its quorum.
+    /// Returns `None` if there is no leader that can be asked.
     async fn read_index(&self) -> Option<u64> {
         loop {
             if let PeerResponse::ReadFrom(index) = self.ask_read_from().await? {
@@ -239,7 +247,7 @@ impl Centre {
         Some(answer)
     }
 
-    /// As leader: the entry after which everything is applied that counts now. A majority has confirmed the lead meanwhile.
+    /// On the leader, confirms its leadership with a quorum and returns the read index.
     pub(super) async fn read_from_here(&self) -> PeerResponse {
         match self.inner.raft.get_read_log_id().await {
             Ok((read, _)) => PeerResponse::ReadFrom(read.map_or(0, |entry| entry.index)),
@@ -247,21 +255,21 @@ impl Centre {
         }
     }
 
-    /// The files of this coordinator's log and state.
+    /// Returns handles to the files of this coordinator's log and state.
     pub fn files(&self) -> RaftFiles {
         self.inner.files.clone()
     }
 
-    /// The current time by this coordinator's clock, as it stamps proposals.
+    /// Returns the current time on the clock that stamps this coordinator's proposals.
     pub fn now(&self) -> Instant {
         Instant(self.inner.clock.wall_ms())
     }
 
-    /// Raft's members, in order of their ids.
+    /// Returns Raft's members, sorted by id.
     pub fn members(&self) -> Vec<Member> {
         let metrics = self.inner.raft.metrics().borrow().clone();
         let membership = metrics.membership_config.membership();
-        // During a change the old voters are still needed, so nobody may rely on the new ones yet.
+        // During joint consensus the old voters are still needed, so report only those as voters.
         let voters = membership.get_joint_config().first().cloned().unwrap_or_default();
         let matched = |id: u64| -> Option<u64> {
             if id == metrics.id {
@@ -293,7 +301,8 @@ impl Centre {
             .collect()
     }
 
-    /// What the leader can say of another: whether it answered within the election's time.
+    /// Returns whether member `id` answered within the maximum election timeout. Returns `None` unless this coordinator
+    /// is the leader.
     fn answered_recently(
         &self,
         metrics: &openraft::RaftMetrics<u64, openraft::BasicNode>,
@@ -306,7 +315,7 @@ impl Centre {
         ))
     }
 
-    /// The sessions of all other coordinators; `None` for one that did not answer in time.
+    /// Queries every other coordinator for its node sessions. A coordinator that does not answer in time has `None`.
     pub async fn sessions_of_others(&self) -> Vec<(CoordinatorId, Option<Vec<NodeSession>>)> {
         let others = self.members().into_iter().filter(|member| member.id != self.id());
         join_all(others.map(|member| async move {
@@ -319,13 +328,14 @@ impl Centre {
         .await
     }
 
-    /// Which members know the commands that wait for the end of an upgrade; one that does not answer in time counts as one that does not.
+    /// Returns, for each member, whether its version supports levels, which hold back new commands until an upgrade is
+    /// finished. A member that does not answer in time counts as `false`.
     pub async fn who_knows_levels(&self) -> Vec<(CoordinatorId, bool)> {
         let asked = self.members().into_iter().map(|member| async move {
             if member.id == self.id() {
                 return (member.id, true);
             }
-            // A link may outlive the other's process for a while: it must answer too.
+            // A connection may outlive the peer's process for a while, so also require an answer.
             let answers = self.clock_of(&member).await.is_some();
             let version = self.inner.peers.version(member.id, &member.link_address);
             let version = timeout(SESSIONS_WITHIN, version).await;
@@ -335,7 +345,8 @@ impl Centre {
         join_all(asked).await
     }
 
-    /// Why nodes that are linked to the other coordinators are not ready, as far as those answered in time.
+    /// Queries the other coordinators for the reasons why their nodes are not ready. Skips those that do not answer in
+    /// time.
     pub async fn not_ready_at_others(&self) -> Vec<NodeReasons> {
         let answers = self.ask_others(&PeerRequest::NotReady, GATES_SINCE).await;
         let reasons = answers.into_iter().flat_map(|answer| match answer {
@@ -345,7 +356,7 @@ impl Centre {
         reasons.collect()
     }
 
-    /// What the other coordinators know of the nodes' health, as far as they answered in time.
+    /// Queries the other coordinators for their nodes' health reports. Skips those that do not answer in time.
     pub async fn health_at_others(&self) -> Vec<NodeHealth> {
         let answers = self.ask_others(&PeerRequest::Health, HEALTH_SINCE).await;
         let health = answers.into_iter().flat_map(|answer| match answer {
@@ -355,7 +366,7 @@ impl Centre {
         health.collect()
     }
 
-    /// The same of how the nodes are prepared.
+    /// Queries the other coordinators for their nodes' preparation reports. Skips those that do not answer in time.
     pub async fn preparations_at_others(&self) -> Vec<NodePreparation> {
         let answers = self
             .ask_others(&PeerRequest::Preparations, protocol::feed::EXAMS_SINCE)
@@ -367,7 +378,7 @@ impl Centre {
         said.collect()
     }
 
-    /// What the other coordinators know of the nodes' checkups, as far as they answered in time.
+    /// Queries the other coordinators for their nodes' checkups. Skips those that do not answer in time.
     pub async fn checkups_at_others(&self) -> Vec<NodeCheckup> {
         let since = protocol::wire::checkup::CHECKUP_SINCE;
         let answers = self.ask_others(&PeerRequest::Checkups, since).await;
@@ -378,7 +389,8 @@ impl Centre {
         said.collect()
     }
 
-    /// The answers of those that speak version `since` of the protocol or a later one.
+    /// Sends `ask` to every other member with protocol version `since` or later, and returns the answers that arrive in
+    /// time.
     async fn ask_others(&self, ask: &PeerRequest, since: u16) -> Vec<PeerResponse> {
         let others = self.members().into_iter().filter(|member| member.id != self.id());
         let asked = join_all(others.map(|member| async move {
@@ -390,20 +402,21 @@ impl Centre {
         asked.await.into_iter().flatten().collect()
     }
 
-    /// Whether a member has a link of version `since` or a later one.
+    /// Returns whether `member` is reachable and has protocol version `since` or later.
     pub(super) async fn speaks(&self, member: &Member, since: u16) -> bool {
         let version = self.inner.peers.version(member.id, &member.link_address);
         matches!(timeout(SESSIONS_WITHIN, version).await, Ok(Ok(version)) if version >= since)
     }
 
-    /// The answer grows with the number of nodes, and may queue behind a transfer.
+    /// Sends a status query, and returns `None` on failure. The timeout extends while the link makes progress, because
+    /// the answer grows with the number of nodes and may queue behind a transfer.
     pub(super) async fn ask_for_status(&self, member: &Member, ask: &PeerRequest) -> Option<PeerResponse> {
         let peers = &self.inner.peers;
         let asked = peers.transfer(member.id, &member.link_address, ask, SESSIONS_WITHIN);
         timeout(SESSIONS_TIME_MAX, asked).await.ok()?.ok()
     }
 
-    /// What another coordinator's clocks show; `None` when it did not answer within 0.8 s.
+    /// Reads another coordinator's clocks. Returns `None` if it does not answer within 0.8 s.
     pub async fn clock_of(&self, member: &Member) -> Option<ClockReading> {
         let peers = &self.inner.peers;
         match peers

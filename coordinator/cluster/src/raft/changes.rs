@@ -9,11 +9,13 @@ use serde::{Deserialize, Serialize};
 
 use super::{centre::Centre, checksum::Checksum, types::Entry};
 
-/// This file is in the data directory while a backup's folder is named. The log is then held from the start on.
+/// The file that exists in the data directory while a backup folder is configured. If it exists at startup, the log is
+/// kept from being purged straight away.
 pub(crate) const BACKUP_RECORD: &str = "backup.json";
-/// One batch has about this many bytes of entries at most.
+/// The approximate maximum size of the entries in one batch.
 const BATCH_BYTES: usize = 1 << 20;
-/// The log is held for the backup up to this size, and up to a quarter of the free disk. Each start reads all of the log.
+/// The maximum size to which the log may grow while entries are retained for the backup. The limit is a quarter of the
+/// free disk space if that is less. Each startup reads the whole log.
 const HELD_BYTES_MAX: u64 = 1 << 30;
 
 /// A batch of consecutive applied entries. Its encoding is part of the backup's format.
@@ -24,15 +26,15 @@ pub(crate) struct Changes {
     /// The time of the last command, or of the batch if it has no command.
     pub(crate) at: Instant,
     pub(super) entries: Vec<Entry>,
-    /// The checksum of all rows after the last entry. It is known only if that was the newest one.
+    /// The checksum of all rows after the last entry was applied. `None` unless that was the newest applied entry.
     pub(super) checksum: Option<Checksum>,
 }
 
-/// What the log has after an index.
+/// The result of reading the applied entries after an index.
 pub(crate) enum NextChanges {
     Nothing,
     Batch(Changes),
-    /// The next entry was purged, or came within a snapshot.
+    /// The next entry is not in the log: it was purged, or arrived as part of a snapshot.
     Gap,
 }
 
@@ -41,7 +43,7 @@ impl Changes {
         self.after + self.entries.len() as u64
     }
 
-    /// The frames that were delivered, including repeated and refused ones.
+    /// Returns all frames in the batch's commands, including duplicates and frames that were refused.
     pub(crate) fn into_frames(self) -> impl Iterator<Item = bytes::Bytes> {
         self.entries.into_iter().flat_map(|entry| match entry.payload {
             EntryPayload::Normal(state::Stamped {
@@ -52,14 +54,14 @@ impl Changes {
         })
     }
 
-    /// Whether the coordinator had applied nothing further when the batch was read.
+    /// Returns whether the batch ended at the last applied entry when it was read.
     pub(crate) fn is_newest(&self) -> bool {
         self.checksum.is_some()
     }
 }
 
 impl Centre {
-    /// Reads the next applied entries. Blocks.
+    /// Reads the next batch of applied entries after the index `after`. Blocks.
     pub(crate) fn changes_after(&self, after: u64) -> Result<NextChanges> {
         let (applied, checksum) = self.inner.machine.position()?;
         if applied <= after {
@@ -89,14 +91,14 @@ impl Centre {
         }))
     }
 
-    /// Asks that the entries after this index stay in the log. `None` releases them.
+    /// Requests that the entries after `index` are not purged from the log. `None` withdraws the request.
     pub(crate) fn hold_log_after(&self, index: Option<u64>) {
         self.inner
             .backed_up
             .store(index.unwrap_or(u64::MAX), Ordering::Relaxed);
     }
 
-    /// The last index that may be purged as far as the backup is concerned.
+    /// Returns the highest index that the backup allows to be purged, or `u64::MAX` for no limit.
     pub(super) fn backup_allows_purge_to(&self, purged: u64) -> u64 {
         let backed_up = self.inner.backed_up.load(Ordering::Relaxed);
         if backed_up == u64::MAX {

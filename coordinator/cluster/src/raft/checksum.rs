@@ -1,5 +1,6 @@
-//! A checksum over all rows of the state, kept with "last applied" and checked at every start: sled can open a damaged file
-//! with rows missing and say nothing. Order plays no part, so a change costs only the rows it touches.
+//! A checksum over all rows of the state. It is stored with the last applied index and verified at every startup,
+//! because sled can silently open a damaged file with rows missing. It is independent of row order, so an update costs
+//! only as much as the rows that change.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +12,6 @@ pub(super) struct Checksum {
 }
 
 impl Checksum {
-    /// Of these rows.
     pub(super) fn of(rows: &[(Vec<u8>, Vec<u8>)]) -> Self {
         let mut checksum = Self::default();
         for (key, value) in rows {
@@ -20,13 +20,12 @@ impl Checksum {
         checksum
     }
 
-    /// A row more.
     pub(super) fn add(&mut self, key: &[u8], value: &[u8]) {
         self.rows = self.rows.wrapping_add(1);
         self.sum = self.sum.wrapping_add(weight(key, value));
     }
 
-    /// A row less, with the value that it had.
+    /// Removes a row. `value` must be the value that the row was added with.
     pub(super) fn remove(&mut self, key: &[u8], value: &[u8]) {
         self.rows = self.rows.wrapping_sub(1);
         self.sum = self.sum.wrapping_sub(weight(key, value));

@@ -9,10 +9,10 @@ use std::{
 
 use super::types::Entry;
 
-/// Bytes of entries that are kept: what a follower may lag behind without costing the disk.
+/// The cache's capacity, which is how far a follower may lag without causing disk reads.
 const BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// An unbroken end of the log.
+/// A contiguous suffix of the log, with each entry's encoded length.
 #[derive(Debug, Default)]
 pub(super) struct EntryCache {
     entries: BTreeMap<u64, (Entry, usize)>,
@@ -20,7 +20,7 @@ pub(super) struct EntryCache {
 }
 
 impl EntryCache {
-    /// Entries were written behind what is kept, each with its encoded length.
+    /// Caches newly appended entries, given with their encoded lengths, and evicts the oldest beyond [`BYTES_MAX`].
     pub(super) fn put(&mut self, entries: Vec<Entry>, lengths: Vec<usize>) {
         for (entry, length) in entries.into_iter().zip(lengths) {
             let index = entry.log_id.index;
@@ -42,20 +42,21 @@ impl EntryCache {
         }
     }
 
-    /// The entries from this one on are void.
+    /// Removes the entries from index `from` onwards.
     pub(super) fn truncate(&mut self, from: u64) {
         let void = self.entries.split_off(&from);
         self.bytes -= void.values().map(|(_, length)| length).sum::<usize>();
     }
 
-    /// The entries up to this one are gone from the files too.
+    /// Removes the entries up to and including index `upto`.
     pub(super) fn purge(&mut self, upto: u64) {
         let kept = self.entries.split_off(&upto.saturating_add(1));
         let gone = std::mem::replace(&mut self.entries, kept);
         self.bytes -= gone.values().map(|(_, length)| length).sum::<usize>();
     }
 
-    /// The entries of a range, up to `bytes_max` but one at least; `None` when some of them may be in the files only.
+    /// Returns the entries in `range`, up to `bytes_max` but at least one. Returns `None` if the range starts before
+    /// the cached entries.
     pub(super) fn get(&self, range: &impl RangeBounds<u64>, bytes_max: usize) -> Option<Vec<Entry>> {
         let start = match range.start_bound() {
             Bound::Included(start) => *start,

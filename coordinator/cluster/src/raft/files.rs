@@ -1,5 +1,5 @@
-//! Somebody deletes the files of the running coordinator: "the disk is full, delete the old ones". What was in them can be read until
-//! this process ends. So the coordinator ends its work, writes them anew and starts again on them.
+//! Recovers when somebody deletes a running coordinator's files, typically to free disk space. The open files stay
+//! readable until the process ends. So the coordinator stops its tasks, rewrites the files, and starts again from them.
 
 use std::{collections::BTreeSet, io};
 
@@ -18,12 +18,13 @@ pub struct RaftFiles {
 }
 
 impl RaftFiles {
-    /// Whether any of them has no name any more.
+    /// Returns whether any of the files has been unlinked.
     pub(super) fn are_deleted(&self) -> bool {
         self.log.is_deleted() || self.state_disk.is_deleted()
     }
 
-    /// Writes anew what was deleted; says whether anything was. Called when all tasks have ended. Blocks on the disk.
+    /// Rewrites the deleted files, and returns whether there were any. Call it after all tasks have ended. Blocks on
+    /// the disk.
     pub fn put_back(&self, now: Instant) -> io::Result<bool> {
         let (log, state) = (self.log.is_deleted(), self.state_disk.is_deleted());
         if log {

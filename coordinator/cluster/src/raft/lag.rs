@@ -13,13 +13,14 @@ use tokio::time::Instant;
 use super::{centre::Centre, lag_history::LagHistory};
 
 impl Centre {
-    /// For each coordinator that is heard, this one too: how long it has lacked an entry that another has applied. The peer heartbeat makes
-    /// it seem up to two seconds longer.
+    /// Returns, for this coordinator and each peer that it hears from, how long it has lacked an entry that another has
+    /// applied. The peer heartbeat's delay can add up to two seconds.
     pub fn lags(&self) -> BTreeMap<CoordinatorId, Duration> {
         self.lag_history().lags()
     }
 
-    /// Waits until this coordinator has applied all that any other had a moment ago, or nothing has come from the leader for `silence`.
+    /// Waits until this coordinator has applied everything that its peers last reported as applied, or until nothing
+    /// has arrived from the leader for `silence`.
     pub async fn catch_up(&self, silence: Duration) {
         let furthest = self.applied_by_members().into_values().max().unwrap_or(0);
         let mut applied = self.applied();

@@ -1,24 +1,25 @@
-//! When the centre reached which entry, and so how long a coordinator has been behind. Pure; `lag` feeds it.
+//! Records when the cluster reached each index, to compute how long a coordinator has been behind. It does no I/O:
+//! `lag` supplies the observations.
 
 use std::{collections::BTreeMap, time::Duration};
 
 use protocol::ids::CoordinatorId;
 use tokio::time::Instant;
 
-/// Samples that are kept. Beyond that every second one goes, which makes a long lag seem shorter.
+/// The maximum number of samples. Beyond it, every second sample is dropped, which makes a long lag seem shorter.
 const SAMPLES_MAX: usize = 1024;
 
-/// What was observed so far.
 #[derive(Debug, Default)]
 pub(super) struct LagHistory {
-    /// When the furthest coordinator was first seen at an entry; both ascend.
+    /// When the most advanced coordinator was first seen at each index. Both times and indices ascend.
     samples: Vec<(Instant, u64)>,
-    /// Since when each is heard without a break, and its lag. One that was off does not lag for the time that it was off.
+    /// For each coordinator: since when it has been observed without a break, and its lag. Time for which it was down
+    /// does not count as lag.
     observed: BTreeMap<CoordinatorId, (Instant, Duration)>,
 }
 
 impl LagHistory {
-    /// Takes the last applied entry of each coordinator that is heard now.
+    /// Records the applied index of each coordinator that is currently heard from.
     pub(super) fn observe(&mut self, now: Instant, applied: BTreeMap<CoordinatorId, u64>) {
         let furthest = applied.values().copied().max().unwrap_or(0);
         if self.samples.last().is_none_or(|(_, entry)| *entry < furthest) {
@@ -45,7 +46,8 @@ impl LagHistory {
 mod tests {
     use super::*;
 
-    /// The lag of the second of two coordinators after so many seconds, in which `applied` says how far each is.
+    /// Returns the lag, in seconds, of the second of two coordinators after `seconds`. `applied` gives both applied
+    /// indices at each second.
     fn lag_after(seconds: u64, applied: impl Fn(u64) -> (u64, Option<u64>)) -> Option<u64> {
         let (mut history, began) = (LagHistory::default(), Instant::now());
         for second in 0..=seconds {

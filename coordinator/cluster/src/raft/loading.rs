@@ -17,7 +17,8 @@ use super::{
 /// The longest pause between two eviction runs. It is long because what was just read is often read again.
 const EVICTION_INTERVAL_MAX: Duration = Duration::from_mins(10);
 
-/// A walk over the rosters of all years exceeds the bound of a table only by what it loads in this time.
+/// How often cached table pages are evicted. A scan of all years' rosters exceeds a table's bound only by what it loads
+/// in this time.
 const PAGE_TICK: Duration = Duration::from_secs(1);
 
 impl Centre {
@@ -33,7 +34,8 @@ impl Centre {
         self.inner.machine.load(sitting)
     }
 
-    /// The attempts that count for results: a closed sitting's answer sheets, or else as [`Self::load`].
+    /// Loads the attempts that count for results: the answer sheets of a closed sitting, and otherwise the same as
+    /// [`Self::load`].
     pub async fn load_counted(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
         let centre = self.clone();
         let loading = daemon::blocking::spawn(move || centre.load_counted_blocking(sitting));
@@ -45,7 +47,8 @@ impl Centre {
         self.inner.machine.load_counted(sitting)
     }
 
-    /// Shows the frames of a log after one sequence and up to another, which must be held. Blocks.
+    /// Calls `visit` for each frame of `log` after `range.0` and up to `range.1`. The centre must have that whole
+    /// range. Blocks.
     pub fn visit_frames(
         &self,
         log: LogId,
@@ -60,19 +63,19 @@ impl Centre {
         self.inner.machine.load_scores(sitting)
     }
 
-    /// Whether a log is held up to this mark and no frame of it ends as the mark says.
+    /// Returns whether the centre has `log` up to the watermark `said`, but none of its frames ends at that watermark.
     pub fn contradicts(&self, log: LogId, said: Watermark) -> Result<bool, StateDiskError> {
         self.inner.machine.contradicts(log, said)
     }
 
-    /// Evicts now what is over and nobody reads. Blocks.
+    /// Evicts the sittings that are over and not pinned by a reader. Blocks.
     pub fn evict_unused(&self) {
         if let Err(error) = self.inner.machine.evict_unused() {
             tracing::warn!(%error, "exams that are over could not be evicted");
         }
     }
 
-    /// Evicts what is over and unused, until the coordinator stops.
+    /// Runs all eviction loops, for sittings and for table pages, until the coordinator stops.
     pub(super) async fn evict_periodically(self) {
         let after_ms = u64::try_from(self.inner.settings.rest_after_ms).unwrap_or_default();
         let idle = Duration::from_millis(after_ms).clamp(PAGE_TICK, EVICTION_INTERVAL_MAX);
@@ -87,9 +90,11 @@ impl Centre {
         );
     }
 
-    /// A closed exam's attempts are most of the memory, and its sheets have taken their place.
+    /// Evicts an exam's attempts soon after it is closed. They take most of the memory, and its answer sheets have
+    /// replaced them.
     async fn evict_when_closed(&self) {
-        // A preview may still pin the sitting. One that shares its logs with an open sitting waits for the periodic eviction.
+        // Retry, because a preview may still pin the sitting. A sitting that shares its logs with an open sitting is
+        // left to the periodic eviction.
         const TRIES: u32 = 60;
         let (mut seen, mut tries_left) = (0, 0);
         loop {

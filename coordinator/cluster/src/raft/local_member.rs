@@ -13,13 +13,13 @@ use super::{
 /// The sources of this coordinator's [`Heartbeat`].
 #[derive(Debug)]
 pub(super) struct LocalMember {
-    /// A random number for this life, from the start to the end.
+    /// A random number that identifies this run of the coordinator, from startup to shutdown.
     pub(super) life: u64,
     pub(super) link_address: String,
     pub(super) disk: Disk,
-    /// What was applied when it started: Raft's own metrics come a moment later.
+    /// The last applied entry at startup, for use until Raft's own metrics arrive a moment later.
     pub(super) applied_before: Option<EntryId>,
-    /// Set as soon as Raft runs; before that nothing can be said.
+    /// Raft's metrics, set as soon as Raft runs. Until then there is no heartbeat.
     pub(super) metrics: OnceLock<watch::Receiver<Metrics>>,
 }
 

@@ -1,12 +1,13 @@
-//! The Raft log as openraft wants it, over [`Wal`]. Writes run on threads that may block and are answered only when
-//! they are on the disk; openraft itself hands over one write at a time.
+//! Implements openraft's log storage on top of [`Wal`]. Writes run on blocking threads, and are acknowledged only once
+//! they are on the disk. openraft issues one write at a time.
 //!
-//! Purging waits until the state has on its disk what is purged: openraft 0.9 purges as soon as it has *told* the state
-//! machine to install a snapshot, and a crash in between would leave neither the entries nor the state.
+//! A purge waits until the state machine has the purged entries on its disk. openraft 0.9 purges as soon as it has
+//! *asked* the state machine to install a snapshot, and a crash in between would leave neither the entries nor the
+//! state.
 //!
-//! **Nobody leads after a start without an election.** openraft takes up its lead where it finds its own committed vote; but
-//! these files may be an older copy, and positions of the log would be used a second time. So that vote is given back as one
-//! that was never committed.
+//! **After a restart, a coordinator leads only by a new election.** openraft resumes leadership if it finds its own
+//! committed vote. But the files may be an older copy, and log indices would then be reused. So a coordinator's vote
+//! for itself is read back as uncommitted.
 
 use std::{
     fmt::Debug,
@@ -32,7 +33,7 @@ use super::{
     wal::{READ_BYTES_MAX, Wal, WalError},
 };
 
-/// Nothing is begun with less room on the disk: more than openraft hands over at once.
+/// The free disk space that a write waits for. It is more than openraft writes at once.
 const ROOM_BYTES: u64 = 24 << 20;
 
 /// The Raft log. Clones share it.
@@ -46,7 +47,7 @@ pub(super) struct LogStore {
 }
 
 impl LogStore {
-    /// Opens or begins the log in a directory. Blocks.
+    /// Opens or creates the log in `dir`. Blocks.
     pub(super) fn open(own: CoordinatorId, dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
         Ok(Self {
             own,
@@ -57,7 +58,8 @@ impl LogStore {
         })
     }
 
-    /// The same log, which purges nothing that the state does not have on its disk; `failed` says that it never will.
+    /// Makes each purge wait until `applied` has reached the purged index. Cancelling `failed` signals that it never
+    /// will, and fails the purge.
     pub(super) fn purging_after(self, applied: watch::Receiver<u64>, failed: CancellationToken) -> Self {
         Self {
             applied: Some((applied, failed)),
@@ -65,7 +67,7 @@ impl LogStore {
         }
     }
 
-    /// The same log, which waits for room on this disk before it writes: a write that fails would end it.
+    /// Makes each write wait for free space on `disk`, because a failed write would leave the log unusable.
     pub(super) fn waiting_for(self, disk: Disk) -> Self {
         Self {
             disk: Some(disk),
@@ -73,23 +75,23 @@ impl LogStore {
         }
     }
 
-    /// Whether somebody deleted its files.
+    /// Returns whether somebody has deleted the log's files.
     pub(super) fn is_deleted(&self) -> bool {
         self.lock().is_deleted()
     }
 
-    /// Writes deleted files anew. Nothing more is written here: open it again.
+    /// Rewrites deleted files. The log must be reopened before it can be written again.
     pub(super) fn put_back(&self) -> io::Result<()> {
         self.lock().put_back()
     }
 
-    /// Whether nothing was ever voted or written here.
+    /// Returns whether no vote and no entry was ever stored.
     pub(super) fn is_empty(&self) -> bool {
         self.lock().is_empty()
     }
 
-    /// Makes sure that the vote is not older than an applied entry, as it is after the log was deleted. A coordinator that is alone would
-    /// otherwise lead in an earlier term, and never commit. Blocks.
+    /// Raises the stored vote to the term of the `applied` entry if it is older, as it is after the log was deleted. A
+    /// single coordinator would otherwise lead in an earlier term, and never commit. Blocks.
     pub(super) fn raise_vote_to(&self, applied: EntryId) -> Result<(), WalError> {
         let mut wal = self.lock();
         if wal.vote().is_none_or(|vote| vote.leader_id < applied.leader_id) {
@@ -101,7 +103,7 @@ impl LogStore {
         Ok(())
     }
 
-    /// The last entry that was purged: the state must have applied at least this.
+    /// Returns the last purged entry. The state machine must have applied at least this far.
     pub(super) fn purged(&self) -> Option<EntryId> {
         self.lock().purged()
     }
@@ -110,7 +112,7 @@ impl LogStore {
         self.lock().bytes()
     }
 
-    /// Reads entries from their files, without holding the log meanwhile.
+    /// Reads entries from the segment files. The log is locked only to locate them, not during the read.
     pub(super) fn read_blocking(
         &self,
         range: impl RangeBounds<u64>,
@@ -128,7 +130,7 @@ impl LogStore {
         self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Writes on a thread that may block.
+    /// Runs `write` on a blocking thread, once the disk has room.
     async fn write<T: Send + 'static>(
         &self,
         write: impl FnOnce(&mut Wal) -> Result<T, WalError> + Send + 'static,
@@ -154,7 +156,7 @@ impl LogStore {
             return Ok(entries);
         }
         let store = self.clone();
-        // A write may hold the log for as long as the disk takes.
+        // Use a blocking thread, because a write may hold the log's lock for as long as the disk takes.
         let reading = daemon::blocking::spawn(move || store.read_blocking(range, bytes_max));
         let read = reading
             .await
@@ -207,7 +209,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn save_committed(&mut self, committed: Option<EntryId>) -> Result<(), StorageError> {
-        // A few bytes into the page cache: not worth another thread.
+        // This only writes a few bytes to the page cache, so it needs no blocking thread.
         let saved = self.lock().note_committed(committed);
         saved.map_err(|error| StorageIoError::write_logs(AnyError::new(&error)).into())
     }
@@ -225,7 +227,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         let cache = Arc::clone(&self.cache);
         let append = move |wal: &mut Wal| {
             let lengths = wal.append(&entries)?;
-            // Readers find them from here on: as the files have them, and never before.
+            // Cache the entries only after they are written, so that readers never see entries that the files lack.
             cache
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
@@ -253,7 +255,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
 
     async fn purge(&mut self, upto: EntryId) -> Result<(), StorageError> {
         if let Some((applied, failed)) = &mut self.applied {
-            // Whoever waits here keeps Raft from hearing of the failure.
+            // Stop waiting if the state machine fails, because Raft cannot notice that failure while it is blocked
+            // here.
             let applied = failed.run_until_cancelled(applied.wait_for(|at| *at >= upto.index));
             if applied.await.is_none_or(|applied| applied.is_err()) {
                 let why = AnyError::error("the state takes nothing more, so nothing more is purged");
@@ -289,7 +292,7 @@ mod tests {
         applied.send_replace(5);
         store.purge(upto).await.unwrap();
         assert_eq!(store.purged(), Some(upto));
-        // A snapshot that could not be installed: its entries stay, and Raft hears of it.
+        // If a snapshot cannot be installed, its entries are kept and Raft gets an error.
         failed.cancel();
         let next = EntryId::new(CommittedLeaderId::new(1, 1), 9);
         assert!(store.purge(next).await.is_err());

@@ -1,6 +1,6 @@
-//! Who votes: making a registered coordinator a learner and then a voter, taking one out, and a newcomer's own asking
-//! to be admitted. A wiped voter of an earlier version is never let back under its old id: it may have forgotten votes and
-//! entries that were counted, and does not ask for them as [`super::rollback_guard`] does.
+//! Changes Raft's membership: adds a registered coordinator as a learner and then as a voter, removes one, and lets a
+//! newcomer request its own admission. A wiped voter of an earlier version is never readmitted under its old id. It may
+//! have forgotten votes and entries that were counted, and it lacks the protection of [`super::rollback_guard`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -23,15 +23,16 @@ use super::{
     types::EntryId,
 };
 
-/// How long a change of the members may take while no entries and no snapshot are on their way.
+/// A membership change times out after this long without progress in sending entries or a snapshot.
 const CHANGE_SILENCE: Duration = Duration::from_secs(30);
 
-/// How long one waits for the answer to being admitted. The leader goes on after that, and is asked again.
+/// The timeout for an admission request. After it, the leader carries on with the change, and the newcomer asks again.
 const ADMIT_WITHIN: Duration = Duration::from_secs(620);
 
 impl Centre {
-    /// Changes the members as leader; one change at a time. It goes on to its end when the asker goes away: a change
-    /// that stops half-way leaves the centre needing the majorities of both the old and the new voters.
+    /// Performs a membership change as the leader, one at a time. The change runs to completion even if the caller goes
+    /// away, because stopping halfway would leave the cluster in joint consensus, which needs a majority of both the
+    /// old and the new voters.
     pub(super) async fn change_here(&self, change: Change) -> PeerResponse {
         let Ok(one) = self.inner.changing.clone().try_lock_owned() else {
             return PeerResponse::Failed("another change of the members is under way; try again".to_owned());
@@ -45,7 +46,7 @@ impl Centre {
                 changed = centre.carry_out(change) => changed,
             };
             drop(one);
-            // Nobody may be waiting any more.
+            // The caller may have stopped waiting.
             let _ = done.send(changed);
         });
         answer
@@ -70,7 +71,8 @@ impl Centre {
         }
     }
 
-    /// As leader: makes the members what the registry and they themselves say, one change at a time. Nothing to do most of the time.
+    /// On the leader, starts the next change needed to make the membership match the registry and the members' reported
+    /// addresses. Usually none is needed.
     pub(super) fn tidy_members(&self) {
         if !self.is_leader() || self.inner.changing.try_lock().is_err() {
             return;
@@ -84,7 +86,8 @@ impl Centre {
         }
     }
 
-    /// What a leader that died began and did not end; who was removed; who is reached elsewhere than the members have it.
+    /// Returns the next membership change needed: finishing one that a failed leader began, removing a coordinator that
+    /// the registry has removed, or updating a changed address.
     fn due_change(&self) -> Option<Change> {
         if self.is_changing() {
             return Some(Change::Finish);
@@ -105,7 +108,7 @@ impl Centre {
         })
     }
 
-    /// Whether the registry says that a coordinator left.
+    /// Returns whether the registry marks the coordinator as removed.
     pub fn was_removed(&self, id: CoordinatorId) -> bool {
         self.read(|state| {
             let mut coordinators = state.coordinators();
@@ -113,20 +116,20 @@ impl Centre {
         })
     }
 
-    /// Waits until a coordinator that was removed votes no more, as far as it is known here. `false` where that takes too long.
+    /// Waits until a removed coordinator is no longer a voter in the local membership. Returns `false` on timeout.
     pub async fn is_out(&self, id: CoordinatorId) -> bool {
         let mut metrics = self.inner.raft.metrics();
         let own = self.id();
         let out = metrics.wait_for(|metrics| {
             let membership = metrics.membership_config.membership();
             let votes = membership.voter_ids().any(|voter| voter == id.0);
-            // One that leaves hears of the change's first half alone.
+            // The coordinator that is removed only ever receives the joint configuration.
             !votes || (id == own && membership.get_joint_config().len() > 1)
         });
         timeout(CHANGE_SILENCE, out).await.is_ok_and(|out| out.is_ok())
     }
 
-    /// Whether the members are between an old and a new set of voters.
+    /// Returns whether the cluster is in joint consensus.
     fn is_changing(&self) -> bool {
         let metrics = self.inner.raft.metrics().borrow().clone();
         metrics.membership_config.membership().get_joint_config().len() > 1
@@ -135,7 +138,7 @@ impl Centre {
     async fn finish_here(&self) -> Result<(), String> {
         if self.is_changing() {
             let nothing_more = ChangeMembers::AddVoterIds(BTreeSet::new());
-            // Who votes no more is no member any more, whoever began it.
+            // Pass `retain = false`, so that former voters leave the membership whatever the original change asked for.
             let ended = self.inner.raft.change_membership(nothing_more, false).await;
             ended.map_err(|error| error.to_string())?;
         }
@@ -156,13 +159,13 @@ impl Centre {
         Ok(())
     }
 
-    /// Waits until a learner has this entry. openraft's own wait ends while thousands are missing, and each change of the members
-    /// starts a snapshot that is in flight anew.
+    /// Waits until a learner has replicated `entry`. openraft's own wait returns while thousands of entries are still
+    /// missing, and each membership change restarts a snapshot transfer that is in flight.
     async fn wait_for_learner(&self, id: CoordinatorId, entry: EntryId) -> Result<(), String> {
         let mut metrics = self.inner.raft.metrics();
         let ended = metrics.wait_for(|metrics| match &metrics.replication {
             Some(matched) => matched.get(&id.0).copied().flatten() >= Some(entry),
-            // It leads no more, which the next step finds out.
+            // This coordinator is no longer the leader, so the next step will fail.
             None => true,
         });
         ended.await.map(drop).map_err(|error| error.to_string())
@@ -205,7 +208,7 @@ impl Centre {
         metrics.membership_config.membership().voter_ids().collect()
     }
 
-    /// A coordinator asks to be admitted; its id is from its certificate.
+    /// Handles a coordinator's request to become a voter. `id` comes from its certificate.
     pub(super) async fn admit(
         &self,
         id: CoordinatorId,
@@ -228,7 +231,8 @@ impl Centre {
         self.change_here(Change::Add { id, link_address }).await
     }
 
-    /// Asks the others until this coordinator votes. Ends then; the daemon runs it as a brief task.
+    /// Requests admission from the `seeds` until this coordinator is a voter, and then returns. The daemon runs it as a
+    /// brief task.
     pub(super) async fn ask_for_admission(self, link_address: String, seeds: Vec<(CoordinatorId, String)>) {
         let mut backoff = Backoff::new(
             Duration::from_millis(100),
@@ -254,7 +258,7 @@ impl Centre {
             };
             match self.inner.peers.ask(id, &address, &ask, ADMIT_WITHIN).await {
                 Ok(PeerResponse::Done) => {
-                    // The membership entry is on its way to us.
+                    // The membership entry has yet to be replicated to this coordinator.
                     self.wait_for_vote().await;
                     backoff.reset();
                 }
@@ -280,17 +284,18 @@ impl Centre {
                 .voter_ids()
                 .any(|id| id == self.id().0)
         });
-        // Not in time: the caller asks again.
+        // On timeout, the caller requests admission again.
         let _ = timeout(Duration::from_secs(10), voter).await;
     }
 
-    /// Whether this coordinator votes, by the membership it knows.
+    /// Returns whether this coordinator is a voter in its local membership.
     pub fn is_voter(&self) -> bool {
         self.voters().contains(&self.id().0)
     }
 }
 
-/// Whether a coordinator is known and was not removed: it stands in the directory, or has used its join token.
+/// Returns whether a coordinator may become a voter: it is in the registry or has used its join token, and it was not
+/// removed.
 fn may_vote(state: &State, id: CoordinatorId) -> bool {
     let known = state.coordinators().find(|(known, _)| *known == id);
     let joined = state

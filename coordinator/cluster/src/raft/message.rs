@@ -1,5 +1,6 @@
-//! What coordinators say to each other: one stream of the link for each question. The asker's first message is an
-//! [`PeerRequest`]; the answer is one [`PeerResponse`], except where the variant says more. The number behind a variant stands for it on the wire.
+//! The RPC messages between coordinators. Each request has its own stream, on which the caller sends a [`PeerRequest`]
+//! and receives one [`PeerResponse`], unless the variant says otherwise. Each variant's discriminant is its tag on the
+//! wire.
 
 use bytes::Bytes;
 use numbered::numbered;
@@ -15,174 +16,157 @@ use crate::{
     sessions::{NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
-/// Bytes of a snapshot that are taken in one message.
+/// The maximum size of a snapshot chunk that is accepted.
 pub(super) const SNAPSHOT_CHUNK_BYTES_MAX: usize = 512 * 1024;
 
-/// Bytes of a snapshot that are sent in one message. A receiver of link version 7 or older waits 10 s for each.
+/// The size of the snapshot chunks that are sent. A receiver of link version 7 or older times out after 10 s on each
+/// chunk.
 pub(super) const SNAPSHOT_CHUNK_BYTES: usize = 16 * 1024;
 
-/// Bytes of frames that are asked for at once.
+/// The approximate maximum size of the frames in one response.
 pub(super) const FRAMES_BYTES: usize = 512 * 1024;
 
-/// The version of the protocol between members since which [`PeerRequest::Here`] is the first question on each link, and
-/// [`PeerRequest::ReadFrom`] is understood.
+/// The first protocol version in which [`PeerRequest::Here`] is the first request on each link, and
+/// [`PeerRequest::ReadFrom`] is supported.
 pub(super) const PEER_HEARTBEAT_SINCE: u16 = 4;
 
-/// The version of the protocol between members since which a coordinator knows [`state::Command::FinishUpgrade`] and what it allows.
+/// The first protocol version whose coordinators support [`state::Command::FinishUpgrade`] and the commands that it
+/// enables.
 pub(super) const LEVELS_SINCE: u16 = 5;
 
-/// The version since which a coordinator knows all commands of [`state::LEVEL`]. A new level needs a new version.
+/// The first protocol version whose coordinators support all commands of [`state::LEVEL`]. A new level needs a new
+/// version.
 pub(super) const LEVEL_KNOWN_SINCE: u16 = 15;
 const _: () = assert!(state::LEVEL == 11, "say since which version this level is known");
 
-/// The version since which coordinators exchange storage reports and evidence.
+/// The first protocol version in which coordinators exchange storage reports and evidence.
 pub(super) const STORAGE_SINCE: u16 = 15;
 
-/// What a coordinator says about the files that it keeps outside Raft.
+/// A coordinator's report on the files that it keeps outside Raft.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct StorageReport {
-    /// Its continuous backup, if a folder is named.
+    /// The status of its continuous backup, if a folder is configured.
     pub backup: Option<ops_api::machines::backups::BackupStatus>,
-    /// Says which evidence it lacks, and why.
+    /// A description of the evidence files that it lacks, and why.
     pub missing_evidence: Option<String>,
-    /// If archive files are damaged, this names some of the sittings that they hold.
+    /// If archive files are damaged, the numbers of some of the affected sittings.
     pub damaged_archive: Option<Vec<u32>>,
 }
 
-/// Entries for a follower; without any, a heartbeat.
+/// Raft's `AppendEntries` request. Without entries, it is Raft's heartbeat.
 pub(super) type Append = AppendEntriesRequest<TypeConfig>;
 
 /// What a coordinator reports about itself to each peer, every second or two.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Heartbeat {
-    /// A random number that each start makes anew.
+    /// A random number that identifies this run of the coordinator. It changes at each restart.
     pub(super) life: u64,
-    /// Where the others reach it.
     pub(super) link_address: String,
-    /// The last entry that it has applied and on its disk.
+    /// The last entry that it has applied and stored on its disk.
     pub(super) applied: Option<EntryId>,
-    /// Its latest vote.
     pub(super) vote: Vote,
-    /// How its disk is.
+    /// The free space on its disk.
     pub(super) space: Option<Space>,
 }
 
-/// The answer to a [`Heartbeat`]: the receiver's own, and what it knows against the sender.
+/// The reply to a [`Heartbeat`]: the receiver's own heartbeat, and any sign that the sender's disk was rolled back or
+/// cloned.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct HeartbeatReply {
-    /// How the asked one is.
+    /// The receiver's own heartbeat.
     pub(super) own: Heartbeat,
-    /// How far the asker was once, where that is further than it is now.
+    /// The last entry that the sender applied in an earlier run, if that is further than it reports now.
     pub(super) had: Option<EntryId>,
-    /// Where another runs under the asker's name, which is listened to instead.
+    /// The address of another running process with the sender's id. If set, the receiver accepts that process and
+    /// ignores the sender.
     pub(super) elsewhere: Option<String>,
-    /// Where a copy of the asker runs, which nobody listens to.
+    /// The address of a running clone of the sender, which the receiver ignores.
     pub(super) copy: Option<String>,
 }
 
-/// What one coordinator asks of another; each request has a stream of its own.
+/// A request from one coordinator to another. Each request has its own stream.
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PeerRequest {
-    /// Raft: stand for election.
+    /// Raft's `RequestVote`.
     Vote(VoteRequest<u64>) = 0,
-    /// Raft: append entries, or the heartbeat.
+    /// Raft's `AppendEntries`, which also serves as its heartbeat.
     Append(Append) = 1,
-    /// Raft: take over a snapshot. So many bytes of it follow as raw messages; any number of [`PeerResponse::Working`] come
-    /// before the answer.
+    /// Raft's `InstallSnapshot`. The snapshot's bytes follow as raw messages. Any number of [`PeerResponse::Working`]
+    /// may precede the answer.
     Snapshot(SnapshotOffer) = 2,
-    /// Propose a command, as leader, for this person or part.
+    /// Asks the leader to propose a command.
     Propose {
-        /// The account or the part of the coordinator that the audit log names for it.
+        /// The account or component that the audit log names as the proposer.
         by: String,
-        /// The command to append to the Raft log.
         command: Command,
     } = 3,
-    /// The frames of a log that the asked coordinator's state holds.
-    Frames {
-        /// The log whose frames are wanted.
-        log: LogId,
-        /// The first sequence that is wanted.
-        from: Sequence,
-    } = 4,
-    /// The sessions of the nodes that are linked to the asked coordinator.
+    /// Requests the frames of a node's log from the receiver's state.
+    Frames { log: LogId, from: Sequence } = 4,
+    /// Requests the sessions of the nodes that are connected to the receiver.
     Sessions = 5,
-    /// As leader: make the asker, a registered coordinator, a voter.
+    /// Asks the leader to make the sender, a registered coordinator, a voter.
     Admit {
-        /// Where the others reach it.
         link_address: String,
-        /// Whether its log is empty: a voter whose log is empty was wiped. Since [`PEER_HEARTBEAT_SINCE`] such a one asks the
-        /// others what it had, and says `false`.
+        /// Whether the sender's log is empty, which for an existing voter means that it was wiped. Since
+        /// [`PEER_HEARTBEAT_SINCE`] this is always `false`, because a wiped voter learns from its peers how far it was.
         log_is_empty: bool,
     } = 6,
-    /// As leader: change who votes.
+    /// Asks the leader to change the membership.
     Change(Change) = 7,
-    /// What the asked coordinator's clocks show.
+    /// Requests a reading of the receiver's clocks.
     Clock = 8,
-    /// Propose commands in this order, as leader, each of which may be repeated.
+    /// Asks the leader to propose several idempotent commands in order.
     ProposeAll {
-        /// The account or the part of the coordinator that the audit log names for it.
+        /// The account or component that the audit log names as the proposer.
         by: String,
-        /// What; as many as fit a message.
+        /// The commands, which must fit into one message together.
         commands: Vec<Command>,
     } = 9,
-    /// Why nodes that are linked to the asked coordinator are not ready. Since protocol version
-    /// [`protocol::wire::centre::GATES_SINCE`].
+    /// Requests the reasons why the receiver's nodes are not ready. Since [`protocol::wire::centre::GATES_SINCE`].
     NotReady = 10,
-    /// The asker shows itself: first on each link, then every second or two. Since [`PEER_HEARTBEAT_SINCE`].
+    /// The peer heartbeat, which is sent first on each link and then every second or two. Since
+    /// [`PEER_HEARTBEAT_SINCE`].
     Here(Heartbeat) = 11,
-    /// As leader: which entry must be applied before something is read that is to be up to date. Since
+    /// Asks the leader for the read index, which must be applied before a linearisable read. Since
     /// [`PEER_HEARTBEAT_SINCE`].
     ReadFrom = 12,
-    /// Where the coordinators are that speak to the asked one. Since [`LEVELS_SINCE`].
+    /// Requests the addresses of the coordinators that recently sent the receiver a heartbeat. Since [`LEVELS_SINCE`].
     Places = 13,
-    /// What nodes last said of their health. Since [`protocol::wire::centre::HEALTH_SINCE`].
+    /// Requests the nodes' latest health reports. Since [`protocol::wire::centre::HEALTH_SINCE`].
     Health = 14,
-    /// What nodes last said of how they are prepared. Since [`protocol::feed::EXAMS_SINCE`].
+    /// Requests the nodes' latest preparation reports. Since [`protocol::feed::EXAMS_SINCE`].
     Preparations = 15,
-    /// What the nodes' doctors last found. Since [`protocol::wire::checkup::CHECKUP_SINCE`].
+    /// Requests the results of the nodes' latest checkups. Since [`protocol::wire::checkup::CHECKUP_SINCE`].
     Checkups = 16,
-    /// Asks how the coordinator's backup and files are. Since [`STORAGE_SINCE`].
+    /// Requests the receiver's [`StorageReport`]. Since [`STORAGE_SINCE`].
     Storage = 17,
-    /// Asks for a part of an encrypted file of evidence, from this offset on. Since [`STORAGE_SINCE`].
+    /// Requests part of an encrypted evidence file, starting at this byte offset. Since [`STORAGE_SINCE`].
     Evidence(crate::evidence_files::EvidenceId, u32) = 18,
 }
 
-/// A change of the members, asked of the leader.
+/// A membership change that the leader is asked to make.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Change {
-    /// Bring it up to date, then let it vote.
-    Add {
-        /// The coordinator that is to become a voter.
-        id: CoordinatorId,
-        /// Where the others reach it.
-        link_address: String,
-    } = 0,
-    /// It votes no more and gets no entries.
-    Remove {
-        /// The coordinator that leaves the membership.
-        id: CoordinatorId,
-    } = 1,
-    /// End a change that was begun and not ended.
+    /// Adds a coordinator as a learner, and makes it a voter once it has caught up.
+    Add { id: CoordinatorId, link_address: String } = 0,
+    /// Removes a coordinator, so that it neither votes nor receives entries.
+    Remove { id: CoordinatorId } = 1,
+    /// Completes a change that was left in joint consensus.
     Finish = 2,
-    /// It is reached elsewhere.
-    Move {
-        /// The coordinator whose address changed.
-        id: CoordinatorId,
-        /// Where the others reach it.
-        link_address: String,
-    } = 3,
+    /// Updates a coordinator's address.
+    Move { id: CoordinatorId, link_address: String } = 3,
 }
 
-/// A snapshot that is about to come.
+/// The header that precedes a snapshot's bytes.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct SnapshotOffer {
     /// The leader's vote.
     pub(super) vote: Vote,
-    /// Up to where it goes.
+    /// The last entry and the membership that the snapshot covers.
     pub(super) meta: SnapshotMeta,
-    /// How many bytes follow.
+    /// The length of the snapshot that follows.
     pub(super) bytes: u64,
 }
 
@@ -190,55 +174,50 @@ pub(super) struct SnapshotOffer {
 #[numbered]
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum PeerResponse {
-    /// To a vote.
     Vote(VoteResponse<u64>) = 0,
-    /// To an append.
     Append(AppendEntriesResponse<u64>) = 1,
-    /// Still fetching or installing.
+    /// A keep-alive while the receiver of a snapshot is still fetching frames or installing.
     Working = 2,
-    /// The snapshot is installed, or the vote is an older one than this.
+    /// The receiver's vote. The snapshot is installed, unless this vote is higher than the leader's.
     Snapshot(Vote) = 3,
-    /// What came of the proposal.
+    /// The result of applying the proposed command.
     Proposed(Result<Outcome, Rejection>) = 4,
-    /// The asked one does not lead; perhaps this one does.
+    /// The receiver is not the leader. Contains the leader that it knows of, if any.
     NotLeader(Option<CoordinatorId>) = 5,
-    /// The asked one took on the proposal and lost sight of it: it may be carried out, now or later, or never.
+    /// The receiver accepted the proposal but does not know its outcome. It may be applied now, later or never.
     Uncertain(String) = 6,
-    /// Frames in order; none when it has no more.
+    /// Consecutive frames. Empty when the receiver has no more.
     Frames(Vec<Bytes>) = 7,
-    /// The sessions of the nodes that the answering coordinator knows.
     Sessions(Vec<NodeSession>) = 8,
-    /// Done: a member was admitted or changed.
+    /// The admission or membership change succeeded.
     Done = 9,
-    /// Not done, in words.
+    /// The request was refused, for this reason.
     Refused(String) = 10,
-    /// It cannot answer just now, or never; in words.
+    /// The receiver cannot serve the request, temporarily or at all, for this reason.
     Failed(String) = 11,
-    /// What the answering coordinator's clocks show.
     Clock(ClockReading) = 12,
-    /// What came of each of the proposals.
+    /// The result of each proposed command, in order.
     ProposedAll(Vec<Result<Outcome, Rejection>>) = 13,
-    /// The reasons of its nodes.
     NotReady(Vec<NodeReasons>) = 14,
-    /// To one that showed itself.
+    /// The reply to a peer heartbeat.
     Here(HeartbeatReply) = 15,
-    /// The entry to wait for.
+    /// The read index.
     ReadFrom(u64) = 16,
-    /// Who spoke lately, and where from.
+    /// The coordinators that recently sent a heartbeat, with their addresses.
     Places(Vec<(CoordinatorId, String)>) = 17,
-    /// Of each node that it knows it of.
     Health(Vec<NodeHealth>) = 18,
-    /// How each node has said that it is prepared, for Readiness.
+    /// Each node's latest preparation report, for the Readiness page.
     Preparations(Vec<NodePreparation>) = 19,
-    /// What each node's doctor last found, for Readiness.
+    /// The result of each node's latest checkup, for the Readiness page.
     Checkups(Vec<NodeCheckup>) = 20,
     /// The answering coordinator's own report.
     Storage(StorageReport) = 21,
-    /// The part of the file. One that is shorter than [`FRAMES_BYTES`] is the last.
+    /// Part of the evidence file. A part shorter than [`FRAMES_BYTES`] is the last.
     Evidence(Bytes) = 22,
 }
 
-/// The heartbeat beside a long transfer. It names no entry, so it fits every log and commits nothing.
+/// Builds the Raft heartbeat that is sent alongside a long transfer. It refers to no entry, so it matches any log and
+/// commits nothing.
 pub(super) fn transfer_heartbeat(vote: Vote) -> Append {
     Append {
         vote,
@@ -248,13 +227,13 @@ pub(super) fn transfer_heartbeat(vote: Vote) -> Append {
     }
 }
 
-/// Whether an append brings entries, or is the heartbeat beside a transfer.
+/// Returns whether `append` carries entries, or is a [`transfer_heartbeat`].
 pub(super) fn is_transfer(append: &Append) -> bool {
     !append.entries.is_empty() || (append.prev_log_id.is_none() && append.leader_commit.is_none())
 }
 
 impl PeerResponse {
-    /// The answer to one proposal alone.
+    /// Converts a `ProposedAll` response for a single command into `Proposed`.
     pub(super) fn alone(self) -> Self {
         match self {
             Self::ProposedAll(answers) => answers.into_iter().next().map_or_else(

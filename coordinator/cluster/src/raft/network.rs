@@ -1,5 +1,5 @@
-//! Raft's own calls to the other coordinators, over [`Peers`]. A call that was not answered is tried again by openraft;
-//! nothing is retried here.
+//! Implements openraft's network traits on top of [`Peers`]. Nothing is retried here, because openraft retries
+//! unanswered RPCs itself.
 
 use std::{future::Future, time::Duration};
 
@@ -26,10 +26,10 @@ use super::{
 
 type RpcError = RPCError<u64, BasicNode, RaftError<u64>>;
 
-/// Pieces of a snapshot that are read before they are needed.
+/// The number of snapshot pieces that are read ahead.
 const PIECES_AHEAD: usize = 64;
 
-/// Makes a caller for each of the others.
+/// The factory that creates a [`Caller`] for each peer.
 pub(super) struct Network {
     pub(super) peers: Peers,
     pub(super) machine: Machine,
@@ -37,7 +37,7 @@ pub(super) struct Network {
     pub(super) sending: Activity,
 }
 
-/// Calls one coordinator.
+/// Sends Raft's RPCs to one peer.
 pub(super) struct Caller {
     target: Target,
     appender: Appender,
@@ -64,8 +64,11 @@ impl RaftNetworkFactory<TypeConfig> for Network {
 }
 
 impl Caller {
-    /// A snapshot of what is applied now, and its bytes. It goes at least as far as openraft thinks; the receiver passes over entries that
-    /// it is then sent again. The offer names the length first, so the rows are read twice.
+    /// Opens a snapshot of the currently applied state, and returns it with its length in bytes. The offer must state
+    /// the length first, so the rows are read twice.
+    ///
+    /// The snapshot may be newer than the one that openraft asked for. The receiver skips any entries that it is then
+    /// sent again.
     async fn snapshot(&mut self, vote: Vote) -> anyhow::Result<(OpenSnapshot, u64)> {
         let machine = self.machine.clone();
         let made = spawn_blocking(move || machine.open_snapshot()).await??;
@@ -86,11 +89,12 @@ impl Caller {
         Ok((made, bytes))
     }
 
-    /// A transfer that breaks off is not resumed: the next one sends all rows again. The receiver keeps only the frames that it has fetched.
+    /// Sends a snapshot, and returns the receiver's vote. An interrupted transfer is not resumed: the next one sends
+    /// all rows again. The receiver keeps only the frames that it has fetched.
     async fn send_snapshot(&mut self, vote: Vote) -> Result<Vote, AskError> {
         let id = self.target.id;
         let unanswered = |why: String| AskError::Unanswered { id, why };
-        // None is made for a machine that is off or would refuse it.
+        // Send a heartbeat first, to avoid building a snapshot for a peer that is down or would reject it.
         let asked = self.target.append(transfer_heartbeat(vote)).await?;
         if let AppendEntriesResponse::HigherVote(higher) = asked {
             return Ok(higher);
@@ -137,14 +141,14 @@ impl Caller {
     }
 }
 
-/// Reads the pieces on a thread that may block, until the receiver is dropped.
+/// Reads the snapshot's pieces on a blocking thread, which stops when the returned receiver is dropped.
 fn read_ahead(snapshot: &OpenSnapshot) -> mpsc::Receiver<Result<Bytes, StateDiskError>> {
     let ((sender, receiver), mut pieces) = (mpsc::channel(PIECES_AHEAD), snapshot.pieces());
     spawn_blocking(move || pieces.all(|piece| sender.blocking_send(piece).is_ok()));
     receiver
 }
 
-/// openraft pauses before it calls an unreachable coordinator again.
+/// Converts the error for openraft, which backs off before it retries an `Unreachable` peer.
 fn rpc_error(error: &AskError) -> RpcError {
     match error {
         AskError::Unreachable { .. } => RPCError::Unreachable(Unreachable::new(error)),

@@ -1,5 +1,6 @@
-//! The peer heartbeat: every second or two each coordinator tells the others how it is, and hears how they are. One that has just started
-//! learns here whether its disk is an older copy, or a copy of one that runs; [`super::rollback_guard`] says what it may do meanwhile.
+//! The peer heartbeat, which is separate from Raft's: every second or two, each coordinator exchanges its status with
+//! every other. From the replies, a coordinator that has just started learns whether its disk is an older copy, or a
+//! clone of a running coordinator. [`super::rollback_guard`] decides what it may do until then.
 
 use std::{
     collections::BTreeSet,
@@ -25,27 +26,27 @@ use super::{
     types::EntryId,
 };
 
-/// Between two calls.
+/// The pause between two rounds of heartbeats.
 const CALL_EVERY: Duration = Duration::from_secs(1);
 
-/// The same while this coordinator may not vote or stand yet.
+/// The shorter pause between rounds while this coordinator may not yet vote or stand for election.
 const CALL_AGAIN: Duration = Duration::from_millis(200);
 
-/// How long an answer may take.
+/// The timeout for a heartbeat's reply.
 const ANSWER_WITHIN: Duration = Duration::from_secs(1);
 
-/// How long is waited, within that, for whoever answers at another's address.
+/// The timeout for checking which process answers at a peer's address. It must fit within [`ANSWER_WITHIN`].
 const LOOK_WITHIN: Duration = Duration::from_millis(600);
 
-/// Who speaks on a link.
+/// Identifies the peer process on one incoming link.
 #[derive(Debug)]
 pub(super) struct HeartbeatSource {
     peer: CoordinatorId,
-    /// Where from, as the link has it.
+    /// The link's remote address.
     remote: String,
-    /// In which life; 0 until it has said so.
+    /// The peer's [`Heartbeat::life`], or 0 until its first heartbeat is accepted.
     life: AtomicU64,
-    /// Whether its version says it at all.
+    /// Whether the peer's protocol version has peer heartbeats.
     says: bool,
 }
 
@@ -61,7 +62,8 @@ impl HeartbeatSource {
 }
 
 impl Centre {
-    /// Sends heartbeats until the coordinator stops. `seeds` are asked while this coordinator knows no members.
+    /// Sends heartbeats until the coordinator stops. They go to `seeds` while this coordinator knows of no other
+    /// coordinator.
     pub(super) async fn send_peer_heartbeats(self, seeds: Vec<(CoordinatorId, String)>) {
         let begun = Instant::now();
         loop {
@@ -78,7 +80,7 @@ impl Centre {
         }
     }
 
-    /// Who is not heard here may speak to another, which knows where it is now.
+    /// Asks the live peers for the current addresses of the peers that are silent towards this coordinator.
     async fn look_for_silent(&self, others: &[(CoordinatorId, String)]) {
         let book = &self.inner.others;
         let (speaking, silent): (Vec<_>, Vec<_>) = others
@@ -105,7 +107,8 @@ impl Centre {
         }
     }
 
-    /// Every other coordinator, as far as this one knows.
+    /// Returns the other coordinators and their addresses, from Raft's membership, or else the peer table, or else
+    /// `seeds`.
     fn other_coordinators(&self, seeds: &[(CoordinatorId, String)]) -> Vec<(CoordinatorId, String)> {
         let members = self.members().into_iter();
         let mut known: Vec<_> = members.map(|member| (member.id, member.link_address)).collect();
@@ -155,7 +158,7 @@ impl Centre {
             return;
         };
         let mut guard = self.inner.guard.write().unwrap_or_else(PoisonError::into_inner);
-        // What the cluster had when this life began is asked once.
+        // Keep the first verdict: what matters is how far the cluster was when this process started.
         if !matches!(
             (&*guard, &judged),
             (RollbackGuard::Knows(_), RollbackGuard::Knows(_))
@@ -174,7 +177,7 @@ impl Centre {
         }
     }
 
-    /// Another says how it is.
+    /// Handles a peer's heartbeat, and returns the reply.
     pub(super) async fn on_heartbeat(&self, source: &HeartbeatSource, said: Heartbeat) -> PeerResponse {
         let Some(own) = self.inner.own.heartbeat() else {
             return PeerResponse::Failed("this machine of the main server is just starting".to_owned());
@@ -206,7 +209,8 @@ impl Centre {
         })
     }
 
-    /// Whether it is this life of a coordinator that answers where the members expect it: it was started again a moment ago.
+    /// Returns whether the process that answers at the peer's address in the membership has this `life`. If so, the
+    /// peer was just restarted and is not a clone.
     async fn is_at_its_address(&self, peer: CoordinatorId, life: u64) -> bool {
         let Some(address) = self.address_of(peer) else {
             return false;
@@ -215,7 +219,8 @@ impl Centre {
         timeout(LOOK_WITHIN, looking).await.ok().flatten() == Some(life)
     }
 
-    /// Whether what comes on this link is listened to.
+    /// Returns whether requests on this link are accepted: they must come from the peer's current process, unless it is
+    /// too old to send heartbeats.
     pub(super) fn accepts(&self, source: &HeartbeatSource) -> bool {
         let life = source.life.load(Ordering::Relaxed);
         !source.says || self.inner.others.is_current_life(source.peer, life)
@@ -234,7 +239,8 @@ impl Centre {
         self.inner.others.note(self.now(), text);
     }
 
-    /// Alarms about the coordinators' disks: which was put back or copied within a day, and which is full.
+    /// Returns the alarms for coordinators whose disks were rolled back within the last day, are cloned, or are nearly
+    /// full.
     pub fn disk_alarms(&self) -> Vec<Alarm> {
         let notes = self.inner.others.notes(self.now()).into_iter();
         let mut alarms: Vec<Alarm> = notes
@@ -256,7 +262,8 @@ impl Centre {
         alarms
     }
 
-    /// Whether these are more than half of the voters. A leader that has lost its majority still takes itself for the leader.
+    /// Returns whether `ids` include more than half of the voters. Having a leader does not prove that, because a
+    /// leader that has lost its majority still considers itself the leader.
     pub fn is_majority(&self, ids: &[CoordinatorId]) -> bool {
         let voters = self
             .members()
@@ -266,29 +273,30 @@ impl Centre {
         among.len() > others.len()
     }
 
-    /// Whether a majority has sent a heartbeat within the last seconds.
+    /// Returns whether this coordinator and the peers that sent a heartbeat in the last few seconds form a majority.
     pub fn hears_majority(&self) -> bool {
         let live = self.inner.others.live_peers().into_iter().map(|(id, _)| id);
         self.is_majority(&live.chain([self.id()]).collect::<Vec<_>>())
     }
 
-    /// The coordinators whose disks are nearly full.
+    /// Returns the coordinators whose disks are nearly full.
     pub fn short_of_room(&self) -> Vec<(CoordinatorId, Space)> {
         let mut short = self.spaces();
         short.retain(|(_, space)| space.state != SpaceState::Ample);
         short
     }
 
-    /// Whether so many disks are all but full that only what must be written goes on: releases and what officers decide.
+    /// Returns whether a majority of the members' disks are critically full. Only essential writes continue then:
+    /// releases and officers' decisions.
     pub fn is_out_of_room(&self) -> bool {
         let is_critical = |(_, space): &(CoordinatorId, Space)| space.state == SpaceState::Critical;
-        // Every delivery asks, and listing the members costs far more than this.
+        // Check this first, because every delivery calls this function and listing the members costs far more.
         let is_any = is_critical(&(self.id(), self.inner.own.disk.space()))
             || self.inner.others.spaces().iter().any(is_critical);
         is_any && self.spaces().into_iter().filter(is_critical).count() * 2 > self.members().len()
     }
 
-    /// How the disks of all coordinators are that spoke lately.
+    /// Returns the disk space of this coordinator and of each member that recently sent a heartbeat.
     pub fn spaces(&self) -> Vec<(CoordinatorId, Space)> {
         let own = (self.id(), self.inner.own.disk.space());
         let members: BTreeSet<CoordinatorId> = self.members().iter().map(|member| member.id).collect();
@@ -299,7 +307,6 @@ impl Centre {
     }
 }
 
-/// The alarm for a coordinator whose disk is short of room.
 pub fn disk_nearly_full(id: CoordinatorId, space: &Space) -> Alarm {
     let kind = AlarmKind::DiskNearlyFull {
         free_bytes: space.free_bytes,

@@ -1,6 +1,7 @@
-//! What this coordinator remembers of the others, over its own restarts too: where they are, how far they were, and in which of
-//! their lives (from a start to its end) they speak. So it is noticed when one comes back with less than it had, or runs twice:
-//! its disk was put back, or copied. Asked by `peer_heartbeat` and `server`.
+//! What this coordinator remembers about its peers, even across restarts: their addresses and last applied entries. It
+//! also tracks each peer's current *life*, which is one run of its process. This detects a peer that returns with fewer
+//! entries than it had, or runs twice, because its disk was rolled back or cloned. Used by `peer_heartbeat` and
+//! `server`.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -21,16 +22,17 @@ use super::{message::Heartbeat, types::EntryId};
 
 const FILE: &str = "others.json";
 
-/// Who was silent for so long does not run any more: each speaks every second or two.
+/// A peer counts as down after this long without a heartbeat, which it sends every second or two.
 const SILENCE: Duration = Duration::from_secs(5);
 
-/// How far the others are is written down at most so often; what is said of them, at once.
+/// The minimum interval between writes of the peers' progress to the file. New notes, and addresses learnt from other
+/// peers, are written at once.
 const WRITE_EVERY: Duration = Duration::from_secs(10);
 
-/// How long a note is shown.
+/// How long a note is shown as an alarm.
 const NOTED_MS: i64 = 24 * 60 * 60 * 1000;
 
-/// Notes that are kept.
+/// The maximum number of notes. The oldest are dropped.
 const NOTES_MAX: usize = 20;
 
 /// What is known of each other coordinator, persisted in `others.json`. Clones share it.
@@ -43,7 +45,7 @@ pub(super) struct PeerTable {
 struct Inner {
     path: PathBuf,
     known: BTreeMap<CoordinatorId, PeerRecord>,
-    /// Where copies of coordinators run that nobody listens to, and when they spoke last.
+    /// For each coordinator with an ignored clone: the clone's address, and when it was last seen.
     copies: BTreeMap<CoordinatorId, (String, Instant)>,
     notes: Vec<Note>,
     written: Option<Instant>,
@@ -53,16 +55,16 @@ struct Inner {
 #[derive(Debug, Default)]
 struct PeerRecord {
     link_address: String,
-    /// The furthest that it was heard to be.
+    /// The highest applied entry that the peer has ever reported.
     applied: Option<EntryId>,
-    /// How far it said last that it is: less than that after its disk was emptied.
+    /// The applied index in the peer's latest heartbeat. It is lower than `applied` after the peer's disk was wiped.
     applied_now: u64,
-    /// In which life it spoke last, and when.
+    /// The life and the arrival time of the peer's latest heartbeat.
     spoke: Option<(u64, Instant)>,
     space: Option<Space>,
 }
 
-/// Something that a person should know for a day.
+/// A message that operators see as an alarm for a day.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Note {
     at_ms: i64,
@@ -89,7 +91,7 @@ pub(super) fn is_every_address(address: &str) -> bool {
     parsed.is_ok_and(|address| address.ip().is_unspecified())
 }
 
-/// Forgets all others: they are lost.
+/// Deletes the stored table, for a recovery in which all other coordinators are lost.
 pub(super) fn forget(data: &Path) -> io::Result<()> {
     match fs::remove_file(data.join(FILE)) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
@@ -104,7 +106,7 @@ impl PeerRecord {
 }
 
 impl PeerTable {
-    /// Reads what was written down. A file that cannot be read as that is said and begun anew.
+    /// Loads the table from the data directory. A file that cannot be parsed is logged and treated as empty.
     pub(super) fn open(data: &Path) -> io::Result<Self> {
         let path = data.join(FILE);
         let written: StoredPeers = match fs::read(&path) {
@@ -134,14 +136,15 @@ impl PeerTable {
         })
     }
 
-    /// All that are remembered, with their addresses.
+    /// Returns all known peers with their addresses.
     pub(super) fn addresses(&self) -> Vec<(CoordinatorId, String)> {
         let inner = self.lock();
         let known = inner.known.iter();
         known.map(|(id, one)| (*id, one.link_address.clone())).collect()
     }
 
-    /// Where to dial a coordinator: where it said last that it is, and where the members have it, in turns while neither answers.
+    /// Returns the address to dial after `failures` failed attempts. It alternates between the address that the peer
+    /// last reported and `listed`, its address in Raft's membership.
     pub(super) fn dial_address(&self, id: CoordinatorId, listed: &str, failures: u32) -> String {
         let inner = self.lock();
         let reported = inner.known.get(&id).map(|known| known.link_address.as_str());
@@ -149,14 +152,14 @@ impl PeerTable {
         reported.unwrap_or(listed).to_owned()
     }
 
-    /// Where a coordinator that spoke lately says that it is.
+    /// Returns the address that a peer has reported, if it recently sent a heartbeat.
     pub(super) fn live_address(&self, id: CoordinatorId) -> Option<String> {
         let inner = self.lock();
         let known = inner.known.get(&id).filter(|known| known.is_live())?;
         (!known.link_address.is_empty()).then(|| known.link_address.clone())
     }
 
-    /// All that spoke lately, with where they say that they are.
+    /// Returns the peers that recently sent a heartbeat, with their reported addresses.
     pub(super) fn live_peers(&self) -> Vec<(CoordinatorId, String)> {
         let inner = self.lock();
         let live_peers = inner
@@ -168,7 +171,7 @@ impl PeerTable {
             .collect()
     }
 
-    /// Somebody else says where a coordinator is now.
+    /// Records a peer's address as reported by another peer or by an operator.
     pub(super) fn place(&self, id: CoordinatorId, link_address: &str) {
         let mut inner = self.lock();
         let known = inner.known.entry(id).or_default();
@@ -178,12 +181,11 @@ impl PeerTable {
         }
     }
 
-    /// All that were ever heard of.
     pub(super) fn ids(&self) -> Vec<CoordinatorId> {
         self.lock().known.keys().copied().collect()
     }
 
-    /// Where a coordinator runs in another life than this, if it does.
+    /// If the peer is currently running with a life other than `life`, returns the address of that process.
     pub(super) fn runs_elsewhere(&self, id: CoordinatorId, life: u64) -> Option<String> {
         let inner = self.lock();
         let known = inner.known.get(&id)?;
@@ -191,14 +193,15 @@ impl PeerTable {
         (other != life && at.elapsed() < SILENCE).then(|| known.link_address.clone())
     }
 
-    /// Whether this is the life in which a coordinator is listened to.
+    /// Returns whether `life` is that of the peer's latest accepted heartbeat.
     pub(super) fn is_current_life(&self, id: CoordinatorId, life: u64) -> bool {
         let inner = self.lock();
         let spoke = inner.known.get(&id).and_then(|known| known.spoke);
         spoke.is_some_and(|(current, _)| current == life)
     }
 
-    /// A coordinator says how it is. Gives how far it was where that is further than it is now in a new life.
+    /// Records a peer's heartbeat. If the peer has restarted with fewer applied entries than before, returns the last
+    /// entry that it once had.
     pub(super) fn record_heartbeat(&self, id: CoordinatorId, reported: &Heartbeat) -> Option<EntryId> {
         let mut inner = self.lock();
         let known = inner.known.entry(id).or_default();
@@ -206,7 +209,7 @@ impl PeerTable {
         let had = known
             .applied
             .filter(|had| is_new && Some(*had) > reported.applied);
-        // Earlier versions may call every address of theirs their own, which leads nowhere.
+        // Earlier versions may report a wildcard address, which cannot be dialled.
         if !is_every_address(&reported.link_address) {
             known.link_address.clone_from(&reported.link_address);
         }
@@ -217,12 +220,12 @@ impl PeerTable {
         had
     }
 
-    /// A copy of a coordinator spoke, from there.
+    /// Records that a clone of coordinator `id` is running at the address `at`.
     pub(super) fn saw_copy(&self, id: CoordinatorId, at: String) {
         self.lock().copies.insert(id, (at, Instant::now()));
     }
 
-    /// Where copies run now.
+    /// Returns the coordinators whose clones were seen recently, with the clones' addresses.
     pub(super) fn copies(&self) -> Vec<(CoordinatorId, String)> {
         let inner = self.lock();
         let running = inner
@@ -232,14 +235,14 @@ impl PeerTable {
         running.map(|(id, (at, _))| (*id, at.clone())).collect()
     }
 
-    /// How far a coordinator is that spoke lately.
+    /// Returns a peer's applied index, if it recently sent a heartbeat.
     pub(super) fn applied(&self, id: CoordinatorId) -> Option<u64> {
         let inner = self.lock();
         let known = inner.known.get(&id)?;
         known.is_live().then_some(known.applied_now)
     }
 
-    /// How the disks are of those that spoke lately.
+    /// Returns the disk space of each peer that recently sent a heartbeat.
     pub(super) fn spaces(&self) -> Vec<(CoordinatorId, Space)> {
         let inner = self.lock();
         let known = inner.known.iter().filter(|(_, known)| known.is_live());
@@ -248,7 +251,7 @@ impl PeerTable {
             .collect()
     }
 
-    /// Something that a person should know for a day. Said before, it is noted once.
+    /// Logs `text` and adds it as a note, unless an identical note exists.
     pub(super) fn note(&self, now: Time, text: String) {
         let mut inner = self.lock();
         if inner.notes.iter().any(|note| note.text == text) {
@@ -261,18 +264,19 @@ impl PeerTable {
         inner.is_news = true;
     }
 
-    /// What was noted within a day, and when.
+    /// Returns the notes of the last day, with their times.
     pub(super) fn notes(&self, now: Time) -> Vec<(Time, String)> {
         let inner = self.lock();
         let fresh = inner.notes.iter().filter(|note| now.0 - note.at_ms < NOTED_MS);
         fresh.map(|note| (Time(note.at_ms), note.text.clone())).collect()
     }
 
-    /// Forgets who is no member any more and silent, and writes down what is new where that is due. Blocks on the disk.
+    /// Drops expired notes and silent peers that are no longer members, and writes the table to its file if that is
+    /// due. Blocks on the disk.
     pub(super) fn keep(&self, members: &BTreeSet<CoordinatorId>, now: Time) -> io::Result<()> {
         let mut inner = self.lock();
         if !members.is_empty() {
-            // A newcomer speaks before it is a member.
+            // Keep live peers, because a newcomer sends heartbeats before it is a member.
             inner
                 .known
                 .retain(|id, known| members.contains(id) || known.is_live());
@@ -295,7 +299,7 @@ impl PeerTable {
         let path = inner.path.clone();
         drop(inner);
         let bytes = serde_json::to_vec_pretty(&written).map_err(io::Error::other)?;
-        // An idle cluster writes nothing.
+        // Skip an unchanged file, so that an idle cluster writes nothing.
         if fs::read(&path).is_ok_and(|held| held == bytes) {
             return Ok(());
         }

@@ -1,6 +1,6 @@
-//! Links from this coordinator to the others: dialled when first needed, kept, dialled anew when they fail. Used by the
-//! Raft network, the proposer and the snapshot's fetcher. It retries nothing by itself: the asker knows what may be
-//! asked twice.
+//! The outgoing links to the other coordinators. Each is dialled on first use, kept open, and redialled when it fails.
+//! Used by the Raft network, the proposer and the snapshot's fetcher. Requests are never retried here, because only the
+//! caller knows which are idempotent.
 
 use std::{
     collections::HashMap,
@@ -22,33 +22,34 @@ use super::{
 };
 use crate::raft::local_member::LocalMember;
 
-/// After a failed dial nobody dials that coordinator again for so long.
+/// The backoff after a failed dial to a coordinator.
 const REDIAL_AFTER: Duration = Duration::from_millis(500);
 
-/// How long a question waits for the link, before anything is sent; the dialling itself goes on.
+/// How long a request waits for the link to come up. The dialling continues after that.
 const LINK_WITHIN: Duration = Duration::from_secs(1);
 
-/// So many questions in a row without an answer in time, and no packet received for [`SILENCE`], and the link is taken for
-/// dead: a peer that was killed and came back does not know the old link, and QUIC itself would notice only after its
-/// idle time.
+/// A link is dropped as dead after this many consecutive timeouts, if it has also received no packet for [`SILENCE`]. A
+/// peer that was killed and restarted does not know the old link, and QUIC itself would notice that only after its idle
+/// timeout.
 const SILENCES_MAX: u32 = 3;
 
-/// How long a silence lasts that counts towards [`SILENCES_MAX`].
+/// How long a link must have received no packet before [`SILENCES_MAX`] timeouts mark it as dead.
 const SILENCE: Duration = Duration::from_secs(3);
 
-/// A peer that links to us, owes us an answer and has given none for so long was restarted.
+/// If a peer dials this coordinator while our link to it has timed out and received nothing for this long, the peer is
+/// assumed to have restarted.
 const RESTART: Duration = Duration::from_secs(1);
 
-/// Messages between coordinators may be longer than nodes': an entry and its wrapping.
+/// The maximum size of a message between coordinators. It must fit a Raft entry and its envelope.
 pub(super) const PEER_MESSAGE_BYTES_MAX: usize = protocol::limits::MESSAGE_BYTES_MAX;
 
-/// Why a question was not answered.
+/// Why a request to a peer got no response.
 #[derive(Debug, Clone, thiserror::Error)]
 pub(super) enum AskError {
-    /// It was never sent, or refused.
+    /// The request was never sent, or was refused.
     #[error("coordinator {id} cannot be reached: {why}")]
     Unreachable { id: CoordinatorId, why: String },
-    /// It may have been received.
+    /// The peer may have received the request.
     #[error("coordinator {id} was asked and did not answer: {why}")]
     Unanswered { id: CoordinatorId, why: String },
 }
@@ -65,16 +66,16 @@ pub(super) struct Peers {
 
 #[derive(Debug)]
 struct Link {
-    /// Where the members have it.
+    /// The peer's address in Raft's membership.
     listed: String,
-    /// Where it was dialled last.
+    /// The address that was last dialled.
     address: String,
-    /// Dials in a row that came to nothing.
+    /// The number of consecutive failed dials.
     failures: u32,
     state: LinkState,
     silences: u32,
     answered: Option<Instant>,
-    /// The bytes that the link had received, and when that was first seen.
+    /// The link's count of received bytes, and when that count was first observed.
     received: (u64, Instant),
 }
 
@@ -86,7 +87,8 @@ enum LinkState {
 }
 
 impl Link {
-    /// Late answers do not make a link silent: on a slow line they queue behind a transfer.
+    /// Returns whether no bytes have been seen to arrive for `time`. Late responses alone do not count as silence,
+    /// because on a slow line they queue behind a transfer.
     fn is_silent_for(&self, time: Duration) -> bool {
         self.received.1.elapsed() > time
     }
@@ -127,7 +129,7 @@ impl Peers {
         &self.own
     }
 
-    /// Asks a short question, whose short answer is of use only within a fixed time.
+    /// Sends a small request with a small response, and a fixed timeout.
     pub(super) async fn ask(
         &self,
         id: CoordinatorId,
@@ -140,7 +142,8 @@ impl Peers {
             .await
     }
 
-    /// Asks where the question or the answer may be long, and waits for as long as the link moves data.
+    /// Sends a request that may be large or have a large response. It times out only when the link has moved no data
+    /// for `silence`.
     pub(super) async fn transfer(
         &self,
         id: CoordinatorId,
@@ -152,7 +155,7 @@ impl Peers {
         self.ask_until(id, address, ask, silence, expired).await
     }
 
-    /// Asks one question and waits for its one answer until `expired` ends.
+    /// Sends one request, and waits for its response until the future from `expired` completes.
     pub(super) async fn ask_until<Expired: Future<Output = ()>>(
         &self,
         id: CoordinatorId,
@@ -180,7 +183,7 @@ impl Peers {
         answer
     }
 
-    /// A stream to a coordinator, for questions with more than one message.
+    /// Opens a stream to a coordinator, for requests with more than one message.
     pub(super) async fn open(&self, id: CoordinatorId, address: &str) -> Result<FramedStream, AskError> {
         let connection = self.connection(id, address).await?;
         let stream = connection.open().await.map_err(|error| AskError::Unreachable {
@@ -190,18 +193,17 @@ impl Peers {
         Ok(stream.with_message_bytes_max(PEER_MESSAGE_BYTES_MAX))
     }
 
-    /// The version of the protocol that a coordinator and we agreed on; links to it first where there is no link.
+    /// Returns the protocol version negotiated with a coordinator, dialling it first if necessary.
     pub(super) async fn version(&self, id: CoordinatorId, address: &str) -> Result<u16, AskError> {
         Ok(self.connection(id, address).await?.protocol_version())
     }
 
-    /// Whether a coordinator answered anything lately.
     pub(super) fn answered_within(&self, id: CoordinatorId, within: Duration) -> bool {
         let answered = self.lock().get(&id).and_then(|link| link.answered);
         answered.is_some_and(|at| at.elapsed() <= within)
     }
 
-    /// A sign of life came, or an answer did not come in time.
+    /// Records that a peer responded or timed out, and drops its link if that seems dead.
     pub(super) fn record_answer(&self, id: CoordinatorId, answered: bool) {
         let mut links = self.lock();
         let Some(link) = links.get_mut(&id) else { return };
@@ -217,7 +219,8 @@ impl Peers {
         }
     }
 
-    /// A coordinator has linked to us: it may have been restarted, and then our old link to it is dead.
+    /// Called when a peer has dialled this coordinator. Drops our outgoing link to it if that is unresponsive, because
+    /// the peer has probably restarted.
     pub(super) fn has_linked_to_us(&self, id: CoordinatorId) {
         if let Some(link) = self.lock().get_mut(&id)
             && link.silences > 0
@@ -227,9 +230,9 @@ impl Peers {
         }
     }
 
-    /// Begins to dial, so that the other notices that we are here (again).
+    /// Starts dialling a peer, so that it notices that this coordinator is up.
     pub(super) fn greet(&self, id: CoordinatorId, address: &str) {
-        // How the link stands matters when something is asked.
+        // Only the side effect of starting to dial is wanted here.
         let _ = self.state(id, address);
     }
 
@@ -241,15 +244,15 @@ impl Peers {
                 LinkState::Down { why, .. } => return Err(unreachable(why)),
                 LinkState::Dialling(done) => done,
             };
-            // An error means that the dialling task is gone, and then its state is no longer "dialling".
+            // An error means that the dialling task was dropped, which happens at shutdown.
             if dialling.wait_for(|done| *done).await.is_err() {
                 return Err(unreachable("the coordinator stops".to_owned()));
             }
         }
     }
 
-    /// How the link stands; begins to dial where that is due. The dialling goes on when the asker gives up: an append's
-    /// patience is shorter than a handshake on a busy machine.
+    /// Returns the link's state, and starts dialling if that is due. The dial runs in its own task and outlives the
+    /// caller, because an append's timeout is shorter than a handshake on a busy machine.
     fn state(&self, id: CoordinatorId, address: &str) -> LinkState {
         let mut links = self.lock();
         let link = links.entry(id).or_insert_with(|| Link {
@@ -308,7 +311,7 @@ impl Peers {
             };
             link.state = state;
         }
-        // Nobody may be waiting any more.
+        // All callers may have stopped waiting.
         let _ = done.send(true);
     }
 
@@ -321,7 +324,7 @@ impl Peers {
         Ok(connection)
     }
 
-    /// The first words on a link: in which life this coordinator speaks.
+    /// Sends the heartbeat that must be the first request on a link, so that the peer knows this coordinator's life.
     async fn send_first_heartbeat(&self, connection: &Connection) -> Result<HeartbeatReply, String> {
         let heartbeat = self.own.heartbeat().ok_or("this coordinator is just starting")?;
         let shown = async {
@@ -337,7 +340,7 @@ impl Peers {
         }
     }
 
-    /// The life of whichever coordinator of this name answers at an address now, whatever link there is.
+    /// Opens a separate connection to `address`, and returns the life of the coordinator `id` that answers there.
     pub(super) async fn who_is_at(&self, id: CoordinatorId, address: &str) -> Option<u64> {
         let expected = Expect::Exactly(PeerName::Coordinator(id.0));
         let connection = self.endpoint.connect_to(address, expected).await.ok()?;

@@ -1,26 +1,25 @@
-//! How far Raft is at this coordinator, in plain numbers, for metrics.
+//! This coordinator's Raft term and indices, for metrics.
 
 use super::centre::Centre;
 
-/// How far Raft is here.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Progress {
-    /// The current Raft term, which grows with each election.
     pub term: u64,
-    /// The last entry of this coordinator's log.
+    /// The index of the last entry in this coordinator's log.
     pub last: u64,
-    /// The last entry that is applied here.
+    /// The index of the last applied entry.
     pub applied: u64,
-    /// The last entry that a snapshot here covers.
+    /// The index of the last entry that the latest snapshot covers.
     pub snapshot: u64,
-    /// The last entry that was purged because a snapshot covers it.
+    /// The index of the last purged entry.
     pub purged: u64,
-    /// Proposals that wait here for a majority.
+    /// The number of proposals in flight at this coordinator.
     pub proposals: u64,
 }
 
 impl Centre {
-    /// How far Raft is here. Entries that are committed and not applied yet lie between `applied` and `last`.
+    /// Returns the current term and indices. Entries that are committed but not yet applied are between `applied` and
+    /// `last`.
     pub fn progress(&self) -> Progress {
         let metrics = self.inner.raft.metrics().borrow().clone();
         let index = |entry: Option<openraft::LogId<u64>>| entry.map_or(0, |entry| entry.index);

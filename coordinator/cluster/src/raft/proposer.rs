@@ -1,6 +1,6 @@
-//! Proposing a command at any coordinator: to Raft where this one leads, else to the leader, with patience while there
-//! is none. The time is bounded, but not while entries are on their way over a slow line. A command whose fate is unknown is proposed again only if twice is the same as
-//! once; otherwise the caller is told.
+//! Proposes commands from any coordinator. The leader hands them to Raft, a follower forwards them to the leader, and
+//! both retry while there is no leader. The timeout is extended while entries are being transferred over a slow line. A
+//! command with an unknown outcome is retried only if it is idempotent. Otherwise the caller gets an error.
 
 use std::time::Duration;
 
@@ -16,81 +16,84 @@ use super::{
     peers::AskError,
 };
 
-/// A longer command fits no entry and no message; the state's own bounds lie below.
+/// The maximum encoded size of a command that fits into an entry and a message. The state machine's own limits are
+/// lower.
 const COMMAND_BYTES_MAX: usize = protocol::limits::MESSAGE_BYTES_MAX - 16 * 1024;
 
-/// What a frame's length takes when encoded, at most.
+/// The maximum encoded size of a frame's length prefix.
 const LENGTH_BYTES_MAX: usize = 5;
 
-/// What a score takes besides its texts and items, at most: numbers, lengths, a digest.
+/// The maximum encoded size of a score apart from its texts and items: its numbers, lengths and digest.
 const SCORE_BYTES_MAX: usize = 96;
 
-/// The longest name of who asked.
+/// The length to which the proposer's name, `by`, is truncated.
 const BY_BYTES_MAX: usize = 256;
 
-/// The pause before asking again while nobody leads.
+/// The pause between retries of a proposal.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// The leader's own bound, shorter than the asker's by this, so that its answer comes in time.
+/// How much shorter the leader's timeout is than the forwarding coordinator's, so that the leader's response arrives in
+/// time.
 const ANSWER_TIME: Duration = Duration::from_millis(250);
 
-/// Why a proposal has no outcome.
+/// Why a proposal failed.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum ProposeError {
-    /// The state said no; nothing was changed.
+    /// The state machine rejected the command. Nothing was changed.
     #[error(transparent)]
     Rejected(#[from] Rejection),
-    /// Too many proposals are under way here; nothing was done.
+    /// Too many proposals are in flight at this coordinator. Nothing was proposed.
     #[error(
         "this machine of the main server has {0} proposals under way, no more are taken just now; try again"
     )]
     Busy(usize),
-    /// Nobody leads, or the leader cannot be reached; nothing was done.
+    /// No leader could be reached before the timeout.
     #[error(
         "the main server has no leader that answers ({0}); nothing was changed, try again when a majority of its machines is up"
     )]
     NoLeader(String),
-    /// It was proposed and its answer was lost.
+    /// The command was proposed, but its outcome is unknown.
     #[error(
         "the command was proposed but its outcome is not known ({0}); look whether it was done before you repeat it"
     )]
     Uncertain(String),
-    /// Longer than an entry may be.
+    /// The command is too large for a Raft entry.
     #[error("a command of {0} bytes is over the limit of {COMMAND_BYTES_MAX}; split it")]
     TooLarge(usize),
-    /// Another coordinator may be of an earlier version, and would stop at it.
+    /// The command needs a finished upgrade, because a coordinator of an earlier version would stop when it reached the
+    /// entry.
     #[error(
         "not every machine of the main server may know this yet ({0}); when all machines run the new version, finish the upgrade"
     )]
     UpgradeNotFinished(&'static str),
-    /// This coordinator's Raft has ended.
+    /// This coordinator's Raft has shut down.
     #[error("this machine of the main server has stopped ({0}); ask another")]
     Stopped(String),
 }
 
-/// What one try gave.
+/// The result of one attempt to propose commands.
 pub(super) enum ProposeAttempt {
-    /// It went through Raft.
+    /// The commands were committed and applied, with these results.
     Done(Vec<Result<Outcome, Rejection>>),
-    /// It was not taken; perhaps this one leads.
+    /// No leader accepted the commands. Contains a hint at the current leader, and the reason.
     NotLeader(Option<CoordinatorId>, String),
-    /// It was taken, its fate is unknown.
+    /// The commands may have been accepted, but their outcome is unknown.
     Uncertain(String),
-    /// Nothing will ever come.
+    /// The local Raft has shut down, so retrying is pointless.
     Stopped(String),
 }
 
 impl Centre {
-    /// Proposes a command for somebody and returns what came of it once a majority has it on disk and the answering
-    /// coordinator has applied it. Bounded by [`super::RaftSettings::propose_timeout_ms`].
+    /// Proposes a command on behalf of `by`, and returns its outcome once it is committed and the leader has applied
+    /// it. The timeout is [`super::RaftSettings::propose_timeout_ms`].
     pub async fn propose(&self, by: &str, command: Command) -> Result<Outcome, ProposeError> {
         let outcomes = self.propose_all(by, vec![command]).await?;
         let outcome = outcomes.into_iter().next();
         Ok(outcome.ok_or_else(|| ProposeError::Uncertain("the leader gave no answer".to_owned()))??)
     }
 
-    /// Proposes commands in this order, one right behind the other, and returns what came of each; several only if each
-    /// may be repeated. They must fit one message together.
+    /// Proposes commands in order without waiting between them, and returns each one's result. If there are several,
+    /// all must be idempotent. Together they must fit into one message.
     pub async fn propose_all(
         &self,
         by: &str,
@@ -159,7 +162,8 @@ impl Centre {
         }
     }
 
-    /// Proposes as leader; on behalf of another coordinator too. All are handed to Raft before the first is waited for.
+    /// Proposes commands as the leader, including forwarded ones. All are handed to Raft before the first result is
+    /// awaited.
     pub(super) async fn propose_here(
         &self,
         by: &str,
@@ -194,7 +198,8 @@ impl Centre {
                 Some(Ok(Err(ClientWriteError::ForwardToLeader(forward)))) => {
                     let leader = forward.leader_id.map(CoordinatorId);
                     let why = format!("machine {} does not lead", self.id());
-                    // What was answered before may be carried out twice: several commands are idempotent.
+                    // The retry may apply the earlier commands twice, which is safe because commands in a batch are
+                    // idempotent.
                     return ProposeAttempt::NotLeader(leader, why);
                 }
                 Some(Ok(Err(ClientWriteError::ChangeMembershipError(error)))) => {
@@ -239,7 +244,7 @@ impl Centre {
         }
     }
 
-    /// Several commands in one message.
+    /// Forwards several commands to the leader in one message.
     async fn forward_all(
         &self,
         leader: CoordinatorId,
@@ -263,7 +268,7 @@ impl Centre {
         }
     }
 
-    /// Asks the leader; what is no outcome is an error.
+    /// Sends a proposal to the leader, and converts every failure into the corresponding [`ProposeAttempt`].
     async fn ask_to_propose(
         &self,
         leader: CoordinatorId,
@@ -274,10 +279,11 @@ impl Centre {
     ) -> Result<PeerResponse, ProposeAttempt> {
         let mut within = deadline.saturating_duration_since(Instant::now());
         if is_idempotent {
-            // A leader that died is silent; by the end of an election there is another to ask.
+            // A dead leader never responds. After an election timeout there is a new leader to retry with.
             within = within.min(Duration::from_millis(self.inner.settings.election_max_ms));
         }
-        // The command goes up on our link, and its entry comes back on the leader's, behind all that is still missing here.
+        // Wait for both links to stall. The command travels on our link, but its entry comes back on the leader's,
+        // behind all entries that this coordinator still lacks.
         let expired = |progress: Progress| async move {
             progress.timer(within).expired().await;
             self.inner.receiving.stalled(within).await;
@@ -298,7 +304,7 @@ impl Centre {
         }
     }
 
-    /// Another coordinator's proposals; answered while it still waits.
+    /// Handles commands that another coordinator has forwarded, and responds before that coordinator's timeout.
     pub(super) async fn propose_for_another(&self, by: &str, commands: Vec<Command>) -> PeerResponse {
         let Ok(_permit) = self.inner.proposals.try_acquire() else {
             return PeerResponse::Failed("the leader has too many proposals under way".to_owned());
@@ -314,8 +320,8 @@ impl Centre {
         }
     }
 
-    /// Waits until an entry with this index is applied here; for a caller that reads what was just proposed at another
-    /// coordinator. `false` when it takes longer.
+    /// Waits until the entry at `index` is applied locally, so that the caller can read what was just proposed at
+    /// another coordinator. Returns `false` on timeout.
     pub async fn applied_to(&self, index: u64, within: Duration) -> bool {
         let mut applied = self.applied();
         timeout(within, applied.wait_for(|at| *at >= index))
@@ -324,7 +330,7 @@ impl Centre {
     }
 }
 
-/// How long a command is when encoded, at most: frames and scores need not be encoded to know it.
+/// Returns an upper bound on a command's encoded size. Frames and scores are estimated without encoding them.
 fn bytes_of(command: &Command) -> usize {
     match command {
         Command::Frames { frames } => frames.iter().map(|frame| frame.len() + LENGTH_BYTES_MAX).sum(),

@@ -1,5 +1,6 @@
-//! Shortening the log. openraft would do it after each snapshot, whatever a follower still needs. On a slow line the log would then
-//! have moved on whenever a snapshot has arrived, and the whole state would be sent again and again.
+//! Purges the Raft log. openraft would purge after each snapshot, regardless of what a follower still needs. On a slow
+//! line, the next entries would then be gone by the time a snapshot has arrived, and the whole state would be sent
+//! again and again.
 
 use std::time::Duration;
 
@@ -8,11 +9,12 @@ use store::disk::SpaceState;
 
 use super::centre::Centre;
 
-/// Entries that are kept for a follower at most, beyond [`super::RaftSettings::entries_kept`].
+/// The maximum number of entries retained for a lagging follower, in addition to [`super::RaftSettings::entries_kept`].
 const ENTRIES_HELD_MAX: u64 = 100_000;
 
 impl Centre {
-    /// Purges what a snapshot covers, but not what the backup or a follower that answers still lacks, while the disk has room.
+    /// Purges the entries that a snapshot covers. While the disk has room, it retains those that the backup or a
+    /// responsive follower still needs.
     pub(super) async fn purge_log(&self) {
         let Self { inner } = self;
         let metrics = inner.raft.metrics().borrow().clone();
@@ -32,7 +34,7 @@ impl Centre {
             upto
         };
         if upto > purged {
-            // It fails only when Raft has ended, which the caller watches.
+            // This fails only when Raft has shut down, which the caller watches for.
             let _ = inner.raft.trigger().purge_log(upto).await;
         }
     }

@@ -1,8 +1,8 @@
-//! A centre made again of what one coordinator has: the others are lost, or this is a copy from a backup. Offline, and asked for by a
-//! person who knows what it may cost (`pariksha-coordinator recover`).
+//! Rebuilds the centre from a single coordinator, when the others are lost or this one was restored from a backup. It
+//! runs offline, at the request of a person who accepts the risk (`pariksha-coordinator recover`).
 //!
-//! The log gets one more entry, by which this coordinator is the only voter. All that stands before it counts from then on, whether or
-//! not others had it: what was confirmed may have been confirmed by just this copy and one that is lost.
+//! It appends a membership entry that makes this coordinator the only voter. That commits all earlier entries, whether
+//! or not the others had them, because an acknowledged entry may have been on just this coordinator and a lost one.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -24,16 +24,16 @@ use super::{
     wal::Wal,
 };
 
-/// What there is now.
+/// The result of [`make_alone`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recovered {
-    /// The last change that it has.
+    /// The index of the last entry that the coordinator had before the recovery.
     pub last: u64,
-    /// The coordinators that are lost.
+    /// The other registered coordinators, which now count as lost.
     pub lost: Vec<CoordinatorId>,
 }
 
-/// Makes this coordinator the only voter of its cluster. Nobody may run on `data`. Blocks.
+/// Makes this coordinator the only voter of its cluster. No coordinator may be running on `data`. Blocks.
 pub fn make_alone(
     id: CoordinatorId,
     data: &Path,
@@ -78,7 +78,7 @@ pub fn make_alone(
     })
 }
 
-/// The coordinators that the entries after `applied` will register at the next start.
+/// Returns the coordinators that the entries after `applied` will register at the next startup.
 fn registered_after(wal: &Wal, applied: u64) -> Result<Vec<CoordinatorId>, StartError> {
     let mut registered = Vec::new();
     for index in applied + 1..=wal.last().map_or(0, |last| last.index) {
@@ -93,7 +93,7 @@ fn registered_after(wal: &Wal, applied: u64) -> Result<Vec<CoordinatorId>, Start
     Ok(registered)
 }
 
-/// The cluster as a coordinator has stored it. Nobody may run on `data`. Blocks.
+/// Reads the `Cluster` row from a coordinator's stored state. No coordinator may be running on `data`. Blocks.
 pub fn stored_cluster(data: &Path, settings: &RaftSettings) -> Result<state::Cluster, StartError> {
     let state_dir = data.join(STATE_DIRECTORY);
     let eviction_policy = EvictionPolicy::new(Arc::new(SystemClock), settings);
@@ -103,8 +103,8 @@ pub fn stored_cluster(data: &Path, settings: &RaftSettings) -> Result<state::Clu
         .ok_or(StartError::Wiped(state_dir))
 }
 
-/// Tells a coordinator that does not run where others are now, for when several moved at once and none finds another. Gives those
-/// that it knew before. Blocks.
+/// Writes the new addresses of its peers into a stopped coordinator's peer table. That is needed when several
+/// coordinators have moved at once and cannot find each other. Returns the peers that it knew before. Blocks.
 pub fn place_others(
     data: &Path,
     places: &[(CoordinatorId, String)],

@@ -1,4 +1,5 @@
-//! Writes damaged archive files again. Frames may come from anywhere, because the catalogue's hashes prove them.
+//! Rewrites damaged archive files. The frames may come from any source, because the hashes in the catalogue verify
+//! them.
 
 use std::collections::BTreeMap;
 
@@ -15,13 +16,14 @@ use super::{
     state_disk::{Archive, Span},
 };
 
-/// No further file is begun while so many bytes of frames wait in memory. The next pass over the source takes it.
+/// No further file is started while this many bytes of frames are buffered. A skipped file is repaired in the next pass
+/// over the source.
 const PENDING_BYTES_MAX: usize = 256 << 20;
 
 /// Picks the frames of damaged files out of a stream, in which each log's frames come in order.
 pub(crate) struct ArchiveRepair {
     centre: Centre,
-    /// The files that are still wanted, by their log and last sequence, with their frames so far.
+    /// The files still to be repaired, keyed by log and last sequence, with the frames collected so far.
     files: BTreeMap<(LogId, Sequence), (Span, Vec<Frame>)>,
     pending_bytes: usize,
 }
@@ -43,7 +45,7 @@ impl ArchiveRepair {
         self.files.is_empty()
     }
 
-    /// Keeps the frame if it is the next of a file, and writes a file that it completes. Blocks.
+    /// Keeps `frame` if it is the next one that a damaged file needs, and writes the file once it is complete. Blocks.
     pub(crate) fn offer(&mut self, frame: Frame) -> Result<()> {
         let Some((&key, (span, frames))) = self.files.range_mut((frame.log(), frame.last())..).next() else {
             return Ok(());
@@ -79,7 +81,8 @@ impl Centre {
         &self.inner.machine.state_disk().archive
     }
 
-    /// Fails if archived frames of these logs are known to be unreadable. A download asks first, because later it can only break off. Blocks.
+    /// Fails if an archive file of the wanted logs is missing or known to be damaged. A download checks this first,
+    /// because once it has begun it can only abort. Blocks.
     pub fn require_archive(&self, is_wanted: impl Fn(&LogId) -> bool) -> Result<(), super::StateDiskError> {
         self.archive().require_intact(is_wanted)
     }
@@ -95,7 +98,8 @@ impl Centre {
         )
     }
 
-    /// Takes the frames from the database while it has them, and otherwise from another coordinator. Somebody may also have put the file back.
+    /// Repairs one archive file, unless somebody has already restored it. The frames come from the local database if it
+    /// still has them, and otherwise from another coordinator.
     pub(super) async fn repair_file(&self, span: Span) -> Result<()> {
         let archive = self.archive().clone();
         if daemon::blocking::spawn(move || archive.verify(span))
@@ -113,7 +117,7 @@ impl Centre {
         daemon::blocking::spawn(move || frames.into_iter().try_for_each(|frame| repair.offer(frame))).await?
     }
 
-    /// Returns at least one frame.
+    /// Returns at least one frame of `log` that follows `after`, read locally or fetched from a live peer.
     async fn frames_from_anybody(&self, log: LogId, after: Watermark) -> Result<Vec<Frame>> {
         let centre = self.clone();
         let own = daemon::blocking::spawn(move || {

@@ -1,5 +1,5 @@
-//! The state that rows and frames on the disk amount to. What was over before an instant is evicted: its frames are counted once, and from then
-//! on they are read only when somebody asks for that exam.
+//! Rebuilds the in-memory state from the rows and frames on the disk. Sittings that ended before a cut-off time stay
+//! evicted: their frames are summarised once, and afterwards read only when somebody loads that exam.
 
 use std::{collections::BTreeSet, fmt::Display, sync::Arc};
 
@@ -13,10 +13,10 @@ use state::{EvictedPrefix, RowSource, State};
 
 use super::state_disk::{Manifest, StateDisk, StateDiskError};
 
-/// Frames between two words on how far a restart is.
+/// The number of frames between two progress messages in the log.
 const PROGRESS_FRAMES: u64 = 50_000;
 
-/// A state that is being put together.
+/// A state that is being rebuilt.
 struct Restoring<'a> {
     state_disk: &'a StateDisk,
     state: State,
@@ -25,7 +25,8 @@ struct Restoring<'a> {
     frames: u64,
 }
 
-/// Every log's chain is verified up to its watermark, but for what was evicted before: that was verified when it was read last.
+/// Rebuilds the state, evicting the sittings that were over by `before`. It verifies each log's hash chain up to its
+/// watermark, except for an already evicted prefix, which was verified when it was last read.
 pub(super) fn restore(
     state_disk: &StateDisk,
     manifest: &Manifest,
@@ -68,7 +69,7 @@ pub(super) fn restore(
 }
 
 impl Restoring<'_> {
-    /// Takes one log in. Gives what is known of it where more of it is evicted than before.
+    /// Folds one log into the state. Returns the new summary of its evicted prefix, if that prefix has grown.
     fn log(
         &mut self,
         log: LogId,
@@ -107,7 +108,8 @@ impl Restoring<'_> {
         Ok(more.map(|evicted| (log, evicted)))
     }
 
-    /// What is known of a log when all of it is evicted; `None` where it may not be, or was before. Most others say so in their first frame.
+    /// Returns the summary of the whole log if all of it can be evicted. Returns `None` if it cannot, which usually
+    /// shows at the first frame, or if it was already evicted whole.
     fn evict_whole(
         &mut self,
         log: LogId,
@@ -123,7 +125,8 @@ impl Restoring<'_> {
     }
 }
 
-/// Shows the frames of a log after one watermark up to another, each checked to follow, until it is told to stop. Says how far they went.
+/// Calls `show` for each frame of `log` after `at` and up to `to`, verifying the hash chain, until `show` returns
+/// `false`. Returns the watermark reached.
 fn follow(
     state_disk: &StateDisk,
     log: LogId,

@@ -1,6 +1,9 @@
-//! What a coordinator that has just started may do. Its disk may be an older copy, and then it has forgotten votes that it gave and
-//! entries that counted because it had them. It is safe all the same: it asks the others how far the cluster is, and until it is
-//! there itself it leads nobody, follows nobody and votes for nobody who has less. Pure; `peer_heartbeat` gathers what was heard.
+//! Restricts a coordinator that has just started, because its disk may have been rolled back. It would then have
+//! forgotten votes that it cast and committed entries that it had acknowledged. To stay safe, it first learns from its
+//! peers how far the cluster is. Until then it neither votes nor follows a leader. Afterwards it refuses candidates and
+//! leaders that are behind that point, and stands for election only once it has caught up itself.
+//!
+//! These rules do no I/O. `peer_heartbeat` collects the replies.
 
 use std::time::Duration;
 
@@ -11,41 +14,41 @@ use super::{
     types::{EntryId, Vote},
 };
 
-/// Where not all answer, a majority is enough after so long: one of three may be away when another starts.
+/// How long to wait for replies from all peers before a majority suffices. One of three coordinators may be down when
+/// another starts.
 const ALL_WITHIN: Duration = Duration::from_secs(2);
 
-/// What came of asking one of the others.
+/// The result of sending a heartbeat to one peer.
 #[derive(Debug)]
 pub(super) enum HeartbeatOutcome {
     /// No reply came in time.
     Silence,
-    /// It is of an earlier version, which says nothing of this.
+    /// The peer runs an earlier version, which has no peer heartbeat.
     Earlier,
-    /// The peer answered the heartbeat.
     Reply(HeartbeatReply),
 }
 
-/// What this coordinator may do.
+/// What this coordinator has learnt since it started, which decides whether it may vote, follow or stand for election.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum RollbackGuard {
-    /// Not enough of the others have answered yet.
+    /// Too few peers have replied so far.
     Asking,
-    /// Another runs under its name, at this address, and that one is listened to.
+    /// This process is a clone: the peers accept another process with the same id, at this address.
     Second(String),
-    /// The cluster was at least so far when it started.
+    /// The cluster had reached at least this floor when this coordinator started.
     Knows(Floor),
 }
 
-/// How far the cluster is known to be.
+/// A lower bound on the cluster's progress.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub(super) struct Floor {
-    /// An entry that counts.
+    /// The highest entry that a peer has applied, which is therefore committed.
     pub(super) entry: Option<EntryId>,
-    /// The vote by which the latest leader leads.
+    /// The highest committed vote among the peers, which identifies the latest leader.
     pub(super) vote: Option<Vote>,
 }
 
-/// What the words of all others amount to; `None` while too few have answered.
+/// Derives the guard from one round of heartbeats. Returns `None` if too few peers have replied.
 pub(super) fn judge(outcomes: &[HeartbeatOutcome], waited: Duration) -> Option<RollbackGuard> {
     let replies = || {
         outcomes.iter().filter_map(|one| match one {
@@ -76,7 +79,7 @@ pub(super) fn judge(outcomes: &[HeartbeatOutcome], waited: Duration) -> Option<R
 }
 
 impl RollbackGuard {
-    /// Why it does not vote, if it does not.
+    /// Returns the reason to refuse a vote request, or `None` if Raft may handle it.
     pub(super) fn refuses_vote(&self, asked: &VoteRequest<u64>) -> Option<String> {
         let Self::Knows(floor) = self else {
             return self.refuses();
@@ -87,7 +90,7 @@ impl RollbackGuard {
         self.refuses_lead(&asked.vote)
     }
 
-    /// Why it does not follow this leader, if it does not.
+    /// Returns the reason not to follow the leader with this `vote`, or `None` if it may be followed.
     pub(super) fn refuses_lead(&self, vote: &Vote) -> Option<String> {
         match self {
             Self::Knows(floor) => floor
@@ -98,7 +101,7 @@ impl RollbackGuard {
         }
     }
 
-    /// Whether it may stand for election with a log that ends here.
+    /// Returns whether this coordinator may stand for election, given the `last` index in its log.
     pub(super) fn may_stand(&self, last: Option<u64>) -> bool {
         match self {
             Self::Knows(floor) => last >= floor.entry.map(|entry| entry.index),

@@ -7,7 +7,7 @@ use tokio::time::sleep;
 
 use super::centre::Centre;
 
-/// One file is read in this time, which makes a few megabytes a second.
+/// The pause after each file, which limits reading to a few megabytes a second.
 const TICK: Duration = Duration::from_secs(1);
 const BETWEEN_PASSES: Duration = Duration::from_hours(12);
 const FIND_MISSING_EVERY: Duration = Duration::from_mins(1);
@@ -22,14 +22,15 @@ impl Centre {
         );
     }
 
-    /// The order is random, so that a PC which is switched off each evening still reaches every file.
+    /// Verifies all archive files repeatedly. The order is random, so that a PC which is switched off each evening
+    /// still reaches every file.
     async fn keep_verifying(&self) {
         loop {
             let mut entries = self.archive().entries(|_| true);
             entries.shuffle(&mut rand::rng());
             for entry in entries {
                 let archive = self.archive().clone();
-                // The entry keeps the result.
+                // The result is recorded in the file's catalogue entry.
                 let _ = daemon::blocking::spawn(move || archive.verify(entry.span)).await;
                 sleep(TICK).await;
             }

@@ -1,5 +1,5 @@
-//! Answering the other coordinators: each stream of their link is one question. Called by the front door for a peer
-//! whose certificate says that it is a coordinator; whether it is (still) a member is Raft's and the registry's to know.
+//! Serves RPCs from the other coordinators, one request per stream. `accept` calls it for any peer with a coordinator's
+//! certificate. Whether that peer is still a member is decided by Raft and the registry.
 
 use std::{sync::Arc, time::Duration};
 
@@ -25,10 +25,10 @@ use super::{
 };
 use crate::sessions::visitors::Visitors;
 
-/// Streams of one link that are served at once.
+/// The maximum number of one link's streams that are served concurrently.
 const STREAMS_MAX: usize = 64;
 
-/// How often the sender of a snapshot hears that it is being worked on.
+/// How often the sender of a snapshot receives a [`PeerResponse::Working`] keep-alive.
 const WORKING_EVERY: Duration = Duration::from_secs(1);
 
 /// Serves a coordinator's link until it ends.
@@ -78,7 +78,8 @@ async fn answer(
     };
     let Some(ask) = asked? else { return Ok(()) };
     let answer = match ask {
-        // Its certificate is good until it expires, its word is not. Asking for admission, it is told why.
+        // A removed coordinator's certificate stays valid until it expires, so refuse its requests here. `Admit` has
+        // its own refusal, with the reason.
         ask if !matches!(ask, PeerRequest::Admit { .. }) && centre.was_removed(peer) => failed(format_args!(
             "coordinator {peer} was removed: join it with a new token"
         )),
@@ -153,8 +154,8 @@ async fn append(centre: &Centre, entries: Append) -> PeerResponse {
     appended.map_or_else(failed, PeerResponse::Append)
 }
 
-/// Takes over a snapshot: its bytes, then the frames that it names, then the installing; the sender hears every
-/// second that it goes on.
+/// Receives a snapshot's bytes, fetches the frames that it refers to, and installs it. While fetching and installing,
+/// it sends a keep-alive every second.
 async fn take_over(
     centre: &Centre,
     sender: CoordinatorId,
@@ -188,9 +189,9 @@ async fn take_over(
     }
 }
 
-/// The free disk is the only bound of a snapshot's size.
+/// Receives a snapshot's bytes into a [`Spool`]. Only the free disk space limits their size.
 async fn receive(centre: &Centre, bytes: u64, stream: &mut FramedStream) -> anyhow::Result<Spool> {
-    // The temporary file, and twice as much for the rows in the store.
+    // Allow for the temporary file, and twice as much for the rows in the store.
     let (needed, free) = (bytes.saturating_mul(3), centre.inner.own.disk.free_bytes());
     anyhow::ensure!(
         bytes <= IN_MEMORY_BYTES_MAX as u64 || needed <= free,
@@ -213,7 +214,8 @@ async fn receive(centre: &Centre, bytes: u64, stream: &mut FramedStream) -> anyh
     Ok(spool)
 }
 
-/// The logs that a snapshot counts. Checks all rows against their sum, because Raft ends if installing them fails. Blocks.
+/// Returns the logs and watermarks in a snapshot. It also verifies all rows against their checksum, because a failed
+/// install would shut Raft down. Blocks.
 fn logs_of(spool: &mut Spool) -> anyhow::Result<Vec<(LogId, Watermark)>> {
     let resident = spool
         .rows()?
@@ -249,7 +251,8 @@ async fn install(
         .map_err(|error| error.to_string())
 }
 
-/// Who may have a snapshot's frames: its sender, then the other members that it names. A newcomer knows nobody else.
+/// Returns the coordinators that may have a snapshot's frames: its sender first, then the other members in the
+/// snapshot. A newcomer knows of no others.
 fn holders(own: CoordinatorId, sender: CoordinatorId, meta: &SnapshotMeta) -> Vec<(CoordinatorId, String)> {
     let mut holders: Vec<_> = meta
         .last_membership
@@ -261,8 +264,8 @@ fn holders(own: CoordinatorId, sender: CoordinatorId, meta: &SnapshotMeta) -> Ve
     holders
 }
 
-/// Fetches the frames of a log that are missing here, up to a watermark; says how many. What was fetched is on the disk
-/// and stays there if this breaks off: the next try goes on from it.
+/// Fetches the frames of `log` that are missing locally, up to `upto`, and returns how many it fetched. Each batch is
+/// stored durably, so an interrupted fetch resumes where it stopped.
 async fn fetch(
     centre: &Centre,
     holders: &[(CoordinatorId, String)],
@@ -305,7 +308,7 @@ async fn fetch(
     Ok(fetched)
 }
 
-/// Some frames that follow, one at least, from one coordinator.
+/// Fetches at least one frame that follows the watermark `at` from coordinator `from`, and verifies the hash chain.
 pub(super) async fn fetch_some(
     centre: &Centre,
     from: CoordinatorId,

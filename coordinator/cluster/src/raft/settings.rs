@@ -1,41 +1,45 @@
-//! The times and bounds of Raft, as a section of the coordinator's configuration, with defaults that work.
+//! Raft's timeouts and limits, which are a section of the coordinator's configuration. All have working defaults.
 
 use std::{sync::Arc, time::Duration};
 
 use openraft::SnapshotPolicy;
 use serde::{Deserialize, Serialize};
 
-/// How Raft is run.
+/// The section `[raft]` of the coordinator's configuration.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct RaftSettings {
-    /// How often the leader shows that it lives; also how long it waits for a majority to confirm its lead. Default 300 ms.
+    /// The leader's heartbeat interval, and also how long it waits for a quorum to confirm its leadership. Default 300
+    /// ms.
     pub heartbeat_ms: u64,
-    /// A follower that hears nothing for this long stands for election. Default 1500 ms.
+    /// The minimum election timeout: how long a follower waits without a heartbeat before it stands for election.
+    /// Default 1500 ms.
     pub election_min_ms: u64,
-    /// Every follower waits a random while up to this. Default 3000 ms.
+    /// The maximum election timeout. Each follower picks a random timeout between the minimum and this. Default 3000
+    /// ms.
     pub election_max_ms: u64,
-    /// After so many entries a snapshot is made and what lies before it is purged. Default 2000.
+    /// The number of entries after which a snapshot is taken and the log before it is purged. Default 2000.
     pub snapshot_after_entries: u64,
-    /// Entries that are kept although a snapshot covers them, for followers that were away a moment. More are kept for one that is catching
-    /// up. Default 500.
+    /// The number of entries kept although a snapshot covers them, for followers that were briefly away. More are kept
+    /// for a follower that is catching up. Default 500.
     pub entries_kept: u64,
-    /// The size at which the log goes on in a new file. Default 16 MiB.
+    /// The size at which the log starts a new segment file. Default 16 MiB.
     pub segment_bytes: u64,
-    /// How long a proposal may take, elections and forwarding included. It waits longer while entries or a snapshot are on their way
-    /// to a coordinator. Default 10 s.
+    /// The timeout for a proposal, including elections and forwarding. It is extended while entries or a snapshot are
+    /// being transferred to a coordinator. Default 10 s.
     pub propose_timeout_ms: u64,
-    /// Proposals under way at once; more are answered "busy". Default 256.
+    /// The maximum number of proposals in flight. Further proposals are refused as "busy". Default 256.
     pub proposals_max: usize,
-    /// So long after its end an exam is evicted: its answers are no longer kept in memory, but read from the disk when they are asked for.
-    /// Frames also stay in the database for so long after they were archived.
-    /// Default 12 hours. Below zero it is evicted before its end, which tests make use of: nothing may depend on it.
+    /// How long after its end an exam is evicted. Its answers are then no longer kept in memory, but read from the disk
+    /// on demand. Frames also stay in the database for this long after they are archived. Default 12 hours.
+    ///
+    /// A negative value evicts an exam before its end. Tests use that to check that no behaviour depends on eviction.
     pub rest_after_ms: i64,
-    /// How the state's store is opened.
+    /// The settings of the store that persists the state machine.
     pub store: store::Settings,
 }
 
-/// Settings that cannot work together.
+/// The error for invalid or inconsistent [`RaftSettings`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the raft settings cannot work: {0}")]
 pub struct RaftSettingsError(String);
@@ -67,7 +71,8 @@ impl RaftSettings {
         self.config().map(drop)
     }
 
-    /// Scales the pause of a task that tidies past exams down with [`Self::rest_after_ms`].
+    /// Returns the pause for a background task that tidies past exams: [`Self::rest_after_ms`], clamped between one
+    /// second and `longest`.
     pub fn archive_pause(&self, longest: Duration) -> Duration {
         Duration::from_millis(self.rest_after_ms.try_into().unwrap_or_default())
             .clamp(Duration::from_secs(1), longest)
@@ -84,11 +89,11 @@ impl RaftSettings {
             election_timeout_min: self.election_min_ms,
             election_timeout_max: self.election_max_ms,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_after_entries),
-            // `purge` shortens the log.
+            // Disable openraft's own purging, because the `purge` module does that.
             max_in_snapshot_log_to_keep: u64::MAX,
             replication_lag_threshold: self.snapshot_after_entries + self.entries_kept,
             max_payload_entries: 64,
-            // The peer heartbeat lets it stand once it is known not to be an older copy.
+            // The peer heartbeat enables elections once the rollback guard allows them.
             enable_elect: false,
             ..openraft::Config::default()
         };

@@ -1,6 +1,6 @@
-//! A snapshot as bytes: every row of the state and the sum over them. Frames are not in it: it names them by the
-//! watermark rows, and the receiver fetches what it lacks from the sender before it installs the rows. It holds the rosters and
-//! scores of all years, so neither side has it in memory as a whole.
+//! The encoding of a snapshot: every row of the state, and their checksum. Frames are not included. The watermark rows
+//! identify them, and the receiver fetches those that it lacks before it installs the rows. A snapshot contains the
+//! rosters and scores of all years, so neither side keeps all of it in memory.
 //!
 //! ```text
 //! magic "PKS" and the format version, then the sum (length u32 and the codec's bytes), then for each row:
@@ -22,17 +22,19 @@ use super::checksum::Checksum;
 
 const MAGIC: [u8; 4] = *b"PKS\x01";
 
-/// A received snapshot of more bytes goes into a temporary file.
+/// A received snapshot larger than this is spilled to a temporary file.
 pub(super) const IN_MEMORY_BYTES_MAX: usize = 16 << 20;
 
-/// No stored row is longer: 255 parts.
+/// The maximum length of a key or value. No stored row is longer, because it has at most 255 parts.
 const FIELD_BYTES_MAX: u32 = 24 << 20;
 
-/// A snapshot's bytes at its receiver. The file has no name, so a crash leaves nothing behind.
+/// A received snapshot's bytes, in memory or in a temporary file. The file has no name, so a crash leaves nothing
+/// behind.
 #[derive(Debug)]
 pub(super) struct Spool(SpooledTempFile);
 
-/// The first bytes, with the sum that the rows have on the disk: the receiver finds out if it gets other rows.
+/// Encodes a snapshot's header. `checksum` is the one stored with the rows, so that the receiver detects any difference
+/// in them.
 pub(super) fn header(checksum: &Checksum) -> Bytes {
     let sum = codec::encode(checksum).expect("two numbers are within the codec's limit");
     [&MAGIC[..], &(sum.len() as u32).to_be_bytes(), &sum]
@@ -40,7 +42,7 @@ pub(super) fn header(checksum: &Checksum) -> Bytes {
         .into()
 }
 
-/// The bytes of some rows.
+/// Encodes rows for the body of a snapshot.
 pub(super) fn encode(rows: &[StoredRow]) -> Bytes {
     let mut bytes = Vec::new();
     for (key, value) in rows {
@@ -57,19 +59,20 @@ impl Spool {
         Self(tempfile::spooled_tempfile_in(IN_MEMORY_BYTES_MAX, dir))
     }
 
-    /// What openraft is given; the rows are read when it is sent. Nobody could install it by mistake: its sum says that they are missing.
+    /// Creates the placeholder snapshot that openraft is given. The real rows are read only when a snapshot is sent.
+    /// The placeholder cannot be installed by mistake, because it fails its checksum.
     pub(super) fn without_rows(checksum: &Checksum) -> Self {
         let mut spool = Self(tempfile::spooled_tempfile(IN_MEMORY_BYTES_MAX));
         spool.append(&header(checksum)).expect("a header stays in memory");
         spool
     }
 
-    /// Blocks.
+    /// Appends received bytes. Blocks.
     pub(super) fn append(&mut self, bytes: &[u8]) -> io::Result<()> {
         self.0.write_all(bytes)
     }
 
-    /// The rows from the first on. Ends with an error unless they add up to their sum. Blocks.
+    /// Iterates over the rows from the beginning. Yields an error at the end if they do not match the checksum. Blocks.
     pub(super) fn rows(&mut self) -> io::Result<impl Iterator<Item = io::Result<StoredRow>>> {
         self.0.rewind()?;
         let mut reader = BufReader::new(&mut self.0);

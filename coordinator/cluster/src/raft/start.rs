@@ -1,8 +1,8 @@
-//! Opening what this coordinator has and setting Raft going. Called once, by the app, before the front door opens.
+//! Opens this coordinator's storage and starts Raft. The app calls it once, before it accepts connections.
 //!
-//! A coordinator whose log or state was emptied or damaged begins with nothing and takes everything from the others; what it had
-//! agreed to it asks of them ([`super::rollback_guard`]). One that knows no others does not start: nobody has what it lacks. A mark beside the
-//! log says that there was one.
+//! If the log or the state was wiped or damaged, the coordinator starts empty and replicates everything from its peers.
+//! They also tell it how far the cluster had come ([`super::rollback_guard`]). If it knows no peers, it refuses to
+//! start, because nobody has the lost data. A marker file beside the log records that a log once existed.
 
 use std::{
     fs, io,
@@ -40,7 +40,7 @@ pub(super) const LOG_DIRECTORY: &str = "raft";
 pub(super) const STATE_DIRECTORY: &str = "state";
 const LOG_MARK: &str = "raft-begun";
 
-/// For whoever looks for something to delete.
+/// A warning left in the data directories, for anybody who is looking for files to delete.
 const NOTE: &str = "\
 This is what the main server knows: papers, candidates, ANSWERS, marks. Delete nothing here, also when the disk is full.
 
@@ -51,31 +51,28 @@ This is what the main server knows: papers, candidates, ANSWERS, marks. Delete n
 
 const ASIDE_DIRECTORY: &str = "set-aside";
 
-/// How often a leader looks whether the members are as they should be, and whether a follower needs fewer entries.
+/// How often the membership is checked for due changes, and the log for entries to purge.
 const TIDY_EVERY: Duration = Duration::from_secs(2);
 
-/// How a coordinator without members comes to be one.
+/// How a coordinator with an empty membership becomes a member.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Founding {
-    /// It is the cluster's first: it founds the cluster, alone.
+    /// It is the first coordinator, and initialises a cluster of one.
     First,
-    /// It joined: these are the others, one of which admits it.
+    /// It has joined an existing cluster, and requests admission from these coordinators.
     Joined(Vec<(CoordinatorId, String)>),
 }
 
 /// Why Raft could not be started.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    /// The settings of Raft are not valid.
     #[error(transparent)]
     Settings(#[from] RaftSettingsError),
-    /// The Raft log cannot be opened.
     #[error(transparent)]
     Log(#[from] WalError),
-    /// The stored state cannot be opened.
     #[error(transparent)]
     State(#[from] StateDiskError),
-    /// The log or the state was removed.
+    /// The log or the state in this directory was deleted or rolled back.
     #[error(
         "{0} is gone or was put back from an older copy, and this machine of the main server knows no other that has what was in it: put back a copy of the whole data directory, or take it away and join the machine with a new token"
     )]
@@ -83,22 +80,19 @@ pub enum StartError {
     /// Somebody deleted the files while the coordinator ran.
     #[error("somebody deleted the files of Raft's log or of the state")]
     Deleted,
-    /// The operating system refuses.
     #[error("{path}: {source}; check that this user may write there")]
     Io {
-        /// The file or directory that was being accessed.
         path: PathBuf,
-        /// What it says.
         #[source]
         source: io::Error,
     },
-    /// openraft refused to start; holds its message.
+    /// openraft failed, with this message.
     #[error("Raft does not start: {0}")]
     Raft(String),
 }
 
 impl StartError {
-    /// What is wrong, without what to do.
+    /// Describes the error without the advice on what to do.
     fn in_short(&self) -> String {
         match self {
             Self::Wiped(path) => format!("{} was emptied or is older than the rest", path.display()),
@@ -106,7 +100,7 @@ impl StartError {
         }
     }
 
-    /// Whether the data is at fault, and not the machine or the settings.
+    /// Returns whether the stored data is at fault, rather than the machine or the settings.
     fn is_of_the_data(&self) -> bool {
         match self {
             Self::Wiped(_)
@@ -126,28 +120,26 @@ impl StartError {
     }
 }
 
-/// What Raft is started with.
+/// The arguments of [`start`].
 pub struct Start {
-    /// The id of the coordinator that starts.
     pub id: CoordinatorId,
-    /// Its data directory; `raft/` and `state/` lie in it.
+    /// The data directory, which contains `raft/` and `state/`.
     pub data: PathBuf,
-    /// Times and bounds.
     pub settings: RaftSettings,
-    /// What to do while there are no members.
+    /// How to become a member if the membership is still empty.
     pub founding: Founding,
-    /// The endpoint, under this coordinator's identity.
+    /// The QUIC endpoint, with this coordinator's identity.
     pub endpoint: Endpoint,
-    /// Where the others reach this coordinator (QUIC), `host:port`.
+    /// The QUIC address (`host:port`) at which the other coordinators reach this one.
     pub link_address: String,
-    /// Whose wall clock stamps proposals.
+    /// The clock whose wall time stamps proposals.
     pub clock: Arc<dyn Clock>,
     /// The disk that holds `data`.
     pub disk: Disk,
 }
 
-/// Opens the log and the state and starts Raft. The front door ([`crate::accept::spawn`]) must be opened after it, or
-/// nobody gets answers.
+/// Opens the log and the state, and starts Raft. Call [`crate::accept::spawn`] afterwards, or no peer's request is
+/// answered.
 pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     start.settings.check()?;
     let (id, data, link_address) = (start.id, start.data.clone(), start.link_address.clone());
@@ -181,7 +173,7 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
         centre.clone().send_peer_heartbeats(seeds.clone()),
     );
     match (founding, lost) {
-        // The others have the cluster: no other is founded.
+        // The local data was lost but the peers still have the cluster, so do not found a new one.
         (Founding::First, Some(lost)) => centre.note(lost),
         (Founding::First, None) => centre.found(&link_address).await?,
         (Founding::Joined(_), lost) => {
@@ -195,7 +187,7 @@ pub async fn start(start: Start, tasks: &Tasks) -> Result<Centre, StartError> {
     Ok(centre)
 }
 
-/// Starts Raft on what was opened.
+/// Starts Raft on the opened storage, and builds the [`Centre`].
 async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre, StartError> {
     let Opened {
         log, machine, others, ..
@@ -230,7 +222,7 @@ async fn assemble(start: Start, opened: Opened, tasks: &Tasks) -> Result<Centre,
     let raft = Raft::new(start.id.0, config, network, log, machine.clone())
         .await
         .map_err(|error| StartError::Raft(error.to_string()))?;
-    // Nobody was told anything before: it is set once.
+    // This cannot fail, because it is the only place that sets the metrics.
     let _ = own.metrics.set(raft.metrics());
     let guard = if opened.is_new {
         RollbackGuard::Knows(Floor::default())
@@ -274,7 +266,7 @@ fn run_until_stopped(tasks: &Tasks, name: &str, task: impl Future<Output = ()> +
 }
 
 impl Centre {
-    /// Begins the cluster with this coordinator alone; nothing if it was begun before.
+    /// Initialises the cluster with this coordinator as its only member. Does nothing if Raft is already initialised.
     async fn found(&self, link_address: &str) -> Result<(), StartError> {
         let raft = &self.inner.raft;
         let failed = |error: &dyn std::fmt::Display| StartError::Raft(error.to_string());
@@ -288,14 +280,14 @@ impl Centre {
     }
 }
 
-/// What lies on the disk, opened.
+/// The coordinator's opened storage.
 struct Opened {
     log: LogStore,
     machine: Machine,
     others: PeerTable,
-    /// Whether there never was a log.
+    /// Whether this data directory has never had a log.
     is_new: bool,
-    /// What was lost, in words, if anything was.
+    /// A message for operators, if unusable data was set aside.
     lost: Option<String>,
 }
 
@@ -365,7 +357,8 @@ fn open_stores(
         (log.join().unwrap_or_else(|panic| resume_unwind(panic)), machine)
     });
     let (log, machine) = (log?, machine?);
-    // Where only the log is gone, the state has all that counted here, and what was voted is asked of the others.
+    // Losing only the log is tolerated: the state has every entry applied here, and the rollback guard makes up for the
+    // lost vote.
     if log.is_empty() && machine.last_applied().is_none() && !may_be_empty {
         return Err(StartError::Wiped(log_dir));
     }
@@ -378,7 +371,7 @@ fn open_stores(
     Ok((log, machine))
 }
 
-/// Takes log and state out of the way; what was put there before goes.
+/// Moves the log, the state and the archive into [`ASIDE_DIRECTORY`], replacing its earlier contents. Returns its path.
 fn set_aside(data: &Path) -> io::Result<PathBuf> {
     let aside = data.join(ASIDE_DIRECTORY);
     if aside.exists() {
@@ -399,12 +392,12 @@ fn set_aside(data: &Path) -> io::Result<PathBuf> {
     Ok(aside)
 }
 
-/// Whether there ever was a log in this data directory.
+/// Returns whether this data directory has ever had a Raft log.
 pub fn has_begun(data: &Path) -> bool {
     data.join(LOG_MARK).exists()
 }
 
-/// Notes, outside the log, that there is one.
+/// Creates the marker file which records, outside the log, that a log exists.
 pub(super) fn set_mark(data: &Path) -> io::Result<()> {
     let mark = data.join(LOG_MARK);
     if !mark.exists() {
@@ -413,8 +406,8 @@ pub(super) fn set_mark(data: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Ends the daemon when Raft has ended, and Raft when the daemon ends. Sets the mark once the log has begun, purges the log, and, as
-/// leader, keeps the members as they should be.
+/// Supervises Raft: stops the daemon if Raft fails, and shuts Raft down when the daemon stops. It also creates the
+/// marker file once the log has an entry, purges the log and, on the leader, starts due membership changes.
 async fn watch_over(centre: Centre, data: PathBuf, tasks: Tasks) -> Result<(), StartError> {
     let stop = tasks.shutdown_token();
     let raft = &centre.inner.raft;
@@ -448,7 +441,7 @@ async fn watch_over(centre: Centre, data: PathBuf, tasks: Tasks) -> Result<(), S
                 if centre.inner.files.are_deleted() {
                     return Err(StartError::Deleted);
                 }
-                // A reader may find the disk damaged, of which Raft knows nothing.
+                // A reader may have found the stored state damaged, which Raft would not notice.
                 if centre.inner.machine.failed().is_cancelled() {
                     return Err(StartError::Raft(centre.inner.machine.cause_of(&"the state has failed")));
                 }

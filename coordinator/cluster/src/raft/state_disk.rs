@@ -1,22 +1,22 @@
-//! The state's place on the disk: rows, frames and "last applied" in one durable store. Called by the state machine on
-//! threads that may block; it knows nothing of what rows mean.
+//! Persists the state machine: rows, frames and the last applied entry, in one durable store. The state machine calls
+//! it on blocking threads. It does not interpret the rows.
 //!
 //! | key | value |
 //! |---|---|
 //! | `m` | [`Manifest`] |
-//! | `r` generation, row key, part | a row; part 0: how many parts, then bytes; others: bytes (a store's value is bounded) |
-//! | `k` generation, pack's name, part | neighbouring rows in one pack ([`pack`]), in parts too |
-//! | `f` node, incarnation, first sequence | one frame, or a run of frames ([`run`]), unchanged bytes |
+//! | `r` generation, row key, part | a row, split into parts because the store limits a value's size; part 0 begins with the number of parts |
+//! | `k` generation, pack's name, part | neighbouring rows in one pack ([`pack`]), also in parts |
+//! | `f` node, incarnation, first sequence | one frame, or a run of frames ([`run`]), with their bytes unchanged |
 //! | `z` node, incarnation | the summary of the log's evicted frames ([`evicted`]) |
-//! | `a` node, incarnation, last sequence | the entry of a file that has these frames ([`archive`]) |
-//! | `g` | the bytes that have moved there since the last [`compaction`] |
-//! | `s` set of scores | the sum over its rows ([`sets`]) |
+//! | `a` node, incarnation, last sequence | the catalogue entry of an archive file ([`archive`]) |
+//! | `g` | the number of bytes moved to the archive since the last [`compaction`] |
+//! | `s` set of scores | the checksum of the set's rows ([`sets`]) |
 //! | `t` sitting, part | the tally of an evicted sitting ([`evicted`]) |
-//! | `n` note's number | what a node noted that belongs to no candidate |
+//! | `n` note's number | a note from a node's log that belongs to no candidate |
 //!
-//! A snapshot's rows are written under a new generation and count from the one commit that names it, so that a crash
-//! in the middle leaves the old state whole. Frames never change, and those of another coordinator's state were agreed
-//! on: they may be stored before the rows that count them.
+//! A snapshot's rows are written under a new generation, which takes effect with the single commit that names it in the
+//! manifest. So a crash midway leaves the old state intact. Frames never change, and those in another coordinator's
+//! state are already committed, so they may be stored before the rows that refer to them.
 
 mod archive;
 mod archive_file;
@@ -60,13 +60,14 @@ use super::{
     types::{EntryId, Membership},
 };
 
-/// Bytes that one commit of many rows or frames holds.
+/// The size at which a bulk write of rows or frames is split into another commit.
 pub(super) const COMMIT_BYTES: usize = 8 * 1024 * 1024;
 
-/// Bytes of small rows in one commit while a generation is written or removed. sled needs 4 KB for each row until the commit ends.
+/// The size of one commit of small rows while a generation is written or removed. It is small because sled needs 4 KB
+/// for each row until the commit ends.
 const BULK_BYTES: usize = 1024 * 1024;
 
-/// The archive lies beside the store's directory, under this name.
+/// The name of the archive's directory, which is beside the store's directory.
 pub(super) const ARCHIVE_DIRECTORY: &str = "archive";
 
 const MANIFEST: &[u8] = b"m";
@@ -81,13 +82,11 @@ const TALLY: u8 = b't';
 /// Why the state on the disk cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum StateDiskError {
-    /// It does not open.
     #[error(transparent)]
     Open(#[from] OpenError),
-    /// It does not answer.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// What it holds is not what was written.
+    /// The stored data differs from what was written.
     #[error(
         "the coordinator's state on the disk cannot be trusted ({0}): keep the data directory for an inquiry, and join this machine anew with a new token"
     )]
@@ -100,43 +99,42 @@ pub enum StateDiskError {
     /// A directory cannot be renamed or deleted while the database is shrunk.
     #[error("{0}: {1}; check that this user may write there")]
     Io(std::path::PathBuf, io::Error),
-    /// A value cannot be encoded.
     #[error(transparent)]
     Codec(#[from] CodecError),
     /// The disk stayed full until the coordinator was stopped.
     #[error("the disk is full, and the coordinator stops; what waited comes again from the others")]
     Full,
-    /// It was not read to the end.
+    /// A read was abandoned because the coordinator is shutting down.
     #[error("the coordinator stops")]
     Stopped,
     /// A snapshot was installed while the rows were read.
     #[error("this coordinator took a newer state from the others meanwhile; try again")]
     Replaced,
-    /// A snapshot that was received is not whole, or its temporary file cannot be read.
+    /// A received snapshot is incomplete, or its temporary file cannot be read.
     #[error("the snapshot that was received cannot be read: {0}")]
     Spool(io::Error),
 }
 
-/// What is applied, and what the rows must amount to. Fields are added at the end only.
+/// The applied position of the stored state, and the checksum that its rows must have. New fields may be added only at
+/// the end.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Manifest {
-    /// The last entry that is applied.
     pub(super) applied: Option<EntryId>,
-    /// The last membership that was applied.
     pub(super) membership: Membership,
-    /// Under which generation the rows lie.
+    /// The generation under which the current rows are stored.
     pub(super) generation: u64,
     /// The checksum over all rows of this generation.
     pub(super) checksum: Checksum,
 }
 
-/// The store. Clones share it.
+/// A handle to the state machine's durable store. Clones share it.
 #[derive(Debug, Clone)]
 pub(super) struct StateDisk {
     store: Durable,
     pub(super) archive: Archive,
     views: Arc<Views>,
-    /// For each log that was written since the opening, a sequence after which no frame is stored or in a batch.
+    /// For each log written since the store was opened, an upper bound on the sequences of its frames that are stored
+    /// or in a pending batch.
     frame_bounds: Arc<Mutex<BTreeMap<LogId, Sequence>>>,
 }
 
@@ -161,7 +159,8 @@ impl StateDisk {
         Ok((state_disk, manifest))
     }
 
-    /// Writes changed rows, new frames and the manifest in one commit. The manifest's sum is brought up to date.
+    /// Writes changed rows, new frames and the manifest in one commit, and updates the manifest's checksum. A row's
+    /// value of `None` deletes it.
     pub(super) fn write(
         &self,
         manifest: &mut Manifest,
@@ -176,13 +175,14 @@ impl StateDisk {
         Ok(self.store.commit(batch)?)
     }
 
-    /// Writes a snapshot's rows as the next generation, and returns their manifest. They count only after [`Self::switch_to`].
+    /// Writes a snapshot's rows as the next generation, and returns their manifest. They take effect only with
+    /// [`Self::switch_to`].
     pub(super) fn stage(
         &self,
         old: &Manifest,
         rows: impl Iterator<Item = Result<StoredRow, StateDiskError>>,
     ) -> Result<Manifest, StateDiskError> {
-        // Rows that an earlier try left would else stay among the new ones.
+        // Rows left by an earlier attempt would otherwise be mixed with the new ones.
         self.remove_other_generations(old)?;
         let generation = old.generation + 1;
         let checksum = self.write_all(generation, rows)?;
@@ -194,23 +194,22 @@ impl StateDisk {
         })
     }
 
-    /// Makes staged rows count. The old ones stay readable until [`Self::remove_other_generations`].
+    /// Makes the staged generation current. The old rows stay readable until [`Self::remove_other_generations`].
     pub(super) fn switch_to(&self, staged: &Manifest) -> Result<(), StateDiskError> {
         self.close_views();
         self.write(&mut staged.clone(), &BTreeMap::new(), &[])
     }
 
-    /// The directory of the store.
     pub(super) fn dir(&self) -> &Path {
         self.store.dir()
     }
 
-    /// Whether somebody deleted the store's files.
+    /// Returns whether somebody has deleted the store's files.
     pub(super) fn is_deleted(&self) -> bool {
         self.store.is_deleted()
     }
 
-    /// Writes a deleted store anew. Nothing more is written here: open it again.
+    /// Rewrites a deleted store. It must be reopened before it can be written again.
     pub(super) fn put_back(&self) -> io::Result<()> {
         self.store.put_back()
     }
@@ -219,7 +218,8 @@ impl StateDisk {
         let mut batch = Batch::default();
         for kind in Kind::ALL {
             let kept = rows::prefix(kind, manifest.generation);
-            // They lie before and after what is kept, which is not read for this: it holds the scores of all years.
+            // Other generations sort before and after the current one. Scan from both ends, to avoid reading the
+            // current one with the scores of all years.
             let all = || self.store.prefix(&[kind as u8]);
             let is_other = |stored: &Result<(Bytes, Bytes), StoreError>| {
                 !stored.as_ref().is_ok_and(|(key, _)| key.starts_with(&kept))

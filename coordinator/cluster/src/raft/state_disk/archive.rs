@@ -1,5 +1,5 @@
-//! The folder of archive files, and the catalogue that says which there must be. The database stores the catalogue, so a start opens
-//! none of the files. Calls that touch a file block.
+//! The folder of archive files, and the catalogue of the files that must exist. The catalogue is stored in the
+//! database, so startup opens none of the files. Calls that access a file block.
 
 use std::{
     collections::BTreeMap,
@@ -25,12 +25,12 @@ use super::{
 
 const NOTE: &str = "These are the ANSWERS of past exams. Delete nothing here, also when the disk is full.\n";
 
-/// What the catalogue has of one file.
+/// The catalogue's record of one archive file.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(in crate::raft) struct ArchiveEntry {
     pub(in crate::raft) span: Span,
     pub(in crate::raft) written_at: Instant,
-    /// The frames have not been removed from the database yet.
+    /// Whether the file's frames are still in the database too.
     pub(in crate::raft) is_in_database: bool,
     #[serde(skip)]
     pub(in crate::raft) is_damaged: bool,
@@ -39,12 +39,12 @@ pub(in crate::raft) struct ArchiveEntry {
 /// The entries by their log and last sequence. A log's files have no gap, and begin with its first frame.
 type Catalogue = BTreeMap<(LogId, Sequence), ArchiveEntry>;
 
-/// Clones share it.
+/// A handle to the archive. Clones share its catalogue.
 #[derive(Debug, Clone)]
 pub(in crate::raft) struct Archive {
     dir: PathBuf,
     catalogue: Arc<Mutex<Catalogue>>,
-    /// Two repairs of one file would share its temporary name.
+    /// Serialises writes, because two repairs of one file would use the same temporary name.
     writing: Arc<Mutex<()>>,
 }
 
@@ -66,7 +66,7 @@ impl Archive {
         self.catalogue().values().copied().filter(is_wanted).collect()
     }
 
-    /// Says how far a log is archived.
+    /// Returns the watermark up to which `log` is archived.
     pub(in crate::raft) fn end(&self, log: LogId) -> Watermark {
         let catalogue = self.catalogue();
         let last = catalogue
@@ -82,7 +82,7 @@ impl Archive {
             .map(|(_, entry)| entry.span)
     }
 
-    /// Writes a new file durably, or replaces a damaged one. It refuses any frames but those of the span.
+    /// Writes a new file durably, or replaces a damaged one. Fails unless `frames` are exactly the frames of `span`.
     pub(in crate::raft) fn write(&self, span: Span, frames: &[Frame]) -> Result<()> {
         let end = frames.iter().try_fold(span.after, |at, frame| {
             (at.continuity(frame) == Continuity::Next).then(|| Watermark::after(frame))
@@ -102,7 +102,7 @@ impl Archive {
         Ok(self.verify(span)?)
     }
 
-    /// Reads a file's runs, from the one that holds `from` on.
+    /// Reads a file's runs of frames, starting with the run that contains `from`.
     pub(super) fn read(
         &self,
         span: Span,
@@ -113,7 +113,7 @@ impl Archive {
         Ok(runs.map(move |run| run.map_err(|error| archive.damage(span, &error))))
     }
 
-    /// Checks a file, and notes the result in its entry.
+    /// Verifies a file's checksums, and records the result in its catalogue entry.
     pub(in crate::raft) fn verify(&self, span: Span) -> Result<(), StateDiskError> {
         archive_file::verify(&self.path(span), span).map_err(|error| self.damage(span, &error))?;
         if let Some(entry) = self.catalogue().get_mut(&(span.log, span.end.sequence)) {
@@ -122,7 +122,7 @@ impl Archive {
         Ok(())
     }
 
-    /// Notes each missing file as damaged, without reading the others.
+    /// Marks each missing file as damaged, without reading any file.
     pub(in crate::raft) fn find_missing(&self) {
         for entry in self.entries(|entry| !entry.is_damaged) {
             if let Err(error) = fs::metadata(self.path(entry.span)) {

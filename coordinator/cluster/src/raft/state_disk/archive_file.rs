@@ -26,7 +26,7 @@ use store::page_cache;
 use super::run::{self, Run};
 
 const MAGIC: [u8; 4] = *b"PKA\x01";
-/// No section is longer, compressed or not.
+/// The maximum length of a section, both compressed and decompressed.
 const SECTION_BYTES_MAX: usize = 256 * 1024;
 const ZSTD_LEVEL: i32 = 3;
 
@@ -67,7 +67,7 @@ pub(super) fn encode(span: Span, frames: &[Frame]) -> Result<Vec<u8>> {
     Ok([&MAGIC[..], &section(&codec::encode(&header)?), &body].concat())
 }
 
-/// Checks every checksum, reading from the disk and not from the page cache.
+/// Verifies every checksum in the file, reading from the disk and not from the page cache.
 pub(super) fn verify(path: &Path, span: Span) -> Result<()> {
     page_cache::forget(&File::open(path)?)?;
     let mut reader = Reader::open(path, span, Sequence(0))?;
@@ -75,7 +75,7 @@ pub(super) fn verify(path: &Path, span: Span) -> Result<()> {
 }
 
 impl Reader {
-    /// Begins with the run that holds `from`.
+    /// Opens the file of `span`, positioned at the run that contains `from`.
     pub(super) fn open(path: &Path, span: Span, from: Sequence) -> Result<Self> {
         let mut file = File::open(path)?;
         ensure!(read_array(&mut file)? == MAGIC, "it is no archive file");

@@ -1,4 +1,5 @@
-//! Moves frames from the database to the archive in two steps. A crash between any two writes leaves each frame in at least one of them.
+//! Moves frames from the database to the archive in two steps: copy, then remove. A crash between any two writes leaves
+//! each frame in at least one of the two places.
 
 use protocol::{
     codec,
@@ -17,9 +18,10 @@ use super::{
     run,
 };
 
-/// A file has about so many bytes of frames before compression. It is written and repaired in memory.
+/// The approximate size of the frames in one file, before compression. A file is built in memory, when it is written
+/// and when it is repaired.
 const FILE_BYTES: usize = if cfg!(test) { 100 << 10 } else { 16 << 20 };
-/// Applying waits for each commit, so removals are committed in small batches.
+/// Removals are committed in batches of this size, because each commit blocks the applying of entries.
 const REMOVALS_PER_COMMIT: usize = 1000;
 
 impl StateDisk {
@@ -75,7 +77,8 @@ impl StateDisk {
         )?)
     }
 
-    /// Removes the rows that end within a file, if the file can be decoded. The log's earlier files must have had their turn.
+    /// Checks that an archive file can be decoded, and then deletes the database's runs of frames that end within it.
+    /// Call it for a log's files in order.
     pub(in crate::raft) fn remove_archived(&self, entry: ArchiveEntry) -> Result<(), StateDiskError> {
         self.archive.verify(entry.span)?;
         self.archive

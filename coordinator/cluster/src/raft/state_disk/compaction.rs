@@ -1,6 +1,8 @@
-//! Shrinks the database at a start, by copying it. sled reuses the room of removed rows, but hardly ever shortens its file.
+//! Shrinks the database at startup, by copying it. sled reuses the space of removed rows, but hardly ever shortens its
+//! file.
 //!
-//! The copy is made in `DIR.new`. Then `DIR` becomes `DIR.old`, the copy becomes `DIR`, and the old one is deleted.
+//! The copy is made in `DIR.new`. Then `DIR` is renamed to `DIR.old`, the copy is renamed to `DIR`, and `DIR.old` is
+//! deleted.
 
 use std::{fs, io, path::Path};
 
@@ -13,10 +15,11 @@ use upkeep::drives;
 
 use super::{BULK_BYTES, FRAME, FREED, StateDiskError};
 
-/// A copy is made once the removed rows amount to this fraction of the file. In the file they take about three times their size.
+/// Compaction is due once the removed rows exceed the file's size divided by this. In the file they occupy about three
+/// times their size.
 const FREED_DIVISOR: u64 = if cfg!(test) { 1000 } else { 8 };
 
-/// Opens the database, after shrinking it if that is due. A copy that fails leaves it as it is.
+/// Opens the database, compacting it first if that is due. If the copy fails, the database is used unchanged.
 pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<Durable, StateDiskError> {
     let (new, old) = (dir.with_extension("new"), dir.with_extension("old"));
     if !dir.exists() && old.exists() && new.exists() {
@@ -43,7 +46,7 @@ pub(super) fn open(dir: &Path, settings: &store::Settings) -> Result<Durable, St
     Ok(store)
 }
 
-/// The bytes of the rows that have moved to the archive since the last copy.
+/// Returns the size of the rows that have moved to the archive since the last compaction.
 pub(super) fn freed_bytes(store: &Durable) -> Result<u64, StateDiskError> {
     Ok(store
         .get(FREED)?
@@ -51,7 +54,8 @@ pub(super) fn freed_bytes(store: &Durable) -> Result<u64, StateDiskError> {
         .unwrap_or_default())
 }
 
-/// A start during the next exam is not delayed: its frames use the freed room.
+/// Returns whether compaction is due. It is not while the database has more than a few frames, so that a restart during
+/// the next exam is not delayed. That exam's frames reuse the freed space anyway.
 fn is_due(store: &Durable) -> Result<bool, StateDiskError> {
     let (freed, mut frame_bytes) = (freed_bytes(store)?, 0);
     if freed * FREED_DIVISOR <= store.bytes_on_disk() {

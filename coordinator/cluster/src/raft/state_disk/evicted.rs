@@ -1,5 +1,5 @@
-//! The stored summaries of evicted log prefixes. They are derived from the frames: one that is missing or does not fit is
-//! computed again.
+//! The stored summaries of evicted log prefixes. They are derived from the frames, so a summary that is missing or does
+//! not match its log is recomputed.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use super::{COMMIT_BYTES, EVICTED, NOTE, TALLY, frames::log_key, rows::PART_BYTE
 use crate::raft::state_disk::{StateDisk, StateDiskError};
 
 impl StateDisk {
-    /// All that was stored by [`Self::put_evicted`] and can be read.
+    /// Returns the summaries stored by [`Self::put_evicted`], skipping any that cannot be decoded.
     pub(in crate::raft) fn evicted(&self) -> Result<BTreeMap<LogId, EvictedPrefix>, StateDiskError> {
         let mut logs = BTreeMap::new();
         for stored in self.store.prefix(&[EVICTED]) {
@@ -26,7 +26,7 @@ impl StateDisk {
         Ok(logs)
     }
 
-    /// All that was stored by [`Self::put_tallies`] and can be read.
+    /// Returns the tallies stored by [`Self::put_tallies`], skipping any that cannot be decoded.
     pub(in crate::raft) fn tallies(&self) -> Result<Vec<EvictedTally>, StateDiskError> {
         let encoded = self.encoded_tallies()?.into_values();
         Ok(encoded
@@ -53,7 +53,8 @@ impl StateDisk {
         Ok(tallies)
     }
 
-    /// Replaces a tally in one commit. It is stored in parts, because that of a whole state's sitting exceeds the store's longest value.
+    /// Replaces a tally in one commit. It is stored in parts, because the tally of a state-wide sitting exceeds the
+    /// store's maximum value size.
     pub(super) fn put_encoded_tally(&self, sitting: SittingId, bytes: &[u8]) -> Result<(), StateDiskError> {
         let prefix = [&[TALLY][..], &sitting.0.to_be_bytes()].concat();
         let mut batch = Batch::default();
@@ -66,7 +67,7 @@ impl StateDisk {
         Ok(self.store.commit(batch)?)
     }
 
-    /// What nodes noted that belongs to no candidate.
+    /// Returns the stored notes from nodes' logs that belong to no candidate.
     pub(in crate::raft) fn notes(&self) -> Result<BTreeMap<GrantId, String>, StateDiskError> {
         let mut notes = BTreeMap::new();
         for stored in self.store.prefix(&[NOTE]) {
@@ -100,7 +101,7 @@ impl StateDisk {
         Ok(self.store.commit(batch)?)
     }
 
-    /// Forgets what is known, so that the next start reads and verifies every frame.
+    /// Deletes all summaries of evicted frames, so that the next startup reads and verifies every frame.
     pub(in crate::raft) fn forget_evicted(&self) -> Result<(), StateDiskError> {
         let mut batch = Batch::default();
         for stored in self.store.prefix(&[EVICTED]) {
@@ -109,7 +110,8 @@ impl StateDisk {
         Ok(self.store.commit(batch)?)
     }
 
-    /// Whether there are frames of a log up to this sequence, by the last of them.
+    /// Returns whether the stored frames of `log` reach `end`. It looks only at the last frame, and does not check for
+    /// gaps.
     pub(in crate::raft) fn has_frames_to(&self, log: LogId, end: Sequence) -> Result<bool, StateDiskError> {
         Ok(self.archive.end(log).sequence >= end || self.last_sequence(log)? >= end)
     }

@@ -1,4 +1,5 @@
-//! Reads a log's frames wherever they lie. Where the database lacks the next one, the archive is asked, so frames may move meanwhile.
+//! Reads a log's frames from the database or the archive. It falls back to the archive whenever the database lacks the
+//! next frame, so frames may be archived during the read.
 
 use std::iter;
 
@@ -21,7 +22,8 @@ struct FrameReader {
 }
 
 impl StateDisk {
-    /// A log's frames from the one that holds `from` on. An error is the last item. The caller checks for gaps.
+    /// Iterates over a log's frames, starting with the frame that contains `from`. The iterator ends after an error.
+    /// The caller must check for gaps.
     pub(in crate::raft) fn frames_from(
         &self,
         log: LogId,
@@ -44,7 +46,7 @@ impl StateDisk {
 impl FrameReader {
     fn read(&mut self) -> Result<Option<Frame>, StateDiskError> {
         loop {
-            // Rows may overlap.
+            // Stored runs may overlap, so skip frames that were already returned.
             if let Some(frame) = self.run.find(|frame| frame.last() >= self.wanted) {
                 self.wanted = frame.last().next();
                 return Ok(Some(frame));

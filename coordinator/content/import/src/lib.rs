@@ -1,21 +1,23 @@
-//! Importers: bytes that people made become papers, answer keys, drafts and rosters. `parikshactl` and the ops API call
-//! them. Every fault is named by line with what to do about it; no bytes may make them panic, and all are bounded.
+//! Importers that turn people's files into papers, answer keys, drafts and rosters. `parikshactl` and the operators'
+//! API call them. Every fault is reported with its line and with what to do about it. No input may make an importer
+//! panic, and all inputs are bounded.
 //!
-//! | what somebody brings | read by |
+//! | input | read by |
 //! |---|---|
 //! | questions in a table (CSV, Excel) | [`csv`] |
-//! | questions as GIFT, Aiken, Moodle XML | [`gift`], [`aiken`], [`moodle`]: they become [`draft`]s first |
-//! | questions as QTI 1.2 | [`qti12`], as drafts too |
+//! | questions as GIFT, Aiken, Moodle XML | [`gift`], [`aiken`], [`moodle`], which produce [`draft`]s |
+//! | questions as QTI 1.2 | [`qti12`], which also produces drafts |
 //! | questions as QTI 2 and 3 | [`package`], with the crate `qti` |
 //! | a paper typed in Word or as plain text | the private modules `word` and `document` |
-//! | any of these, told by itself | [`paper`]; [`report`] only says what it is worth |
-//! | the same with tags, and longer than a paper | [`bank`] |
+//! | any of these, with the format detected | [`paper`] imports it, and [`report`] only checks it |
+//! | any of these as a question bank, with tags | [`bank`] |
 //! | a roster | [`roster`] |
 //! | an exam's list of applicants; venues and their halls | [`roster::applications`], [`roster::venues`] |
 //! | corrections of an answer key | [`key_correction`] |
 //! | marks from a marker | [`marks`] |
 //!
-//! The sources are grouped by subject in private modules. Public modules are re-exported here, and that is their only public path.
+//! The sources are grouped by subject in private modules. Public modules are re-exported here, and that is their only
+//! public path.
 
 pub mod blueprint;
 #[cfg(test)]

@@ -1,5 +1,6 @@
-//! Marks that come back from a marker, in the file of `parikshactl marks export` as their program saved it. `parikshactl`
-//! takes out of it what the centre needs: neither the responses nor what else somebody wrote beside them.
+//! Parses the marks that a marker entered into the file from `parikshactl marks export`, in whatever format their
+//! program saved it. Only the columns that the centre needs are extracted, not the responses or anything written next
+//! to them.
 
 use std::collections::BTreeSet;
 
@@ -11,18 +12,18 @@ use super::{
     },
 };
 
-/// Lines of one file.
+/// The maximum number of rows in one file.
 const ROWS_MAX: usize = 500_000;
 
 const NAMES: &str = "sitting, item, script, marks";
 
-/// What to do with marks beside which no script is named.
+/// The advice for a row that has marks but no script name.
 const WHOSE: &str = "write the script's name as it stood in the file that was exported, or delete the row";
 
-/// The columns that are read.
+/// The required columns.
 const USUAL: [Usual; 4] = [("sitting", &[]), ("item", &[]), ("script", &[]), ("marks", &[])];
 
-/// One script's line; everything as it stands there.
+/// One script's row, with its cells as unvalidated text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MarkedScript {
     /// The line in the file, from 1.
@@ -33,17 +34,18 @@ pub struct MarkedScript {
     pub item: String,
     /// The script's name.
     pub script: String,
-    /// What the marker gave; empty for nothing yet.
+    /// The marks that the marker gave. Empty if the script is not marked yet.
     pub marks: String,
-    /// What the item was worth at the export. This and the next two are empty where the file does not say.
+    /// The item's maximum marks at the time of the export. Like `marker` and `revision`, it is empty if the file has no
+    /// such column.
     pub max: String,
-    /// For whom the file was exported.
+    /// The marker for whom the file was exported.
     pub marker: String,
-    /// How many marks that person had given to the script by then.
+    /// How many times that marker had marked the script at the time of the export.
     pub revision: String,
 }
 
-/// Reads a file.
+/// Parses a file of marks, which may be CSV or a workbook.
 pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
     let has = |row: &Row, name: &str| row.cells.iter().any(|cell| cell.eq_ignore_ascii_case(name));
     let is_header = |row: &Row| has(row, "script") && has(row, "marks");
@@ -109,14 +111,15 @@ pub fn read(bytes: &[u8]) -> Result<Vec<MarkedScript>, ImportErrors> {
     }
 }
 
-/// A name whose letters were lost when the file was saved names nobody. The marks beside it are still good.
+/// Returns the marker's name, or an empty string if its letters were lost when the file was saved. The marks in that
+/// row are still valid.
 fn readable_name(cell: &str) -> String {
     let is_lost = cell.contains(['?', char::REPLACEMENT_CHARACTER]);
     if is_lost { String::new() } else { cell.to_owned() }
 }
 
-/// In a workbook a long response takes several rows, and its mark may stand in any of them. The others are not scripts
-/// that wait for a mark.
+/// Drops the continuation rows of a script. In a workbook a long response takes several rows, and its mark may be in
+/// any of them. The other rows must not count as unmarked scripts.
 fn without_continuations(mut scripts: Vec<MarkedScript>) -> Vec<MarkedScript> {
     let marked = scripts.iter().filter(|one| !one.marks.is_empty());
     let mut seen: BTreeSet<String> = marked.map(|one| one.script.clone()).collect();
@@ -124,7 +127,8 @@ fn without_continuations(mut scripts: Vec<MarkedScript>) -> Vec<MarkedScript> {
     scripts
 }
 
-/// Whether a spreadsheet took a script's name for a number, and left out what begins it: names have sixteen letters and digits.
+/// Returns whether a spreadsheet seems to have taken a script's name for a number and dropped its leading zeros. Names
+/// have sixteen letters and digits.
 fn has_lost_zeros(script: &str) -> bool {
     (10..16).contains(&script.len()) && script.bytes().all(|letter| letter.is_ascii_digit())
 }

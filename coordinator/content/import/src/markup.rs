@@ -1,4 +1,5 @@
-//! HTML and formulas in a question's text: sanitised, turned into MathML, or reported where candidates would see them raw.
+//! Handles HTML and formulas in a question's text. They are sanitised or converted to MathML, and are reported where
+//! candidates would see their source code.
 
 pub(crate) mod entities;
 pub mod formula;

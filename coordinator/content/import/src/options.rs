@@ -1,12 +1,12 @@
-//! What a person says about a file that the file does not say itself.
+//! Import options: information from the user that the file itself does not contain.
 
 use crate::mapping::ColumnMapping;
 
-/// How a file is read. The default assumes nothing.
+/// Options for reading a file. The default makes no assumptions.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Options {
-    /// In a document, take the one bold or coloured option of a question as its key.
+    /// In a document, whether a question's only bold or coloured option is taken as its key.
     pub key_from_emphasis: bool,
-    /// What the columns of a table are, where their headers do not say it.
+    /// The meanings of table columns whose headers the importer does not recognise.
     pub columns: ColumnMapping,
 }

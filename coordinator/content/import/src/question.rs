@@ -1,4 +1,5 @@
-//! Questions apart from any format: the drafts that importers make, their checks and limits, and their way into a paper.
+//! Questions independent of any file format: the drafts that importers produce, their checks and limits, and their
+//! conversion to a paper.
 
 pub mod check;
 pub mod draft;

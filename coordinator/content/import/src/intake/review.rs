@@ -1,5 +1,6 @@
-//! The doubtful questions of a paper in Word or plain text, beside the lines that they came from, so that the setter can settle
-//! them with [decisions](crate::decisions). A review holds the paper's text and keys: it is shown, and never stored.
+//! Lists the doubtful questions of a Word or plain text paper with their source lines, so that the setter can resolve
+//! them with [decisions](crate::decisions). A review contains the paper's text and keys, so it is displayed but never
+//! stored.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,82 +20,83 @@ use crate::{
     documents::document::{self, Joined, Note, Origin},
 };
 
-/// Doubts that are listed.
+/// The maximum number of doubts that a review lists.
 const DOUBTS_MAX: usize = 200;
-/// Lines of one doubt.
+/// The maximum number of source lines shown for one doubt.
 const LINES_MAX: usize = 200;
-/// Lines above a question that are shown with it, if they belong to no other.
+/// The maximum number of lines above a question that are shown with it. They must belong to no other question.
 const LINES_ABOVE_MAX: usize = 12;
 
-/// What a setter should look at.
+/// Everything in a paper that the setter should check.
 #[derive(Debug, Clone, Default, Serialize)]
 #[non_exhaustive]
 pub struct Review {
-    /// Those about whole files, then the questions in the paper's order. Of too many, the refused ones are listed.
+    /// The doubts that concern no single question, and then the questions in the paper's order. If there are too many,
+    /// refused ones have priority.
     pub doubts: Vec<Doubt>,
-    /// How many more there are than are listed.
+    /// The number of further doubts that are not listed.
     pub more: usize,
-    /// Lines that have a decision and are not in the paper.
+    /// The ids of lines that have a decision but no longer match the paper.
     pub stale: Vec<LineId>,
 }
 
-/// A question, or lines outside of any, with what is said of them.
+/// A question, or some lines outside any question, with the importer's messages about them.
 #[derive(Debug, Clone, Serialize)]
 #[non_exhaustive]
 pub struct Doubt {
-    /// The section and the question; empty if it is no question.
+    /// The section and the question, in words. Empty if the doubt is not about a question.
     pub place: String,
-    /// The worst that its messages say.
+    /// The status, which follows from the most severe message.
     pub status: Status,
     /// Errors first, then warnings.
     pub messages: Vec<String>,
-    /// The question's first line, on which decisions about the whole question go.
+    /// The question's first line, to which decisions about the whole question are attached.
     pub line: Option<LineId>,
-    /// Its number in the imported paper; `None` while it is not in it.
+    /// The question's number in the imported paper. `None` while it is refused or left out.
     pub item: Option<ItemNo>,
     /// The options as they were read, in the main language.
     pub options: Vec<String>,
-    /// The key as it was read: `B`, `true` or `18`.
+    /// The key as it was read, such as `B`, `true` or `18`.
     pub key: Option<String>,
-    /// The marks that its file states, if it states any.
+    /// The marks as written in the file, if it states any.
     pub marks: Option<String>,
-    /// Its lines in all languages, with those around them that belong to no other question.
+    /// The source lines in all languages, with the surrounding lines that belong to no other question.
     pub lines: Vec<SourceLine>,
 }
 
-/// What becomes of a doubtful question.
+/// The effect of a doubt on the import.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Status {
-    /// It blocks the import.
+    /// The doubt blocks the import.
     Refused,
-    /// It is imported, and should be looked at.
+    /// The question is imported, but should be checked.
     Warned,
-    /// It has decisions, and no message is left.
+    /// The setter has made decisions, and no error or warning remains.
     Settled,
-    /// The setter left it out.
+    /// The setter left the question out.
     LeftOut,
 }
 
-/// A line of a document. A table within a question counts as one.
+/// A line of a document. A table within a question counts as one line.
 #[derive(Debug, Clone, Serialize)]
 #[non_exhaustive]
 pub struct SourceLine {
-    /// What decisions name it by.
+    /// The id by which decisions refer to the line.
     pub id: LineId,
-    /// The name of its file, if that is known.
+    /// The name of the line's file. Empty if it is unknown.
     pub file: String,
-    /// Its beginning, as plain text.
+    /// The beginning of the line, as plain text.
     pub text: String,
-    /// What it was read as, with the decisions applied.
+    /// The role that the importer gave the line, with the decisions applied.
     pub role: Role,
-    /// What was said of it.
+    /// The setter's decisions on the line.
     pub decisions: Vec<Decision>,
 }
 
 impl Status {
-    /// Its name in JSON.
+    /// Returns the status's name as it appears in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Self::Refused => "refused",
@@ -105,7 +107,8 @@ impl Status {
     }
 }
 
-/// Reads a paper as an import would. `None` if it is not made of documents in Word or plain text.
+/// Reads a paper as an import would, and returns its doubts. `None` if it does not consist of Word or plain text
+/// documents.
 pub fn review(source: Source<'_>, options: &Options, decisions: &Decisions) -> Option<Review> {
     let format = format_of(&source)
         .ok()
@@ -122,7 +125,7 @@ pub fn review(source: Source<'_>, options: &Options, decisions: &Decisions) -> O
     };
     let mut reading = set.reading(Some(decisions));
     let read = set.read_into(&mut reading, source.language, options);
-    // Files after one that cannot be read were not looked at.
+    // Reading stops at the first unreadable file. Report stale decisions only if every file was read.
     let stale = reading
         .stale()
         .into_iter()
@@ -162,7 +165,7 @@ pub fn review(source: Source<'_>, options: &Options, decisions: &Decisions) -> O
     })
 }
 
-/// A line, by the indices of its file and of itself.
+/// The index of a file, and the index of a line in that file.
 type At = (usize, usize);
 
 struct Sources<'a> {
@@ -192,7 +195,8 @@ impl Sources<'_> {
         self.decisions.on(self.files[file].ids[at]).next().is_some()
     }
 
-    /// For a fault of the whole paper: its headings, and what may be one or may be a question.
+    /// Returns the lines to show for a fault of the whole paper: decided lines, headings, and lines that might be
+    /// headings or questions.
     fn outline(&self) -> Vec<At> {
         let rank = |&(file, at): &At| match self.files[file].roles[at] {
             _ if self.is_decided((file, at)) => Some(0),
@@ -208,7 +212,8 @@ impl Sources<'_> {
         lines
     }
 
-    /// The lines of a question down to the next one, in all its files; and with them the lines above that may be its own.
+    /// Returns the lines from a question's start to the next question, in all its files. The second list also has the
+    /// lines above it that might belong to it.
     fn of_question(&self, origin: &Origin) -> (Vec<At>, Vec<At>) {
         let (mut own, mut shown) = (Vec::new(), Vec::new());
         for &(file, start) in &origin.starts {

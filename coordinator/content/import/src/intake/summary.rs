@@ -1,4 +1,4 @@
-//! What an imported paper holds, for whoever looks it over before it is published.
+//! A summary of an imported paper, for the person who looks it over before it is published.
 
 use std::collections::BTreeMap;
 
@@ -9,42 +9,44 @@ use serde::Serialize;
 
 use crate::{csv::Imported, format::Format};
 
-/// Questions that are shown.
+/// The number of questions that the summary shows.
 const FIRST_SHOWN: usize = 3;
-/// How many characters of each shown question's stem the summary has.
+/// The number of characters of each stem that the summary shows.
 const STEM_CHARS_SHOWN: usize = 60;
 
-/// A paper in a few figures. It holds the keys of the first questions.
+/// The main figures of a paper. It reveals the keys of the first questions.
 #[derive(Debug, Serialize)]
 pub struct Summary {
     title: String,
     format: &'static str,
     /// The number of questions.
     pub items: usize,
-    /// How many there are of each kind.
+    /// The number of questions of each kind.
     pub kinds: BTreeMap<&'static str, usize>,
-    /// The codes of its languages, the main one first.
+    /// The codes of the paper's languages, the main one first.
     pub languages: Vec<String>,
-    /// The names of its sections, in order.
+    /// The names of the paper's sections, in order.
     pub sections: Vec<String>,
-    /// How many questions each elective has, and their marks. The empty name stands for what everybody gets.
+    /// For each elective, the number of its questions and their total marks. The empty name is for the questions that
+    /// everybody gets.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub electives: BTreeMap<String, (usize, String)>,
-    /// The most that one candidate can get, decimal. Of electives that are alternatives, only the greatest counts: those that share what
-    /// stands before a hyphen (`lang1-urdu`, `lang1-hindi`) are alternatives, and so are all the rest.
+    /// The maximum marks of one candidate, as a decimal. Among electives that are alternatives, only the one with the
+    /// most marks counts. Electives with the same prefix before a hyphen (`lang1-urdu`, `lang1-hindi`) are
+    /// alternatives, and all remaining electives form one more such group.
     pub marks: String,
     /// The number of questions that people mark.
     pub marked_by_hand: usize,
     /// The number of distinct pictures.
     pub pictures: usize,
-    /// What candidates get in an order of their own; empty if nothing.
+    /// What is shuffled for each candidate, in words. Empty if the questions keep their order.
     pub shuffled: &'static str,
-    /// The first questions, with what is right.
+    /// The first questions, each with its key.
     pub first: Vec<String>,
 }
 
 impl Summary {
-    /// Sums up a paper that was imported under this title from a file of this format.
+    /// Summarises a paper that was imported as `title` from a file in `format`.
     pub fn of(imported: &Imported, title: &str, format: Format) -> Self {
         let mut kinds = BTreeMap::new();
         for item in &imported.paper.items {
@@ -113,7 +115,7 @@ fn marks_of_one(key: &AnswerKey) -> String {
     greatest.values().sum::<Decimal>().normalize().to_string()
 }
 
-/// The first questions as somebody who wrote them knows them, each with what is right.
+/// Formats the first questions so that their author can recognise them: number, start of the stem, and key.
 fn first(imported: &Imported) -> Vec<String> {
     let Imported { paper, key, .. } = imported;
     let one = |item: &Item| {

@@ -1,4 +1,5 @@
-//! The columns of a table as the importer understands them, with samples, so that the console can ask about the others.
+//! Reports how the importer interprets each column of a table, with sample values, so that the console can ask about
+//! the unknown columns.
 
 use qti::archive::{Archive, ArchiveLimits};
 
@@ -16,23 +17,23 @@ use crate::{
     },
 };
 
-/// Values that are shown of a column.
+/// The maximum number of sample values for a column.
 const SAMPLES_MAX: usize = 3;
 
 /// One column of a table.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column {
-    /// Its place from 1, as in `#3=stem`.
+    /// The column's position from 1, as in the mapping `#3=stem`.
     pub position: usize,
-    /// What the file calls it.
+    /// The column's header in the file.
     pub header: String,
-    /// What it is read as; `None` where it is unknown, or another column has the same meaning.
+    /// The importer's name for the column. `None` if it is unknown, or if another column has the same meaning.
     pub name: Option<String>,
-    /// The beginnings of its first values.
+    /// Excerpts of the column's first non-empty values.
     pub samples: Vec<String>,
 }
 
-/// The columns of a table of questions, which may be packed with its pictures. `None` for other files.
+/// Returns the columns of a table of questions, which may be in an archive with its pictures. `None` for other files.
 pub fn paper(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
     if format != Format::Package {
         return paper_table(format, bytes, mapping);
@@ -62,7 +63,7 @@ fn paper_table(format: Format, bytes: &[u8], mapping: &ColumnMapping) -> Option<
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
 }
 
-/// The columns of a roster. `None` for a file that is no table, or has no header.
+/// Returns the columns of a roster. `None` if the file is not a table or has no header.
 pub fn roster(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
     let source = roster::Source::new(bytes).ok()?;
     let (table, _) = source.head(None, mapping).ok()?;
@@ -71,12 +72,13 @@ pub fn roster(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
     (header.read().count() > 0 || header::may_be_one(first)).then(|| columns(&header, rows))
 }
 
-/// The columns of an exam's list of applicants; of a workbook, those of the first sheet that has one in doubt.
+/// Returns the columns of an exam's list of applicants. For a workbook, prefers the first sheet that has an unresolved
+/// column.
 pub fn applications(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
     of_sheets(bytes, mapping, &roster::applications::KIND)
 }
 
-/// The same of a table of venues and halls.
+/// Like [`applications`], but for a table of venues and halls.
 pub fn venues(bytes: &[u8], mapping: &ColumnMapping) -> Option<Vec<Column>> {
     of_sheets(bytes, mapping, &roster::venues::KIND)
 }
@@ -93,7 +95,7 @@ fn of_sheets(bytes: &[u8], mapping: &ColumnMapping, kind: &Kind) -> Option<Vec<C
     all.min_by_key(|columns| columns.iter().all(|column| column.name.is_some()))
 }
 
-/// Columns that classify questions are all shown as tags.
+/// Like [`columns`], but reports every column that classifies questions as `tags`.
 fn paper_columns(header: &Header<'_>, rows: &[Row]) -> Vec<Column> {
     let mut all = columns(header, rows);
     for column in &mut all {
@@ -114,7 +116,8 @@ fn columns_with(header: &Header<'_>, rows: &[Row], repeatable: &[&str]) -> Vec<C
     };
     let column = |place: usize| {
         let cell = header.row.cell(place);
-        // A column without a header is skipped between the others, and refuses its rows beyond the last.
+        // A column without a header is skipped if it is between named columns. After the last named column, its values
+        // cause their rows to be refused.
         let name = header
             .names
             .get(place)

@@ -1,5 +1,5 @@
-//! A paper of those questions of a folder that have a tag, whichever files they stand in: how a paper is taken from a bank.
-//! `parikshactl paper collect` calls it.
+//! Builds a paper from all questions in a folder that have a given tag, in whichever files they are. This is how a
+//! paper is taken from a bank of files. `parikshactl paper collect` calls it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -30,11 +30,11 @@ use crate::{
     text::order::is_about_questions,
 };
 
-/// Which questions are taken, and how.
+/// Which questions to collect, and the new paper's title and language.
 pub struct TagOptions<'a> {
-    /// Each has one of these; capitals and spaces around them do not matter.
+    /// A question is taken if it has any of these tags. Case and surrounding spaces are ignored.
     pub tags: &'a [String],
-    /// The language of files that name none.
+    /// The language to assume for files that do not state one.
     pub language: &'a str,
     /// The paper's title.
     pub title: &'a str,
@@ -44,12 +44,12 @@ pub struct TagOptions<'a> {
 #[deprecated(since = "0.2.0", note = "renamed to `TagOptions`")]
 pub type Wish<'a> = TagOptions<'a>;
 
-/// Takes the questions out of a folder that was [packed](crate::folder::packed). What is wrong with them is told by file and line.
+/// Collects the tagged questions from a [packed](crate::folder::packed) folder. Errors are reported by file and line.
 pub fn paper(folder: &[u8], options: &TagOptions<'_>) -> Result<PartlyImported, ImportErrors> {
     paper_with_options(folder, options, &Options::default())
 }
 
-/// As [`paper`], with what the person says about the files.
+/// Like [`paper`], but with import options in `reading`.
 pub fn paper_with_options(
     folder: &[u8],
     options: &TagOptions<'_>,
@@ -76,7 +76,8 @@ pub fn paper_with_options(
             match document.map_or_else(|| drafts_of(format, content, options.language, reading), Ok) {
                 Ok(read) => read,
                 Err(refusal) => {
-                    // Questions with the tag may stand in it, but not in a file that has none.
+                    // An unreadable file may contain tagged questions, so it blocks the import, unless its format has
+                    // no tags.
                     let severity = if has_tags(format) {
                         Severity::Blocks
                     } else {
@@ -108,7 +109,7 @@ pub fn paper_with_options(
     selection.into_paper(options)
 }
 
-/// The questions of a Word or text paper that has one of the tags as a heading.
+/// Returns the questions of a Word or text paper, if any of them is under a heading that matches one of the tags.
 fn tagged_document(
     path: &str,
     content: &[u8],
@@ -123,7 +124,7 @@ fn tagged_document(
         .filter(|read| read.drafts.iter().any(|draft| has_tag(draft, options.tags)))
 }
 
-/// Whether a question has one of these tags, or stands in a section or category of that name.
+/// Returns whether a question has one of `tags`, or is in a section or category with such a name.
 fn has_tag(draft: &Draft, tags: &[String]) -> bool {
     let tags: Vec<String> = tags.iter().map(|tag| alike(tag)).collect();
     let levels = draft
@@ -139,21 +140,21 @@ fn has_tag(draft: &Draft, tags: &[String]) -> bool {
         .any(|tag| tags.contains(&alike(tag)))
 }
 
-/// Words as people tell them apart: without capitals, and however a keyboard made them.
+/// Normalises `words` for comparison, ignoring case and the different ways in which keyboards encode the same text.
 fn alike(words: &str) -> String {
     comparable(words).to_lowercase()
 }
 
-/// What was taken so far.
+/// The questions collected so far.
 #[derive(Default)]
 struct Selection {
     questions: Questions,
     count: u16,
-    /// The languages of the first question, and where it stands.
+    /// The languages of the first question, and its location.
     languages: Option<(BTreeSet<String>, String)>,
-    /// Each question by its texts, with the place where it stood first.
+    /// Each collected question with the location of its first occurrence, keyed by [`said`].
     taken: BTreeMap<String, (Draft, String)>,
-    /// Each section as it was written first, and where.
+    /// For each normalised section name, its first spelling and the location of that.
     sections: BTreeMap<String, (String, String)>,
 }
 
@@ -161,7 +162,7 @@ impl Selection {
     fn take(&mut self, path: &str, read: Drafts, tags: &[String]) {
         let lines = read.drafts.iter().filter(|draft| has_tag(draft, tags));
         let lines: BTreeSet<u64> = lines.map(|draft| draft.line).collect();
-        // Found among all questions of the file, because some slips show only beside the others.
+        // Check all questions of the file, not only the tagged ones, because some mistakes show only in comparison.
         let mut left_out = BTreeSet::new();
         for finding in check::findings(&read.drafts) {
             if lines.contains(&finding.line) {
@@ -170,7 +171,7 @@ impl Selection {
                 self.report(path, RowError::from(finding), severity);
             }
         }
-        // Nobody knows which tags they have.
+        // The tags of a refused question are unknown, so it might have been wanted.
         for refusal in read.refused {
             self.report(path, RowError::from(refusal), Severity::Blocks);
         }
@@ -221,7 +222,7 @@ impl Selection {
         self.taken.entry(said).or_insert((draft, place));
     }
 
-    /// All questions of a paper have the same languages.
+    /// Checks that `draft` has the same languages as the first question.
     fn check_languages(&mut self, draft: &Draft, place: &str) -> Result<(), String> {
         let languages: BTreeSet<String> = draft.stem.keys().cloned().collect();
         let listed = |languages: &BTreeSet<String>| languages.iter().cloned().collect::<Vec<_>>().join(", ");
@@ -238,7 +239,7 @@ impl Selection {
         ))
     }
 
-    /// What a question loses away from those that it stood beside.
+    /// Returns warnings about what a question loses by being taken out of its original paper.
     fn doubts(&mut self, draft: &Draft, place: &str) -> Vec<String> {
         let mut doubts = Vec::new();
         if draft.stem.values().any(|text| is_about_questions(&text.text())) {
@@ -285,14 +286,14 @@ impl Selection {
         }
         let (languages, _) = self.languages.unwrap_or_default();
         let mut languages: Vec<String> = languages.into_iter().collect();
-        // The paper begins with the language that was asked for, where it has that.
+        // Make the requested language the paper's main language, if the paper has it.
         languages.sort_by_key(|language| language != options.language);
         self.questions
             .into_paper(options.title, languages, &BTreeMap::new())
     }
 }
 
-/// All texts of a question, in no order.
+/// Returns all texts of a question, sorted so that their order does not matter.
 fn said(draft: &Draft) -> String {
     let texts = draft
         .shown()
@@ -303,7 +304,7 @@ fn said(draft: &Draft) -> String {
     said.join("\n")
 }
 
-/// Whether two questions with the same texts are one: with the same key, marks and pictures.
+/// Returns whether two questions with the same texts also have the same key, marks and pictures.
 fn asks_the_same(one: &Draft, other: &Draft) -> bool {
     let pictures = |draft: &Draft| -> BTreeSet<Arc<[u8]>> {
         let contents = draft.files.iter().map(|file| Arc::clone(&file.content));
@@ -312,7 +313,7 @@ fn asks_the_same(one: &Draft, other: &Draft) -> bool {
     let sense = |texts: &Passages| -> Vec<String> { texts.values().map(Passage::sense).collect() };
     let key = |draft: &Draft| item_of(draft, ItemNo(1)).ok().map(|(_, key)| key);
     let is_key_same = match (&one.interaction, &other.interaction) {
-        // Their order may differ.
+        // The options may be in a different order.
         (Interaction::Choice(first), Interaction::Choice(second))
         | (Interaction::Choices(first, _), Interaction::Choices(second, _)) => first.iter().all(|option| {
             let is_it = |same: &DraftOption| {

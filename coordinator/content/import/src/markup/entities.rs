@@ -1,11 +1,11 @@
-//! HTML's character references, by the table of the HTML parser that the sanitiser uses.
+//! Resolves HTML character references, using the table of the HTML parser that the sanitiser uses.
 
 use html5ever::data::NAMED_ENTITIES;
 
-/// Bytes of the longest reference.
+/// The length of the longest character reference.
 const REFERENCE_BYTES_MAX: usize = 34;
 
-/// What the reference with this name means: `uarr`, `#8593` or `#x2191`.
+/// Returns the characters of the reference `name`, such as `uarr`, `#8593` or `#x2191`.
 pub(crate) fn characters(name: &str) -> Option<String> {
     let codes = match name.strip_prefix('#') {
         Some(number) => match number.strip_prefix(['x', 'X']) {
@@ -21,7 +21,7 @@ pub(crate) fn characters(name: &str) -> Option<String> {
         .collect()
 }
 
-/// The text with its references resolved. An `&` that begins none stays, as in a browser.
+/// Resolves all character references in `text`. As in a browser, an `&` that begins no reference is kept.
 pub(crate) fn resolve(text: &str) -> String {
     let mut pieces = text.split('&');
     let mut resolved = pieces.next().unwrap_or_default().to_owned();

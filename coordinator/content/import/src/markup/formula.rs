@@ -1,5 +1,6 @@
-//! Formulas of every notation become MathML Core, which the exam page draws. [`latex`] reads TeX, [`omml`] Word's equations, and
-//! `mathml` reduces any MathML to what browsers draw. What would lose its meaning on the way is a [`FormulaError`].
+//! Converts formulas in every notation to MathML Core, which the exam page renders. [`latex`] reads TeX, [`omml`] reads
+//! Word's equations, and `mathml` reduces any MathML to what browsers render. A formula that would lose meaning in the
+//! conversion is a [`FormulaError`].
 
 mod alphabet;
 mod error;

@@ -1,11 +1,12 @@
-//! What a text holds that candidates would see raw: TeX, HTML in a format that has none, and characters that only one font shows.
-//! A question about TeX or HTML may show them.
+//! Detects content that candidates would see raw: TeX, HTML in a format without HTML, and characters that only one font
+//! can show. A question about TeX or HTML may show such code.
 
 use std::collections::BTreeMap;
 
 use crate::{fault::excerpt, markup::tex};
 
-/// Words by which a question says that it is about markup, in small letters. `tag` alone is also a term of English grammar.
+/// Lower-case words which show that a question is about markup. `tag` alone is not listed, because it is also a term of
+/// English grammar.
 const MARKUP_WORDS: [&str; 11] = [
     "html",
     "xml",
@@ -20,14 +21,14 @@ const MARKUP_WORDS: [&str; 11] = [
     "एचटीएमएल",
 ];
 
-/// Character references that editors write.
+/// The names of the character references that editors commonly write.
 const ENTITIES: &str = "nbsp amp lt gt quot apos deg times divide plusmn minus radic le ge ne sup2 sup3 frac12 frac14 frac34 pi \
      alpha beta gamma delta theta mu omega rarr larr ndash mdash lsquo rsquo ldquo rdquo hellip middot";
 
-/// Words after which a tag is spoken of, not used: `What does <br> do?`
+/// Words after a tag which show that the tag is mentioned rather than used, as in `What does <br> do?`
 const SPOKEN_OF: [&str; 6] = ["tag", "element", "do", "does", "is", "mean"];
 
-/// Something that would be shown raw, and what to do.
+/// Content that would be shown raw. The message says what to do.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum RawText {
     #[error("{}", tex::INSTEAD)]
@@ -44,7 +45,7 @@ pub(crate) enum RawText {
     Character { character: char, context: String },
 }
 
-/// Which kinds of code a question is about, so that its texts may show them.
+/// Whether a question is about TeX or markup, in which case its texts may show such code.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Topic {
     is_tex: bool,
@@ -52,11 +53,11 @@ pub(crate) struct Topic {
 }
 
 impl Topic {
-    /// The topic of a question, from its text in each language.
+    /// Detects a question's topic from its stem in each language.
     pub(crate) fn of(stems: impl IntoIterator<Item: AsRef<str>>) -> Self {
         let mut topic = Self::default();
         for stem in stems {
-            // With these capitals only: latex is also rubber.
+            // Match the exact capitalisation, because "latex" is also rubber.
             topic.is_tex |= stem.as_ref().contains("TeX");
             let lower = stem.as_ref().to_lowercase();
             topic.is_markup |= MARKUP_WORDS.iter().any(|word| lower.contains(word));
@@ -64,12 +65,12 @@ impl Topic {
         topic
     }
 
-    /// Whether TeX is shown as it is typed.
+    /// Returns whether the question is about TeX, so that TeX in it is shown as typed.
     pub(crate) fn is_tex(self) -> bool {
         self.is_tex
     }
 
-    /// Checks a text of any format, as it is shown.
+    /// Checks the displayed text of any format for font-specific characters and leftover TeX.
     pub(crate) fn check(self, text: &str) -> Result<(), RawText> {
         check_characters(text)?;
         if !self.is_tex && tex::is_in(text) {
@@ -78,7 +79,7 @@ impl Topic {
         Ok(())
     }
 
-    /// Checks a text of a format that has no HTML.
+    /// Checks that a text from a format without HTML contains no HTML.
     pub(crate) fn check_html(self, text: &str) -> Result<(), RawText> {
         match html_in(text) {
             Some(html) if !self.is_markup => Err(RawText::Html(excerpt(html))),
@@ -87,8 +88,8 @@ impl Topic {
     }
 }
 
-/// Refuses private-use characters, and those that programs put where they lost a letter or an object. The same code is π in the
-/// font Symbol and a box in Wingdings, so none is converted.
+/// Refuses private-use characters, and the replacement characters that programs write for a lost letter or object.
+/// Private-use characters are never converted, because the same code is π in Symbol and a box in Wingdings.
 pub(crate) fn check_characters(text: &str) -> Result<(), RawText> {
     let is_raw =
         |letter: char| matches!(letter, '\u{e000}'..='\u{f8ff}' | '\u{fffc}' | '\u{fffd}' | '\u{f0000}'..);
@@ -100,7 +101,8 @@ pub(crate) fn check_characters(text: &str) -> Result<(), RawText> {
     Err(RawText::Character { character, context })
 }
 
-/// The first piece of HTML that formats a text. A tag that is only named, as in the option `<b>`, formats nothing.
+/// Returns the first HTML tag or entity that is used to format `text`. A tag that is only mentioned, as in the option
+/// `<b>`, does not count.
 fn html_in(text: &str) -> Option<&str> {
     let lower = text.to_ascii_lowercase();
     let tags: Vec<(usize, &str)> = lower
@@ -134,7 +136,8 @@ fn html_in(text: &str) -> Option<&str> {
     tag.or_else(|| entities.find(|entity| *entity != text))
 }
 
-/// Whether what follows a tag is text that it formats, and not the rest of a sentence about it.
+/// Returns whether `after`, the text after a tag, is content that the tag formats rather than the rest of a sentence
+/// about the tag.
 fn is_followed_by_text(after: &str) -> bool {
     let word = after.trim_start().split([' ', '.', ',', '?']).next();
     word.is_some_and(|word| !word.is_empty() && !SPOKEN_OF.contains(&word))

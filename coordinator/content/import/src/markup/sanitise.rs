@@ -1,10 +1,12 @@
-//! Foreign HTML made harmless: an allow-list of elements and attributes, everything else taken out. Passages are made with
-//! it; no other part may put a file's HTML anywhere.
+//! Sanitises untrusted HTML with an allow-list of elements and attributes. Passages are built with it, and no other
+//! code may pass on HTML from an imported file.
 //!
-//! What stays: paragraphs, line ends, emphasis, sub- and superscript, lists, tables, code, quotes, headings, images, MathML, and
-//! the direction and language of a text. What goes: scripts, styles, frames, forms, links (their text stays), classes,
-//! ids, event handlers, and every address that is not a plain file name within the import. Before styles, classes and
-//! fonts go, [`qti::markup`] rewrites what they mean; what it cannot rewrite is named, and the question is refused.
+//! It keeps paragraphs, line breaks, emphasis, subscripts and superscripts, lists, tables, code, quotes, headings,
+//! images, MathML, and the direction and language of a text. It removes scripts, styles, frames, forms, links (but not
+//! their text), classes, ids, event handlers, and every URL that is not a plain file name within the import.
+//!
+//! Before styles, classes and fonts are removed, [`qti::markup`] rewrites their meaning as plain elements. Anything
+//! that it cannot rewrite is reported, and the question is refused.
 
 mod embedded;
 mod flat;
@@ -32,29 +34,29 @@ pub(crate) use tree::write_element;
 
 use self::tags::{Tag, tags};
 
-/// Elements whose loss takes nothing from what a candidate reads.
+/// Elements that can be removed without changing what a candidate reads.
 const HARMLESS: [&str; 13] = [
     "html", "head", "body", "meta", "link", "title", "style", "script", "font", "a", "colgroup", "col",
     "nobr",
 ];
 
-/// Tags of one passage; real ones have dozens.
+/// The maximum number of HTML tags in one passage. Real passages have dozens.
 const TAGS_MAX: usize = 2_000;
-/// Tags of its formulas, which have two for every letter.
+/// The maximum number of MathML tags in one passage. Formulas need two for every letter.
 const MATH_TAGS_MAX: usize = 8_000;
-/// Elements within each other.
+/// The maximum nesting depth of elements.
 const DEPTH_MAX: usize = 40;
 
-/// Elements that end by themselves where the next begins, or have no content: they do not count towards the depth.
+/// Elements that are closed implicitly or have no content. They do not count towards the depth.
 const SHALLOW: [&str; 16] = [
     "p", "br", "hr", "img", "li", "dt", "dd", "tr", "td", "th", "thead", "tbody", "tfoot", "col", "input",
     "meta",
 ];
 
-/// What Moodle writes before the name of a file of the question.
+/// The prefix that Moodle puts before the name of a file embedded in the question.
 const MOODLE_FILE: &str = "@@PLUGINFILE@@/";
 
-/// HTML of which only allowed elements and attributes are left.
+/// Sanitised HTML, which contains only allowed elements and attributes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fragment {
     html: String,
@@ -65,18 +67,18 @@ pub struct Fragment {
 /// An image that a fragment shows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Image {
-    /// The file's name within the import; empty where the address was not one.
+    /// The file's name within the import. Empty if the image's URL was not such a name.
     pub name: String,
-    /// What it shows, for those who do not see it; empty where nobody wrote it.
+    /// The alternative text, for candidates who cannot see the image. Empty if the author gave none.
     pub text: String,
 }
 
-/// Whether an element is shown; pictures become pictures of the paper.
+/// Returns whether the element `name` is allowed in a paper. An `img` later becomes one of the paper's pictures.
 fn is_shown(name: &str) -> bool {
     name == "img" || ELEMENTS.contains(&name) || MATH_ELEMENTS.contains(&name)
 }
 
-/// Sanitises HTML; `None` where it has more or deeper elements than any question.
+/// Sanitises HTML. Returns `None` if it exceeds the limits on the number or depth of elements.
 pub fn fragment(written: &str) -> Option<Fragment> {
     sanitise(written, |html| html)
 }
@@ -93,7 +95,7 @@ fn sanitise(written: &str, break_lines: fn(String) -> String) -> Option<Fragment
         Ok(()) => without_styles(&written)?.map(Cow::Owned),
         Err(loss) => Err(loss),
     };
-    // A text with a loss is never delivered; it is kept whole, so that messages can quote it.
+    // A text with a loss is never delivered. Its content is kept, so that error messages can quote it.
     let html = SANITISER
         .clean(restyled.as_deref().unwrap_or(&written))
         .to_string();
@@ -101,12 +103,13 @@ fn sanitise(written: &str, break_lines: fn(String) -> String) -> Option<Fragment
     Some(Fragment { html, dropped, loss })
 }
 
-/// Whether there is nothing to rewrite, as in most texts. Rewriting takes longer than all the rest.
+/// Returns whether `html` has only allowed elements and no attributes, as most texts do. Restyling can then be skipped,
+/// which takes longer than all other steps together.
 fn is_unstyled(html: &str) -> bool {
     tags(html).all(|tag| is_shown(tag.name) && matches!(tag.attributes.trim(), "" | "/"))
 }
 
-/// HTML that says the same without styles, classes and fonts; `None` where it is too deep.
+/// Rewrites `html` so that it means the same without styles, classes and fonts. `None` if it is nested too deeply.
 fn without_styles(html: &str) -> Option<Result<String, Loss>> {
     let mut body = tree::parse(html)?;
     drop_pandoc_classes(&mut body);
@@ -118,7 +121,8 @@ fn without_styles(html: &str) -> Option<Result<String, Loss>> {
     Some(Ok(rewritten))
 }
 
-/// Pandoc marks formulas and code with classes that only colour them, or call a script for TeX. The parser bounds the depth.
+/// Removes the classes that Pandoc puts on code and formulas, which only colour them or trigger a script for TeX. The
+/// parser's depth limit bounds the recursion.
 fn drop_pandoc_classes(element: &mut qti::xml::Element) {
     let is_code = matches!(element.name.as_str(), "pre" | "code");
     element.attributes.retain(|attribute| {
@@ -139,43 +143,43 @@ fn drop_pandoc_classes(element: &mut qti::xml::Element) {
     }
 }
 
-/// The same for Moodle's own format, in which the end of a line is shown.
+/// Like [`fragment`], but for Moodle's own format, in which line breaks in the text are shown.
 pub(crate) fn fragment_with_lines(written: &str) -> Option<Fragment> {
     sanitise(written, |html| written::with_breaks(&html))
 }
 
 impl Fragment {
-    /// The harmless HTML.
+    /// Returns the sanitised HTML.
     pub fn html(&self) -> &str {
         &self.html
     }
 
-    /// Names of elements that were taken out and may have meant something to a reader.
+    /// Returns the names of removed elements that may have meant something to a reader.
     pub fn dropped(&self) -> &[String] {
         &self.dropped
     }
 
-    /// A style, font, class or object that was taken out and may have meant something to a reader.
+    /// Returns a removed style, font, class or object that may have meant something to a reader.
     pub fn loss(&self) -> Option<&Loss> {
         self.loss.as_deref()
     }
 
-    /// What there is to read in it.
+    /// Returns the text without any markup.
     pub fn text(&self) -> String {
         flat::text(&self.html)
     }
 
-    /// The same, with `^` on both sides of what is raised or lowered.
+    /// Like [`Self::text`], but with `^` on both sides of superscripts and subscripts.
     pub(crate) fn text_with_powers(&self) -> String {
         flat::text_with_powers(&self.html)
     }
 
-    /// Whether its author saw nothing in it.
+    /// Returns whether the original HTML showed nothing: no text, no image, and no lost content.
     pub fn is_empty(&self) -> bool {
         self.loss.is_none() && self.images().is_empty() && self.text().trim().is_empty()
     }
 
-    /// The images that it shows.
+    /// Returns the images that the fragment shows.
     pub fn images(&self) -> Vec<Image> {
         let image = |tag: Tag<'_>| Image {
             name: tag.attribute("src").unwrap_or_default(),
@@ -187,12 +191,14 @@ impl Fragment {
             .collect()
     }
 
-    /// The same as content of a paper; `Err` is how deep elements may stand within each other where they stand deeper.
+    /// Converts the fragment to the content nodes of a paper. If it is nested too deeply, the error is the maximum
+    /// depth.
     pub fn nodes(&self) -> Result<Vec<Node>, usize> {
         nodes::nodes(&self.html)
     }
 
-    /// The same as plain text with line ends; `Err` names an element that plain text cannot stand for.
+    /// Converts the fragment to plain text with line breaks. The error is the name of an element that plain text cannot
+    /// represent.
     pub fn plain(&self) -> Result<String, String> {
         match self.dropped.first() {
             Some(name) => Err(name.clone()),
@@ -201,7 +207,7 @@ impl Fragment {
     }
 }
 
-/// Names of meaningful elements that will be taken out; `None` where the markup is beyond the bounds.
+/// Returns the names of the meaningful elements that sanitising will remove. `None` if the markup exceeds the limits.
 fn dropped_in(written: &str) -> Option<Vec<String>> {
     let mut dropped: Vec<String> = Vec::new();
     let mut depth: usize = 0;
@@ -248,7 +254,7 @@ static SANITISER: LazyLock<Builder<'static>> = LazyLock::new(|| {
         .add_tag_attributes("td", ["colspan", "rowspan"])
         .add_tag_attributes("th", ["colspan", "rowspan", "scope"])
         .add_tag_attributes("ol", ["start", "type"])
-        // No scheme at all; what is left is checked below.
+        // Allow no URL scheme at all. The attribute filter below checks relative URLs.
         .url_schemes(HashSet::new())
         .url_relative(UrlRelative::PassThrough)
         .link_rel(None)
@@ -260,7 +266,7 @@ static SANITISER: LazyLock<Builder<'static>> = LazyLock::new(|| {
     builder
 });
 
-/// The name of a file within the import; `None` for every other address.
+/// Returns the file name if `address` refers to a file within the import, and `None` for every other URL.
 fn file_name(address: &str) -> Option<&str> {
     let name = address.strip_prefix(MOODLE_FILE).unwrap_or(address);
     let is_plain = !name.is_empty()

@@ -1,27 +1,28 @@
-//! Formulas that are written for TeX (`\frac{1}{2}`, `$x + 2$`, `\(x = 3\)`): where they stand, and whether any TeX is left. Prices,
-//! paths and the `$` of reasoning questions (`P $ Q`) are no formulas.
+//! Finds formulas written in TeX (`\frac{1}{2}`, `$x + 2$`, `\(x = 3\)`), and detects leftover TeX. Prices, paths and
+//! the `$` of reasoning questions (`P $ Q`) are not formulas.
 
 mod spans;
 
 pub(crate) use spans::{Span, spans, without_formulas};
 
-/// What to do about TeX that is not typeset, in every format.
+/// The advice for TeX that would not be typeset, used by every format.
 pub(crate) const INSTEAD: &str = "a formula is written as for TeX, but would be shown as it is typed; put all of it between \\( and \\), \
      with no formatting inside. In a section's name or an answer to be typed, write it without TeX, e.g. 1/2";
 
-/// Commands that need no braces. Any other word between a backslash and a brace is a command too.
+/// Commands that are recognised without braces. Any other word between a backslash and a brace also counts as a
+/// command.
 const COMMANDS: &str = "frac dfrac tfrac cfrac sqrt times div cdot cdots ldots dots pm mp le leq ge geq ne neq approx equiv sim \
      cong propto infty circ degree angle triangle perp parallel sum prod int partial nabla in notin subset subseteq cup cap \
      emptyset forall exists therefore because to rightarrow leftarrow leftrightarrow rightleftharpoons implies left right quad \
      displaystyle overline bar vec hat alpha beta gamma delta epsilon varepsilon zeta eta theta kappa lambda mu nu xi pi rho sigma \
      tau phi varphi chi psi omega";
 
-/// Words that belong to formulas, with or without a backslash.
+/// Function names that belong to formulas, with or without a backslash.
 pub(crate) const FUNCTIONS: [&str; 13] = [
     "sin", "cos", "tan", "cot", "sec", "cosec", "csc", "log", "exp", "lim", "mod", "min", "max",
 ];
 
-/// Whether a text has such a formula.
+/// Returns whether `text` appears to contain TeX.
 pub(crate) fn is_in(text: &str) -> bool {
     ["^{", "_{", "[/tex]", "[/latex]"]
         .iter()
@@ -41,13 +42,13 @@ fn has_command(word: &str) -> bool {
         let rest = after.trim_start_matches(|letter: char| letter.is_ascii_alphabetic());
         let name = &after[..after.len() - rest.len()];
         let mut known = COMMANDS.split(' ').chain(FUNCTIONS);
-        // A single letter before a brace is a regular expression: `\d{3}`.
+        // A single letter before a brace is a regular expression, as in `\d{3}`.
         name.len() > 1 && (rest.starts_with('{') || known.any(|known| known.eq_ignore_ascii_case(name)))
     };
     !is_path && word.split('\\').skip(1).any(is_command)
 }
 
-/// Whether something stands between these brackets.
+/// Returns whether `text` has a formula between the delimiters `open` and `close`.
 fn has_bracketed(text: &str, open: &str, close: &str) -> bool {
     let mut rest = text;
     while let Some((before, opened)) = rest.split_once(open)
@@ -61,12 +62,12 @@ fn has_bracketed(text: &str, open: &str, close: &str) -> bool {
     false
 }
 
-/// A quoted word between such brackets is a regular expression: `'\(a\)'`.
+/// Returns whether the delimiters are part of a quoted regular expression, such as `'\(a\)'`.
 fn is_pattern(before: &str, inside: &str) -> bool {
     before.ends_with(['\'', '"', '/']) && !inside.contains(['^', '_', '=', '\\', ' '])
 }
 
-/// Whether a formula stands between a dollar sign and the next, whichever of the two opens.
+/// Returns whether there is a formula between any two consecutive dollar signs.
 fn has_dollars(text: &str) -> bool {
     let pieces: Vec<&str> = text.split('$').collect();
     let is_displayed = |pieces: &[&str]| matches!(pieces, [_, "", inside, "", _] if inside.contains(char::is_alphanumeric) && !has_prose(inside));
@@ -76,7 +77,7 @@ fn has_dollars(text: &str) -> bool {
             .any(|pieces| is_formula(pieces[0], pieces[1], pieces[2]))
 }
 
-/// Whether the text between two dollar signs is a formula, by itself and by what stands around them.
+/// Returns whether `inside`, the text between two dollar signs, is a formula, judging by it and by its surroundings.
 fn is_formula(before: &str, inside: &str, after: &str) -> bool {
     let is_digit = |letter: char| letter.is_ascii_digit();
     let are_prices = inside.trim_start().starts_with(is_digit) && after.trim_start().starts_with(is_digit);
@@ -88,7 +89,7 @@ fn is_formula(before: &str, inside: &str, after: &str) -> bool {
     if has_prose(inside) || !bare.contains(char::is_alphanumeric) || is_code {
         return false;
     }
-    // `H$_2$O`, `$n$th`
+    // As in `H$_2$O` and `$n$th`.
     if (inside.starts_with('_') && inside.ends_with(is_digit))
         || (inside.len() == 1 && after.starts_with("th"))
     {
@@ -105,8 +106,9 @@ fn is_formula(before: &str, inside: &str, after: &str) -> bool {
     is_whole && is_spaced && bare.contains(['=', '_', '+', '<', '>']) && !has_operands(before, after)
 }
 
-/// Whether a text is a name as programs have them: `total`, `my_sum2`. Products and points have no vowel, or follow the alphabet:
-/// `lbh`, `abc`, `ABCDE`. Behind a single letter, a word is an index: `v_final`.
+/// Returns whether `text` looks like an identifier in a program, such as `total` or `my_sum2`. Products and geometric
+/// points do not, because they have no vowel or are in alphabetical order (`lbh`, `abc`, `ABCDE`). Nor does a single
+/// letter with a subscript (`v_final`).
 fn is_name(text: &str) -> bool {
     let is_spoken = |word: &str| {
         let lower = word.to_ascii_lowercase();
@@ -126,7 +128,8 @@ fn is_name(text: &str) -> bool {
             .any(is_spoken)
 }
 
-/// With spaces the sign is more often an operator or a currency: `a $ b = b $ a`, `$ 5 + x = y + $ 2`.
+/// Returns whether a number or a single letter is next to the pair of dollar signs. A spaced `$` is then more likely an
+/// operator or a currency: `a $ b = b $ a`, `$ 5 + x = y + $ 2`.
 fn has_operands(before: &str, after: &str) -> bool {
     let is_operand = |word: &str| {
         word.starts_with(|first: char| first.is_ascii_digit())
@@ -139,7 +142,8 @@ fn has_operands(before: &str, after: &str) -> bool {
     words.into_iter().flatten().any(is_operand)
 }
 
-/// Whether a text has words of a sentence among others. One word alone may be a product: `abc`.
+/// Returns whether `text` has several words, of which at least one is natural language. A single word may be a product,
+/// such as `abc`.
 fn has_prose(text: &str) -> bool {
     text.contains(char::is_whitespace) && text.split_whitespace().any(is_word)
 }

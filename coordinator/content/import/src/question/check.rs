@@ -1,5 +1,5 @@
-//! What is wrong with the drafts of one paper although each of them could be read: the mistakes that have spoiled real
-//! exams. Pure; `parikshactl paper check` prints what it finds.
+//! Checks the drafts of one paper for mistakes that parsing does not catch, of the kinds that have spoiled real exams.
+//! The functions are pure. `parikshactl paper check` prints the findings.
 
 mod key;
 mod languages;
@@ -17,10 +17,10 @@ use self::{languages::Pictures, letters::letters};
 use super::draft::Draft;
 use crate::fault::RowError;
 
-/// Findings that are listed for one file.
+/// The maximum number of findings listed for one file.
 pub const FINDINGS_MAX: usize = 200;
 
-/// Something that a person should look at.
+/// A problem with a question that a person should check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Finding {
     /// Whether the paper may be used as it is.
@@ -35,9 +35,9 @@ pub struct Finding {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Severity {
-    /// No paper may be made of it.
+    /// The question cannot be used until the problem is fixed.
     Blocks,
-    /// It may be meant so.
+    /// The question may be intended as it is.
     Warns,
 }
 
@@ -65,13 +65,14 @@ impl From<Finding> for RowError {
     }
 }
 
-/// Checks the drafts of one file against each other; at most [`FINDINGS_MAX`] findings, by line.
-/// A finding has only a line, so in a workbook whose sheets are sections it names the row but not the sheet.
+/// Checks the drafts of one file, singly and against each other. Returns at most [`FINDINGS_MAX`] findings, sorted by
+/// line. A finding has only a line number, so in a workbook whose sheets are sections it identifies the row but not the
+/// sheet.
 pub fn findings(drafts: &[Draft]) -> Vec<Finding> {
     of_drafts(drafts, Pictures::Shared)
 }
 
-/// The same for a document in each language, whose diagrams may have translated labels.
+/// Like [`findings`], but for a paper with one document for each language, whose diagrams may have translated labels.
 pub(crate) fn of_documents(drafts: &[Draft]) -> Vec<Finding> {
     of_drafts(drafts, Pictures::Translatable)
 }
@@ -93,7 +94,8 @@ fn of_drafts(drafts: &[Draft], pictures: Pictures) -> Vec<Finding> {
     found
 }
 
-/// Keeps at most [`FINDINGS_MAX`], by line. Warnings are dropped first, so that no number of them hides a finding that blocks.
+/// Truncates `findings` to [`FINDINGS_MAX`], and sorts them by line. Warnings are dropped first, so that they can never
+/// hide a blocking finding.
 pub(crate) fn limit(findings: &mut Vec<Finding>) {
     if findings.len() > FINDINGS_MAX {
         findings.sort_by_key(|finding| (finding.severity == Severity::Warns, finding.line));
@@ -102,7 +104,7 @@ pub(crate) fn limit(findings: &mut Vec<Finding>) {
     findings.sort_by_key(|finding| finding.line);
 }
 
-/// The same as [`findings`] without what the reader of tables says itself.
+/// Like [`findings`], but without the checks that the table reader makes itself.
 pub(crate) fn of_table<'a>(drafts: impl Iterator<Item = &'a Draft> + Clone) -> Vec<Finding> {
     of_any_format(drafts, Pictures::Shared)
 }

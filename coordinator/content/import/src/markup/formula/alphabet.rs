@@ -1,10 +1,11 @@
 //! Unicode's mathematical alphabets. MathML Core ignores `mathvariant="double-struck"`, so ℝ has to be the character itself.
 
-/// The values of `mathvariant`, in the order of their Latin alphabets from U+1D400.
+/// The values of `mathvariant`, in the order in which their Latin alphabets follow each other from U+1D400.
 const VARIANTS: &str = "bold italic bold-italic script bold-script fraktur double-struck bold-fraktur sans-serif bold-sans-serif \
     sans-serif-italic sans-serif-bold-italic monospace";
 
-/// Letters that Unicode had before these alphabets, which have holes in their places.
+/// The variant, plain letters and styled letters that Unicode had encoded before these alphabets. The alphabets have
+/// holes at their positions.
 const LETTERLIKE: [(&str, &str, &str); 4] = [
     ("italic", "h", "ℎ"),
     ("script", "BEFHILMRego", "ℬℰℱℋℐℒℳℛℯℊℴ"),
@@ -12,10 +13,10 @@ const LETTERLIKE: [(&str, &str, &str); 4] = [
     ("double-struck", "CHNPQRZ", "ℂℍℕℙℚℝℤ"),
 ];
 
-/// The first of five rows of styled digits.
+/// The code point that begins five consecutive sets of styled digits.
 const BOLD_ZERO: u32 = 0x1D7CE;
 
-/// The text in this variant, as far as Unicode has it; `None` for an unknown variant.
+/// Converts `text` to the styled characters of `variant`, where Unicode has them. `None` for an unknown variant.
 pub(super) fn styled(text: &str, variant: &str) -> Option<String> {
     let (place, _) = (0u32..)
         .zip(VARIANTS.split(' '))
@@ -43,7 +44,7 @@ pub(super) fn styled(text: &str, variant: &str) -> Option<String> {
     )
 }
 
-/// The ordinary digit for a styled one; any other character stays.
+/// Converts a styled digit to its ASCII digit. Any other character is returned unchanged.
 pub(super) fn plain_digit(character: char) -> char {
     let place = u32::from(character)
         .checked_sub(BOLD_ZERO)

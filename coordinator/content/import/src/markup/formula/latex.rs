@@ -1,5 +1,5 @@
-//! TeX as MathML, by the crate `math-core`. It has no `\def` or `\newcommand`, so a file cannot make it expand without end. What it
-//! draws with CSS is rewritten or refused, because a paper has no styles.
+//! Converts TeX to MathML with the crate `math-core`. That crate has no `\def` or `\newcommand`, so a file cannot cause
+//! endless macro expansion. Output that relies on CSS is rewritten or refused, because a paper has no styles.
 
 use std::{sync::LazyLock, thread};
 
@@ -13,16 +13,17 @@ use super::{
 };
 use crate::fault::excerpt;
 
-/// Characters of one formula.
+/// The maximum length of one formula.
 const CHARS_MAX: usize = 1_000;
-/// Commands, groups and scripts of one formula. The parser recurses at each, and has no bound of its own.
+/// The maximum number of commands, groups, superscripts and subscripts in one formula. The parser recurses at each, and
+/// has no limit of its own.
 const CONSTRUCTS_MAX: usize = 200;
-/// A formula with more is parsed in a thread of its own.
+/// A formula with more constructs than this is parsed in its own thread, with a larger stack.
 const CONSTRUCTS_ON_CALLERS_STACK_MAX: usize = 12;
-/// A level takes up to 35 KiB in a build that is not optimised.
+/// The stack reserved for each construct. One level of recursion takes up to 35 KiB in an unoptimised build.
 const CONSTRUCT_STACK_BYTES: usize = 96 * 1024;
 
-/// Commands of Indian school books.
+/// Extra commands that Indian school books use.
 const MACROS: [(&str, &str); 2] = [("cosec", r"\operatorname{cosec}"), ("rupee", r"\text{₹}")];
 
 static CONVERTER: LazyLock<LatexToMathML> = LazyLock::new(|| {
@@ -35,7 +36,7 @@ static CONVERTER: LazyLock<LatexToMathML> = LazyLock::new(|| {
     LatexToMathML::new(config).unwrap_or_default()
 });
 
-/// The `math` element for a formula without its delimiters, as HTML that is still to be sanitised.
+/// Converts a TeX formula, without its delimiters, to a `math` element. The returned HTML must still be sanitised.
 pub fn to_mathml(source: &str) -> Result<String, FormulaError> {
     if source.chars().count() > CHARS_MAX {
         return Err(FormulaError::TooLarge);
@@ -73,7 +74,8 @@ fn convert(source: &str) -> Result<String, FormulaError> {
     }
 }
 
-/// In TeX `%` hides the rest of its line, but whoever writes `$25%$` means per cent.
+/// Escapes a `%` that follows a number, and refuses any other. In TeX `%` starts a comment, but whoever writes `$25%$`
+/// means per cent.
 fn escape_percent(source: &str) -> Result<String, FormulaError> {
     let mut escaped = String::new();
     let mut signs = source.chars();
@@ -93,7 +95,7 @@ fn escape_percent(source: &str) -> Result<String, FormulaError> {
     Ok(escaped)
 }
 
-/// The converter ignores `\\` outside an environment, so `1\\2` would read 12.
+/// Refuses line breaks outside an environment. The converter ignores them there, so `1\\2` would read as 12.
 fn check_line_breaks(source: &str) -> Result<(), FormulaError> {
     let is_outside = |before: &str| before.matches("\\begin").count() <= before.matches("\\end").count();
     let mut breaks = ["\\\\", "\\newline", "\\cr "]
@@ -140,7 +142,8 @@ fn without_css(mut element: Element) -> Result<Element, FormulaError> {
     Ok(for_speech(element))
 }
 
-/// Writes what looks the same in the form that is read aloud rightly: degrees are no power, and १२ is one number.
+/// Rewrites an element so that it looks the same but is read aloud correctly: a degree sign is not a power, and १२ is
+/// one number.
 fn for_speech(mut element: Element) -> Element {
     match (element.name.as_str(), &element.children[..]) {
         ("mi", _)
@@ -167,7 +170,8 @@ fn for_speech(mut element: Element) -> Element {
     }
 }
 
-/// `\textbf` and `\textit` come as HTML within `mtext`. Unicode has such letters for Latin only, so other scripts stay to be refused.
+/// Converts the HTML that `\textbf` and `\textit` produce inside `mtext` to a `mathvariant`. Unicode has no such
+/// letters for Arabic and Indian scripts, so those are left unchanged and refused later.
 fn without_emphasis(text: Element) -> Element {
     let [Node::Element(inner)] = &text.children[..] else {
         return text;

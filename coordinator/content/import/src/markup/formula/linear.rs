@@ -1,11 +1,11 @@
-//! A formula as one line of plain text, such as `(x+1)/2`, for reports, messages and comparisons. Digits of different numbers never
-//! run together.
+//! Renders a formula as one line of plain text, such as `(x+1)/2`, for reports, messages and comparisons. Digits of
+//! different numbers never run together.
 
 use protocol::paper::{Element, Node};
 
 use super::alphabet::plain_digit;
 
-/// Elements whose end cannot be seen in one line, so that a space parts them from a letter or digit beside them.
+/// Elements whose end is not visible in linear text. A space separates them from a following letter or digit.
 const OPEN_ENDED: [&str; 7] = [
     "mfrac",
     "msqrt",
@@ -16,7 +16,7 @@ const OPEN_ENDED: [&str; 7] = [
     "mmultiscripts",
 ];
 
-/// Appends a formula to a text.
+/// Appends the linear form of `math` to `text`.
 pub(crate) fn push(math: &Element, text: &mut String) {
     let formula = of_element(math);
     if text.ends_with(char::is_numeric) && formula.starts_with(char::is_numeric) {
@@ -106,7 +106,7 @@ fn joined(row: &Element, parts: &[String]) -> String {
     text
 }
 
-/// In brackets, unless it is one sign, number or word, or has them already.
+/// Puts `text` in brackets, unless it is a single character, a number or a function name, or is already bracketed.
 fn grouped(text: &str) -> String {
     let text = text.trim();
     let inside = text.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));

@@ -1,5 +1,5 @@
-//! Reduces MathML to the elements of MathML Core. Chromium draws no brackets for `mfenced`, no bar for `menclose` and no `mathvariant`,
-//! so these are rewritten or refused. The other attributes are left for the sanitiser to judge.
+//! Reduces MathML to the elements of MathML Core. Chromium draws no brackets for `mfenced` and no bar for `menclose`,
+//! and ignores `mathvariant`, so these are rewritten or refused. Other attributes are left to the sanitiser.
 
 use qti::xml::Element;
 
@@ -9,14 +9,15 @@ use super::{
     tree::{self, element, fenced, row, token, with},
 };
 
-/// Signs that editors write for a bar above or below.
+/// The characters that editors use for a bar above or below.
 const BARS: [&str; 8] = ["‾", "¯", "_", "―", "ˉ", "\u{304}", "\u{305}", "\u{332}"];
 
-/// Combining accents, and their spacing forms. Without a font for mathematics a combining accent is drawn beside its base.
+/// Combining accents, in the same order as their spacing forms in [`SPACING`]. Without a mathematical font, a combining
+/// accent is drawn next to its base instead of above it.
 const COMBINING: &str = "\u{300}\u{301}\u{302}\u{303}\u{306}\u{307}\u{308}\u{30a}\u{30c}\u{311}\u{20d0}\u{20d1}\u{20d6}\u{20d7}\u{20e1}";
 const SPACING: &str = "`´^~˘˙¨˚ˇ⌢↼⇀←→↔";
 
-/// The markup of a `math` element in MathML Core.
+/// Converts a `math` element to MathML Core markup.
 pub(crate) fn to_core(math: &Element) -> Result<String, FormulaError> {
     tree::check_size(math)?;
     let mut markup = String::new();
@@ -36,7 +37,7 @@ fn reduce(source: &Element, inherited_variant: Option<&str>) -> Result<Element, 
                 .map(|inner| reduce(inner, variant))
                 .collect::<Result<_, _>>()?;
             let reduced = reduce_layout(source, children)?;
-            // Browsers draw no text outside tokens.
+            // Browsers do not render text outside token elements such as `mi`.
             if source.has_own_text() {
                 return Err(FormulaError::malformed(name));
             }
@@ -48,7 +49,7 @@ fn reduce(source: &Element, inherited_variant: Option<&str>) -> Result<Element, 
         reduced = match name {
             "xmlns" | "mathvariant" | "open" | "close" | "separators" | "notation" => reduced,
             "class" if value.starts_with("MJX-") || value == "wrs_chemistry" => reduced,
-            // The page's words for a stack without a line depend on this spelling.
+            // Normalise to `0`. The exam page's spoken text for a fraction without a line depends on this exact value.
             "linethickness" if value.trim_end_matches(char::is_alphabetic).parse() == Ok(0.0) => {
                 with(reduced, name, "0")
             }
@@ -117,7 +118,7 @@ fn reduce_layout(source: &Element, children: Vec<Element>) -> Result<Element, Fo
     match name {
         _ if !is_complete => Err(FormulaError::malformed(name)),
         "mover" | "munder" => Ok(accented(name, children)),
-        // A phantom often holds the answer that belongs into a blank. Only about its width goes into the paper.
+        // A phantom often contains the answer for a blank. Replace it with zeros of about the same width.
         "mphantom" => Ok(element(
             name,
             [token("mn", &"0".repeat(row(children).text().chars().count()))],
@@ -136,8 +137,8 @@ fn enclosed(notation: &str, children: Vec<Element>) -> Result<Element, FormulaEr
     }
 }
 
-/// An `mover` or `munder`. A bar gets `notation`, by which the page draws it as a border: few fonts stretch the sign, and the length of
-/// the bar says which digits recur.
+/// Builds an `mover` or `munder`. A bar gets a `notation` attribute, which makes the exam page draw it as a border. Few
+/// fonts stretch the bar character, and its length shows which digits recur.
 fn accented(name: &str, mut children: Vec<Element>) -> Element {
     let Some(mark) = children.last_mut().filter(|mark| mark.name == "mo") else {
         return element(name, children);

@@ -1,5 +1,5 @@
-//! Word's equations (OMML, ECMA-376 part 1, §22.1) as MathML. Deleted and hidden runs are left out. Names are compared without regard
-//! to case, because editors of HTML write them in small letters.
+//! Converts Word's equations (OMML, ECMA-376 part 1, §22.1) to MathML. Deleted and hidden runs are left out. Element
+//! names are compared case-insensitively, because HTML editors write them in lower case.
 
 mod properties;
 mod runs;
@@ -16,7 +16,7 @@ use super::{
     tree::{self, element, fenced, row, thin_space, token, with},
 };
 
-/// Each structure, and the operands that it may have.
+/// Each OMML structure, with the operands that it may have.
 const STRUCTURES: [(&str, &[&str]); 19] = [
     ("acc", &["e"]),
     ("bar", &["e"]),
@@ -39,8 +39,9 @@ const STRUCTURES: [(&str, &[&str]); 19] = [
     ("ssup", &["e", "sup"]),
 ];
 
-/// The `math` elements for an `m:oMath` or `m:oMathPara`, as HTML that is still to be sanitised. It is empty if nothing of the equation
-/// is visible. Bold type on a whole equation is dropped, because that is how setters mark the right option.
+/// Converts an `m:oMath` or `m:oMathPara` to a `math` element. The returned HTML must still be sanitised, and is empty
+/// if nothing of the equation is visible. Bold type on a whole equation is dropped, because that is how setters mark
+/// the right option.
 pub fn to_mathml(equation: &Element) -> Result<String, FormulaError> {
     tree::check_size(equation)?;
     let context = Context::of(equation);
@@ -57,7 +58,7 @@ pub fn to_mathml(equation: &Element) -> Result<String, FormulaError> {
     mathml::to_core(&math)
 }
 
-/// What stands in an equation or in an operand.
+/// Converts the children of an equation or of an operand.
 fn content(parent: &Element, context: Context) -> Result<Vec<Element>, FormulaError> {
     if parent.has_own_text() {
         return Err(FormulaError::malformed(&parent.name));
@@ -179,7 +180,7 @@ impl Structure<'_> {
                 let context = self.context.in_array();
                 Ok(lines(Self { context, ..self }.operands("e")?))
             }
-            // What a phantom hides does not go into the paper.
+            // The hidden content of a phantom must not reach the paper.
             "phant" if properties.switch("show") == Some(false) => {
                 Ok(with(element("mspace", []), "width", "0.5em"))
             }
@@ -203,7 +204,7 @@ impl Structure<'_> {
             .map_err(|_| FormulaError::malformed(&self.source.name))
     }
 
-    /// A degree or a limit, unless it is empty or switched off.
+    /// Converts an optional operand, such as a degree or a limit. `None` if it is empty or hidden.
     fn optional(self, name: &str) -> Result<Option<Element>, FormulaError> {
         if Properties::of(self.source).is_on(&format!("{name}Hide")) {
             return Ok(None);

@@ -5,11 +5,11 @@ use quick_xml::escape::{escape, partial_escape};
 
 use super::error::FormulaError;
 
-/// Levels of a formula as its file writes it. It bounds every recursion here.
+/// The maximum nesting depth of a formula in its source file. It bounds every recursion over formulas.
 const DEPTH_MAX: usize = 64;
-/// Elements of a formula as its file writes it. Word needs about ten for a letter.
+/// The maximum number of elements of a formula in its source file. Word needs about ten for each letter.
 const ELEMENTS_MAX: usize = 20_000;
-/// Bytes of a formula's text.
+/// The maximum total size of a formula's text.
 const TEXT_BYTES_MAX: usize = 20_000;
 
 pub(super) fn check_size(root: &Element) -> Result<(), FormulaError> {
@@ -42,7 +42,7 @@ pub(super) fn element(name: &str, children: impl IntoIterator<Item = Element>) -
     }
 }
 
-/// An element that holds text, such as `mi`.
+/// Creates a token element, such as `mi`, that contains `text`.
 pub(super) fn token(name: &str, text: &str) -> Element {
     Element {
         children: vec![Node::Text(text.to_owned())],
@@ -50,7 +50,7 @@ pub(super) fn token(name: &str, text: &str) -> Element {
     }
 }
 
-/// The element with this attribute set.
+/// Sets an attribute, replacing any previous value.
 pub(super) fn with(mut element: Element, name: &str, value: &str) -> Element {
     element.attributes.retain(|attribute| attribute.name != name);
     element.attributes.push(Attribute {
@@ -60,7 +60,7 @@ pub(super) fn with(mut element: Element, name: &str, value: &str) -> Element {
     element
 }
 
-/// Any number of elements as one operand.
+/// Wraps `children` in an `mrow` so that they form one operand. A single child is returned unwrapped.
 pub(super) fn row(children: Vec<Element>) -> Element {
     match <[Element; 1]>::try_from(children) {
         Ok([only]) => only,
@@ -68,7 +68,8 @@ pub(super) fn row(children: Vec<Element>) -> Element {
     }
 }
 
-/// Operands between brackets that grow with them. The last separator is repeated, and an empty bracket is left out.
+/// Builds a row of `operands` between stretchy brackets. The last separator is repeated as needed, and an empty bracket
+/// is left out.
 pub(super) fn fenced(open: &str, operands: Vec<Element>, separators: &str, close: &str) -> Element {
     let bracket = |sign: &str| (!sign.trim().is_empty()).then(|| token("mo", sign));
     let mut separators = separators.chars().filter(|sign| !sign.is_whitespace());
@@ -83,18 +84,19 @@ pub(super) fn fenced(open: &str, operands: Vec<Element>, separators: &str, close
     element("mrow", children)
 }
 
-/// The gap between a function's name and its argument.
+/// Creates the gap between a function's name and its argument.
 pub(super) fn thin_space() -> Element {
     with(element("mspace", []), "width", "0.17em")
 }
 
-/// Whether it is a letter of an Arabic or Indian script. These join, so a word must stand in one token.
+/// Returns whether `sign` is a letter of an Arabic or Indian script. Such letters join, so a word must stay in one
+/// token.
 pub(super) fn is_joining(sign: char) -> bool {
     !sign.is_numeric()
         && matches!(sign, '\u{600}'..='\u{dff}' | '\u{200c}' | '\u{200d}' | '\u{fb50}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
 }
 
-/// Writes markup that HTML and XML read alike.
+/// Serialises `element` as markup that HTML and XML parse in the same way.
 pub(super) fn write(element: &Element, markup: &mut String) {
     markup.extend(["<", &element.name]);
     for attribute in &element.attributes {

@@ -1,14 +1,15 @@
-//! Pictures that stand in the HTML itself, as `data:` addresses. They become files, and are then checked like any other picture.
+//! Extracts pictures that are embedded in HTML as `data:` URLs. They become files, and are then checked like any other
+//! picture.
 
 use base64::{Engine, engine::general_purpose::STANDARD_NO_PAD};
 use qti::picture::picture;
 
 use super::tags::tags;
 
-/// Pictures that are taken out of one text. Further ones stay in it, and are refused.
+/// The maximum number of pictures extracted from one text. Further ones stay embedded, and are refused.
 const PICTURES_MAX: usize = 50;
 
-/// The HTML with a file name in place of each `data:` address, and the files by those names.
+/// Replaces each `data:` URL with a file name. Returns the new HTML, and the files with those names.
 pub(crate) fn extract_pictures(html: &str) -> (String, Vec<(String, Vec<u8>)>) {
     let (mut rest, mut files) = (String::new(), Vec::new());
     let mut from = 0;
@@ -26,7 +27,7 @@ pub(crate) fn extract_pictures(html: &str) -> (String, Vec<(String, Vec<u8>)>) {
         ))
     });
     for (tag, address, content) in embedded.take(PICTURES_MAX) {
-        // Named by content, so that checks for duplicates tell pictures apart.
+        // Name the file after its content, so that the checks for duplicate questions can tell pictures apart.
         let name =
             picture(&content).map_or_else(|_| "pasted".to_owned(), |(name, _)| format!("pasted-{name}"));
         rest.extend([

@@ -1,5 +1,5 @@
-//! Sanitised HTML as plain text, for what shows plain text only. Only paragraphs and line ends may be lost on the way;
-//! everything else is named.
+//! Converts sanitised HTML to plain text, for places that can show nothing else. [`plain`] accepts only paragraphs and
+//! line breaks, and reports any other formatting.
 
 use protocol::paper::Node;
 
@@ -10,7 +10,8 @@ use super::{
 };
 use crate::formula::linear;
 
-/// The text with line ends for paragraphs; `Err` is the element that plain text cannot stand for.
+/// Returns the text with line breaks for paragraphs. The error is the name of an element that plain text cannot
+/// represent.
 pub(super) fn plain(html: &str) -> Result<String, String> {
     let mut text = String::new();
     let mut from = 0;
@@ -29,12 +30,12 @@ pub(super) fn plain(html: &str) -> Result<String, String> {
     Ok(lines.join("\n").trim().to_owned())
 }
 
-/// All text, whatever the elements are.
+/// Returns all text, ignoring the elements. Formulas are rendered in linear form.
 pub(super) fn text(html: &str) -> String {
     with_signs(html, "")
 }
 
-/// The same, with `^` on both sides of what is raised or lowered.
+/// Like [`text`], but with `^` on both sides of superscripts and subscripts.
 pub(super) fn text_with_powers(html: &str) -> String {
     with_signs(html, "^")
 }
@@ -72,7 +73,7 @@ fn end_line(text: &mut String) {
     }
 }
 
-/// Adds text in which, as in HTML, any white space is one space.
+/// Appends `piece` to `text`, resolving entities and collapsing white space as HTML does.
 fn push(piece: &str, text: &mut String) {
     let piece = without_entities(piece);
     for character in piece.chars() {

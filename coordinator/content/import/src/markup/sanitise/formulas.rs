@@ -1,5 +1,5 @@
-//! Finds MathML and Word's equations in foreign HTML, and rewrites them as MathML Core before the sanitiser sees them. They are read
-//! strictly: a browser's recovery from a missing tag would move operands without a word.
+//! Finds MathML and Word's equations in untrusted HTML, and rewrites them as MathML Core before the sanitiser sees
+//! them. They are parsed strictly, because a browser's recovery from a missing tag would silently move operands.
 
 use std::{borrow::Cow, ops::Range};
 
@@ -14,20 +14,21 @@ use crate::{
     markup::entities,
 };
 
-/// Elements within each other, and attributes of one.
+/// The maximum nesting depth of a formula's elements.
 const DEPTH_MAX: usize = 64;
 const ATTRIBUTES_MAX: usize = 64;
 
-/// Word writes an equation into a comment, and after it a picture for programs that cannot read equations.
+/// The start of the comment in which Word stores an equation. A picture follows the comment, for programs that cannot
+/// read equations.
 const EQUATION_COMMENT: &str = "<!--[if gte msEquation 12]>";
 const COMMENT_END: &str = "<![endif]-->";
-/// The marks around that picture: as Word writes them, and as browsers save them again.
+/// The markers around an equation's fallback picture: as Word writes them, and as browsers save them.
 const FALLBACKS: [(&str, &str); 2] = [
     ("<![if !msEquation]>", "<![endif]>"),
     ("<!--[if !msEquation]-->", "<!--[endif]-->"),
 ];
 
-/// The HTML with every formula in MathML Core.
+/// Rewrites every formula in `html` as MathML Core.
 pub(super) fn rewrite(html: &str) -> Result<String, Loss> {
     rewrite_elements(&uncomment_equations(html))
 }
@@ -53,7 +54,8 @@ fn rewrite_elements(html: &str) -> Result<String, Loss> {
     Ok(rewritten + &html[from..])
 }
 
-/// Takes Word's equations in place of their pictures. One that cannot be read keeps its picture.
+/// Replaces each fallback picture with the equation from Word's comment. An equation that cannot be read keeps its
+/// picture.
 fn uncomment_equations(html: &str) -> Cow<'_, str> {
     let Some((before, rest)) = html.split_once(EQUATION_COMMENT) else {
         return Cow::Borrowed(html);
@@ -74,7 +76,7 @@ fn uncomment_equations(html: &str) -> Cow<'_, str> {
     Cow::Owned(uncommented)
 }
 
-/// What follows an equation's picture; `None` where it is not clear which picture that is.
+/// Returns the HTML after an equation's fallback picture. `None` if it is unclear which picture that is.
 fn after_fallback(html: &str) -> Option<&str> {
     let Some((open, close)) = FALLBACKS
         .iter()
@@ -84,7 +86,7 @@ fn after_fallback(html: &str) -> Option<&str> {
             .all(|tag| !tag.name.eq_ignore_ascii_case("img"))
             .then_some(html);
     };
-    // The picture may have a condition of its own, `[if !vml]`.
+    // The picture may be inside a nested condition, `[if !vml]`.
     let condition = open.split("msEquation").next()?;
     let (mut rest, mut depth) = (html, 0);
     loop {
@@ -101,7 +103,7 @@ fn local(name: &str) -> &str {
     name.rsplit(':').next().unwrap_or(name)
 }
 
-/// Where the formulas of a text stand. One that is not closed reaches to the end.
+/// Returns the byte ranges of the formulas in `html`. An unclosed formula extends to the end.
 pub(super) fn ranges(html: &str) -> impl Iterator<Item = Range<usize>> {
     let is_root = |name: &str| {
         ["math", "oMath", "oMathPara"]
@@ -119,7 +121,7 @@ pub(super) fn ranges(html: &str) -> impl Iterator<Item = Range<usize>> {
     })
 }
 
-/// Characters that the tags of a text's formulas take.
+/// Returns the number of characters taken up by the tags of the formulas in `html`.
 pub(crate) fn formula_markup_chars(html: &str) -> usize {
     let of_formula = |formula: &str| -> usize {
         tags(formula)
@@ -129,7 +131,7 @@ pub(crate) fn formula_markup_chars(html: &str) -> usize {
     ranges(html).map(|range| of_formula(&html[range])).sum()
 }
 
-/// The tree of one formula. Its names are in small letters, and keep their prefixes.
+/// Parses one formula into a tree. Names are converted to lower case, and keep their prefixes.
 fn parse(formula: &str) -> Result<Element, FormulaError> {
     let mut open: Vec<Element> = Vec::new();
     let mut from = 0;
@@ -193,7 +195,7 @@ fn element_of(tag: &Tag<'_>) -> Result<Element, FormulaError> {
     })
 }
 
-/// Opens the elements of HTML in which Word repeats the fonts of an equation.
+/// Unwraps the HTML elements in which Word repeats the fonts of an equation.
 fn strip_formatting(parent: &mut Element) {
     for mut child in std::mem::take(&mut parent.children) {
         if let Node::Element(inner) = &mut child {

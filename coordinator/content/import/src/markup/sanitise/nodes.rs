@@ -1,5 +1,6 @@
-//! A sanitised fragment as content of a paper: a tree of texts, elements and pictures, and the plain text of the same.
-//! Nothing but what the sanitiser let through, or a formula, comes in; what it keeps of attributes is checked once more by value.
+//! Converts a sanitised fragment to the content of a paper, which is a tree of texts, elements and pictures, and
+//! converts that tree to plain text. The input is only ever sanitiser output or a generated formula. The values of its
+//! attributes are validated again here.
 
 use std::collections::BTreeMap;
 
@@ -12,27 +13,27 @@ use super::{
 };
 use crate::{formula::linear, sanitise::tags::without_entities};
 
-/// Elements within each other; the paper is JSON, whose readers bound their depth.
+/// The maximum nesting depth of elements. A paper is stored as JSON, and JSON parsers limit their depth.
 const DEPTH_MAX: usize = 30;
 
-/// Elements that have no end.
+/// Elements that have no closing tag.
 const VOID: [&str; 3] = ["br", "hr", "img"];
 
-/// Elements within which spaces between others mean nothing.
+/// Elements in which white space between the children has no meaning.
 const WITHOUT_TEXT: [&str; 8] = ["table", "thead", "tbody", "tfoot", "tr", "ul", "ol", "dl"];
 
-/// An element whose end has not come.
+/// An element whose closing tag has not been read yet.
 struct Open {
     element: Element,
     keeps_spaces: bool,
 }
 
-/// The fragment's content; `Err` where it is nested too deeply.
+/// Parses sanitised HTML into nodes. Fails with [`DEPTH_MAX`] if it is nested too deeply.
 pub(super) fn nodes(html: &str) -> Result<Vec<Node>, usize> {
     nodes_within(html, 0)
 }
 
-/// A formula in MathML Core as content that will stand within `depth` elements; `None` where that is too deep.
+/// Parses a formula in MathML Core that will be placed inside `depth` other elements. `None` if that would be too deep.
 pub(crate) fn formula_within(mathml: &str, depth: usize) -> Option<Element> {
     match nodes_within(mathml, depth).ok()?.pop()? {
         Node::Element(math) => Some(math),
@@ -143,7 +144,7 @@ impl Tree {
     }
 }
 
-/// Any run of white space as one space, as HTML has it.
+/// Collapses every run of white space into one space, as HTML does.
 fn single_spaced(text: &str) -> String {
     let mut single = String::with_capacity(text.len());
     for character in text.chars() {
@@ -179,7 +180,7 @@ fn attributes(tag: &Tag<'_>, element: &str) -> BTreeMap<String, String> {
     kept.collect()
 }
 
-/// The plain text of content: lines for blocks, words for pictures.
+/// Renders content as plain text, with one line for each block and the alternative text for each picture.
 pub fn plain_of(nodes: &[Node]) -> String {
     let mut text = String::new();
     write_plain(nodes, &mut text);
@@ -214,7 +215,7 @@ fn write_plain(nodes: &[Node], text: &mut String) {
     }
 }
 
-/// Plain text as content: its lines stay lines.
+/// Converts plain text to content nodes, with a `br` between its lines.
 pub(crate) fn of_plain(text: &str) -> Vec<Node> {
     let mut nodes = Vec::new();
     for (place, line) in text.lines().enumerate() {

@@ -1,8 +1,10 @@
-//! HTML as Word and Moodle's editors write it, imported as Moodle XML and as GIFT: candidates read what its author saw, or it is refused.
+//! Tests of HTML as Word and Moodle's editors write it, imported as Moodle XML and as GIFT. Either candidates read what
+//! the author saw, or the question is refused.
 
 use crate::paper::{Source, read};
 
-/// What candidates read of a question with this text, or why it is refused. Both formats must say the same.
+/// Imports a question with the stem `html`, and returns the text that candidates read or the error. Asserts that Moodle
+/// XML and GIFT agree.
 fn imported(html: &str) -> Result<String, String> {
     let xml = |format: &str| {
         format!(

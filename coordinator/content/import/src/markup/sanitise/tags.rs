@@ -1,22 +1,22 @@
-//! The tags of an HTML text, without understanding it: enough to count them, to name them and to read an attribute of
-//! sanitised ones. It never decides what is safe.
+//! A simple scanner for HTML tags. It is enough to count tags, to name them and to read an attribute of a sanitised
+//! tag. It never decides what is safe.
 
-/// One opening or closing tag, as it stands in the text.
+/// One opening or closing tag.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Tag<'a> {
-    /// Its name as written.
+    /// The tag's name as written, in its original case.
     pub(super) name: &'a str,
-    /// Whether it is `</name>`.
+    /// Whether this is a closing tag, `</name>`.
     pub(super) is_closing: bool,
-    /// What stands between the name and the end.
+    /// The raw text between the name and the `>`.
     pub(super) attributes: &'a str,
-    /// Where it begins.
+    /// The byte offset of the `<`.
     pub(super) start: usize,
-    /// Where what follows begins.
+    /// The byte offset just after the tag.
     pub(super) end: usize,
 }
 
-/// All tags of a text in their order; comments are left out.
+/// Returns all tags of `html` in order, skipping comments.
 pub(super) fn tags(html: &str) -> Tags<'_> {
     Tags { html, from: 0 }
 }
@@ -69,7 +69,7 @@ fn tag_at(rest: &str, start: usize) -> Option<Tag<'_>> {
     })
 }
 
-/// How far the attributes go: to the first `>` outside a quoted value.
+/// Returns the length of the attributes, which end at the first `>` outside a quoted value.
 fn attributes_length(text: &str) -> usize {
     let (mut quote, mut follows_equals) = (None, false);
     for (place, byte) in text.bytes().enumerate() {
@@ -87,7 +87,8 @@ fn attributes_length(text: &str) -> usize {
 }
 
 impl<'a> Tag<'a> {
-    /// The names and values of a tag that is not sanitised, however they are quoted. Entities stay.
+    /// Returns the names and values of an unsanitised tag's attributes, however they are quoted. Entities are not
+    /// resolved.
     pub(super) fn written_attributes(&self) -> impl Iterator<Item = (&'a str, &'a str)> + use<'a> {
         let mut rest = self.attributes.trim_end_matches('/').trim();
         std::iter::from_fn(move || {
@@ -104,7 +105,7 @@ impl<'a> Tag<'a> {
         })
     }
 
-    /// The value of an attribute of a sanitised tag: always quoted, entities resolved here.
+    /// Returns an attribute of a sanitised tag, with its entities resolved. It relies on the sanitiser's double quotes.
     pub(super) fn attribute(&self, name: &str) -> Option<String> {
         let wanted = format!(" {name}=\"");
         let from = self.attributes.find(&wanted)? + wanted.len();
@@ -113,12 +114,12 @@ impl<'a> Tag<'a> {
     }
 }
 
-/// The text with the entities that a sanitised fragment may hold resolved.
+/// Resolves the five entities that sanitised HTML can contain.
 pub(super) fn without_entities(text: &str) -> String {
     if !text.contains('&') {
         return text.to_owned();
     }
-    // `&amp;` last: what it uncovers is no entity any more.
+    // Replace `&amp;` last, so that its result is not resolved a second time.
     text.replace("&lt;", "<")
         .replace("&gt;", ">")
         .replace("&quot;", "\"")

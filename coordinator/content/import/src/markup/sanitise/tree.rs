@@ -1,5 +1,5 @@
-//! Foreign HTML as the tree that a browser makes of it, with all its attributes, so that [`qti::markup`] can say what they mean.
-//! Nothing here is safe to show: what is written back goes through the sanitiser.
+//! Parses untrusted HTML into the tree that a browser would build, with all attributes, so that [`qti::markup`] can
+//! interpret them. Nothing here is safe to show: the serialised result must still go through the sanitiser.
 
 use std::{borrow::Cow, collections::HashSet, sync::LazyLock};
 
@@ -11,16 +11,16 @@ use qti::{
 
 use super::tags::{Tag, tags, without_entities};
 
-/// Elements within each other, those that the browser adds included.
+/// The maximum nesting depth of elements, including those that the parser adds implicitly.
 const DEPTH_MAX: usize = 100;
 
-/// Elements that have no end.
+/// Elements that have no closing tag.
 const VOID: [&str; 4] = ["br", "hr", "img", "col"];
 
-/// Elements that are not shown themselves, but whose style reaches what they hold.
+/// Elements that are not kept in a paper, but whose style applies to their content.
 const STYLED: [&str; 5] = ["font", "a", "nobr", "col", "colgroup"];
 
-/// Writes HTML again with every element closed, every name in small letters and every value in double quotes.
+/// Normalises HTML: every element is closed, every name is in lower case, and every value is in double quotes.
 static NORMALISER: LazyLock<Builder<'static>> = LazyLock::new(|| {
     let synonyms = SYNONYMS.iter().flat_map(|(_, others)| others.iter().copied());
     let mut builder = Builder::empty();
@@ -47,7 +47,7 @@ static NORMALISER: LazyLock<Builder<'static>> = LazyLock::new(|| {
     builder
 });
 
-/// The tree of a text, below an element `body`; `None` where it is too deep.
+/// Parses HTML into a tree below a `body` element. `None` if it is nested too deeply.
 pub(super) fn parse(written: &str) -> Option<Element> {
     let html = NORMALISER.clean(written).to_string();
     let mut open = vec![element("body", Vec::new())];
@@ -71,7 +71,7 @@ pub(super) fn parse(written: &str) -> Option<Element> {
     Some(body)
 }
 
-/// The content of an element as HTML.
+/// Appends the children of `parent` to `html`.
 pub(super) fn write(parent: &Element, html: &mut String) {
     for node in &parent.children {
         match node {
@@ -81,7 +81,7 @@ pub(super) fn write(parent: &Element, html: &mut String) {
     }
 }
 
-/// An element as HTML.
+/// Appends `element` with its tags to `html`.
 pub(crate) fn write_element(element: &Element, html: &mut String) {
     html.extend(["<", &element.name]);
     for attribute in &element.attributes {

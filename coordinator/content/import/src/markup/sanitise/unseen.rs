@@ -1,15 +1,16 @@
-//! Content of foreign HTML that stands outside its text: stylesheets, formulas in scripts, and what Word writes into elements of its
-//! own and into conditional comments.
+//! Handles content of untrusted HTML that is outside its visible text: stylesheets, formulas in scripts, and what Word
+//! puts into its own elements and into conditional comments.
 
 use qti::markup::Loss;
 
 use super::tags::{Tag, tags};
 use crate::fault::excerpt;
 
-/// Word's elements around ordinary text: the end of a paragraph, and content controls.
+/// Word's elements that only wrap ordinary text, such as paragraph ends and content controls.
 const AROUND_TEXT: [&str; 4] = ["o:p", "o:smarttagtype", "w:sdt", "w:sdtpr"];
 
-/// Whether an element of Word leaves its text as it is. `st1:place` and the like mark names that Word recognised.
+/// Returns whether `name` is a Word element that leaves its text unchanged. Smart tags such as `st1:place` mark names
+/// that Word recognised.
 pub(super) fn is_around_text(name: &str) -> bool {
     let is_smart_tag = name.split_once(':').is_some_and(|(prefix, _)| {
         matches!(prefix.trim_end_matches(|c: char| c.is_ascii_digit()), "st" | "ns")
@@ -17,7 +18,7 @@ pub(super) fn is_around_text(name: &str) -> bool {
     is_smart_tag || AROUND_TEXT.contains(&name)
 }
 
-/// The CSS of all `style` elements.
+/// Returns the CSS of all `style` elements.
 pub(super) fn css(html: &str) -> String {
     let styles = tags(html).filter(|tag| !tag.is_closing && tag.name.eq_ignore_ascii_case("style"));
     let mut css = String::new();
@@ -32,10 +33,10 @@ pub(super) fn css(html: &str) -> String {
     css
 }
 
-/// Refuses equations, drawings and conditional comments with content. Word writes each of its equations and drawings into a comment
-/// and a picture of it beside that; then the picture is what everybody sees, and nothing is lost.
+/// Refuses equations, drawings, and conditional comments with content. An equation or drawing in a comment is accepted
+/// if a picture is next to it, as Word writes them. Everybody sees that picture, so nothing is lost.
 pub(super) fn check(html: &str) -> Result<(), Loss> {
-    // Since the last text.
+    // Both refer to the markup since the last visible text.
     let (mut loss, mut has_picture) = (None, false);
     let mut from = 0;
     for tag in tags(html).map(Some).chain([None]) {
@@ -68,7 +69,7 @@ fn settle(loss: Option<Loss>, has_picture: bool) -> Result<(), Loss> {
     }
 }
 
-/// The loss of an element that is an equation, a drawing or an embedded object.
+/// Returns a [`Loss`] if `tag` is an equation, a drawing or an embedded object.
 fn object(tag: &Tag<'_>) -> Option<Loss> {
     let name = tag.name.to_ascii_lowercase();
     let is_drawing = name.starts_with("v:") && !matches!(name.as_str(), "v:background" | "v:fill");
@@ -82,7 +83,8 @@ fn object(tag: &Tag<'_>) -> Option<Loss> {
     })
 }
 
-/// What a conditional comment holds beside Word's settings (`xml`), its styles and the codes of its fields.
+/// Returns a [`Loss`] if a conditional comment contains anything other than Word's settings (`xml`), styles and field
+/// codes.
 fn in_comment(comment: &str) -> Option<Loss> {
     let (condition, content) = comment.strip_prefix("[if")?.split_once("]>")?;
     if let Some(object) = tags(content).find_map(|tag| object(&tag)) {
@@ -102,7 +104,7 @@ fn in_comment(comment: &str) -> Option<Loss> {
         }
     }
     text.push_str(content[from..].split("<![").next().unwrap_or_default());
-    // The result of a field follows the comment as text, except that of an equation: `EQ \f(3,4)`.
+    // A field's result follows the comment as ordinary text, except for an equation field such as `EQ \f(3,4)`.
     if condition.contains("supportFields") {
         let is_equation = text
             .split_whitespace()
@@ -121,7 +123,7 @@ enum Piece<'a> {
     Comment(&'a str),
 }
 
-/// Texts and comments between two tags. Marks such as `<![endif]>` are comments too.
+/// Splits the markup between two tags into texts and comments. Markers such as `<![endif]>` count as comments.
 fn pieces(mut rest: &str) -> impl Iterator<Item = Piece<'_>> {
     std::iter::from_fn(move || {
         let opened = [("<!--", "-->"), ("<!", ">")]

@@ -1,15 +1,16 @@
-//! HTML as people write it, made to say what they mean: a sign `<` that begins no element, and the ends of lines in Moodle's own format.
+//! Repairs hand-written HTML so that it means what its author intended. It escapes a `<` that begins no element, and
+//! converts the line breaks of Moodle's own format.
 
 use super::tags::{Tag, tags};
 
-/// How often a text is looked through for the ends of its tags: in real ones they come soon.
+/// Limits the total scanning for the ends of tags to this multiple of the text's length. In real texts a tag ends soon.
 const LOOKS_MAX: usize = 50;
 
-/// The same HTML with each such sign escaped.
+/// Escapes each `<` that is a less-than sign rather than the start of a tag.
 pub(super) fn meant(written: &str) -> String {
     let mut meant = String::with_capacity(written.len());
     let (mut from, mut looked_at) = (0, 0);
-    // A sign hides no tag that follows it.
+    // Scan again after each less-than sign, so that it cannot hide a real tag that follows.
     while let Some(tag) = tags(&written[from..]).next() {
         let (start, end) = (from + tag.start, from + tag.end);
         looked_at += end - start;
@@ -29,7 +30,8 @@ pub(super) fn meant(written: &str) -> String {
     meant
 }
 
-/// Whether `<` is a sign here: nothing ends the element, another begins within it, or it is `<b and c>` or `$a<b$`.
+/// Returns whether the `<` of an apparent tag is a less-than sign. It is if the tag never ends, contains another `<`,
+/// or looks like `<b and c>` or `$a<b$`.
 fn is_sign(tag: &Tag<'_>, written: &str) -> bool {
     let attributes = tag.attributes.trim().trim_end_matches('/');
     let is_open = tag.name.contains(['<', '$', '\\', '^', '+'])
@@ -39,7 +41,8 @@ fn is_sign(tag: &Tag<'_>, written: &str) -> bool {
     !tag.is_closing && (is_open || is_text)
 }
 
-/// The same HTML with `<br>` for each end of a line in its text. Word also breaks lines within tags and stylesheets.
+/// Replaces each line break in the text with `<br>`. Those inside tags and stylesheets, where Word also breaks lines,
+/// are not converted.
 pub(super) fn with_breaks(html: &str) -> String {
     let mut broken = String::with_capacity(html.len());
     let mut from = 0;

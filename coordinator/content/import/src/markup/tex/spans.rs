@@ -1,5 +1,6 @@
-//! Where the formulas of a text begin and end. This is stricter than [`super::is_in`], which only suspects: a dollar sign that may be
-//! a price or an operator opens no formula, so a text in doubt is refused.
+//! Finds where the TeX formulas of a text begin and end. This is stricter than [`super::is_in`], which only detects
+//! possible TeX. A dollar sign that may be a price or an operator opens no formula, so a doubtful text is refused as
+//! leftover TeX.
 
 use std::ops::Range;
 
@@ -8,15 +9,15 @@ use super::{has_operands, has_prose, is_formula, is_in, is_pattern, is_word};
 /// One formula in a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Span<'a> {
-    /// Its bytes, with the delimiters.
+    /// The formula's byte range, including the delimiters.
     pub(crate) range: Range<usize>,
-    /// What stands between them.
+    /// The TeX between the delimiters.
     pub(crate) source: &'a str,
-    /// Whether it has a line of its own: `$$…$$` and `\[…\]`.
+    /// Whether the formula is displayed on a line of its own, as with `$$…$$` and `\[…\]`.
     pub(crate) is_displayed: bool,
 }
 
-/// The formulas of a text, in order.
+/// Returns the formulas of `text`, in order.
 pub(crate) fn spans(text: &str) -> Vec<Span<'_>> {
     let delimiters = delimiters(text);
     let has_tex = delimiters.len() > 1 && is_in(text);
@@ -61,7 +62,7 @@ pub(crate) fn spans(text: &str) -> Vec<Span<'_>> {
     spans
 }
 
-/// The places of `$`, `\(`, `\)`, `\[` and `\]`, each with its last byte. `\$` and `\\[` are none.
+/// Returns the offset and the last byte of each `$`, `\(`, `\)`, `\[` and `\]`. `\$` and `\\[` are not delimiters.
 fn delimiters(text: &str) -> Vec<(usize, u8)> {
     let mut found = Vec::new();
     let mut bytes = text.bytes().enumerate();
@@ -80,11 +81,12 @@ fn delimiters(text: &str) -> Vec<(usize, u8)> {
     found
 }
 
-/// `Some(true)` for a formula between single dollar signs, and `Some(false)` for what is one only beside other formulas: `$-$`.
+/// Classifies the text between single dollar signs. Returns `Some(true)` for a certain formula, `Some(false)` if it
+/// counts only in a text with other TeX (`$-$`), and otherwise `None`.
 fn is_inline(before: &str, inside: &str, after: &str) -> Option<bool> {
     let (before, after) = neighbours(before, after);
     let bare = outside_braces(inside);
-    // `H$_2$O`, `3$\times$4`
+    // As in `H$_2$O` and `3$\times$4`.
     let is_attached = inside.starts_with(['_', '^', '\\']);
     let is_currency =
         before.ends_with(|last: char| last.is_ascii_alphanumeric()) || after.starts_with(char::is_numeric);
@@ -94,13 +96,13 @@ fn is_inline(before: &str, inside: &str, after: &str) -> Option<bool> {
     let is_apart = !after.starts_with(|first: char| first.is_ascii_alphanumeric());
     if inside.trim() != inside {
         let is_operator = !inside.contains('\\') && has_operands(before, after);
-        // `$x + 2 $`
+        // As in `$x + 2 $`.
         let has_stray_space = inside.len() == inside.trim().len() + 1 && inside.contains(['=', '+', '_']);
         let inside = if has_stray_space { inside.trim() } else { inside };
         return (is_apart && !is_operator && !has_prose(&bare) && is_formula(before, inside, after))
             .then_some(true);
     }
-    // Marathi joins endings to a formula: `$x$ची`.
+    // Marathi attaches suffixes directly to a formula, as in `$x$ची`.
     if is_formula(before, inside, if is_apart { "" } else { after }) {
         return Some(true);
     }
@@ -108,7 +110,7 @@ fn is_inline(before: &str, inside: &str, after: &str) -> Option<bool> {
         inside.contains(['#', '@', '&', '"']) || inside.starts_with(['\'', '’', '”', ')', ',', '/']);
     let is_price = inside.starts_with(char::is_numeric) && has_prose(inside);
     let is_whole = is_apart || inside.ends_with(char::is_alphanumeric);
-    // `$V = lbh$`, `$<$`
+    // As in `$V = lbh$` and `$<$`.
     let is_relation =
         inside.contains(['=', '<', '>']) && (inside.len() == 1 || inside.contains(char::is_alphanumeric));
     (is_whole && !is_code && !is_currency)
@@ -123,7 +125,7 @@ fn is_displayed(before: &str, inside: &str, after: &str) -> bool {
     inside.contains(['\\', '^']) || (is_mathematics && !is_operator && !is_sentence(inside))
 }
 
-/// The text around a pair of dollar signs, as far as the next ones.
+/// Cuts the text before and after a pair of dollar signs at the nearest other dollar signs.
 fn neighbours<'a>(before: &'a str, after: &'a str) -> (&'a str, &'a str) {
     (
         before.rsplit('$').next().unwrap_or(before),
@@ -131,13 +133,14 @@ fn neighbours<'a>(before: &'a str, after: &'a str) -> (&'a str, &'a str) {
     )
 }
 
-/// Whether two words follow each other. One may be a product: `V = lbh`.
+/// Returns whether `text` has two consecutive natural-language words. A single one may be a product, as in `V = lbh`.
 fn is_sentence(text: &str) -> bool {
     let words = text.split_whitespace().map(is_word);
     words.clone().zip(words.skip(1)).any(|(one, next)| one && next)
 }
 
-/// The text without the arguments of commands, such as `\text{and so on}`, and with their names made unlike words.
+/// Removes the arguments of commands, as in `\text{and so on}`, and replaces backslashes so that command names do not
+/// look like words.
 fn outside_braces(text: &str) -> String {
     let mut depth = 0_usize;
     let outside = text.chars().filter_map(|sign| {
@@ -147,7 +150,7 @@ fn outside_braces(text: &str) -> String {
     outside.collect()
 }
 
-/// The text with a word in place of each formula, for checks of what stands around them.
+/// Replaces each formula with placeholder words, so that the surrounding text can be checked.
 pub(crate) fn without_formulas(text: &str) -> String {
     let mut rest = String::new();
     let mut from = 0;

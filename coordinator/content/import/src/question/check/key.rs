@@ -1,9 +1,9 @@
-//! Questions that nothing is right for.
+//! Finds questions that have no right answer.
 
 use super::Finding;
 use crate::draft::{Draft, Fraction, Interaction};
 
-/// A finding where no answer brings marks.
+/// Returns a finding if no answer earns marks.
 pub(super) fn missing(draft: &Draft) -> Option<Finding> {
     let mut fractions: Box<dyn Iterator<Item = Fraction>> = match &draft.interaction {
         Interaction::Choice(options) | Interaction::Choices(options, _) => {

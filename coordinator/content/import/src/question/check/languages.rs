@@ -1,5 +1,5 @@
-//! What must be the same in every language of a paper, and images. A candidate who reads Marathi must have the same
-//! question as one who reads English: the same options, the same numbers, the same pictures.
+//! Checks that a question is the same in every language, and that its images can be shown. A candidate who reads
+//! Marathi must get the same options, numbers and pictures as one who reads English.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,12 +16,12 @@ pub(super) enum Pictures {
     Translatable,
 }
 
-/// All languages of a paper.
+/// Returns all languages in which any of `drafts` has a stem.
 pub(super) fn all<'a>(drafts: impl Iterator<Item = &'a Draft>) -> BTreeSet<String> {
     drafts.flat_map(|draft| draft.stem.keys().cloned()).collect()
 }
 
-/// Findings where a text is missing in a language, or says other numbers or shows other images.
+/// Returns findings for texts that are missing in a language, or whose numbers or images differ between languages.
 pub(super) fn differences(draft: &Draft, languages: &BTreeSet<String>, pictures: Pictures) -> Vec<Finding> {
     if languages.len() < 2 {
         return Vec::new();
@@ -90,7 +90,8 @@ fn of_text(
     found
 }
 
-/// Whether two languages have the same picture in different places. That is no translation, and among options it changes the key.
+/// Returns whether two languages show the same picture in different positions. That cannot be a translation, and among
+/// options it changes the key.
 fn has_moved_picture(draft: &Draft) -> bool {
     let mut places: BTreeMap<String, BTreeMap<String, Vec<_>>> = BTreeMap::new();
     for (part, (_, texts)) in draft.shown().into_iter().enumerate() {
@@ -120,7 +121,8 @@ fn listed(numbers: &[String]) -> String {
     }
 }
 
-/// A text in which powers and indices stand between `^`, whichever way they are written: `10³`, `१०<sup>३</sup>`.
+/// Returns the text with `^` around superscripts and subscripts, whether they are written like `10³` or like
+/// `१०<sup>३</sup>`.
 fn with_powers(passage: &Passage) -> String {
     let text = match passage.shown() {
         Shown::Html(fragment) => fragment.text_with_powers(),
@@ -139,7 +141,7 @@ fn with_powers(passage: &Passage) -> String {
     apart
 }
 
-/// The digit that a sign is, raised or lowered.
+/// Converts a superscript or subscript digit to its ASCII digit.
 fn power(sign: char) -> Option<char> {
     match sign {
         '¹' => Some('1'),
@@ -151,7 +153,8 @@ fn power(sign: char) -> Option<char> {
     }
 }
 
-/// The numbers of a text in order of size of their text: digits of any of the scripts in use here, grouping left out.
+/// Returns the numbers in `text`, sorted as strings. Digits of all supported scripts are converted to ASCII, and
+/// grouping separators are dropped.
 fn numbers(text: &str) -> Vec<String> {
     let mut numbers: Vec<String> = Vec::new();
     let mut number = String::new();
@@ -174,7 +177,7 @@ fn numbers(text: &str) -> Vec<String> {
     numbers
 }
 
-/// Findings for images that cannot be shown, or that not everybody can see.
+/// Returns findings for images that are missing, external, or have no alternative text.
 pub(super) fn images(draft: &Draft) -> Vec<Finding> {
     let mut found = Vec::new();
     for (part, texts) in draft.shown() {

@@ -1,4 +1,4 @@
-//! Options that speak of others by letters, where it is not clear what the letters stand for.
+//! Finds options that refer to other options by letters, where it is unclear what the letters mean.
 
 use super::Finding;
 use crate::{
@@ -6,7 +6,7 @@ use crate::{
     text::order::names_letters,
 };
 
-/// A finding for each such option.
+/// Returns a warning for each option of `draft` that has such an unclear reference.
 pub(super) fn letters(draft: &Draft) -> Vec<Finding> {
     let (Interaction::Choice(options) | Interaction::Choices(options, _)) = &draft.interaction else {
         return Vec::new();

@@ -1,12 +1,12 @@
-//! The properties of OMML's structures and runs, and the elements that draw nothing.
+//! Reads the properties of OMML's structures and runs, and identifies the elements that render nothing.
 
 use qti::xml::Element;
 
-/// Elements beside properties and the ends of ranges that a reader does not see.
+/// Invisible elements. Property elements and range markers are invisible too, and are recognised by their suffixes.
 const UNSEEN: &str = "del movefrom deltext bookmarkstart bookmarkend prooferr permstart permend commentreference annotationref \
     lastrenderedpagebreak";
 
-/// What the `…Pr` children of an element say. A run has two, `m:rPr` and `w:rPr`.
+/// The properties in an element's `…Pr` children. A run has two such children, `m:rPr` and `w:rPr`.
 #[derive(Clone, Copy)]
 pub(super) struct Properties<'a>(&'a Element);
 
@@ -39,7 +39,7 @@ impl<'a> Properties<'a> {
         self.switch(name) == Some(true)
     }
 
-    /// Whether the run, or the structure's own line or brackets, is hidden or deleted.
+    /// Returns whether the run is hidden or deleted. For a structure, this applies to its own line or brackets.
     pub(super) fn is_removed(self) -> bool {
         ["vanish", "specVanish", "del", "moveFrom"]
             .iter()
@@ -59,7 +59,7 @@ fn is_control_removed(control: &Element) -> bool {
             })
 }
 
-/// The value of an attribute, whichever prefix it has.
+/// Returns the value of an attribute, ignoring its namespace prefix.
 pub(super) fn attribute<'a>(element: &'a Element, name: &str) -> Option<&'a str> {
     let found = element
         .attributes

@@ -1,4 +1,5 @@
-//! The text of Word's equations. A run is a string such as `2x+1`; MathML needs a token for each number, letter and operator.
+//! Tokenises the text of Word's equations. A run is a string such as `2x+1`, whereas MathML needs a token for each
+//! number, letter and operator.
 
 use qti::xml::{Element, Node};
 
@@ -11,7 +12,7 @@ use crate::{
     markup::tex::FUNCTIONS,
 };
 
-/// Formatting of a run that has a meaning and is not drawn.
+/// Run properties that carry meaning but cannot be rendered, each with its description for the error.
 const UNDRAWN: [(&str, &str); 6] = [
     ("strike", "text that is struck through"),
     ("dstrike", "text that is struck through"),
@@ -21,11 +22,11 @@ const UNDRAWN: [(&str, &str); 6] = [
     ("vertAlign", "text that is raised or lowered by its font"),
 ];
 
-/// What a run's place in its equation changes.
+/// Facts about the enclosing equation that affect how a run is converted.
 #[derive(Clone, Copy)]
 pub(super) struct Context {
     is_all_bold: bool,
-    /// In an array of equations `&` marks where they align.
+    /// Whether the run is in an equation array, where `&` marks the alignment points.
     is_in_array: bool,
 }
 
@@ -34,7 +35,7 @@ impl Context {
         let mut runs = Vec::new();
         visible_runs(equation, &mut runs);
         let styles: Vec<_> = runs.iter().map(|run| Properties::of(run).value("sty")).collect();
-        // Word's Bold button writes `bi`. Upright bold letters alone are vectors.
+        // Word's Bold button writes `bi`. Letters that are only `b`, upright bold, are vectors rather than emphasis.
         let is_emphasis = styles.contains(&Some("bi")) || !equation.text().contains(char::is_alphabetic);
         Self {
             is_all_bold: is_emphasis && styles.iter().all(|style| matches!(style, Some("b" | "bi"))),
@@ -61,21 +62,21 @@ fn visible_runs<'a>(element: &'a Element, runs: &mut Vec<&'a Element>) {
     }
 }
 
-/// Whether any text in it is neither deleted nor hidden.
+/// Returns whether `structure` has any text that is neither deleted nor hidden.
 pub(super) fn has_text(structure: &Element) -> bool {
     let mut runs = Vec::new();
     visible_runs(structure, &mut runs);
     !runs.is_empty()
 }
 
-/// Appends the tokens of a run.
+/// Appends the tokens of `run` to `row`.
 pub(super) fn push(run: &Element, context: Context, row: &mut Vec<Element>) -> Result<(), FormulaError> {
     let properties = Properties::of(run);
     if properties.is_removed() {
         return Ok(());
     }
     let style = Style::of(properties, context);
-    // In HTML the text stands in the run itself.
+    // In HTML the text is directly inside the run, without a `t` element.
     let is_html = run.has_own_text() || run.elements().next().is_none();
     for child in &run.children {
         match child {
@@ -108,7 +109,7 @@ fn symbol(symbol: &Element) -> Option<Element> {
 #[derive(Clone)]
 struct Style {
     variant: Option<&'static str>,
-    /// The sanitiser converts the font Symbol, and refuses those from before Unicode.
+    /// The run's font. It is passed on so that the sanitiser can convert Symbol and refuse legacy fonts.
     font: Option<String>,
     is_prose: bool,
     has_alignment_marks: bool,
@@ -175,7 +176,7 @@ impl Style {
         }
     }
 
-    /// The name of the token that a text begins with, and its length in bytes.
+    /// Returns the element name and the length in bytes of the token at the beginning of `text`.
     fn next_token(&self, first: char, text: &str) -> (&'static str, usize) {
         let span = |belongs: fn(char) -> bool| text.find(|sign| !belongs(sign)).unwrap_or(text.len());
         let after_marks = text[first.len_utf8()..]
@@ -219,7 +220,8 @@ fn is_prose(sign: char) -> bool {
     sign.is_whitespace() || is_joining(sign)
 }
 
-/// Word cuts runs anywhere, also within a number or a word.
+/// Appends the token `next` to `row`, merging it with the previous number or text. Word splits runs anywhere, even
+/// within a number or a word.
 fn append(next: Element, row: &mut Vec<Element>) {
     if let Some(last) = row.last_mut() {
         if matches!(next.name.as_str(), "mn" | "mtext")

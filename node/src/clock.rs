@@ -1,12 +1,14 @@
-//! District time at the node: measured over the link, carried on by the monotonic clock when the WAN is gone. Asked by
-//! whoever stamps a record or judges a deadline; told of measurements by the shipper and the watch. It never waits for
-//! anything.
+//! District time: the node's estimate of the centre's clock. It is measured over the link, and advanced by the
+//! monotonic clock while the WAN is down. It stamps records and decides deadlines. The shipper and the clock
+//! synchronisation task supply the measurements. Reading the time never waits for I/O.
 //!
-//! Over an end of the process alone the machine's uptime carries it on ([`same_start`]). After a start of the machine somebody must
-//! confirm it: a coordinator, another node, or a person with a watch. Until then the time goes on from the persisted floor,
-//! whatever the machine's clock shows, so that nothing ends too early. A measurement that contradicts what was carried on is set
-//! aside and alarmed, unless a majority of the coordinators stands for it ([`TimeCore`]). Small corrections never let time go
-//! back: it stands still until the true time has caught up.
+//! If only the process restarts, the machine's uptime carries the time across (see `same_start`). After a reboot, the
+//! time must be confirmed by a coordinator, another node, or a person with a watch. Until then it continues from the
+//! persisted floor, whatever the machine's clock shows, so that no exam ends too early.
+//!
+//! A measurement that contradicts the current estimate is ignored and raises an alarm, unless a majority of the
+//! coordinators supports it ([`TimeCore`]). A small correction never moves the time backwards: it pauses until the true
+//! time has caught up.
 
 mod checked_file;
 mod core;
@@ -36,13 +38,13 @@ pub use self::{
 };
 use same_start::SameStart;
 
-/// How often the floor is written, beside the first measurement and each step.
+/// How often the floor is written. It is also written after the first measurement and after each step of the time.
 const FLOOR_EVERY: Duration = Duration::from_secs(10);
 
-/// From here on the first measurement's move is worth a line in the log.
+/// The correction by the first measurement above which a warning is logged.
 const LARGE_MS: i64 = 5_000;
 
-/// District time. Clones are the same.
+/// The handle to district time. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct DistrictTime {
     shared: Arc<Shared>,
@@ -53,24 +55,25 @@ struct Shared {
     clock: Arc<dyn Clock>,
     floor_file: PathBuf,
     stopped_at: Option<Instant>,
-    /// What the file beside it holds.
+    /// The current contents of the `same-start` file.
     same_start: Mutex<Option<SameStart>>,
     judged: Mutex<State>,
-    /// Told when what a restart would start from has changed by more than the passing of time.
+    /// Notified when the time was set rather than merely advanced, so that the floor is written at once.
     set: Notify,
-    /// Told when further coordinators should be asked: a word was set aside, or one alone was believed.
+    /// Notified when more coordinators should be queried: a measurement was ignored, or the time was set, possibly from
+    /// a single coordinator.
     witnesses_wanted: Notify,
 }
 
 #[derive(Debug)]
 struct State {
     core: TimeCore,
-    /// Coordinators whose doubted clocks a person was told of.
+    /// The coordinators whose clocks have already been logged as contradicting.
     alarmed: BTreeSet<CoordinatorId>,
 }
 
 impl DistrictTime {
-    /// Opens the floor's file (created when missing). Blocks: call it at start.
+    /// Loads district time from `floor_file`, which may be missing. It blocks on the disk, so call it at start-up.
     pub fn open(floor_file: &Path, clock: Arc<dyn Clock>) -> Result<Self, TimeError> {
         let failed = |source| TimeError::of(floor_file, source);
         let floor: Option<Floor> = checked_file::read(floor_file).map_err(failed)?;
@@ -100,17 +103,18 @@ impl DistrictTime {
         })
     }
 
-    /// Notes that the coordinator runs on this machine. While it is the only one, its time is always taken, because a person may correct it.
+    /// Notes that the coordinator runs on this machine. As long as it is the only coordinator its time is always
+    /// accepted, because a person may correct that clock.
     pub fn set_one_pc(&self) {
         self.lock().core.is_one_pc = true;
     }
 
-    /// Whether the coordinator runs on this machine.
+    /// Returns whether the coordinator runs on this machine.
     pub fn is_one_pc(&self) -> bool {
         self.lock().core.is_one_pc
     }
 
-    /// Starts the task that writes the floor.
+    /// Starts the task that periodically persists the floor.
     pub fn start(&self, tasks: &Tasks) {
         let (time, shutdown) = (self.clone(), tasks.shutdown_token());
         tasks.spawn("time-floor", async move {
@@ -132,18 +136,17 @@ impl DistrictTime {
         });
     }
 
-    /// When this node last ran before this start, to ten seconds.
+    /// Returns when this node last ran before the current start, to within ten seconds. `None` if no floor was stored.
     pub fn stopped_at(&self) -> Option<Instant> {
         self.shared.stopped_at
     }
 
-    /// District time now.
     pub fn now(&self) -> Instant {
         let now_ms = self.monotonic_ms();
         self.lock().core.now(now_ms)
     }
 
-    /// The stamp of a record that is made now.
+    /// Returns the timestamp for a record that is made now.
     pub fn when(&self) -> When {
         let elapsed_ms = self.monotonic_ms();
         let core = &mut self.lock().core;
@@ -154,24 +157,25 @@ impl DistrictTime {
         }
     }
 
-    /// How far the time may be off, in milliseconds.
+    /// Returns the error bound of the time, in milliseconds.
     pub fn error_ms(&self) -> u32 {
         let now_ms = self.monotonic_ms();
         self.lock().core.error_at(now_ms)
     }
 
-    /// Whether somebody stands for the time since the start.
+    /// Returns whether the time has been confirmed since the node started.
     pub fn is_measured(&self) -> bool {
         self.lock().core.is_measured()
     }
 
-    /// Whether somebody must: the machine was off since it knew the time.
+    /// Returns whether the time needs confirmation, because the machine has been off since it last knew the time.
     pub fn is_in_question(&self) -> bool {
         self.lock().core.is_in_question()
     }
 
-    /// What time it may be, where certificates are judged: the machine's clock counts too while the time is in question, and where it is
-    /// ahead. A machine that was suspended for months has not felt them pass, and must link to learn of them.
+    /// Returns the times against which certificates are validated: district time, plus the machine's clock if the time
+    /// is in question or that clock is ahead. A machine that was suspended for months has not counted them, and must be
+    /// able to connect to learn the true time.
     pub fn may_be(&self) -> Vec<Instant> {
         let (now, wall) = (self.now(), Instant(self.shared.clock.wall_ms()));
         if self.is_in_question() || wall > now {
@@ -181,14 +185,14 @@ impl DistrictTime {
         }
     }
 
-    /// A bundle was made at this time of the centre, see [`TimeCore::not_before`].
+    /// Notes that the centre made a bundle at `at`, so it is at least that late. See [`TimeCore::not_before`].
     pub fn not_before(&self, at: Instant) {
         let clock = &self.shared.clock;
         let (now_ms, wall_ms) = (clock.monotonic_ms(), clock.wall_ms());
         self.lock().core.not_before(now_ms, wall_ms, at);
     }
 
-    /// A person has compared this machine's clock with a watch. Gives the time.
+    /// Sets district time from this machine's clock, which a person has compared with a watch. Returns the new time.
     pub fn confirm(&self) -> Result<Instant, ClockIsBehind> {
         let clock = &self.shared.clock;
         let (now_ms, wall_ms) = (clock.monotonic_ms(), clock.wall_ms());
@@ -200,17 +204,17 @@ impl DistrictTime {
         Ok(now)
     }
 
-    /// District time less the operating system's wall clock, in milliseconds, for display.
+    /// Returns district time minus the operating system's wall clock, in milliseconds, for display.
     pub fn offset_ms(&self) -> i64 {
         self.now().since_ms(Instant(self.shared.clock.wall_ms()))
     }
 
-    /// The monotonic clock, by which measurements are made.
+    /// Reads the monotonic clock that measurements must use.
     pub fn monotonic_ms(&self) -> u64 {
         self.shared.clock.monotonic_ms()
     }
 
-    /// Whose clocks contradict district time just now.
+    /// Returns the coordinators and peers whose clocks currently contradict district time.
     pub fn doubts(&self) -> Vec<Doubt> {
         let now_ms = self.monotonic_ms();
         let judged = self.lock();
@@ -222,9 +226,9 @@ impl DistrictTime {
             .collect()
     }
 
-    /// Takes a measurement of a coordinator's clock in.
+    /// Processes a measurement of a coordinator's clock, and logs any new contradiction or step.
     pub fn observe(&self, sample: ClockSample, from: CoordinatorId) {
-        // A coordinator says this while its own time is unconfirmed.
+        // A coordinator reports -1 while its own time is unconfirmed.
         if sample.theirs == Instant(-1) {
             return;
         }
@@ -269,7 +273,7 @@ impl DistrictTime {
         }
     }
 
-    /// A node of the district told its district time.
+    /// Processes the district time that a peer reported. It may confirm this node's time.
     pub fn peer_said(&self, node: NodeId, at: Instant, error_ms: u32) {
         let now_ms = self.monotonic_ms();
         let believed = self.lock().core.peer_said(node, at, error_ms, now_ms);
@@ -279,12 +283,12 @@ impl DistrictTime {
         }
     }
 
-    /// How many coordinators there are.
+    /// Sets the number of coordinators, which determines the size of a majority.
     pub fn know_coordinators(&self, count: usize) {
         self.lock().core.know_coordinators(count);
     }
 
-    /// Waits until further coordinators should be asked. Cancel-safe.
+    /// Waits until more coordinators should be queried for the time. Cancel-safe.
     pub(crate) async fn witnesses_wanted(&self) {
         self.shared.witnesses_wanted.notified().await;
     }

@@ -1,8 +1,10 @@
-//! A name server for the hall, so that it finds this district's nodes when the outside line is down. Off unless `names.answer` is set.
+//! A DNS server for the hall, so that its computers can find this district's nodes while the outside line is down. It
+//! is off unless `names.answer` is set.
 //!
-//! Resolvers such as systemd-resolved leave a server that refuses or fails them, and stay with the next one, which does not know the nodes'
-//! names. So the hall never gets an error here: other names are forwarded, and get an empty answer where that fails. Askers outside the
-//! hall's networks get the nodes' names and nothing else (`docs/decisions/0031`).
+//! Resolvers such as systemd-resolved abandon a server that refuses or fails a query, and stay with the next server,
+//! which does not know the nodes' names. So the hall never gets an error here: other names are forwarded, and get an
+//! empty answer if that fails. Clients outside the hall's networks can resolve only the nodes' names
+//! (`docs/decisions/0031`).
 
 mod forwarder;
 mod message;
@@ -22,10 +24,10 @@ use self::server::Server;
 pub use self::{settings::Settings, view::View};
 use crate::feed::Feed;
 
-/// How often the port is tried again, and the directory, the routes and the machine's name servers are read.
+/// How often a failed bind is retried, and the directory, the routes and the machine's name servers are read again.
 const REFRESH_EVERY: Duration = Duration::from_secs(2);
 
-/// Starts the name server, where the settings want it.
+/// Starts the DNS server if `settings.answer` is set.
 pub fn start(settings: &Settings, own: NodeId, feed: Feed, tasks: &Tasks) {
     if !settings.answer {
         return;
@@ -57,7 +59,7 @@ pub fn start(settings: &Settings, own: NodeId, feed: Feed, tasks: &Tasks) {
     });
 }
 
-/// Ends when this node has another address.
+/// Runs `server` and refreshes its view periodically. Returns when this node's address changes.
 async fn serve(server: &Server, first: View, current: &impl Fn() -> Option<View>) {
     let address = first.address;
     let (sender, view) = watch::channel(first);

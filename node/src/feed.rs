@@ -1,6 +1,7 @@
-//! The feed at the node: everything it knows from the centre, on its own disk first and then in memory, so that a node
-//! restarted with the WAN cut serves as before. Read by everybody through [`Feed::catalogue`]; written by the follower,
-//! and by the import of a bundle. Reading never waits for the network.
+//! The feed at the node: everything that the node knows from the centre. Documents are written to disk before they
+//! become visible in memory, so a node that restarts without the WAN serves as before. All readers use
+//! [`Feed::catalogue`], which never waits for the network. The main writers are the follower and the import of a
+//! bundle.
 
 mod amendments;
 mod as_of;
@@ -63,7 +64,7 @@ use stored::Stored;
 use unlocked::Unlocked;
 pub use unlocked::{UnlockError, Unlocking};
 
-/// The node's knowledge from the centre. Clones are the same.
+/// The handle to the node's feed. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct Feed {
     shared: Arc<Shared>,
@@ -77,9 +78,10 @@ struct Shared {
     catalogue: RwLock<Arc<Catalogue>>,
     changes: watch::Sender<Revision>,
     readiness: Mutex<Readiness>,
-    /// Says by being there that the centre has removed this node.
+    /// The path of the marker file that exists if the centre has removed this node.
     left: PathBuf,
-    /// Says by being there that this feed was followed from its beginning by a program that knows gates.
+    /// The path of the marker file that exists once the whole feed was fetched by a version that understands gate
+    /// documents.
     knows_gates: PathBuf,
 }
 
@@ -95,12 +97,12 @@ struct Disk {
     as_of: AsOfFile,
     /// Whether the centre has removed this node.
     has_left: bool,
-    /// In memory alone: a drill does not outlast a restart.
+    /// The current drill. It is kept only in memory, so a restart ends it.
     drill: Option<Drill>,
 }
 
 impl Disk {
-    /// What the documents say, with what stands beside them. Pages that have not changed are shared with `before`.
+    /// Builds the catalogue from the documents and the side files. Unchanged pages are shared with `before`.
     fn catalogue(&self, before: &Catalogue) -> Catalogue {
         let current = self
             .documents
@@ -120,7 +122,7 @@ impl Disk {
             drill::join(held, &mut catalogue);
         }
         if self.has_left {
-            // Without a district there are no candidates, and no other nodes.
+            // Clearing the district hides all candidates and peers.
             catalogue.district = None;
             catalogue.has_left = true;
         }
@@ -128,23 +130,18 @@ impl Disk {
     }
 }
 
-/// Why the feed's data cannot be used.
+/// An error in accessing the feed's files.
 #[derive(Debug, thiserror::Error)]
 pub enum FeedError {
-    /// A file or directory.
     #[error(
         "{path}: {source}; check the disk's space and that the directory belongs to the exam server's user"
     )]
-    File {
-        /// The file or directory that could not be used.
-        path: PathBuf,
-        /// What the operating system said.
-        source: io::Error,
-    },
+    File { path: PathBuf, source: io::Error },
 }
 
 impl Feed {
-    /// Opens `feed/` and `blobs/` below the data directory and replays what is there. Blocks: call it at start.
+    /// Opens `feed/` and `blobs/` below the data directory, and replays the stored documents. It blocks on the disk, so
+    /// call it at start-up.
     pub fn open(data: &Path) -> Result<Self, FeedError> {
         let (feed, blobs) = (data.join("feed"), data.join("blobs"));
         let failed = |source| FeedError::File {
@@ -175,7 +172,8 @@ impl Feed {
         let mut notices: Vec<_> = catalogue.papers.values().collect();
         notices.sort_unstable_by_key(|notice| notice.paper);
         for notice in notices {
-            // Into memory, so that no candidate's request waits for the disk. The newest come last, and stay.
+            // Preload the papers, so that no candidate's request waits for the disk. The newest are loaded last, so
+            // they stay in the cache.
             let _ = blobs.get(notice.blob);
         }
         Ok(Self {
@@ -192,7 +190,8 @@ impl Feed {
         })
     }
 
-    /// What the documents on the disk say, for a command. It changes nothing, so the node may run meanwhile.
+    /// Reads a catalogue from the documents on disk, for use by a command. It writes nothing, so the node may be
+    /// running.
     pub fn peek(data: &Path) -> io::Result<Catalogue> {
         match std::fs::File::open(data.join("feed/documents")) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Catalogue::default()),
@@ -204,12 +203,12 @@ impl Feed {
         }
     }
 
-    /// Whether the centre has removed the node whose data this is. For a command, like [`Self::peek`].
+    /// Returns whether the centre has removed the node that owns `data`. Like [`Self::peek`], it is for commands.
     pub fn was_removed(data: &Path) -> bool {
         data.join("feed/removed").exists()
     }
 
-    /// What is known now. Cheap: one lock that is held for a pointer's copy.
+    /// Returns a snapshot of the catalogue. This is cheap: it holds a read lock only to clone an `Arc`.
     pub fn catalogue(&self) -> Arc<Catalogue> {
         Arc::clone(
             &self
@@ -220,7 +219,7 @@ impl Feed {
         )
     }
 
-    /// A blob, checked against its hash, if it was fetched.
+    /// Returns the blob, verified against its hash, or `None` if it has not been fetched completely.
     pub fn blob(&self, hash: Hash) -> Option<Bytes> {
         if hash == drill::BLOB {
             return Some(Bytes::new());
@@ -228,32 +227,33 @@ impl Feed {
         self.shared.blobs.get(hash)
     }
 
-    /// Whether [`Self::blob`] has it, without bringing an old paper back into memory.
+    /// Returns whether [`Self::blob`] would return the blob, without loading an evicted paper back into memory.
     pub fn has_blob(&self, hash: Hash) -> bool {
         hash == drill::BLOB || self.shared.blobs.has(hash)
     }
 
-    /// From now on the catalogue has this drill, or none. May wait for the disk.
+    /// Sets or clears the drill in the catalogue. May block while another thread writes the feed.
     pub fn hold_drill(&self, drill: Option<Drill>) {
         let mut disk = self.disk();
         disk.drill = drill;
         self.publish(disk.catalogue(&self.catalogue()));
     }
 
-    /// Tells of every new catalogue.
+    /// Returns a receiver that is notified of every new catalogue.
     pub fn changes(&self) -> watch::Receiver<Revision> {
         self.shared.changes.subscribe()
     }
 
-    /// Makes documents durable and then publishes them. Blocks on the disk. Called by the follower with what the centre
-    /// sent; documents that are held already change nothing.
+    /// Makes documents from the centre durable, and then publishes a new catalogue. Documents that are already stored
+    /// change nothing. Called by the follower, and blocks on the disk.
     pub fn store(&self, entries: Vec<FeedEntry>) -> Result<(), FeedError> {
         let mut disk = self.disk();
         if entries
             .iter()
             .any(|entry| disk.lapsed.contains(&entry.document.key()))
         {
-            // What the centre had no more is there again, and says something else.
+            // The centre has reused the key of a document that it had lost. The new document replaces the old one,
+            // whatever its revision.
             drop(disk);
             return self.set_right(entries, &[]);
         }
@@ -267,7 +267,7 @@ impl Feed {
             .map_err(failed("amendments"))?;
         let before = self.catalogue();
         let catalogue = disk.catalogue(&before);
-        // Before the roster that lacks them is on the disk.
+        // Persist the former candidates before the roster that lacks them reaches the disk.
         disk.former
             .note(&before, &catalogue, Cause::Change)
             .map_err(failed("left"))?;
@@ -281,11 +281,13 @@ impl Feed {
         Ok(())
     }
 
-    /// Sets right what the centre holds otherwise: it was put back from a copy, or this node lacks a while. Puts documents in the
-    /// place of the held ones, whatever their revisions, and lets go of those that the centre does not have. Blocks on the disk.
+    /// Reconciles the feed with the centre's, after the centre was restored from a backup or this node missed some
+    /// changes. The documents in `instead` replace the stored ones whatever their revisions, and those in `gone` are
+    /// dropped or marked as lapsed. Blocks on the disk.
     pub(crate) fn set_right(&self, instead: Vec<FeedEntry>, gone: &[DocumentKey]) -> Result<(), FeedError> {
         let mut disk = self.disk();
-        // The centre names a lost edition at each connection, because this node does.
+        // Skip documents that have already lapsed. This node lists a lost edition at each connection, so the centre
+        // reports it as gone each time.
         let mut gone = gone.to_vec();
         gone.retain(|key| !disk.lapsed.contains(key));
         let is_put_back = |entry: &FeedEntry| {
@@ -306,7 +308,7 @@ impl Feed {
         self.rewrite(&mut disk, &instead, &gone)
     }
 
-    /// Puts documents in the place of the held ones and lets go of others, in one write.
+    /// Stores `instead` and drops or lapses `gone`, by rewriting the documents' file in one step.
     fn rewrite(&self, disk: &mut Disk, instead: &[Stored], gone: &[DocumentKey]) -> Result<(), FeedError> {
         disk.amendments
             .keep(amendments::among(instead))
@@ -332,7 +334,8 @@ impl Feed {
         Ok(())
     }
 
-    /// The centre has removed this node: it serves nobody from now on, also after a restart. Blocks on the disk.
+    /// Records durably that the centre has removed this node, which then serves no candidates, even after a restart.
+    /// Blocks on the disk.
     pub fn leave(&self) -> io::Result<()> {
         let mut disk = self.disk();
         if !disk.has_left {
@@ -346,8 +349,8 @@ impl Feed {
         Ok(())
     }
 
-    /// The centre serves this node, so it is a member: the centre may have been put back from a copy that is older than its removal.
-    /// Blocks on the disk.
+    /// Clears the removal marker, because the centre is serving this node again. The centre may have been restored from
+    /// a backup that is older than the removal. Blocks on the disk.
     fn is_served(&self) -> io::Result<()> {
         let mut disk = self.disk();
         if disk.has_left {
@@ -358,7 +361,7 @@ impl Feed {
         Ok(())
     }
 
-    /// Somebody deleted files of the feed, or papers: they are written anew from what is remembered. Blocks on the disk.
+    /// Rewrites the feed's files and papers from memory if somebody has deleted them. Blocks on the disk.
     pub fn put_back(&self) -> io::Result<()> {
         let mut disk = self.disk();
         let Disk {
@@ -386,8 +389,9 @@ impl Feed {
         self.shared.blobs.put_back()
     }
 
-    /// What this node holds, for the centre to compare. Of the lapsed documents it names only editions: a bundle may have told of their
-    /// loss, or the centre may have been restored again. Their revisions mean nothing now.
+    /// Lists the stored documents, for the centre to compare with its own. Of the lapsed documents, only editions are
+    /// listed, since their loss may be known only from a bundle, or the centre may have been restored again. They are
+    /// listed with revision 0, because their revisions are meaningless now.
     fn held(&self) -> Vec<HeldDocument> {
         let disk = self.disk();
         let named = |held: HeldDocument| match held.key {
@@ -406,8 +410,8 @@ impl Feed {
         self.shared.disk.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// From where the feed is to be followed. A centre that sends gates is asked for everything once: an older program may
-    /// have passed them by.
+    /// Returns the revision from which to follow the feed. A centre that sends gate documents is asked once for the
+    /// whole feed, because an older version of this program may have skipped them.
     fn follow_from(&self, sends_gates: bool) -> Revision {
         if sends_gates && !self.shared.knows_gates.exists() {
             return Revision(0);
@@ -415,7 +419,7 @@ impl Feed {
         self.catalogue().revision
     }
 
-    /// Everything that a centre that sends gates had was stored. Blocks on the disk.
+    /// Records that the whole feed of a centre that sends gate documents has been stored. Blocks on the disk.
     fn caught_up_with_gates(&self) -> io::Result<()> {
         if self.shared.knows_gates.exists() {
             return Ok(());
@@ -423,14 +427,14 @@ impl Feed {
         store::whole_file::mark(&self.shared.knows_gates)
     }
 
-    /// Papers that were announced and are not here yet.
+    /// Returns the hashes of the papers that were announced and have not arrived yet.
     pub(crate) fn missing_blobs(&self) -> Vec<Hash> {
         let catalogue = self.catalogue();
         let blobs = catalogue.papers.values().map(|notice| notice.blob);
         blobs.filter(|hash| !self.has_blob(*hash)).collect()
     }
 
-    /// Bytes of announced papers that have not come yet.
+    /// Returns how many bytes of the announced papers remain to be fetched.
     pub(crate) fn missing_bytes(&self) -> u64 {
         let catalogue = self.catalogue();
         let missing = catalogue

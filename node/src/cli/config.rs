@@ -1,4 +1,4 @@
-//! `config show`: every setting, its value and who set it. `config set` changes one.
+//! `config show` lists every setting with its value and source. `config set` changes one setting.
 
 use anyhow::ensure;
 use daemon::stdout;
@@ -8,7 +8,7 @@ use crate::app::config::NodeSettings;
 
 pub(super) fn show(place: &PathArgs) -> Result<(), Failure> {
     let layers = place.layers()?;
-    // What cannot be loaded is said first: a wrong value is why people look here.
+    // Report a load error first, because a wrong value is the usual reason for running this command.
     layers.load::<NodeSettings>()?;
     for shown in layers.show()? {
         stdout::line(shown)?;
@@ -44,7 +44,7 @@ pub(super) fn set(Set { place, key, value }: &Set) -> Result<(), Failure> {
     )?)
 }
 
-/// Refuses what would load, and fail only after the restart.
+/// Rejects values of `key` that would parse, but make the service fail after its restart.
 fn usable(key: &str, settings: &NodeSettings) -> anyhow::Result<()> {
     let file = match key {
         "http.certificate_file" => settings.http.certificate_file.as_ref(),

@@ -1,5 +1,6 @@
-//! `doctor`: looks at this machine, asks the running node, and tries the way to the centre. It works without a line and without the
-//! service, and changes nothing. `support-bundle` writes the same down, with more.
+//! `doctor`: examines this machine, queries the running node and probes the connection to the centre. It also works
+//! without a line or a running service, and changes nothing. `support-bundle` writes the same findings to a file, with
+//! status, settings and metrics.
 
 mod address;
 pub(super) mod checkup;
@@ -84,7 +85,8 @@ pub(super) fn findings(here: &NodeArgs) -> anyhow::Result<Findings> {
     )
 }
 
-/// The running node examines itself without its `package`: from within its sandbox it would misjudge the installation.
+/// Runs all checks. With `package` set to `None`, it skips the checks of the installation, which a process inside the
+/// service's sandbox would misjudge.
 pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Result<Findings> {
     let (data, settings) = (here.place.data(), here.layers()?.load::<NodeSettings>()?);
     let mut findings = Findings(package.map(Package::findings).unwrap_or_default());
@@ -105,7 +107,7 @@ pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Resu
     findings.add(package.map(Package::starts_with_the_machine));
     let status = here.status().ok();
     if let (PeerName::Node(own), true) = (identity.name(), Feed::was_removed(&data.0)) {
-        // Nothing else matters at this machine any more.
+        // This node was removed, so the remaining checks are irrelevant.
         findings.add(removed::findings(&data, NodeId(own), status.as_ref()));
         return Ok(findings);
     }
@@ -132,7 +134,8 @@ pub(super) fn examine(here: &NodeArgs, package: Option<Package>) -> anyhow::Resu
     Ok(findings)
 }
 
-/// By the coordinators that the directory has `listed`; by those of the settings, which may be years old, only if none of these answers.
+/// Probes the centre at the addresses `listed` in the directory. The configured addresses, which may be years old, are
+/// reported only if none of the listed ones answers.
 fn centre(
     listed: &[String],
     identity: &Identity,
@@ -140,13 +143,13 @@ fn centre(
     status: Option<&Report>,
 ) -> anyhow::Result<Vec<Finding>> {
     if let Some(backlog) = status.and_then(|status| status.wan.backlog) {
-        // The centre answers, and probes would take the line from the answers for half a minute.
+        // The centre is answering, and probes would take bandwidth from the backlog for half a minute.
         return Ok(vec![slow_line(backlog)]);
     }
     let known = TrustAnchor::Trusted(identity.authorities().clone());
     let to = |coordinators| Reachability::to(coordinators, &known, None, &settings.link.limits);
     let way = block_on(async {
-        // Each look costs a slow line some seconds.
+        // Each probe costs seconds on a slow line, so skip the configured addresses if they are all listed.
         if settings.link.coordinators.iter().all(|set| listed.contains(set)) {
             return to(listed).await;
         }
@@ -159,7 +162,7 @@ fn centre(
     })?;
     let by_address = "sudo pariksha-node config set link.coordinators ADDRESS:7400 && sudo systemctl restart pariksha-node";
     let mut findings = Vec::from_iter(way.names(by_address));
-    // Exams go on without it.
+    // An unreachable centre is only a warning, because exams continue without it.
     findings.extend(way.lines(Finding::warning));
     findings.push(way.clock());
     if status.is_some_and(|status| status.wan.state != "connected") && !way.answering().is_empty() {
@@ -168,7 +171,8 @@ fn centre(
     Ok(findings)
 }
 
-/// The probes have sockets of their own, so they may get through where a link that is bound to one address cannot.
+/// Explains why the probes reach the centre while the node is not connected. The probes have their own sockets, so they
+/// can succeed where a link that is bound to one address cannot.
 fn not_linked(way: &Reachability, bound: SocketAddr) -> Finding {
     if !bound.ip().is_unspecified()
         && way
@@ -189,7 +193,7 @@ fn not_linked(way: &Reachability, bound: SocketAddr) -> Finding {
     Finding::warning("centre", message, "sudo journalctl -u pariksha-node -n 20")
 }
 
-/// No answer is at risk, but the centre cannot score what it lacks.
+/// Warns about a shipping backlog. No answer is at risk, but the centre cannot score answers that it lacks.
 fn slow_line(backlog: Backlog) -> Finding {
     let message = format!(
         "The line does not keep up: {backlog}. Leave this machine on. If that takes too long, carry the answers on a USB drive:"
@@ -201,7 +205,7 @@ fn slow_line(backlog: Backlog) -> Finding {
     )
 }
 
-/// One of the node's own reasons, with the command that goes with it.
+/// Converts one of the node's reasons for not being ready into a fault, with the command that helps.
 fn not_ready(kind: Option<ReasonKind>, reason: &str) -> Finding {
     let remedy = match kind.unwrap_or(ReasonKind::Other) {
         ReasonKind::Clock => "sudo pariksha-node clock confirm",

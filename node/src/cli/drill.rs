@@ -1,5 +1,5 @@
-//! `drill`: simulated candidates sit a practice exam at the site's real nodes, while the line is cut and this node is stopped. Prints a
-//! sheet that says what passed. The nodes' part is [`crate::peers::drill`].
+//! `drill`: simulated candidates sit a practice exam on the site's real nodes, during which the line is cut and this
+//! node is stopped. It prints a report of which steps passed. The nodes' side is in [`crate::peers::drill`].
 
 mod class;
 
@@ -26,10 +26,10 @@ use super::{
 };
 use crate::{admin::Diagnostics, service::Report};
 
-/// How long a link may take to end or to come back.
+/// The timeout for a link to go down or to come back.
 const CHANGES_WITHIN: Duration = Duration::from_mins(1);
 
-/// After so long systemd starts the stopped node, should this command have been ended.
+/// The seconds after which systemd restarts the stopped node, in case this command is killed.
 const STOPPED_SECONDS_MAX: u32 = 20;
 
 /// The flags of `drill`.
@@ -39,11 +39,11 @@ pub(super) struct Flags {
     here: NodeArgs,
 }
 
-/// One line of the sheet.
+/// One line of the drill's report.
 #[derive(Debug, serde::Serialize)]
 struct Step {
     what: &'static str,
-    /// None where it could not be tried.
+    /// `None` if the step could not be tried.
     passed: Option<bool>,
     said: String,
 }
@@ -53,7 +53,7 @@ struct Run<'a> {
     drill: Drill,
     class: Class,
     nodes: Vec<NodeEntry>,
-    /// An installation on one PC is not asked for what takes two nodes.
+    /// Whether this is a one-PC installation, which skips the steps that need two nodes.
     is_only_pc: bool,
     steps: Vec<Step>,
 }
@@ -65,7 +65,7 @@ pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
     )?;
     let drill = Drill {
         sitting: SittingId(rand::random_range(SittingId::FIRST_DRILL.0..u32::MAX)),
-        // The other node's time may be a moment behind.
+        // Open slightly in the past, because a peer's clock may be a moment behind.
         opens: diagnostics.now.plus_ms(-5_000),
         secret: Hash(rand::random()),
         stage: DrillStage::Sitting,
@@ -87,7 +87,7 @@ pub(super) fn run(Flags { here }: &Flags) -> Result<(), Failure> {
         steps: Vec::new(),
     };
     run.all(&absent);
-    // It ends by itself where this does not get through.
+    // If this request fails, the drill ends by itself after its time limit.
     let _ = run.go_to(DrillStage::Over);
     let outcome = run.outcome();
     if let Err(failure) = here.ask::<()>("/drill/outcome", &outcome, CARE_MAX) {

@@ -1,5 +1,5 @@
-//! `feed import`: brings a bundle from the centre to the running node on this machine. This process only passes the bytes on: the service
-//! may not be allowed to read the stick, and it alone checks and decrypts.
+//! `feed import`: uploads a bundle from the centre to the running node on this machine. This process reads the file,
+//! because the service may not have access to the USB drive. Only the service verifies and decrypts it.
 
 use std::{
     fs::File,
@@ -19,7 +19,7 @@ use protocol::{bundle::FILE_BYTES_MAX, india};
 use super::{Failure, operator_port::NodeArgs};
 use crate::{admin::ImportedBundle, feed::bundles::Delivery};
 
-/// Enough for the largest bundle from a stick that reads 1 MB a second.
+/// The request timeout, which allows for the largest bundle on a drive that reads 1 MB a second.
 const ANSWER_MAX: Duration = Duration::from_mins(30);
 
 const CHUNK_BYTES: u64 = 256 * 1024;
@@ -62,7 +62,7 @@ pub(super) fn run(FeedCommand::Import(flags): &FeedCommand) -> Result<(), Failur
     Ok(())
 }
 
-/// The file failed while it was sent; the node is not to blame.
+/// An error from reading the file during the upload, as distinct from an error of the node.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 struct Unreadable(io::Error);

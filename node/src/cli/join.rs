@@ -65,7 +65,7 @@ pub(super) fn run(flags: &Join) -> Result<(), Failure> {
     ))?)
 }
 
-/// Spends the token, and writes the data directory.
+/// Redeems the one-time token at the centre, and writes the data directory.
 pub(super) fn joined(flags: &Join) -> Result<Welcome, Failure> {
     if let Some(plain) = flags.plain_address
         && !plain.ip().is_loopback()
@@ -99,7 +99,7 @@ fn public_url(flags: &Join) -> anyhow::Result<String> {
     Ok(format!("https://{}", flags.https_address))
 }
 
-/// A `--public-url` that leads somewhere.
+/// Validates a `--public-url`, and returns it without a trailing slash.
 pub(super) fn checked_url(url: &str) -> anyhow::Result<String> {
     let url = url.trim_end_matches('/');
     if crate::http::cors::origin_of(url) != Some(url) {
@@ -114,7 +114,8 @@ pub(super) fn checked_url(url: &str) -> anyhow::Result<String> {
     Ok(url.to_owned())
 }
 
-/// What the certificate is for: how candidates reach the node, where it listens, and this machine itself.
+/// Returns the names for the HTTPS certificate: the `given` names, the public URL's host, the listening address and
+/// localhost.
 pub(super) fn https_names(given: &[String], listens: SocketAddr, public_url: &str) -> Vec<String> {
     let mut names = given.to_vec();
     let authority = public_url
@@ -143,14 +144,14 @@ async fn advertised(flags: &Join) -> anyhow::Result<String> {
     reachable(named, flags.public_url.as_deref(), &flags.coordinators).await
 }
 
-/// The port of `0.0.0.0:PORT` or `[::]:PORT`.
+/// Returns the port if `named` is a wildcard address (`0.0.0.0:PORT` or `[::]:PORT`).
 pub(super) fn port_on_every_address(named: &str) -> Option<u16> {
     let address: SocketAddr = named.parse().ok()?;
     address.ip().is_unspecified().then_some(address.port())
 }
 
-/// Where peers are told to reach this node. "Every address" is none: then it is where candidates reach it, or else that of the interface
-/// that reaches the centre.
+/// Returns the link address to advertise to peers. A wildcard address in `named` is replaced by the address at which
+/// candidates reach this machine, or else by that of the interface that reaches the centre.
 pub(super) async fn reachable(
     named: &str,
     public_url: Option<&str>,
@@ -168,7 +169,7 @@ pub(super) async fn reachable(
     })
 }
 
-/// Peers may know the node by a name; the socket is then bound on every address.
+/// Returns the address to bind the link to. If `link_address` is a host name, that is the wildcard address.
 fn link_bind(link_address: &str) -> anyhow::Result<SocketAddr> {
     if let Ok(address) = link_address.parse() {
         return Ok(address);

@@ -1,5 +1,5 @@
-//! Which of this machine's addresses the other node is told, where the link is bound to all of them. With two network cards that is the
-//! hall's card, which need not be the one that reaches the centre.
+//! Chooses which of this machine's addresses to advertise to peers when the link is bound to all of them. With two
+//! network cards it should be the hall's card, which need not be the one that reaches the centre.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -9,12 +9,12 @@ use upkeep::{centre::look_up, machine, network::Routes};
 
 use crate::admin::Diagnostics;
 
-/// The host of `host:port`, an IPv6 address with its brackets.
+/// Returns the host part of `host:port`. An IPv6 address keeps its brackets.
 pub(super) fn host_of(address: &str) -> &str {
     address.rsplit_once(':').map_or(address, |(host, _)| host)
 }
 
-/// An address as it stands in a URL or before a port.
+/// Formats `address` for use in a URL or before a port, with brackets for IPv6.
 pub(super) fn as_host(address: IpAddr) -> String {
     match address {
         IpAddr::V4(address) => address.to_string(),
@@ -22,8 +22,8 @@ pub(super) fn as_host(address: IpAddr) -> String {
     }
 }
 
-/// For a node that has joined: the registered host while the machine has it. Otherwise its address in the network where it was, or where
-/// the other node is.
+/// Chooses the host for a node that has already joined. That is its registered host, if the machine still has it.
+/// Otherwise it is the machine's address in the network of the registered address, or of a peer.
 pub(super) async fn of_member(diagnostics: &Diagnostics) -> Option<String> {
     let own = diagnostics.own.as_ref()?;
     let registered = host_of(&own.link_address);
@@ -40,13 +40,13 @@ pub(super) async fn of_member(diagnostics: &Diagnostics) -> Option<String> {
     nodes.find_map(beside).map(as_host)
 }
 
-/// The address at which candidates reach this machine, if it is one of its own.
+/// Returns the address to which the host of `url` resolves, if it belongs to this machine.
 pub(super) async fn of_url(url: &str) -> Option<String> {
     let url = reqwest::Url::parse(url).ok()?;
     own_address_of(url.host_str()?).await.map(as_host)
 }
 
-/// The address of this machine to which a host leads other machines; IPv4 where there is a choice.
+/// Resolves `host`, and returns a non-loopback address of this machine among the results, preferring IPv4.
 pub(super) async fn own_address_of(host: &str) -> Option<IpAddr> {
     let found = look_up(&format!("{host}:443")).await;
     let addresses = found.iter().map(SocketAddr::ip);

@@ -1,4 +1,5 @@
-//! `log verify` and `log export`: is what lies on this disk, or on a stick, what was written; and onto a stick with it.
+//! `log verify` checks that the logs on this disk, or in exported files, are unaltered. `log export` writes the logs to
+//! a file for a USB drive.
 
 mod export;
 mod finding;
@@ -20,7 +21,7 @@ use store::frames::{Audit, audit};
 
 use super::{Failure, PathArgs};
 
-/// How far each log of a stopped node goes. `None` where one is damaged or cannot be read.
+/// Returns the last sequence of each log of a stopped node, or `None` if any log is damaged or unreadable.
 pub(super) fn heads(data: &Path) -> Option<Vec<(LogId, Sequence)>> {
     let head = |dir: PathBuf| {
         let settings = store::Settings::default();

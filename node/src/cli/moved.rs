@@ -1,4 +1,5 @@
-//! `move`: this machine has other addresses. The running node tells the centre, from where everybody learns it.
+//! `move`: announces this machine's new addresses. The running node reports them to the centre, which distributes them
+//! to everybody else.
 
 use std::time::Duration;
 
@@ -9,7 +10,7 @@ use upkeep::block_on;
 use super::{Failure, join, link_host, operator_port::NodeArgs};
 use crate::{admin::MoveForm, app::config::NodeSettings};
 
-/// How long the node may take: it asks the centre.
+/// The request timeout, which allows for the node's own request to the centre.
 const ANSWER_MAX: Duration = Duration::from_secs(35);
 
 /// The flags of `move`.
@@ -31,7 +32,7 @@ pub(super) struct Move {
 
 pub(super) fn run(flags: &Move) -> Result<(), Failure> {
     let public_url = join::checked_url(&flags.public_url)?;
-    // Says which node is meant, before anything is worked out for it.
+    // Fail early if no node is running, before any addresses are worked out.
     flags.here.status()?;
     let settings: NodeSettings = flags.here.layers()?.load()?;
     let form = MoveForm {

@@ -1,5 +1,5 @@
-//! What a command has the running node on this machine do, at its operator port. Asked by the commands that change something;
-//! the node refuses in a sentence, which is what the command says then.
+//! The commands' client for the operator port of the running node on this machine. The node explains a refusal in one
+//! sentence, which the command prints as its error.
 
 use std::{net::SocketAddr, time::Duration};
 
@@ -10,10 +10,10 @@ use serde::{Serialize, de::DeserializeOwned};
 use super::{FAILURE, Failure, NOT_SOUND, PathArgs, UNREACHABLE};
 use crate::{admin::Diagnostics, app::config::NodeSettings, service::Report};
 
-/// How long the node may take when it asks the other nodes first.
+/// The timeout for requests that make the node query its peers first.
 pub(super) const CARE_MAX: Duration = Duration::from_secs(35);
 
-/// How long it may take to say how it fares.
+/// The timeout for a status request.
 pub(super) const STATUS_MAX: Duration = Duration::from_secs(5);
 
 /// Which node is asked, and how its answer is shown.
@@ -38,7 +38,7 @@ impl NodeArgs {
         }
     }
 
-    /// The package's service.
+    /// Returns the arguments that address the packaged service.
     pub(super) fn packaged() -> Self {
         Self {
             place: PathArgs::packaged(),
@@ -47,25 +47,25 @@ impl NodeArgs {
         }
     }
 
-    /// What somebody needs to know who looks after the node.
+    /// Fetches the node's diagnostics (`GET /care`).
     pub(super) fn diagnostics(&self) -> Result<Diagnostics, Failure> {
         let port = self.port(CARE_MAX)?;
         upkeep::block_on(port.answer(port.client.get(format!("http://{}/care", port.address))))?
     }
 
-    /// Its operator port.
+    /// Returns a client for the node's operator port, with the request timeout `answer_max`.
     pub(super) fn port(&self, answer_max: Duration) -> Result<OperatorPort, Failure> {
         OperatorPort::at(self.address()?, answer_max)
     }
 
-    /// How the node fares.
+    /// Fetches and parses the node's status.
     pub(super) fn status(&self) -> Result<Report, Failure> {
         let text = self.status_text()?;
         let report = serde_json::from_str(&text);
         Ok(report.context("the exam server's answer cannot be read; is it of this version?")?)
     }
 
-    /// The node's status as the JSON that it sends.
+    /// Fetches the node's status as raw JSON.
     pub(super) fn status_text(&self) -> Result<String, Failure> {
         let text = super::runtime()?.block_on(ask_status(self.address()?));
         text.map_err(|error| Failure {
@@ -74,7 +74,6 @@ impl NodeArgs {
         })
     }
 
-    /// The node's configuration.
     pub(super) fn layers(&self) -> anyhow::Result<daemon::Settings> {
         self.place.layers()
     }
@@ -84,7 +83,7 @@ impl NodeArgs {
         Ok(self.operator_address.unwrap_or(settings.operator.address))
     }
 
-    /// Posts a form to the node and waits for its answer no longer than `answer_max`.
+    /// Posts `form` to the node as JSON and parses the response, with the timeout `answer_max`.
     pub(super) fn ask<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -96,25 +95,26 @@ impl NodeArgs {
     }
 }
 
-/// For the operator port, which is plain HTTP. It loads no CA certificates: a small Debian has none.
+/// Returns a client builder for the operator port, which is plain HTTP. It loads no CA certificates, because a minimal
+/// Debian has none.
 pub(super) fn client() -> ClientBuilder {
     Client::builder().no_proxy().tls_certs_only([])
 }
 
-/// The operator port of a running node.
+/// A client for the operator port of a running node.
 pub(super) struct OperatorPort {
     address: SocketAddr,
     client: Client,
 }
 
 impl OperatorPort {
-    /// The port at an address; whoever asks there waits no longer than `answer_max`.
+    /// Creates a client for `address`, with the request timeout `answer_max`.
     pub(super) fn at(address: SocketAddr, answer_max: Duration) -> Result<Self, Failure> {
         let client = client().timeout(answer_max).build()?;
         Ok(Self { address, client })
     }
 
-    /// Posts what `with` puts into the request; gives the node's answer.
+    /// Posts a request whose body `with` sets, and parses the node's JSON response.
     pub(super) async fn post<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -160,7 +160,6 @@ impl OperatorPort {
     }
 }
 
-/// The node's status as it sends it.
 async fn ask_status(address: SocketAddr) -> anyhow::Result<String> {
     let client = client().timeout(STATUS_MAX).build()?;
     let asked = async {

@@ -1,5 +1,5 @@
-//! `paper unlock`: reads officers' shares and has the running node on this machine put the key together. The shares pass
-//! through this process's memory and stand in no file, argument or log.
+//! `paper unlock`: reads officers' shares, and has the running node on this machine reconstruct the paper's key. The
+//! shares only pass through this process's memory, which never puts them into a file, an argument or a log.
 
 use std::{
     io::{BufRead, IsTerminal},
@@ -21,7 +21,7 @@ use crate::{
 /// How long the node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
-/// Bytes of a file with one share: words, heading and QR code.
+/// The maximum size of a file with one share, including its words, heading and QR code.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
 
 #[derive(Debug, clap::Subcommand)]
@@ -76,7 +76,7 @@ pub(super) fn run(command: &PaperCommand) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The words among a file's lines: heading and code are left out.
+/// Reads a share's words from a file, skipping the heading and the QR code.
 fn from_file(path: &PathBuf) -> anyhow::Result<String> {
     let failed = || format!("{}: the share cannot be read", path.display());
     if std::fs::metadata(path).with_context(failed)?.len() > FILE_BYTES_MAX {
@@ -96,7 +96,7 @@ fn from_file(path: &PathBuf) -> anyhow::Result<String> {
         })
 }
 
-/// Shares as they are typed. A mistake is said at once, and that share is asked for again.
+/// Reads shares as they are typed. At a terminal, a mistake is reported at once and the share is asked for again.
 fn from_input(input: impl BufRead) -> anyhow::Result<Vec<String>> {
     let asks = std::io::stdin().is_terminal();
     let mut shares: Vec<String> = Vec::new();

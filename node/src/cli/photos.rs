@@ -1,5 +1,5 @@
-//! `photos import`: keeps candidates' photos on this node's disk; the node may run meanwhile. Each file is named by the
-//! candidate's number, as `200001.jpg`.
+//! `photos import`: stores candidates' photos on this node's disk. The node may be running meanwhile. Each file is
+//! named after the candidate's number, as in `200001.jpg`.
 
 use std::{
     fs, io,
@@ -17,7 +17,7 @@ use crate::{
     photos::{Photo, PhotoError, Photos},
 };
 
-/// What is left out is listed up to here; `--json` has all.
+/// The maximum number of rejected files that are listed. `--json` lists them all.
 const LISTED_MAX: usize = 50;
 
 #[derive(Debug, clap::Subcommand)]
@@ -42,7 +42,7 @@ pub(super) struct Import {
     json: bool,
 }
 
-/// What the command did.
+/// The result of the import.
 #[derive(Debug, Default, Serialize)]
 struct Done {
     kept: usize,
@@ -93,7 +93,7 @@ pub(super) fn run(command: &PhotosCommand) -> Result<(), Failure> {
     })
 }
 
-/// A file itself, or those of a folder in the order of their names. Folders within are passed over.
+/// Returns `path` itself if it is not a folder, and otherwise its files sorted by name. Subfolders are skipped.
 fn files_of(path: &Path) -> io::Result<Vec<PathBuf>> {
     if !path.is_dir() {
         return Ok(vec![path.to_owned()]);

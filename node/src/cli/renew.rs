@@ -1,4 +1,5 @@
-//! `renew`: new certificates for a node without a line. A request is carried to the centre and the answer back; neither holds a secret.
+//! `renew`: gets new certificates for a node without a line. Somebody carries a request to the centre and the reply
+//! back. Neither file contains a secret.
 
 use std::{
     fs::File,
@@ -81,7 +82,7 @@ fn take(here: &NodeArgs, file: &Path) -> Result<String, Failure> {
     ))
 }
 
-/// None where the file holds something else.
+/// Reads a JSON file, and returns `None` if its contents do not parse as `T`.
 fn read<T: DeserializeOwned>(path: &Path) -> anyhow::Result<Option<T>> {
     let mut bytes = Vec::new();
     File::open(path)

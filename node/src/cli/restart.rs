@@ -1,28 +1,28 @@
-//! Why the node starts again in its own process's place, and whether it does. Called by `run` when everything has ended.
+//! Decides whether the node restarts by re-executing itself, and does so. Called by `run` after everything has stopped.
 
 use daemon::reexec;
 
 use super::Failure;
 
-/// So many times one process begins a new log because its own turned out to be forked; more is not the disk's doing, and
-/// a person must look.
+/// The maximum number of consecutive restarts because of a forked log. More forks than this cannot be the disk's fault,
+/// so a person must investigate.
 const FORKS_MAX: u32 = 20;
 
-/// Counts them from one program to the next.
+/// The environment variable that carries the number of fork restarts across `exec`.
 const BEGAN_ANEW: &str = "PARIKSHA_BEGAN_ANEW";
 
-/// Why the program begins anew.
+/// The reason for a restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum RestartReason {
-    /// Somebody holds another history of its log: a new one is needed.
+    /// The centre or a peer has a conflicting history of this log, so a new log is needed.
     Forked,
-    /// Its log's files were deleted and written anew.
+    /// The log's files were deleted and have been restored.
     Deleted,
     /// A new day needs a new log.
     NewDay,
 }
 
-/// What was found when the node ended.
+/// The reasons for a restart that applied when the node stopped.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Reasons {
     pub(super) forked: bool,
@@ -30,7 +30,8 @@ pub(super) struct Reasons {
     pub(super) new_day: bool,
 }
 
-/// Whether it does. Whoever asked the process to stop meanwhile is obeyed: the new log begins at the next start.
+/// Returns the most important reason to restart, if any. A request to stop takes precedence, and the new log then
+/// begins at the next start.
 pub(super) fn why(reasons: Reasons, was_asked_to_stop: bool) -> Option<RestartReason> {
     let whys = [
         (reasons.forked, RestartReason::Forked),
@@ -41,12 +42,12 @@ pub(super) fn why(reasons: Reasons, was_asked_to_stop: bool) -> Option<RestartRe
     why.filter(|_| !was_asked_to_stop).map(|(_, why)| why)
 }
 
-/// Runs the program again. Comes back only when that failed.
+/// Re-executes the program. Returns only if that fails, or if there have been more than [`FORKS_MAX`] forks.
 pub(super) fn begin(why: RestartReason) -> Failure {
     let forks = match (why, std::env::var(BEGAN_ANEW)) {
         (RestartReason::Forked, Ok(before)) => before.parse().unwrap_or(0) + 1,
         (RestartReason::Forked, Err(_)) => 1,
-        // A whole day went by in peace.
+        // A restart for any other reason resets the count of forks.
         (RestartReason::NewDay | RestartReason::Deleted, _) => 0,
     };
     if forks > FORKS_MAX {
@@ -96,7 +97,7 @@ mod tests {
         }
     }
 
-    /// Not a test of its own: a program whose file is replaced while it runs and that then begins anew.
+    /// A helper process and not a real test: it replaces its own executable while running, and then re-executes itself.
     #[test]
     fn replaced_program() {
         match std::env::var(RUN).as_deref() {

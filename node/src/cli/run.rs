@@ -1,4 +1,4 @@
-//! `run`: the node in the foreground, until it is asked to stop or loses a part.
+//! `run`: runs the node in the foreground, until it is asked to stop or one of its tasks fails.
 
 use std::{ffi::OsString, sync::Arc, time::Duration};
 
@@ -19,13 +19,14 @@ use crate::{
     log::LogFiles,
 };
 
-/// How often deleted logs are written anew where the disk had no room.
+/// The interval between tries to restore deleted logs while the disk is full.
 const PUT_BACK_AGAIN: Duration = Duration::from_secs(2);
 
-/// For the fault campaigns alone, and no option: takes the fdatasync out of every commit, to show that a campaign of power
-/// cuts sees what is lost then.
+/// The environment variable that removes the fdatasync from every commit. It is not an option for users:
+/// fault-injection tests set it to prove that their simulated power cuts detect lost answers.
 const WITHOUT_SYNC: &str = "PARIKSHA_TEST_WITHOUT_SYNC";
-/// Must be set beside it, to this value.
+/// A second variable that must be set to [`HARNESS_VALUE`] as well, as a guard against setting [`WITHOUT_SYNC`] by
+/// accident.
 const HARNESS: &str = "PARIKSHA_TEST_HARNESS";
 const HARNESS_VALUE: &str = "answers-may-be-lost";
 
@@ -64,14 +65,15 @@ pub(super) fn run(place: &PathArgs) -> Result<(), Failure> {
         tracing::info!("the node has stopped");
         Ok::<_, Failure>((signals, reasons))
     })?;
-    // Asked as late as can be: the signals are watched until this process is another program.
+    // Check for signals as late as possible. They stay handled until `exec` replaces this process.
     match restart::why(reasons, signals.were_received()) {
         Some(why) => Err(restart::begin(why)),
         None => Ok(()),
     }
 }
 
-/// Writes deleted logs anew, however long the disk has no room for them: this process has the only copy. A second signal ends it.
+/// Restores deleted logs, and returns whether there were any. It retries for ever while the disk is full, because this
+/// process has the only copy. A second signal ends the process.
 async fn put_back(files: &LogFiles) -> bool {
     loop {
         match files.put_back() {

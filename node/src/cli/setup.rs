@@ -1,5 +1,5 @@
-//! `setup`: from the installed package to "Ready". Everything that can be looked at is looked at before the token is spent, so whoever
-//! mends what it names gives the same command again.
+//! `setup`: takes a machine from the installed package to "Ready". Every possible check runs before the one-time token
+//! is used, so the user can fix a reported fault and run the same command again.
 
 use std::{
     net::{IpAddr, Ipv4Addr, SocketAddr},
@@ -24,7 +24,7 @@ use super::{
 };
 use crate::app::config::NodeSettings;
 
-/// How long the district's data may take to come.
+/// How long `setup` waits for the node to become ready and to connect to its peers.
 const READY_WITHIN: Duration = Duration::from_mins(1);
 
 /// The flags of `setup`.
@@ -64,7 +64,7 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
     }
     Package::NODE.enable()?;
     stdout::line("Waiting for the main server and the other exam server, a minute at most …")?;
-    // What is still missing then, the doctor says.
+    // A timeout is not an error here, because the doctor's findings below report what is still missing.
     within(READY_WITHIN, || {
         here.status().is_ok_and(|status| {
             status.ready
@@ -88,7 +88,8 @@ pub(super) fn run(flags: &Setup) -> Result<(), Failure> {
 }
 
 impl Setup {
-    /// Whether nothing is wrong but what a flag allows. A fault that a flag would allow is made to name it.
+    /// Returns whether every fault in `findings` is allowed by a flag. If a flag could allow a fault but is not set,
+    /// the fault's text is extended to name it.
     fn accepts(&self, findings: &mut Findings) -> bool {
         let mut is_accepted = true;
         for finding in findings
@@ -108,7 +109,8 @@ impl Setup {
     }
 }
 
-/// An installation by hand may still run on the data, or be what systemd would start.
+/// Fails if the package has faults, or if a manually installed node is still running on the data or is what systemd
+/// would start.
 fn ensure_nothing_in_the_way(here: &NodeArgs, flags: &Setup) -> Result<()> {
     let mut findings = Findings(Package::NODE.findings());
     let storage = machine::storage(Package::NODE.data.as_ref()).into_iter();
@@ -126,7 +128,8 @@ fn ensure_nothing_in_the_way(here: &NodeArgs, flags: &Setup) -> Result<()> {
     Ok(())
 }
 
-/// How this machine is to join; an error where something must be mended first.
+/// Checks this machine and its connection to the centre, and returns the arguments for joining. Fails if something must
+/// be fixed first.
 fn checked(flags: &Setup) -> Result<Join> {
     let mut invitation = prompt::invitation(flags.invitation.as_deref())?;
     ensure!(
@@ -140,7 +143,7 @@ fn checked(flags: &Setup) -> Result<Join> {
             "--main-server HOST:PORT",
         )?);
     }
-    // Only the coordinator on this machine can let a node share its address, so that one is asked first.
+    // Try a coordinator on this machine first, because only that one can let a node share its address.
     invitation.coordinators.sort_by_cached_key(|one| {
         !one.parse::<SocketAddr>()
             .is_ok_and(|one| machine::is_here(one.ip()))
@@ -193,7 +196,8 @@ fn checked(flags: &Setup) -> Result<Join> {
     })
 }
 
-/// The usual remedy for a taken port turns its holder off. The node needs the coordinator, so it takes another port instead.
+/// Rewrites the finding about a port that the coordinator on this machine uses. The usual remedy stops the port's
+/// owner, but the node needs the coordinator, so it must use another port.
 fn keep_the_coordinator(finding: &mut Finding) {
     if finding.subject == "ports" && finding.said.contains(Package::COORDINATOR.name) {
         let said = "The main server runs on this machine too, and has that port. Give the exam page another.";

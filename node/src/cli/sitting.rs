@@ -1,4 +1,4 @@
-//! `sitting code`: has the running node follow a change that the board has read out by telephone.
+//! `sitting code`: has the running node apply an amendment whose code the board has read out by telephone.
 
 use std::time::Duration;
 

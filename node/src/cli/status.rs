@@ -1,4 +1,4 @@
-//! `status`: asks the running node's operator port and shows the answer, as a table or as JSON.
+//! `status`: queries the running node's operator port, and prints the result as a table or as JSON.
 
 mod needs;
 

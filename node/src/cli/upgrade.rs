@@ -1,4 +1,4 @@
-//! `upgrade`: the node says when it may be restarted; the rest is [`upkeep::upgrade`].
+//! `upgrade`: supplies the node's restart blockers to [`upkeep::upgrade`], which does the rest.
 
 use upkeep::{
     Package, RestartBlocker,

@@ -1,4 +1,5 @@
-//! A small value in a file that is replaced whole, with a check value behind it: a damaged time would end exams.
+//! Stores a small value in a file that is replaced atomically, followed by a checksum. A corrupt time that went
+//! unnoticed could end exams.
 
 use std::{fs, io, path::Path};
 
@@ -6,10 +7,10 @@ use protocol::{codec, hash::Hash};
 use serde::{Serialize, de::DeserializeOwned};
 use store::whole_file;
 
-/// The first bytes of the value's hash.
+/// The length of the checksum, which is a prefix of the value's BLAKE3 hash.
 const CHECK_BYTES: usize = 8;
 
-/// What was kept; none where nothing was, or where it is damaged.
+/// Reads the stored value. Returns `None` if the file is missing or corrupt.
 pub(super) fn read<T: DeserializeOwned>(path: &Path) -> io::Result<Option<T>> {
     match fs::read(path) {
         Ok(bytes) => Ok(checked(&bytes)),
@@ -28,7 +29,7 @@ pub(super) fn write<T: Serialize>(value: &T, path: &Path) -> io::Result<()> {
 fn checked<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
     let (value, used) = codec::decode_prefix(bytes).ok()?;
     let (encoded, behind) = bytes.split_at_checked(used)?;
-    // Versions before level 1 wrote no check value.
+    // Versions before format level 1 wrote no checksum.
     (behind.is_empty() || behind.iter().copied().eq(check(encoded))).then_some(value)
 }
 

@@ -1,11 +1,11 @@
-//! The rules of district time, without a clock or a disk: [`super::DistrictTime`] runs them on this machine's clock, the
-//! simulation on its own. What is believed, and why, is reasoned in `docs/decisions/0010`.
+//! The rules of district time, with no clock or disk. [`super::DistrictTime`] runs them on this machine's clock, and
+//! the simulation on a virtual clock. `docs/decisions/0010` explains which measurements are trusted, and why.
 //!
-//! In one sentence: what was measured once is carried on by the monotonic clock, and only a majority of the coordinators
-//! moves it further than clocks that are right can lie apart.
+//! In short, a measured time is advanced by the monotonic clock. Only a majority of the coordinators can move it by
+//! more than correct clocks can differ. In this file, a "word" is one party's statement of the time.
 //!
-//! **Until somebody has confirmed the time after a start, it goes on from where it certainly was.** The machine's clock may be
-//! hours ahead; this can only be behind, so that nothing ends too early.
+//! **Until the time is confirmed after a start, it continues from the last time that was certain.** The machine's clock
+//! may be hours ahead, whereas that floor can only be behind, so no exam ends too early.
 
 use protocol::{
     ids::{CoordinatorId, NodeId},
@@ -15,85 +15,86 @@ use protocol::{
 
 use super::floor::{CarriedTime, Floor};
 
-/// The error that is shown while the time is only the operating system's.
+/// The minimum error that is reported while the time is unconfirmed.
 const UNMEASURED_ERROR_MS: u32 = 60_000;
 
-/// A correction back by more than this is no noise: time is set. Standing still for so long would keep candidates from
-/// finishing.
+/// The backward correction above which the time is stepped back instead of paused. A longer pause would keep candidates
+/// from finishing.
 const STEP_MS: i64 = 5_000;
 
-/// How old what gossip brings may be.
+/// The maximum age of a time that arrives by gossip. It is added to that time's error.
 const GOSSIP_AGE_MAX_MS: u32 = 10_000;
 
-/// How far a clock may be off that a person has compared with a watch.
+/// The assumed error of a clock that a person has compared with a watch.
 const WATCH_ERROR_MS: u32 = 30_000;
 
-/// District time and everybody who has a word in it.
+/// The estimate of district time, and the latest statements of the coordinators and peers.
 #[derive(Debug)]
 pub struct TimeCore {
     pub(super) estimate: ClockEstimate,
-    /// What words are judged by. Words that agree with it move the estimate, never this: so however many come, a single
-    /// clock that creeps moves time no further than the bound. A majority sets it anew.
+    /// The reference against which measurements are checked. A single coordinator's agreeing measurement refines
+    /// `estimate` but not this, so one drifting clock cannot move the time beyond the tolerance in many small steps. A
+    /// majority resets it, and a very imprecise anchor is replaced.
     anchor: ClockEstimate,
     start: Start,
     confirmed: Option<By>,
     last: Instant,
     known: usize,
-    /// Whether the coordinator runs on this machine. This node's clock is then no second witness.
+    /// Whether the coordinator runs on this machine. This node's clock is then not an independent witness.
     pub(super) is_one_pc: bool,
     coordinators: Witnesses<CoordinatorId>,
     peers: Witnesses<NodeId>,
 }
 
-/// What there was to start from.
+/// The source of the time at start-up.
 #[derive(Debug, Clone, Copy)]
 enum Start {
-    /// The operating system's clock alone.
+    /// Only the operating system's clock, because no floor was stored.
     Wall,
-    /// What was measured before the restart, carried over it by the operating system's clock.
+    /// A floor that was stored before the restart.
     Stored {
-        /// Where it certainly was, carried on by the monotonic clock alone.
+        /// The stored time, advanced only by the monotonic clock. It is a lower bound on the true time.
         floor: ClockEstimate,
-        /// What the operating system's clock makes of that.
+        /// The stored time, plus the time that has passed since according to the operating system's clock.
         wall: ClockEstimate,
-        /// The operating system's clock shows less than before the restart: it is no witness.
+        /// Whether the operating system's clock is earlier than before the restart, and so cannot be trusted.
         wall_went_back: bool,
     },
 }
 
-/// Who stands for the time since the start.
+/// The party that has confirmed the time since the start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum By {
     /// A coordinator's time was measured and accepted.
     Centre,
-    /// This machine, which has run on since; a node of the district that had its own time measured; or a person with a watch. A
-    /// coordinator's first word is judged as if nobody had.
+    /// The time was confirmed locally: by this machine's uptime, by a peer whose own time was confirmed, or by a person
+    /// with a watch. A coordinator's first measurement is still judged as if the time were unconfirmed.
     District,
 }
 
-/// A clock that shows less than the time certainly is.
+/// The error when the machine's clock is earlier than a time that has certainly passed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("this machine's clock is behind: it was {certain} already")]
 pub struct ClockIsBehind {
-    /// What time it is at least.
+    /// The lower bound on the true time.
     pub certain: Instant,
 }
 
-/// What became of a measurement.
+/// The effect of a measurement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
-    /// It agrees with what was carried on.
+    /// The measurement agrees with the current estimate.
     Believed,
-    /// The first measurement after a start; it moved time by so many milliseconds.
+    /// The first accepted measurement after a start. It moved the time by this many milliseconds.
     First(i64),
-    /// A majority of the coordinators contradicts what was carried on: time was moved by so many milliseconds.
+    /// A majority of the coordinators contradicts the estimate, and moved the time by this many milliseconds.
     Moved(i64),
-    /// It contradicts, by so many milliseconds (positive: ahead), and does not count.
+    /// The measurement contradicts the estimate by this many milliseconds (positive if it is ahead), and is ignored.
     SetAside(i64),
 }
 
 impl TimeCore {
-    /// District time at a start, from the operating system's clock and what was kept.
+    /// Initialises district time at start-up from the operating system's clock and the stored floor.
     pub fn new(monotonic_ms: u64, wall_ms: i64, floor: Option<Floor>) -> Self {
         let estimate = |at, error_ms| estimate(monotonic_ms, at, error_ms);
         let (estimate, start) = match floor {
@@ -125,7 +126,7 @@ impl TimeCore {
         }
     }
 
-    /// The same where the machine has run on since the time was known: it is known still.
+    /// Confirms the time from `kept`, which the machine's uptime has carried across a restart of the process.
     #[must_use]
     pub(super) fn of_same_start(mut self, monotonic_ms: u64, kept: &CarriedTime) -> Self {
         self.set(
@@ -136,8 +137,9 @@ impl TimeCore {
         self
     }
 
-    /// It is at least this late, by the centre's signed word. A machine that has never been told the time goes on from there, as if it had been
-    /// off since: its own clock counts only once somebody confirms it.
+    /// Uses `at`, a time that the centre has signed, as the floor of a machine that has never known the time. The time
+    /// continues from there as if the machine had been off since, and its own clock counts only once somebody confirms
+    /// it. Does nothing on any other machine.
     pub fn not_before(&mut self, monotonic_ms: u64, wall_ms: i64, at: Instant) {
         if self.confirmed.is_none() && matches!(self.start, Start::Wall) {
             let floor = Floor {
@@ -153,13 +155,13 @@ impl TimeCore {
         }
     }
 
-    /// District time now; it never runs back.
+    /// Returns district time. It never runs backwards, unless a correction of more than `STEP_MS` has stepped it.
     pub fn now(&mut self, monotonic_ms: u64) -> Instant {
         self.last = self.last.max(self.told().at(monotonic_ms));
         self.last
     }
 
-    /// By how many milliseconds it may be off now.
+    /// Returns the error bound of the time, in milliseconds.
     pub fn error_at(&self, monotonic_ms: u64) -> u32 {
         if self.confirmed.is_some() {
             return self.estimate.error_at(monotonic_ms);
@@ -181,17 +183,18 @@ impl TimeCore {
         }
     }
 
-    /// Whether somebody stands for the time since the start.
+    /// Returns whether the time has been confirmed since the start.
     pub fn is_measured(&self) -> bool {
         self.confirmed.is_some()
     }
 
-    /// Whether somebody must: this machine knew the time once, and was off since.
+    /// Returns whether the time needs confirmation: this machine knew the time once, and has been off since.
     pub fn is_in_question(&self) -> bool {
         self.confirmed.is_none() && matches!(self.start, Start::Stored { .. })
     }
 
-    /// A person has compared the machine's clock with a watch.
+    /// Sets the time from the machine's clock, which a person has compared with a watch. Fails if that clock is behind
+    /// the stored floor.
     pub fn confirm(&mut self, monotonic_ms: u64, wall_ms: i64) -> Result<(), ClockIsBehind> {
         let word = estimate(monotonic_ms, Instant(wall_ms), WATCH_ERROR_MS);
         if !self.may_be_so_early(&word, monotonic_ms) {
@@ -202,13 +205,14 @@ impl TimeCore {
         Ok(())
     }
 
-    /// How many coordinators there are, heard or not: a majority is more than half of them.
+    /// Sets the number of coordinators, reachable or not. A majority is more than half of them.
     pub fn know_coordinators(&mut self, count: usize) {
         self.known = count.max(1);
     }
 
-    /// A node of the district told its district time, with its error. Where nobody stood for the time here, it does from now on; then
-    /// this gives by how many milliseconds it is ahead of what this machine's clock had made of it.
+    /// Records a peer's district time and its error. If the time here is unconfirmed, the peer's time is adopted unless
+    /// it is below the floor or another peer contradicts it. In that case, returns by how many milliseconds the
+    /// estimate moved forward.
     pub fn peer_said(&mut self, node: NodeId, at: Instant, error_ms: u32, heard_ms: u64) -> Option<i64> {
         let word = ClockEstimate {
             origin: at.plus_ms(-(heard_ms as i64)),
@@ -222,7 +226,7 @@ impl TimeCore {
         is_believed.then(|| self.set(word, heard_ms, By::District))
     }
 
-    /// Takes a measurement of a coordinator's clock in.
+    /// Processes a measurement of a coordinator's clock.
     pub fn observe(&mut self, sample: ClockSample, from: CoordinatorId) -> Verdict {
         let now_ms = sample.heard_ms;
         let word = ClockEstimate::from_sample(sample);
@@ -230,7 +234,7 @@ impl TimeCore {
         let aside = Verdict::SetAside(word.ahead_of_ms(&self.estimate, now_ms));
         match self.coordinators.majority(self.known, now_ms) {
             Some(majority) if word.agrees_with(&majority, now_ms) => self.follow(word, now_ms),
-            // The others have spoken: they are followed, and this one is not.
+            // A majority disagrees with this coordinator, so follow the majority.
             Some(majority) => match self.follow(majority, now_ms) {
                 Verdict::Believed => aside,
                 moved => moved,
@@ -245,7 +249,7 @@ impl TimeCore {
         }
     }
 
-    /// Takes over what a majority stands for.
+    /// Adopts a time that a majority of the coordinators supports.
     fn follow(&mut self, word: ClockEstimate, now_ms: u64) -> Verdict {
         if !self.is_firm() || !word.agrees_with(&self.anchor, now_ms) {
             return self.measure(word, now_ms);
@@ -257,7 +261,7 @@ impl TimeCore {
 
     fn refine(&mut self, word: ClockEstimate, now_ms: u64) {
         self.estimate = self.estimate.better(word, now_ms);
-        // A rough first measurement must not stay what all others are judged by.
+        // Replace an imprecise first measurement, so that it does not remain the reference for all others.
         if self.anchor.error_ms > CLOCKS_APART_MAX_MS {
             self.anchor = self.estimate;
         }
@@ -277,7 +281,8 @@ impl TimeCore {
         }
     }
 
-    /// Gives by how many milliseconds the time is ahead of what was thought before.
+    /// Replaces the estimate with `word` and marks the time as confirmed. Returns by how many milliseconds `word` is
+    /// ahead of the old estimate.
     fn set(&mut self, word: ClockEstimate, now_ms: u64, by: By) -> i64 {
         let by_ms = word.ahead_of_ms(&self.estimate, now_ms);
         (self.estimate, self.anchor) = (word, word);
@@ -288,7 +293,7 @@ impl TimeCore {
         by_ms
     }
 
-    /// Whether a word is no earlier than the time certainly is.
+    /// Returns whether `word` is not earlier than the stored floor, within the tolerance.
     fn may_be_so_early(&self, word: &ClockEstimate, now_ms: u64) -> bool {
         match &self.start {
             Start::Stored { floor, .. } => {
@@ -298,7 +303,7 @@ impl TimeCore {
         }
     }
 
-    /// Whether one coordinator's word may be the first measurement after a start.
+    /// Returns whether a single coordinator's time may be accepted as the first measurement after a start.
     fn may_be_first(&self, word: &ClockEstimate, now_ms: u64) -> bool {
         let of_peers = self.peers.agreeing(word, now_ms);
         match self.start {
@@ -309,9 +314,9 @@ impl TimeCore {
             } => match of_peers.cmp(&self.peers.agreeing(&self.estimate, now_ms)) {
                 std::cmp::Ordering::Greater => true,
                 std::cmp::Ordering::Less => false,
-                // Word against word. Time was at the floor once, so one that lies below it is wrong; of two that do not,
-                // the earlier takes no time away from a candidate. A machine that slept knows nothing of the time that
-                // passed: there its clock is the second word.
+                // The peers do not decide it. A time below the floor is certainly wrong. Otherwise prefer the earlier
+                // time, which takes no time from a candidate. A later time is accepted if the machine's clock went
+                // back, or if that clock supports it, as it does after a suspend.
                 std::cmp::Ordering::Equal => {
                     let is_earlier = word.ahead_of_ms(&self.estimate, now_ms) < 0;
                     let has_second = word.agrees_with(&wall, now_ms);
@@ -321,8 +326,8 @@ impl TimeCore {
         }
     }
 
-    /// Coordinators whose clocks contradict district time, and by how many milliseconds they are ahead of it. Before the
-    /// first measurement too: then their words were set aside.
+    /// Returns the coordinators whose clocks contradict district time, each with the milliseconds by which it is ahead.
+    /// Before the first accepted measurement, these are the ones whose measurements were ignored.
     pub fn doubted_coordinators(&self, now_ms: u64) -> Vec<(CoordinatorId, i64)> {
         let judge = if self.is_firm() {
             &self.anchor
@@ -332,13 +337,13 @@ impl TimeCore {
         self.coordinators.contradicting(judge, now_ms)
     }
 
-    /// Nodes of the district whose district time contradicts this one's, and by how much they are ahead.
+    /// Returns the peers whose district time contradicts this node's, each with the milliseconds by which it is ahead.
     pub fn doubted_peers(&self, now_ms: u64) -> Vec<(NodeId, i64)> {
         self.peers.contradicting(&self.estimate, now_ms)
     }
 }
 
-/// That it is this late now.
+/// Builds the estimate that the time is `at` when the monotonic clock reads `monotonic_ms`.
 fn estimate(monotonic_ms: u64, at: Instant, error_ms: u32) -> ClockEstimate {
     ClockEstimate {
         origin: at.plus_ms(-(monotonic_ms as i64)),

@@ -1,24 +1,23 @@
-//! A clock that contradicts district time, in the words of whoever must look into it. Shown by the operator port and `status`.
+//! Describes a clock that contradicts district time, for the person who must investigate. Shown by the operator port
+//! and `status`.
 
 use std::fmt;
 
 use protocol::ids::{CoordinatorId, NodeId};
 
-/// Whose clock contradicts district time, and by how many milliseconds it is ahead.
+/// A clock that contradicts district time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Doubt {
-    /// A coordinator's: what it says is set aside.
+    /// A coordinator's clock, whose measurements are ignored.
     Coordinator {
-        /// The coordinator whose clock disagrees.
         id: CoordinatorId,
-        /// Negative: it is behind.
+        /// How far the clock is ahead of district time. Negative if it is behind.
         ahead_ms: i64,
     },
     /// The district time of another node of the district.
     Peer {
-        /// The peer whose clock disagrees.
         id: NodeId,
-        /// Negative: it is behind.
+        /// How far the peer is ahead of this node. Negative if it is behind.
         ahead_ms: i64,
     },
 }
@@ -40,7 +39,7 @@ impl fmt::Display for Doubt {
     }
 }
 
-/// A difference of clocks in words.
+/// Formats a clock difference in milliseconds as words, such as "2 min 5 s behind".
 struct Skew(i64);
 
 impl fmt::Display for Skew {

@@ -1,5 +1,5 @@
-//! What of district time is kept over a restart: a file that is replaced whole. Written by [`super::DistrictTime`], read at
-//! its opening; damaged it counts as none.
+//! The floor: the district time that is persisted across a restart, in a file that is replaced atomically.
+//! [`super::DistrictTime`] writes it, and reads it at start-up. A corrupt file counts as missing.
 
 use std::{
     io,
@@ -9,21 +9,21 @@ use std::{
 use protocol::time::{DRIFT_PPM, Instant};
 use serde::{Deserialize, Serialize};
 
-/// What the reading of two clocks one after the other may add, and what a machine's start takes.
+/// The error that a restart adds, for reading two clocks one after the other and for the time that booting takes.
 const RESTART_ERROR_MS: u32 = 1_000;
 
-/// What is kept over a restart.
+/// The state of district time that is persisted across a restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Floor {
-    /// District time when it was written: time does not start below it.
+    /// District time when the floor was written. After a restart, the time does not start below it.
     pub at: Instant,
-    /// What the operating system's wall clock said then.
+    /// The operating system's wall clock when the floor was written.
     pub wall_ms: i64,
-    /// The error then.
+    /// The error bound of `at`.
     pub error_ms: u32,
 }
 
-/// The floor's file cannot be used.
+/// The error when the floor's file cannot be read.
 #[derive(Debug, thiserror::Error)]
 #[error("{path}: {source}; check the disk's space and that the directory belongs to the exam server's user")]
 pub struct TimeError {
@@ -42,14 +42,14 @@ impl TimeError {
     }
 }
 
-/// District time with its error.
+/// A district time that was carried across a restart, with its error bound.
 pub(super) struct CarriedTime {
     pub(super) at: Instant,
     pub(super) error_ms: u32,
 }
 
 impl Floor {
-    /// District time after so many milliseconds of the wall clock, and never below the floor.
+    /// Returns the floor advanced by `passed_ms` of wall-clock time. A negative `passed_ms` counts as 0.
     pub(super) fn carried(&self, passed_ms: i64) -> CarriedTime {
         let passed_ms = passed_ms.max(0);
         let drift_ms = passed_ms.unsigned_abs().saturating_mul(DRIFT_PPM) / 1_000_000;

@@ -1,6 +1,6 @@
-//! District time over an end of the process alone: while the machine runs on, its uptime tells exactly how much time has passed,
-//! whatever its clock was set to. Written by [`super::DistrictTime`], read at its opening. After a restart of the machine it
-//! says nothing.
+//! Carries district time across a restart of the process without a reboot. The machine's uptime gives the elapsed time
+//! exactly, whatever its clock was set to. [`super::DistrictTime`] writes this file, and reads it at start-up. After a
+//! reboot it is ignored.
 
 use std::path::{Path, PathBuf};
 
@@ -10,10 +10,10 @@ use serde::{Deserialize, Serialize};
 
 use super::floor::CarriedTime;
 
-/// By how much what is on the disk may be off before it is written anew, in milliseconds: drift takes ten minutes for it.
+/// How far the stored value may be off before it is rewritten. Clock drift takes ten minutes to reach this.
 const OFF_MAX_MS: u32 = 60;
 
-/// What time it was when the machine had run for so long.
+/// The district time at a given uptime of one boot of the machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct SameStart {
     boot: u128,
@@ -32,7 +32,7 @@ impl SameStart {
         }
     }
 
-    /// District time now; `None` where the machine was started anew.
+    /// Returns the district time at `uptime`, or `None` if the machine has rebooted.
     pub(super) fn carried(&self, uptime: Uptime) -> Option<CarriedTime> {
         let passed_ms = uptime.ms.checked_sub(self.ran_ms)?;
         let drift_ms = passed_ms.saturating_mul(DRIFT_PPM) / 1_000_000;
@@ -44,7 +44,7 @@ impl SameStart {
         })
     }
 
-    /// Whether it would no longer give what `now` says.
+    /// Returns whether this stored value no longer predicts `now` closely enough, and must be rewritten.
     pub(super) fn is_off(&self, uptime: Uptime, now: &Self) -> bool {
         self.carried(uptime).is_none_or(|kept| {
             kept.at.since_ms(now.at).unsigned_abs() > u64::from(OFF_MAX_MS)
@@ -53,7 +53,7 @@ impl SameStart {
     }
 }
 
-/// Beside the floor's file.
+/// Returns the path of this file, which is next to the floor's file.
 pub(super) fn path_beside(floor_file: &Path) -> PathBuf {
     floor_file.with_extension("same-start")
 }

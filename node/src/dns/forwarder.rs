@@ -1,7 +1,7 @@
-//! Asks upstream servers for the names that are not ours. It caches nothing.
+//! Forwards queries for other names than the nodes' to upstream servers. It caches nothing.
 //!
-//! Askers with the same question share one exchange. That also ends a loop: a question that comes back through a router waits for
-//! itself, and is not sent again.
+//! Clients with the same question share one upstream exchange. That also breaks forwarding loops: a question that comes
+//! back through a router joins its own exchange, and is not sent again.
 
 use std::{
     collections::HashMap,
@@ -24,28 +24,30 @@ use tokio::{
 
 use super::message::{DATAGRAM_BYTES_MAX, Query, Response, Transport, read_framed, write_framed};
 
-/// How long upstream servers have in all. Askers must hear from us before they give up: glibc waits 3 s at least, systemd-resolved 5 s.
+/// The total timeout for the upstream servers. Clients must get a reply before they give up: glibc waits at least 3 s,
+/// and systemd-resolved 5 s.
 const ANSWER_WITHIN: Duration = Duration::from_secs(2);
 
-/// How long a server has before the next is asked too, and before a datagram is sent again.
+/// How long to wait for a server before also querying the next, and before resending a datagram.
 const RETRY_AFTER: Duration = Duration::from_millis(700);
 
-/// Different questions that are under way at once.
+/// The maximum number of different questions in flight.
 pub(super) const EXCHANGES_MAX: usize = 128;
 
-/// What makes two queries the same.
+/// The key by which identical queries are deduplicated: the transport and the normalised message.
 type Question = (Transport, Vec<u8>);
 
 type Exchange = BoxFuture<'static, Option<Bytes>>;
 
 #[derive(Default)]
 pub(super) struct Forwarder {
-    /// An exchange ends when nobody waits for it any more.
+    /// The exchanges in flight. The references are weak, so an exchange is dropped when no client waits for it.
     under_way: Mutex<HashMap<Question, WeakShared<Exchange>>>,
 }
 
 impl Forwarder {
-    /// The reply for the asker: an empty one where no server has an answer in time, or too many questions are under way.
+    /// Forwards `query` and returns the reply for the client. The reply is empty if no server answers in time, or if
+    /// too many questions are in flight.
     pub(super) async fn forward(&self, query: &Query, upstreams: Vec<SocketAddr>) -> Vec<u8> {
         let answer = match self.exchange_for(query, upstreams) {
             Some(exchange) => exchange.await,
@@ -71,7 +73,8 @@ impl Forwarder {
     }
 }
 
-/// In their order, because an office's first server may know names that the others do not.
+/// Queries `upstreams` one after another, and returns the first answer. The order matters, because an office's first
+/// server may know names that the others do not.
 async fn ask_in_turn(query: Query, upstreams: Vec<SocketAddr>) -> Option<Bytes> {
     let mut upstreams = upstreams.into_iter();
     let mut asked = FuturesUnordered::new();
@@ -86,7 +89,8 @@ async fn ask_in_turn(query: Query, upstreams: Vec<SocketAddr>) -> Option<Bytes> 
     }
 }
 
-/// From a random port and with a random id, against forged answers (RFC 5452).
+/// Queries one server, from a random port and with a random id to resist forged answers (RFC 5452). Returns `None` if
+/// the server gives no usable answer.
 async fn ask(query: &Query, upstream: SocketAddr) -> io::Result<Option<Vec<u8>>> {
     let id = rand::random();
     let message = query.for_upstream(id);

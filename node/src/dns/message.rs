@@ -1,24 +1,25 @@
-//! As much of DNS messages (RFC 1035, EDNS of RFC 6891) as a forwarder needs: header, question and OPT record. Records are never decoded,
-//! so types that were invented after this program pass like any other; `simple-dns` rejects a question of a type that it does not know.
+//! Parses as much of a DNS message (RFC 1035, with EDNS from RFC 6891) as a forwarder needs: header, question and OPT
+//! record. Other records are never decoded, so record types that are newer than this program pass through. The
+//! `simple-dns` crate is not used here because it rejects a question of an unknown type.
 
 use std::{io, net::IpAddr};
 
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
-/// The largest message that is taken by UDP.
+/// The largest message that is accepted over UDP.
 pub(super) const DATAGRAM_BYTES_MAX: usize = 4096;
 
 const HEADER_BYTES: usize = 12;
 const NAME_BYTES_MAX: usize = 255;
 const LABEL_BYTES_MAX: usize = 63;
 
-/// What every resolver takes by UDP.
+/// The UDP message size that every resolver accepts.
 const PLAIN_BYTES_MAX: u16 = 512;
 
-/// What is offered by EDNS: it fits one packet on any line.
+/// The UDP message size that is advertised with EDNS. It fits into one packet on any link.
 const EDNS_BYTES_MAX: u16 = 1232;
 
-/// How long an answer may be remembered.
+/// The TTL of the answers for the nodes' names.
 const TTL_SECONDS: u32 = 60;
 
 const RESPONSE: u16 = 0x8000;
@@ -45,13 +46,12 @@ const CLASS_IN: u16 = 1;
 /// The root name and the type 41, with which an OPT record begins.
 const OPT: [u8; 3] = [0, 0, 41];
 
-/// An OPT record without options.
+/// The length of an OPT record without options.
 const OPT_BYTES: usize = 11;
 
 /// A compression pointer to the name in the question.
 const ASKED_NAME: [u8; 2] = [0xc0, HEADER_BYTES as u8];
 
-/// How a message travels.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Transport {
     Udp,
@@ -63,7 +63,7 @@ pub(super) enum Transport {
 pub(super) struct Query {
     id: u16,
     flags: u16,
-    /// As on the wire, with the asker's capitals: some resolvers check them.
+    /// The name in wire format, with the client's capitalisation, which some resolvers check in the reply.
     name: Vec<u8>,
     kind: u16,
     class: u16,
@@ -77,14 +77,14 @@ struct Edns {
     dnssec_ok: bool,
 }
 
-/// What a message from an upstream server is to a query.
+/// The classification of a message from an upstream server.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Response {
-    /// It has the records, or says that there are none.
+    /// The message has the records, or states that there are none.
     Answer,
     /// The server refused or failed.
     Failure,
-    /// It is not about this query.
+    /// The message is not a response to this query.
     Unrelated,
 }
 
@@ -99,7 +99,8 @@ fn words<const N: usize>(words: [u16; N]) -> impl Iterator<Item = u8> {
 // === impl Query ===
 
 impl Query {
-    /// The error is the reply to send, if any. A response gets none, so that two servers cannot keep each other busy.
+    /// Parses a query. The error is the reply to send, if any. A message that is itself a response gets no reply, so
+    /// that two servers cannot keep each other busy.
     pub(super) fn parse(message: &[u8], transport: Transport) -> Result<Self, Option<Vec<u8>>> {
         let header = message.get(..HEADER_BYTES).unwrap_or_default();
         let (id, flags) = word(header, 0).zip(word(header, 2)).ok_or(None)?;
@@ -152,7 +153,8 @@ impl Query {
         wire.eq(self.name.iter().map(u8::to_ascii_lowercase))
     }
 
-    /// The name has this address and no other record. Browsers wait for the empty answer to AAAA and HTTPS too.
+    /// Builds the authoritative reply for a name whose only record is `address`. Other types get an empty answer,
+    /// because browsers wait for the replies to AAAA and HTTPS too.
     pub(super) fn answer(&self, address: IpAddr) -> Vec<u8> {
         let (kind, data) = match address {
             IpAddr::V4(address) => (TYPE_A, address.octets().to_vec()),
@@ -169,7 +171,7 @@ impl Query {
         self.reply(AUTHORITATIVE | RECURSION_AVAILABLE, &record)
     }
 
-    /// No records and no error. Without an SOA record it is not cached (RFC 2308, section 5).
+    /// Builds a reply with no records and no error. It has no SOA record, so it is not cached (RFC 2308, section 5).
     pub(super) fn empty(&self) -> Vec<u8> {
         self.reply(RECURSION_AVAILABLE, &[])
     }
@@ -178,7 +180,8 @@ impl Query {
         self.reply(REFUSED, &[])
     }
 
-    /// The query as an upstream server gets it: without whatever tells one asker from another, such as capitals and cookies.
+    /// Encodes the query for an upstream server, without anything that differs between clients, such as capitalisation
+    /// and cookies.
     pub(super) fn for_upstream(&self, id: u16) -> Vec<u8> {
         let flags = self.flags & (RECURSION_DESIRED | AUTHENTIC_DATA | CHECKING_DISABLED);
         let mut message = self.message(id, flags, &[]);
@@ -186,7 +189,7 @@ impl Query {
         message
     }
 
-    /// Judges what came back for [`Self::for_upstream`] with this id.
+    /// Classifies a response to the message that [`Self::for_upstream`] built with `id`.
     pub(super) fn judge(&self, id: u16, response: &[u8]) -> Response {
         let flags = word(response, 2).unwrap_or_default();
         if word(response, 0) != Some(id) || flags & RESPONSE == 0 {
@@ -206,7 +209,8 @@ impl Query {
         }
     }
 
-    /// An upstream server's [`Response::Answer`] as this asker gets it. One that is too long sends the asker to TCP.
+    /// Rewrites an upstream [`Response::Answer`] with this client's id and capitalisation. If it is too long for UDP,
+    /// the reply is marked as truncated so that the client retries over TCP.
     pub(super) fn relay(&self, answer: &[u8]) -> Vec<u8> {
         let offered = self.edns.map_or(PLAIN_BYTES_MAX, |edns| edns.bytes_max);
         let bytes_max = offered.clamp(PLAIN_BYTES_MAX, EDNS_BYTES_MAX);
@@ -238,7 +242,7 @@ impl Query {
     }
 }
 
-/// On TCP each message follows its length.
+/// Reads one message from a TCP stream, where each message has a two-byte length prefix.
 pub(super) async fn read_framed(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Vec<u8>> {
     let mut message = vec![0; stream.read_u16().await?.into()];
     stream.read_exact(&mut message).await?;

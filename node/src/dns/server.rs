@@ -1,4 +1,5 @@
-//! The name server's sockets, and the rule for who gets what. The nodes' names never wait for a forwarded question.
+//! The DNS server's sockets, and the rule for which clients get which replies. A query for a node's name never waits
+//! behind a forwarded query.
 
 use std::{
     io,
@@ -20,21 +21,22 @@ use super::{
     view::View,
 };
 
-/// Datagrams that wait for an upstream server. Further ones get an empty answer at once.
+/// The maximum number of UDP queries that wait for an upstream server. Further queries get an empty answer at once.
 const WAITING_MAX: usize = 1024;
 
-/// Open TCP connections. Further ones are closed.
+/// The maximum number of open TCP connections. Further connections are closed.
 const CONNECTIONS_MAX: usize = 64;
 
 /// How long a TCP client has to send a question and read its answer.
 const QUESTION_WITHIN: Duration = Duration::from_secs(10);
 
-/// The pause after a socket's error: the system is out of memory or file handles.
+/// The pause after a socket error, which usually means that the system is out of memory or file descriptors.
 const ERROR_PAUSE: Duration = Duration::from_millis(100);
 
 pub(super) struct Server {
     udp: UdpSocket,
-    /// For answers that do not fit a datagram. The nodes' names do without it.
+    /// The listener for answers that do not fit into a datagram. It is `None` if the bind failed, and the nodes' names
+    /// do not need it.
     tcp: Option<TcpListener>,
     forwarder: Forwarder,
     first_refusal: Once,
@@ -60,7 +62,7 @@ impl Server {
         })
     }
 
-    /// Serves for as long as it is polled.
+    /// Serves UDP and TCP until the future is dropped.
     pub(super) async fn run(&self, view: watch::Receiver<View>) {
         tokio::join!(self.serve_udp(&view), self.serve_tcp(&view));
     }
@@ -111,7 +113,7 @@ impl Server {
                     }
                 }
             };
-            // Who gets none asks again.
+            // If the send fails, the client retries.
             let _ = self.udp.send_to(&reply, asker).await;
         }
     }

@@ -5,22 +5,21 @@ use std::net::{IpAddr, SocketAddr};
 use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 
-/// The port of DNS.
 pub(super) const DNS_PORT: u16 = 53;
 
-/// Whether and for whom a node is a name server.
+/// The settings of the node's DNS server.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
     /// Whether this node answers for the names of the district's nodes.
     pub answer: bool,
-    /// At which port (UDP and TCP) of the address by which the other node reaches it.
+    /// The UDP and TCP port. The server listens on the address at which peers reach this node.
     pub port: u16,
-    /// Whether the hall's questions for other names are forwarded. Otherwise they are refused.
+    /// Whether the hall's queries for other names are forwarded. If not, they are refused.
     pub forward: bool,
-    /// Where they are forwarded to. Empty: to this machine's own name servers, or else to its router.
+    /// The servers to forward to. If empty, this machine's own name servers are used, or else its router.
     pub upstreams: Vec<Upstream>,
-    /// Networks of halls behind a router, beside the one that this node is on.
+    /// The networks of halls behind a router, in addition to the network that this node is on.
     pub networks: Vec<Network>,
 }
 

@@ -1,4 +1,5 @@
-//! What the name server goes by: the directory, the machine's routes and its own name servers. The doctor reads the same.
+//! The DNS server's effective configuration, derived from the directory, the machine's routes and its own name servers.
+//! The doctor uses the same view.
 
 use std::{
     fs,
@@ -11,31 +12,33 @@ use upkeep::network::Routes;
 
 use super::settings::{DNS_PORT, Settings};
 
-/// Where a machine's name servers are listed. Where the first names only a local stub, the others have what stands behind it.
+/// The files that list a machine's name servers. If the first names only a local stub resolver, the others list the
+/// servers behind it.
 const RESOLVER_FILES: [&str; 3] = [
     "/etc/resolv.conf",
     "/run/systemd/resolve/resolv.conf",
     "/run/NetworkManager/no-stub-resolv.conf",
 ];
 
-/// Name servers that one question goes to; as many as glibc asks.
+/// The maximum number of upstream servers for one query, which is the same as in glibc.
 const UPSTREAMS_MAX: usize = 3;
 
-/// What is answered, for whom, and where the rest goes.
+/// The names that the server answers, and the clients and servers for forwarding.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct View {
-    /// Where this node answers.
+    /// The address on which the server listens.
     pub address: SocketAddr,
     /// The host names of the district's nodes, in lower case, with their addresses.
     pub names: Vec<(String, IpAddr)>,
-    /// Whose questions for other names are forwarded.
+    /// The networks whose queries for other names are forwarded.
     pub hall: Vec<IpNet>,
-    /// Where to, in this order.
+    /// The servers to forward to, in order.
     pub upstreams: Vec<SocketAddr>,
 }
 
 impl View {
-    /// `None` where the node's link address is a name, so that there is no address to answer with.
+    /// Builds the view from the settings and this machine's state. Returns `None` if the node's link address is not a
+    /// specific IP address, because there is then no address to answer with.
     pub fn of(settings: &Settings, own: &NodeEntry, peers: &[&NodeEntry]) -> Option<Self> {
         let files = RESOLVER_FILES.map(|path| fs::read_to_string(path).unwrap_or_default());
         Self::with(settings, own, peers, &Routes::read(), &files.join("\n"))
@@ -58,12 +61,13 @@ impl View {
             hall.push(routes.network_of(here).unwrap_or(here.into()));
             hall.extend(settings.networks.iter().map(|network| network.0));
         }
-        // The hall's router hands the nodes out as name servers, also to the nodes themselves.
+        // Never forward to a node. The hall's router advertises the nodes as name servers, even to the nodes
+        // themselves.
         let is_node = |server: &SocketAddr| {
             server.port() == settings.port && nodes().any(|node| address_of(node) == Some(server.ip()))
         };
         let choices = if settings.upstreams.is_empty() {
-            // A stub comes last: it may ask this node.
+            // Prefer real servers and then routers to a local stub resolver, which may query this node.
             let (stubs, servers) = listed_in(resolv_conf).partition(|server| server.ip().is_loopback());
             let routers = routes.default_gateways().map(|router| (router, DNS_PORT).into());
             vec![servers, routers.collect(), stubs]
@@ -88,7 +92,7 @@ impl View {
     }
 }
 
-/// Servers with an interface (`fe80::1%eth0`) are left out.
+/// Parses the `nameserver` lines of a resolv.conf. Addresses with an interface (`fe80::1%eth0`) are skipped.
 fn listed_in(resolv_conf: &str) -> impl Iterator<Item = SocketAddr> {
     resolv_conf.lines().filter_map(|line| {
         let address = line.strip_prefix("nameserver")?.split_whitespace().next()?;

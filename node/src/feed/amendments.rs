@@ -1,5 +1,6 @@
-//! Every change to a sitting that this node has ever heard of, by the line, a bundle or a telephone code. It is kept beside the feed's
-//! documents, because a restored centre replaces those with older ones. Used by [`super::Feed`].
+//! Stores every amendment to a sitting that this node has learnt of, over the line, from a bundle or by a telephone
+//! code. They have their own file, because a restored centre replaces the feed's documents with older ones. Used by
+//! [`super::Feed`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -19,7 +20,7 @@ use store::whole_file;
 
 use super::{Catalogue, Feed, Stored, document_file::Documents};
 
-/// By the sitting's number and order secret.
+/// The amendments, keyed by the sitting's id and order secret.
 type Held = BTreeMap<(SittingId, Hash), Amendment>;
 
 #[derive(Debug)]
@@ -29,7 +30,8 @@ pub(super) struct Amendments {
 }
 
 impl Amendments {
-    /// A damaged file is begun anew: the documents and the log still have all that the centre has not lost.
+    /// Loads the amendments, and merges in those of `documents`. A corrupt file is ignored, because the documents and
+    /// the log still have everything that the centre has not lost.
     pub(super) fn open(directory: &Path, documents: &Documents) -> io::Result<Self> {
         let path = directory.join("amendments");
         let held = match std::fs::read(&path) {
@@ -46,7 +48,7 @@ impl Amendments {
         })
     }
 
-    /// Joins them to what is held. Durable when it returns.
+    /// Merges `more` into the stored amendments. Durable on return.
     pub(super) fn keep<'a>(
         &mut self,
         more: impl IntoIterator<Item = &'a SittingAmendment>,
@@ -59,18 +61,18 @@ impl Amendments {
         Ok(())
     }
 
-    /// Durable when it returns.
+    /// Removes the amendments of `sittings`. Durable on return.
     pub(super) fn forget(&mut self, sittings: &BTreeSet<SittingId>) -> io::Result<()> {
         self.held.retain(|(sitting, _), _| !sittings.contains(sitting));
         self.write()
     }
 
-    /// Writes the file again, after somebody deleted it.
+    /// Rewrites the file from memory, for example after somebody deleted it.
     pub(super) fn write(&self) -> io::Result<()> {
         write(&self.path, &self.held)
     }
 
-    /// Gives the catalogue's sittings their amendments, and the windows that follow from them.
+    /// Adds the amendments to `catalogue`, and applies them to its sittings' windows.
     pub(super) fn join(&self, catalogue: &mut Catalogue) {
         let held = catalogue.sittings.values().filter_map(|sitting| {
             let amendment = self
@@ -82,7 +84,7 @@ impl Amendments {
             catalogue.amendments.insert(sitting.id, amendment);
             catalogue.sittings.insert(sitting.id, sitting);
         }
-        // A telephone code changes the catalogue without a new revision.
+        // Mix the amendments into `world`, because a telephone code changes the catalogue without a new revision.
         let hash = Hash::blake3(&codec::encode_large(&self.held).unwrap_or_default());
         catalogue.world ^= hash
             .as_bytes()
@@ -93,7 +95,7 @@ impl Amendments {
 }
 
 impl Feed {
-    /// Follows a change that did not come as a document. Blocks on the disk.
+    /// Stores and applies an amendment that did not arrive as a document, such as a telephone code. Blocks on the disk.
     pub fn amend(&self, change: &SittingAmendment) -> io::Result<()> {
         let mut disk = self.disk();
         disk.amendments.keep([change])?;
@@ -101,7 +103,8 @@ impl Feed {
         Ok(())
     }
 
-    /// The ordinary sittings among these documents, as they were planned. May wait for the disk.
+    /// Returns the ordinary sittings among the documents `keys`, as planned and without amendments. May block while the
+    /// feed is written.
     pub(super) fn plans(&self, keys: &[DocumentKey]) -> Vec<Sitting> {
         let disk = self.disk();
         let plan = |key| match &disk.documents.get(key)?.unless_page()?.document {
@@ -111,7 +114,8 @@ impl Feed {
         keys.iter().filter_map(plan).collect()
     }
 
-    /// What this node follows and the centre's documents lack, sittings before their amendments. May wait for the disk.
+    /// Returns the changes that this node applies and the centre's documents lack, with replacement sittings before
+    /// amendments. May block while the feed is written.
     pub(super) fn lost_changes(&self) -> Vec<LostChange> {
         let disk = self.disk();
         let lapsed = disk.documents.iter().filter(|(key, _)| disk.lapsed.contains(key));
@@ -138,7 +142,7 @@ impl Feed {
     }
 }
 
-/// The amendments among documents.
+/// Returns the amendments among `entries`.
 pub(super) fn among<'a>(
     entries: impl IntoIterator<Item = &'a Stored>,
 ) -> impl Iterator<Item = &'a SittingAmendment> {
@@ -158,7 +162,8 @@ fn joined<'a>(mut held: Held, more: impl IntoIterator<Item = &'a SittingAmendmen
     held
 }
 
-/// The file begins with the BLAKE3 of the rest. Nothing could take back a change that a flipped bit had made.
+/// Writes the file atomically, prefixed with the BLAKE3 hash of the rest. Amendments only grow, so a change caused by a
+/// flipped bit could never be undone.
 fn write(path: &Path, held: &Held) -> io::Result<()> {
     let bytes = codec::encode_large(held).map_err(io::Error::other)?;
     whole_file::replace(path, &[Hash::blake3(&bytes).as_bytes(), &bytes[..]].concat())

@@ -1,5 +1,6 @@
-//! The centre's time at which this node last had its whole feed, by the line or by a bundle. Revisions alone cannot order the two: a centre
-//! that was restored from a backup uses them again. Kept beside the feed's documents. Used by [`super::Feed`].
+//! Stores the centre's time at which this node's feed was last complete, whether over the line or from a bundle.
+//! Revisions alone cannot order those two sources, because a centre that was restored from a backup reuses them. Used
+//! by [`super::Feed`].
 
 use std::{
     io,
@@ -10,19 +11,20 @@ use protocol::{codec, ids::Revision, time::Instant};
 use serde::{Deserialize, Serialize};
 use store::whole_file;
 
-/// The line says the time every two seconds. While no document changes, it is written this seldom.
+/// The minimum interval between writes while the revision is unchanged. The centre sends its time every two seconds.
 const WRITE_EVERY_MS: u64 = 60_000;
 
-/// One moment at which the feed was whole.
+/// A moment at which the feed was complete.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct AsOf {
-    /// By the centre's clock.
+    /// The time by the centre's clock.
     pub(super) at: Instant,
-    /// That of the newest document held then. If it is another now, more has come since, at an unknown time.
+    /// The revision of the newest document at that moment. If the current revision differs, more documents have arrived
+    /// since, at an unknown time.
     pub(super) revision: Revision,
 }
 
-/// The latest one, and the file that it stands in.
+/// The latest [`AsOf`], and the file that stores it.
 #[derive(Debug)]
 pub(super) struct AsOfFile {
     path: PathBuf,
@@ -31,7 +33,7 @@ pub(super) struct AsOfFile {
 }
 
 impl AsOfFile {
-    /// A file that is missing or unreadable counts as none: then revisions decide.
+    /// Loads the file. If it is missing or unreadable there is no time, and revisions alone decide the order.
     pub(super) fn open(directory: &Path) -> Self {
         let path = directory.join("as-of");
         let written = std::fs::read(&path)
@@ -48,7 +50,8 @@ impl AsOfFile {
         self.latest
     }
 
-    /// Blocks on the disk. A full disk is no reason to stop following the feed, so a failure is only logged.
+    /// Updates the time, and writes it if it has changed enough. Blocks on the disk. A failure is only logged, because
+    /// a full disk should not stop the feed.
     pub(super) fn set(&mut self, as_of: AsOf) {
         self.latest = Some(as_of);
         let is_near = |written: AsOf| {

@@ -1,5 +1,5 @@
-//! Blobs on disk: sealed papers, found by the hash of their bytes. What is half fetched lies beside as `.part` and is
-//! gone on with. Used by [`super::Feed`]; nothing is handed out whose hash was not checked.
+//! The blob store: sealed papers on disk, addressed by the hash of their bytes. A partial download is kept as a `.part`
+//! file and resumed. Used by [`super::Feed`]. A blob is returned as complete only after its hash was checked.
 
 use std::{
     collections::{HashMap, HashSet, VecDeque},
@@ -15,10 +15,10 @@ use store::whole_file;
 
 use super::document_file::make_directory;
 
-/// Blobs held in memory, all together. Beyond it, the one that was read from the disk first makes room.
+/// The maximum total size of the blobs cached in memory. Beyond it, the blob that was cached first is evicted.
 const CACHE_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// The directory of blobs.
+/// The directory of blobs, with an in-memory cache.
 #[derive(Debug)]
 pub(super) struct Blobs {
     directory: PathBuf,
@@ -31,26 +31,24 @@ struct Cache {
     blobs: HashMap<Hash, Bytes>,
     /// The keys of `blobs`, the oldest first.
     order: VecDeque<Hash>,
-    /// Blobs that had the right hash when they made room.
+    /// The blobs that were evicted from the cache, whose hashes have already been verified.
     evicted: HashSet<Hash>,
 }
 
-/// Why fetched bytes were not kept.
+/// The reason why fetched bytes were not stored.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum BlobError {
-    /// Writing the blob's file failed.
     #[error("the blob {0} cannot be written: {1}; check the disk's space and permissions")]
     File(Hash, io::Error),
-    /// Longer than any blob.
+    /// The blob exceeds the size limit.
     #[error("the blob {0} is longer than the {BLOB_BYTES_MAX} bytes that a blob may have")]
     TooLong(Hash),
-    /// The bytes have another hash; they were thrown away.
+    /// The bytes do not match the hash, and were discarded.
     #[error("the bytes that came for the blob {0} have another hash; they are fetched again")]
     WrongHash(Hash),
 }
 
 impl Blobs {
-    /// Opens or creates the directory.
     pub(super) fn open(directory: &Path) -> io::Result<Self> {
         make_directory(directory)?;
         Ok(Self {
@@ -59,7 +57,7 @@ impl Blobs {
         })
     }
 
-    /// The blob, if it is here whole. Reads the disk unless it is in memory.
+    /// Returns the blob if it is complete, from the cache or else from disk. A file with the wrong hash is deleted.
     pub(super) fn get(&self, hash: Hash) -> Option<Bytes> {
         if let Some(blob) = self.lock().blobs.get(&hash) {
             return Some(blob.clone());
@@ -80,7 +78,8 @@ impl Blobs {
         Some(blob)
     }
 
-    /// Asked every second for every paper that the district ever had, so it reads none of them twice.
+    /// Returns whether the blob is complete. It is called every second for every paper that the district ever had, so
+    /// it does not reload evicted blobs.
     pub(super) fn has(&self, hash: Hash) -> bool {
         let is_evicted = self.lock().evicted.contains(&hash);
         if is_evicted {
@@ -90,12 +89,13 @@ impl Blobs {
         }
     }
 
-    /// How many bytes of a blob were fetched before.
+    /// Returns the size of the blob's partial download.
     pub(super) fn fetched_bytes(&self, hash: Hash) -> u64 {
         fs::metadata(self.part(hash)).map_or(0, |metadata| metadata.len())
     }
 
-    /// What is here of a blob from an offset on, and whether that is all. Only a whole one has had its hash checked.
+    /// Returns the available bytes of a blob from `offset` on, and whether the blob is complete. The bytes of an
+    /// incomplete blob are unverified.
     pub(super) fn so_far(&self, hash: Hash, offset: u64) -> (Bytes, bool) {
         if let Some(blob) = self.get(hash) {
             return (blob.slice(offset.min(blob.len() as u64) as usize..), true);
@@ -123,7 +123,7 @@ impl Blobs {
         }
     }
 
-    /// Adds the next bytes of a blob that is being fetched.
+    /// Appends `chunk` to the blob's partial download, without an fsync.
     pub(super) fn append(&self, hash: Hash, chunk: &[u8]) -> Result<(), BlobError> {
         if self.fetched_bytes(hash) + chunk.len() as u64 > BLOB_BYTES_MAX as u64 {
             self.discard(hash);
@@ -139,7 +139,7 @@ impl Blobs {
         write().map_err(|error| BlobError::File(hash, error))
     }
 
-    /// The blob was fetched to its end: checks it, makes it durable and moves it into place.
+    /// Finishes a download: verifies the hash, fsyncs the file and renames it into place.
     pub(super) fn complete(&self, hash: Hash) -> Result<(), BlobError> {
         let failed = |error| BlobError::File(hash, error);
         let bytes = match fs::read(self.part(hash)) {
@@ -165,7 +165,7 @@ impl Blobs {
         Ok(())
     }
 
-    /// Makes a whole blob durable. `hash` is that of these bytes.
+    /// Stores a complete blob durably. The caller guarantees that `hash` is the hash of `blob`.
     pub(super) fn put(&self, hash: Hash, blob: &Bytes) -> io::Result<()> {
         whole_file::replace(&self.path(hash), blob)?;
         self.discard(hash);
@@ -173,7 +173,7 @@ impl Blobs {
         Ok(())
     }
 
-    /// Writes blobs anew that somebody deleted, as far as they are remembered; the others are fetched again.
+    /// Rewrites deleted blob files from the cache. Deleted blobs that are not cached are fetched again.
     pub(super) fn put_back(&self) -> io::Result<()> {
         let known: Vec<(Hash, Bytes)> = {
             let cache = self.lock();
@@ -192,7 +192,7 @@ impl Blobs {
         Ok(())
     }
 
-    /// Forgets what was fetched of a blob.
+    /// Deletes the blob's partial download.
     pub(super) fn discard(&self, hash: Hash) {
         let _ = fs::remove_file(self.part(hash));
     }

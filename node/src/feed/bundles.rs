@@ -1,6 +1,7 @@
-//! Bundles at the node: the district's feed in a file ([`protocol::bundle`]), brought by a person or by another node. The file is written
-//! to the disk and verified to its end before anything changes. The latest one is kept and offered to the district's other nodes, who
-//! verify the centre's signatures themselves: no node takes another's word for the feed.
+//! Bundles at the node: the district's feed in a file ([`protocol::bundle`]), brought by a person or by another node.
+//! The file is written to disk and verified completely before anything changes. The latest bundle is kept and offered
+//! to the district's other nodes. They verify the centre's signatures themselves, so no node trusts another for the
+//! feed.
 
 mod exchange;
 mod intake;
@@ -28,7 +29,7 @@ use crate::{
     feed::{Catalogue, Feed, FeedError, Origin},
 };
 
-/// Imports bundles and keeps the latest. Clones are the same.
+/// Imports bundles and keeps the latest. Clones share their state.
 #[derive(Clone)]
 pub struct Bundles {
     shared: Arc<Shared>,
@@ -36,80 +37,80 @@ pub struct Bundles {
 
 struct Shared {
     deps: Deps,
-    /// The head of the file that is kept.
+    /// The head of the bundle that is kept, if there is one.
     kept: watch::Sender<Option<Head>>,
-    /// Held for a whole import: there is one file for what comes in.
+    /// Held for a whole import, because all imports use the same temporary file.
     importing: Arc<Mutex<()>>,
 }
 
-/// What importing works with.
+/// The dependencies of a bundle import.
 pub struct Deps {
     /// The node's data directory.
     pub data: PathBuf,
-    /// The cluster's keys and this node's place in it; none where it joined before clusters had keys.
+    /// The cluster's keys and this node's endorsement. `None` if the node joined before clusters had keys.
     pub credentials: Option<Credentials>,
     /// The node's private key, which decrypts the bundles addressed to it.
     pub signing_key: SigningKey,
-    /// Takes their documents and papers.
+    /// Receives a bundle's documents and papers.
     pub feed: Feed,
-    /// Learns from a bundle how late it is at least.
+    /// Receives a bundle's creation time as a lower bound on the current time.
     pub time: DistrictTime,
-    /// Says how much room there is.
+    /// Reports the free disk space.
     pub disk: Disk,
 }
 
-/// What came of an import.
+/// The result of an import.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Imported {
-    /// The name of its district or exam centre.
+    /// The name of the district or venue that the bundle is for.
     pub district: String,
     /// When the centre made the bundle.
     pub made: Instant,
-    /// What the bundle holds.
+    /// A summary of the bundle's contents.
     pub contents: Contents,
-    /// Whether the node had something newer, which it keeps.
+    /// Whether the node already had a newer feed, which it keeps.
     pub older: bool,
-    /// Documents that were added, changed or dropped.
+    /// The number of documents that were added, changed or dropped.
     pub documents_changed: usize,
-    /// Sealed papers that the node lacked.
+    /// The number of sealed papers that were new to the node.
     pub papers_added: usize,
 }
 
-/// Why a bundle was not imported. The feed is as it was.
+/// The reason why a bundle was not imported.
 #[derive(Debug, thiserror::Error)]
 pub enum ImportError {
-    /// The file itself.
+    /// The file is unreadable, damaged or not valid for this node.
     #[error(transparent)]
     File(#[from] BundleError),
-    /// It is that of other nodes.
+    /// The bundle is for another site.
     #[error(
         "this bundle is for {theirs}, and this exam server serves {own}; ask the board for the bundle of {own}"
     )]
     OtherSite {
-        /// The district or exam centre that it was made for.
+        /// The district or venue that the bundle was made for.
         theirs: String,
-        /// This node's.
+        /// The name of this node's site.
         own: String,
     },
-    /// The same, perhaps, at a node that does not know its site yet.
+    /// This node is not a recipient, and does not know its own site yet, so the bundle may be for another site.
     #[error(
         "this bundle is for {theirs}: only {nodes} can read it. This exam server serves another place, or it was made before this exam server joined; ask the board for a new bundle, and name this exam server"
     )]
     OtherNodes {
-        /// The district or exam centre that it was made for.
+        /// The district or venue that the bundle was made for.
         theirs: String,
-        /// The names of its recipients.
+        /// The names of the bundle's recipients.
         nodes: String,
     },
-    /// No signature can be checked.
+    /// This node lacks the cluster's keys, so it cannot verify a signature.
     #[error(
         "this exam server joined before the main server had keys to sign with, so it cannot check a bundle; ask the board to replace the exam server"
     )]
     NoCredentials,
-    /// A bundle cannot make it a member again.
+    /// This node was removed, and a bundle cannot make it a member again.
     #[error("this exam server was removed; join the machine with a new token, then ask for a new bundle")]
     Removed,
-    /// It would take the room that answers need.
+    /// The import would use disk space that is reserved for answers. The number is the shortfall in bytes.
     #[error(
         "the import needs {0} bytes more than the disk can spare; make room on it, and import the file again"
     )]
@@ -117,13 +118,14 @@ pub enum ImportError {
     /// The file cannot be stored.
     #[error("the bundle cannot be stored: {0}; check the disk's space and permissions")]
     Disk(#[from] io::Error),
-    /// Its documents or papers cannot be stored.
+    /// The bundle's documents or papers cannot be stored.
     #[error(transparent)]
     Feed(#[from] FeedError),
 }
 
 impl Bundles {
-    /// Finds the bundle that was kept. Blocks: call it at start, before candidates are served.
+    /// Loads the head of the kept bundle, if there is one. It blocks on the disk, so call it at start-up, before
+    /// candidates are served.
     pub fn open(deps: Deps) -> Self {
         let bundles = Self {
             shared: Arc::new(Shared {
@@ -132,7 +134,7 @@ impl Bundles {
                 importing: Arc::default(),
             }),
         };
-        // What a stop in the middle of an import left; usually nothing.
+        // Remove the leftover of an interrupted import, if there is one.
         let _ = std::fs::remove_file(bundles.incoming_path());
         if let Ok(reader) = bundles.read(&bundles.kept_path()) {
             bundles.shared.deps.time.not_before(reader.head().header.made);
@@ -141,7 +143,7 @@ impl Bundles {
         bundles
     }
 
-    /// Checks that the first bytes of a file are the head of a bundle for this node.
+    /// Checks that `beginning` starts with the head of a bundle for this node, and returns the head and the file's key.
     fn admit(&self, beginning: &[u8]) -> Result<(Head, FileKey), ImportError> {
         let (deps, credentials) = (&self.shared.deps, self.credentials()?);
         let head = Head::parse(beginning, &credentials.cluster)?;
@@ -153,7 +155,8 @@ impl Bundles {
         Ok((head, key))
     }
 
-    /// Deletes the kept bundle if newer documents have come since: it has what the feed is about to erase. Blocks on the disk.
+    /// Deletes the kept bundle if the feed has newer documents, because the bundle may contain data that the feed is
+    /// erasing. Blocks on the disk.
     pub fn discard_outdated(&self) -> io::Result<()> {
         let _turn = self
             .shared
@@ -175,7 +178,7 @@ impl Bundles {
         Ok(())
     }
 
-    /// The file is stored, and then what it holds.
+    /// Checks that the disk can spare twice the bundle's size: once for the file and once for its contents.
     fn check_room(&self, head: &Head) -> Result<(), ImportError> {
         let space = self.shared.deps.disk.space();
         let needed = head
@@ -193,7 +196,8 @@ impl Bundles {
         credentials.ok_or(ImportError::NoCredentials)
     }
 
-    /// The latest that it may be now: after a power cut, district time stands where it was until somebody confirms the clock.
+    /// Returns the latest plausible current time. After a power cut, district time lags until somebody confirms the
+    /// clock.
     fn now(&self) -> Instant {
         let time = &self.shared.deps.time;
         time.may_be().into_iter().fold(time.now(), Instant::max)
@@ -207,13 +211,14 @@ impl Bundles {
         self.directory().join("bundle.part")
     }
 
-    /// That of the feed, which only the node's user may read.
+    /// Returns the feed's directory, which only the node's user may read.
     fn directory(&self) -> PathBuf {
         self.shared.deps.data.join("feed")
     }
 }
 
-/// A head names its site only in words, and the sites of one district differ in nothing else there.
+/// Chooses the error for a bundle that this node cannot decrypt. It compares site names, because nothing else in a head
+/// distinguishes the sites of one district.
 fn refusal(error: BundleError, head: &Head, catalogue: &Catalogue) -> ImportError {
     let theirs = head.header.district_name.clone();
     match catalogue.site_name() {

@@ -1,4 +1,4 @@
-//! Whether this node is where the directory says, and whether the hall's name server knows it.
+//! Checks that this node is at the address that the directory lists, and that the hall's name server resolves its name.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -32,7 +32,7 @@ pub(super) async fn finding(diagnostics: &Diagnostics, own: &NodeEntry, settings
         );
         return Finding::warning(SUBJECT, message, move_command(diagnostics, url).await);
     }
-    // What the node answers itself has a finding of its own.
+    // If the node serves DNS itself, the `names` check covers the name.
     let Some(name) = link::web::name_in(url).filter(|_| !settings.names.answer) else {
         return good;
     };
@@ -63,7 +63,7 @@ async fn elsewhere(lost: IpAddr, diagnostics: &Diagnostics, own: &NodeEntry) -> 
             "{peer} has it now. Have the router give each exam server a fixed address. Give both their old ones again, or ask the doctor at {peer} too, and here:"
         ),
         Some(Occupant::Nobody | Occupant::Itself) => "Give it that address again, or:".to_owned(),
-        // The running node is of an earlier version, and has not looked.
+        // The running node is of an earlier version, which does not check who is at that address.
         None => "If its disk was copied from an exam server that still runs, see recover.md. Otherwise give it that address again, or:".to_owned(),
     };
     let message = format!("Others look for this exam server at {lost}, which is not its address. {advice}");
@@ -74,7 +74,7 @@ async fn elsewhere(lost: IpAddr, diagnostics: &Diagnostics, own: &NodeEntry) -> 
     )
 }
 
-/// The address in a URL, if it has one and that is not this machine's.
+/// Returns the IP address in `url`, if it has one and this machine does not own it.
 fn lost_address_in(url: &str) -> Option<IpAddr> {
     address_in(url).filter(|address| !machine::is_here(*address))
 }
@@ -82,7 +82,8 @@ fn lost_address_in(url: &str) -> Option<IpAddr> {
 async fn move_command(diagnostics: &Diagnostics, url: &str) -> String {
     let mut url = url.to_owned();
     if let Some(lost) = lost_address_in(&url) {
-        // Among several cards in unknown networks, only a person knows the hall's.
+        // With several network cards in unknown networks, only a person knows which is the hall's, so print a
+        // placeholder.
         let only = || match machine::addresses()[..] {
             [only] => link_host::as_host(only),
             _ => "ADDRESS".to_owned(),

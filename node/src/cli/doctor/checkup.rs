@@ -1,5 +1,5 @@
-//! The doctor's checks that the running node repeats by itself, so that the centre learns of their faults. They leave out what the centre
-//! sees anyway, what would load the line, and the timing of the disk.
+//! The doctor's checks that the running node repeats periodically, so that the centre learns of faults. They omit what
+//! the centre can see anyway, probes that would load the line, and the disk timing.
 
 use std::{path::PathBuf, time::Duration};
 
@@ -13,13 +13,14 @@ use crate::{
     service::Service,
 };
 
-/// With the 4 s that a closed port takes to show, the board learns of a fault within half a minute.
+/// The usual interval between checkups. Together with the 4 s that it takes to detect a closed port, the board learns
+/// of a fault within half a minute.
 const EVERY: Duration = Duration::from_secs(15);
 
-/// While something is wrong or unknown, somebody may be waiting for the result.
+/// The interval while something is wrong or unknown, when somebody may be waiting for the result.
 const AGAIN_SOON: Duration = Duration::from_secs(3);
 
-/// Runs without end.
+/// Repeats the checkup for ever, and passes the faults to `service`.
 pub(in crate::cli) async fn run(
     service: Service,
     deps: DiagnosticsDeps,
@@ -40,7 +41,8 @@ pub(in crate::cli) async fn run(
     }
 }
 
-/// The first sentence says what is wrong. The rest leads to a command, which only helps at the machine.
+/// Returns the first sentence of a fault, which says what is wrong. The rest introduces a command, which is useful only
+/// at the machine.
 fn fault_of(finding: &Finding) -> Option<String> {
     let first = finding.said.split(". ").next()?;
     (finding.verdict == Verdict::Fault).then(|| first.to_owned())

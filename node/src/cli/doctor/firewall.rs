@@ -1,4 +1,4 @@
-//! Whether the hall can open the exam page of a node that has no other node to try it.
+//! Checks whether the hall can open the exam page, for a node that has no peer to test it.
 
 use std::{net::SocketAddr, time::Duration};
 
@@ -8,11 +8,12 @@ use upkeep::{Finding, firewall, machine};
 
 use crate::{cli::link_host, disk_work::disk_work};
 
-/// How long this machine may take to accept its own connection.
+/// The timeout for this machine's connection to its own exam page.
 const CONNECT_MAX: Duration = Duration::from_secs(4);
 
-/// `None` where nothing speaks against it. Behind a port mapping nothing is tried, because the hall's way is not known.
-/// Only root can read the firewall's rules, and the service is not root. So the console's Readiness misses most closed ports of a lone node.
+/// Returns a fault if the exam page's port seems blocked, and `None` otherwise. Behind a port mapping nothing is
+/// tested, because the hall's route is unknown. Only root can read the firewall's rules and the service is not root, so
+/// the console's Readiness page misses most closed ports of a lone node.
 pub(super) async fn finding(own: &NodeEntry, listens: SocketAddr) -> Option<Finding> {
     let port = reqwest::Url::parse(&own.candidate_url)
         .ok()?

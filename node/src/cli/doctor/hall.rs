@@ -1,4 +1,5 @@
-//! What the doctor finds of the hall: whether its browsers find this node, trust it and can read it, and how the other node stands.
+//! The doctor's checks for the hall: whether its browsers can find this node, trust its certificate and display its
+//! fonts, and the state of the peers.
 
 use protocol::{
     feed::NodeEntry,
@@ -60,7 +61,7 @@ pub(super) fn findings(
     Ok(findings)
 }
 
-/// Whether the hall and the other nodes reach this one. The finding about its address comes first.
+/// Checks whether the hall and the peers can reach this node. The first finding is always the one about its address.
 pub(super) async fn reachability(
     diagnostics: &Diagnostics,
     status: &Report,
@@ -70,7 +71,7 @@ pub(super) async fn reachability(
         return Vec::new();
     };
     let mut findings = vec![address::finding(diagnostics, own, settings).await];
-    // The others look for this node where it is not: what they see says nothing.
+    // The peers dial an address that this node no longer has, so their observations are meaningless.
     if findings[0].verdict == Verdict::Fault {
         return findings;
     }

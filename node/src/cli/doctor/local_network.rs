@@ -1,5 +1,5 @@
-//! Local Network Access: Chromium lets a page from a public address call a private one only with a permission. The exam page of such a
-//! node then cannot go on at the other node.
+//! Checks for Local Network Access restrictions. Chromium lets a page from a public address call a private address only
+//! with permission, so the exam page of a node with a public address cannot fail over to a peer with a private one.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -9,7 +9,8 @@ use upkeep::{Finding, centre::look_up};
 
 use crate::dns::Settings;
 
-/// The same at each node of the district, because either can be given another address.
+/// Warns if one of `nodes` has a public address and another a private one. Every node of the district reports the same
+/// warning, because changing either address fixes it.
 pub(super) async fn finding(names: &Settings, nodes: &[&NodeEntry]) -> Option<Finding> {
     let addresses = join_all(nodes.iter().map(|node| addresses_in_the_hall(names, node))).await;
     let all: Vec<(&NodeEntry, IpAddr)> = (nodes.iter().zip(addresses))
@@ -33,7 +34,7 @@ pub(super) async fn finding(names: &Settings, nodes: &[&NodeEntry]) -> Option<Fi
     })
 }
 
-/// Where the node's URL leads a browser.
+/// Returns the addresses to which the node's URL resolves for a browser in the hall.
 async fn addresses_in_the_hall(names: &Settings, node: &NodeEntry) -> Vec<IpAddr> {
     let Some(name) = link::web::name_in(&node.candidate_url) else {
         return Vec::from_iter(crate::identity::web_certificate::address_in(&node.candidate_url));
@@ -41,7 +42,7 @@ async fn addresses_in_the_hall(names: &Settings, node: &NodeEntry) -> Vec<IpAddr
     let mut found = Vec::new();
     if !names.answer {
         found = look_up(&format!("{name}:443")).await;
-        // Debian leads a machine's own name to its loopback.
+        // Debian resolves a machine's own name to a loopback address, which the hall would not get.
         found.retain(|address| !address.ip().is_loopback());
     }
     if found.is_empty() {
@@ -50,7 +51,8 @@ async fn addresses_in_the_hall(names: &Settings, node: &NodeEntry) -> Vec<IpAddr
     found.iter().map(SocketAddr::ip).collect()
 }
 
-/// As in Chromium's `ip_address_space_util.cc`, without the ranges that no network uses.
+/// Returns whether Chromium treats `address` as local. Follows its `ip_address_space_util.cc`, without the ranges that
+/// no real network uses.
 fn is_local(address: IpAddr) -> bool {
     match address.to_canonical() {
         IpAddr::V4(address) => {
@@ -67,7 +69,8 @@ mod tests {
 
     use super::*;
 
-    /// For two nodes, each with its URL's host and its link address. They answer their own names, so nothing is asked of any network.
+    /// Returns the warning for two nodes, each given as its URL's host and its link address. `names.answer` is set, so
+    /// no DNS lookup is made.
     async fn said(hosts: [(&str, &str); 2]) -> Option<String> {
         let nodes: Vec<_> = (1..)
             .zip(hosts)

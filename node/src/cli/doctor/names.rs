@@ -1,4 +1,5 @@
-//! With `names.answer`: asks for the nodes' names as a computer in the hall does, and checks the reply.
+//! Checks the node's DNS server when `names.answer` is set: queries the nodes' names as a computer in the hall would,
+//! and validates the replies.
 
 use std::{
     net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
@@ -14,7 +15,8 @@ use crate::dns::{Settings, View};
 
 const SUBJECT: &str = "names";
 
-/// Longer than the node takes to try the port again, so that one that has just started is not blamed.
+/// The number of queries for each name. Together they outlast the node's interval for retrying its bind, so that a node
+/// that has just started is not reported.
 const TRIES: usize = 4;
 const TRY_EVERY: Duration = Duration::from_secs(1);
 
@@ -41,7 +43,8 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
     for (name, address) in &view.names {
         if let Err(fault) = check(view.address, name, *address).await {
             let (holder, remedy) = machine::port_holder("UDP", view.address);
-            // The node itself has the port, or nobody has: it runs with other settings than the file has now.
+            // If the port is free or the node itself has it, the node is running with other settings than the file now
+            // contains.
             let is_free = UdpSocket::bind(view.address).await.is_ok();
             let (holder, remedy) = if is_free || holder.contains(Package::NODE.name) {
                 (
@@ -84,7 +87,7 @@ pub(super) async fn finding(settings: &Settings, own: &NodeEntry, peers: &[&Node
     Finding::good(SUBJECT, format!("{answers}. {rest}"))
 }
 
-/// The error says what is wrong with the last reply.
+/// Checks that `server` resolves `name` to `expected`, with retries. The error describes the last reply.
 async fn check(server: SocketAddr, name: &str, expected: IpAddr) -> Result<(), String> {
     let mut fault = "nothing replies".to_owned();
     let mut tries = tokio::time::interval(TRY_EVERY);
@@ -104,7 +107,8 @@ async fn check(server: SocketAddr, name: &str, expected: IpAddr) -> Result<(), S
     Err(fault)
 }
 
-/// The addresses of the family of `like` that a server gives; `None` without a reply that can be read.
+/// Queries `server` for the addresses of `name` in the address family of `like`. Returns `None` if there is no valid
+/// reply.
 async fn ask(server: SocketAddr, name: &str, like: IpAddr) -> Option<Vec<IpAddr>> {
     let kind = if like.is_ipv4() { TYPE::A } else { TYPE::AAAA };
     let mut query = Packet::new_query(rand::random());
@@ -133,7 +137,7 @@ mod tests {
 
     use super::*;
 
-    /// What the doctor makes of a program on the port that gives every name these addresses.
+    /// Returns the check's result against a mock server that resolves every name to `addresses`.
     async fn checked(addresses: &[Ipv4Addr]) -> Result<(), String> {
         let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
         let other_program = async {

@@ -1,5 +1,5 @@
-//! What the doctor says at a node that the centre has removed. Such a node delivers nothing any more, so its disk may have the only copy of
-//! some answers. That comes before any advice to set the machine up again.
+//! The doctor's findings for a node that the centre has removed. Such a node no longer delivers anything, so its disk
+//! may have the only copy of some answers. That warning comes before any advice to set the machine up again.
 
 use std::collections::BTreeMap;
 
@@ -20,11 +20,12 @@ const SET_UP_AGAIN: &str = "sudo systemctl stop pariksha-node && sudo mv /var/li
 struct Held {
     name: String,
     head: Sequence,
-    /// How far the centre had it when it last said so.
+    /// The last sequence that the centre has confirmed for this log.
     delivered: Sequence,
 }
 
-/// `status` is `None` while the node does not run.
+/// Returns a finding about undelivered answers, and one about the removal. `status` is `None` if the node is not
+/// running.
 pub(super) fn findings(data: &DataDirectory, own: NodeId, status: Option<&Report>) -> [Finding; 2] {
     let answers = answers(own, held(data, status).as_deref());
     let when = if answers.remedy.is_some() {
@@ -36,7 +37,7 @@ pub(super) fn findings(data: &DataDirectory, own: NodeId, status: Option<&Report
     [answers, Finding::fault("exams", message, SET_UP_AGAIN)]
 }
 
-/// `None` where a log cannot be read.
+/// Lists the logs on this disk with their progress. Returns `None` if a log cannot be read.
 fn held(data: &DataDirectory, status: Option<&Report>) -> Option<Vec<Held>> {
     let noted = std::fs::read(data.delivered()).unwrap_or_default();
     let noted: BTreeMap<String, Sequence> = serde_json::from_slice(&noted).unwrap_or_default();
@@ -67,7 +68,7 @@ fn answers(own: NodeId, held: Option<&[Held]>) -> Finding {
         );
         return Finding::fault(SUBJECT, message, EXPORT);
     };
-    // An earlier log of its own may lie here twice.
+    // One of this node's earlier logs may be stored here twice, so count each log once.
     let mut behind = BTreeMap::<&str, u64>::new();
     for log in held.iter().filter(|log| log.head > log.delivered) {
         let records = behind.entry(&log.name).or_default();

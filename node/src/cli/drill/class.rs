@@ -1,4 +1,5 @@
-//! The simulated candidates of a drill. They use the candidates' API over HTTPS, as the page does, and remember what they were told.
+//! The simulated candidates of a drill. They use the candidates' HTTPS API as the exam page does, and remember which
+//! answers were acknowledged.
 
 use std::time::Duration;
 
@@ -18,16 +19,16 @@ use crate::{
     peers::requests::page_address,
 };
 
-/// How often a call is tried, at one node after the other.
+/// The maximum number of tries for a request, which rotate through the nodes.
 const TRIES: usize = 6;
 
 /// How long a node may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
-/// How long the centre may take to have everything.
+/// The timeout for the centre to receive all answers.
 const DELIVERED_WITHIN: Duration = Duration::from_secs(90);
 
-/// Items that each candidate answers in one step; there are three.
+/// The number of items that each candidate answers in one step. Three steps of a drill give answers.
 const AT_ONCE: u16 = ITEMS / 3;
 
 pub(super) struct Class {
@@ -38,9 +39,9 @@ pub(super) struct Class {
 }
 
 impl Class {
-    /// Half of them begin at each of two nodes.
+    /// Creates the candidates, and spreads them evenly over `nodes`.
     pub(super) fn of(drill: &Drill, nodes: &[NodeEntry]) -> Result<Self> {
-        // Names and certificates are the doctor's matter, and nothing of a drill is secret.
+        // Skip certificate validation: `doctor` checks names and certificates, and a drill has no secrets.
         let http = reqwest::Client::builder()
             .no_proxy()
             .tls_danger_accept_invalid_certs(true);
@@ -64,7 +65,8 @@ impl Class {
         })
     }
 
-    /// Each at their own node: one that cannot be reached must show.
+    /// Signs each candidate in and starts the exam. There is no failover here, so that an unreachable node fails the
+    /// step.
     pub(super) fn begin(&mut self) -> Result<String> {
         let sitting = self.sitting;
         let begin = async |client: &mut Client| {
@@ -80,7 +82,7 @@ impl Class {
         Ok(format!("{} candidates", begun.len()))
     }
 
-    /// Says how many answers were confirmed, and how many of them by two nodes.
+    /// Answers the next items. Returns how many answers were acknowledged, and how many of those are on two nodes.
     pub(super) fn answer_some(&mut self) -> Result<(usize, usize)> {
         let first = self.answered + 1;
         self.answered += AT_ONCE;
@@ -105,7 +107,7 @@ impl Class {
         Ok((copied.len() * usize::from(AT_ONCE), copied.into_iter().sum()))
     }
 
-    /// How many of the confirmed answers the centre lacks, as their nodes say.
+    /// Returns how many acknowledged answers the centre lacks, according to the candidates' nodes.
     pub(super) fn undelivered(&self) -> Result<usize> {
         let attempts = self
             .runtime
@@ -120,7 +122,7 @@ impl Class {
 
     pub(super) fn await_delivery(&self) -> Result<String> {
         let is_all_there = within(DELIVERED_WITHIN, || {
-            // A node allows each candidate only so many looks.
+            // Nodes rate-limit each candidate's status requests.
             std::thread::sleep(Duration::from_secs(1));
             self.undelivered().is_ok_and(|lacking| lacking == 0)
         });
@@ -132,7 +134,8 @@ impl Class {
         Ok(format!("it has all {}", self.confirmed()))
     }
 
-    /// A node gives a receipt only for exactly the answers that the candidate was told are saved.
+    /// Submits every attempt. This also shows that nothing was lost, because a node issues a receipt only if it has
+    /// exactly the acknowledged answers.
     pub(super) fn hand_in(&mut self) -> Result<String> {
         let hand_in = async |client: &mut Client| client.submit(&submission_id(&mut rand::rng())).await;
         let receipts = self

@@ -1,7 +1,8 @@
-//! `log export`: asks the running node; when none answers, reads the logs of the stopped one by copies.
+//! `log export`: fetches the logs from the running node. If no node is listening, it reads temporary copies of the logs
+//! on disk.
 //!
-//! The centre takes a file with two or more sections for all that its node had. So a whole export of a single log gets a second, empty
-//! section, and one with `--log` never does.
+//! The centre treats a file with two or more sections as everything that its node had. So a full export of a single log
+//! gets a second, empty section, and an export with `--log` never does.
 
 use std::{
     fs::{File, OpenOptions},
@@ -33,13 +34,13 @@ use super::{
 };
 use crate::{admin::ExportableLog, app::config::NodeSettings, storage::export::ExportSigner};
 
-/// How long the operator port may take to answer at all.
+/// The timeout for connecting to the operator port.
 const CONNECT_MAX: Duration = Duration::from_secs(2);
 
-/// How long the node may send nothing; the export as a whole may take any time.
+/// The idle timeout while the node sends. The export as a whole has no time limit.
 const SILENCE_MAX: Duration = Duration::from_mins(2);
 
-/// What is in the file.
+/// A summary of the exported file.
 #[derive(Debug, Serialize)]
 struct ExportSummary {
     out: PathBuf,
@@ -64,7 +65,8 @@ pub(super) fn run(flags: &Export) -> Result<(), Failure> {
     let part = part_of(&flags.out);
     let mut file = create(&flags.out, &part)?;
     let made = make(flags, address, &mut file).and_then(|()| Ok(file.sync_all()?));
-    // What is not whole does not stay: a stick has to be trusted by its file's name.
+    // Give the file its final name only after it has been verified, and delete it otherwise. People rely on the name of
+    // a file on a USB drive.
     let checked = match made {
         Ok(()) => whole(&part).map_err(Failure::from),
         Err(failure) => Err(failure),
@@ -103,7 +105,7 @@ fn make(flags: &Export, address: SocketAddr, file: &mut File) -> Result<(), Fail
         .connect_timeout(CONNECT_MAX)
         .read_timeout(SILENCE_MAX)
         .build()?;
-    // The timer of the request needs the runtime from the start.
+    // Create the request inside `block_on`, because its timer needs the runtime from the start.
     let listed = runtime.block_on(async { http.get(format!("http://{address}/exports")).send().await });
     match listed {
         Ok(answer) => Ok(runtime.block_on(from_running(flags, &http, address, answer, file))?),
@@ -175,7 +177,8 @@ fn from_stopped(flags: &Export, file: &mut File) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Exports one log of a stopped node, and returns where it ends. `None` when it is empty, or not the one that is wanted.
+/// Exports one log of a stopped node, and returns its id and last sequence. Returns `None` if it has no frames that
+/// `flags` select.
 fn stopped_log(
     flags: &Export,
     maker: &ExportSigner,
@@ -238,7 +241,7 @@ fn write(
     Ok(file.write_all(&writer.frame(frame)?)?)
 }
 
-/// Reads back what was written: it is whole, or it is not given its name.
+/// Reads the written file back to verify that it is complete, and returns a summary of each log in it.
 fn whole(path: &Path) -> anyhow::Result<Vec<ExportedLog>> {
     let (mut file, _) = Exported::open(path)?;
     let mut logs = Vec::new();

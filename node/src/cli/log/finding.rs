@@ -1,4 +1,4 @@
-//! What was found of one log at one place, and what of it an auditor's proof needs.
+//! The result of verifying one log at one path, and the evidence that an auditor's proof needs.
 
 use protocol::{
     cluster::SignedEndorsement,
@@ -8,49 +8,48 @@ use protocol::{
 };
 use serde::Serialize;
 
-/// What was found of one log.
+/// The result of verifying one log.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Finding {
-    /// Where it lies.
+    /// The path at which the log was found.
     pub place: String,
-    /// Its name, if that much can be read.
+    /// The log's id, if it could be read.
     pub log: Option<String>,
-    /// Whether all of it is there, unaltered, in order, and nothing that was checked speaks against it.
+    /// Whether the log is complete, unaltered and in order, and passed every check that was made.
     pub sound: bool,
     /// How many frames were verified.
     pub frames: u64,
-    /// The sequence that it begins with.
+    /// The first sequence in this copy of the log.
     pub from: u64,
     /// The last sequence that was verified.
     pub sequence: u64,
-    /// The hash of the frame that ends there.
+    /// The hash of the frame that ends at `sequence`.
     pub hash: Option<String>,
     /// The first sequence that is altered, missing or reordered.
     pub first_wrong: Option<u64>,
-    /// What is wrong.
+    /// A description of what is wrong, if anything.
     pub problem: Option<String>,
-    /// Whose signature covers all of it; `None` when that was not checked or nobody's does.
+    /// Whose signature covers the whole log. `None` if signatures were not checked, or if none covers it.
     pub signed_by: Option<String>,
-    /// What proves it.
     #[serde(skip)]
     pub traces: Traces,
 }
 
-/// What of a log is compared with what others signed.
+/// The details of a log that are compared with signed statements about it.
 #[derive(Debug, Default)]
 pub(super) struct Traces {
-    /// Which log it is.
     pub log: Option<LogId>,
-    /// What its first frame follows, where that can be read.
+    /// The watermark that precedes the first frame, if it can be read.
     pub before: Option<Watermark>,
-    /// The ends of the frames that hold a listed end of the log, with their hashes where they can be read.
+    /// For each frame that contains a signed end from the list of logs: its last sequence, and its hash if that can be
+    /// read.
     pub passed: Vec<(Sequence, Option<Hash>)>,
-    /// The node that signed the file; nobody signs bare frames.
+    /// The endorsement of the node that signed the file. `None` for bare frames, which are unsigned.
     pub maker: Option<SignedEndorsement>,
 }
 
 impl Finding {
-    /// Nothing read yet of a log that begins after `before`.
+    /// Starts the finding for a log whose first frame follows the sequence `before`.
     pub(super) fn begun(place: String, log: LogId, before: Sequence) -> Self {
         Self {
             place,
@@ -65,7 +64,7 @@ impl Finding {
         }
     }
 
-    /// The next frame follows; `listed` are the sequences at which the log's ends were signed.
+    /// Counts the next frame, which ends at `last`. `listed` are the sequences of the log's signed ends.
     pub(super) fn frame(&mut self, last: Sequence, hash: Option<Hash>, listed: &[Sequence]) {
         let held = self.sequence + 1..=last.0;
         if listed.iter().any(|end| held.contains(&end.0)) {
@@ -75,7 +74,7 @@ impl Finding {
         self.sequence = last.0;
     }
 
-    /// All of it was read and is in order.
+    /// Marks the log as read completely and sound. `hash` is the hash of its last frame.
     pub(super) fn ended(mut self, hash: Hash) -> Self {
         if let Some((last, seen)) = self.traces.passed.last_mut()
             && last.0 == self.sequence
@@ -87,7 +86,7 @@ impl Finding {
         self
     }
 
-    /// It goes on wrongly after what was read of it.
+    /// Records that the log is broken after the last frame that was read.
     pub(super) fn broken(self, problem: &impl ToString) -> Self {
         Self {
             first_wrong: self.log.is_some().then_some(self.sequence + 1),
@@ -96,12 +95,13 @@ impl Finding {
         }
     }
 
-    /// Nothing was written in it yet. What was cut off is found missing by the list of logs.
+    /// Returns whether the log has no frames and no problem. If its frames were cut off, only the list of logs reveals
+    /// that.
     pub(super) fn is_empty(&self) -> bool {
         self.frames == 0 && self.problem.is_none()
     }
 
-    /// How far it goes, where that is known in full.
+    /// Returns the watermark at the log's end, or `None` if its hash is unknown.
     pub(super) fn end(&self) -> Option<Watermark> {
         Some(Watermark {
             sequence: Sequence(self.sequence),
@@ -109,7 +109,7 @@ impl Finding {
         })
     }
 
-    /// For a person.
+    /// Formats the finding as one sentence for the terminal.
     pub(super) fn sentence(&self) -> String {
         let log = self.log.as_deref().unwrap_or(&self.place);
         match (&self.problem, self.first_wrong) {

@@ -1,4 +1,4 @@
-//! Where logs lie, where their copies go, and the bar that shows that work goes on.
+//! Finds log directories, names the scratch directories for their copies, and shows a progress bar.
 
 use std::{
     fs, io,
@@ -10,11 +10,11 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::log::on_disk::REMOVING;
 
-/// Work that takes longer shows that it goes on.
+/// How long an operation runs before the progress bar appears.
 const QUIET: Duration = Duration::from_secs(2);
 
-/// The logs of a node's data directory, or the one that the directory is. Quarantined ones are not among them: they are
-/// known to be in doubt. Nor are those whose removal was cut short.
+/// Returns the log directories in a node's data directory, or `path` itself if it is a log. It skips quarantined logs,
+/// which are known to be in doubt, and logs whose removal was interrupted.
 pub(super) fn logs_in(path: &Path) -> io::Result<Vec<PathBuf>> {
     if is_log(path) {
         return Ok(vec![path.to_owned()]);
@@ -42,12 +42,12 @@ pub(super) fn logs_in(path: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(logs)
 }
 
-/// A directory with a head or a database: either may be what is missing.
+/// Returns whether `path` has a head file or a database. Either is enough, because the other may be what is missing.
 fn is_log(path: &Path) -> bool {
     path.join("head").is_file() || path.join("sled").is_dir()
 }
 
-/// A directory for one copy, which does not exist yet.
+/// Returns a new random path for the scratch copy of a log, below `given` or the system's temporary directory.
 pub(super) fn scratch(given: Option<&Path>) -> PathBuf {
     let parent = given.map_or_else(std::env::temp_dir, Path::to_owned);
     parent.join(format!("pariksha-log-{:016x}", rand::random::<u64>()))

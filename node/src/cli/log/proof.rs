@@ -1,8 +1,8 @@
-//! Whether what was read is what the cluster's nodes wrote, and all of it: by the cluster's public key and its signed list
-//! of logs. Nothing here trusts a key or a number that stands in the files themselves.
+//! Verifies that the logs that were read are genuine and complete, using the cluster's public key and its signed list
+//! of logs. No key or number in the files themselves is trusted.
 //!
-//! An exported file is genuine by the signature of its node, which the cluster endorsed. Nobody signs bare frames; they are
-//! chained, so the signed hash of a frame proves all before it.
+//! An exported file is genuine if it is signed by a node that the cluster endorsed. Bare frames are unsigned, but they
+//! form a hash chain, so the signed hash of one frame proves all frames before it.
 
 use std::cmp::Reverse;
 
@@ -16,30 +16,29 @@ use serde::Serialize;
 
 use super::finding::Finding;
 
-/// What an auditor brings.
+/// The trusted inputs that an auditor supplies.
 pub(super) struct Proof {
-    /// The cluster's public key.
     pub cluster: ClusterKeys,
-    /// The logs that there must be.
+    /// The signed list of the logs that must exist.
     pub list: Option<LogList>,
 }
 
-/// A part of a listed log that is in nothing that was verified.
+/// A range of a listed log that none of the verified inputs contains.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Missing {
     /// The id of the log that has the gap.
     pub log: String,
     /// The first sequence that is missing.
     pub from: u64,
-    /// The last one that there must be.
+    /// The last sequence that is missing.
     pub to: u64,
-    /// How far the centre itself has the log.
+    /// The last sequence of this log that the centre has.
     pub held_at_centre: u64,
 }
 
 impl Proof {
-    /// Says of each sound finding whose signature covers it, or why nobody's does. A log in which nothing was written yet
-    /// proves nothing and needs no proof.
+    /// Sets `signed_by` on each sound finding, or marks it as unsound if no signature covers it. Empty logs are
+    /// skipped, because they need no proof.
     pub(super) fn judge(&self, findings: &mut [Finding]) {
         let listed = self.list.iter().flat_map(|list| &list.logs);
         let marks = listed.flat_map(|listed| listed.marks().map(|mark| (listed.log, mark)));
@@ -48,7 +47,7 @@ impl Proof {
             .iter_mut()
             .filter(|finding| finding.sound && !finding.is_empty())
             .collect();
-        // From the ends of logs to their beginnings: a frame proves the one before it, in whichever file that lies.
+        // Work backwards from the end of each log: a frame proves the one before it, even if that is in another file.
         sound.sort_by_key(|finding| Reverse(finding.sequence));
         for finding in sound {
             match self.signer(finding, &proved) {
@@ -64,7 +63,7 @@ impl Proof {
         }
     }
 
-    /// What the list names and no genuine finding has, each stretch by itself.
+    /// Returns each range that the list of logs requires and no genuine finding covers.
     pub(super) fn missing(&self, findings: &[Finding]) -> Vec<Missing> {
         let listed = self.list.iter().flat_map(|list| &list.logs);
         let missing = listed.flat_map(|listed| {
@@ -147,7 +146,7 @@ impl Proof {
     }
 }
 
-/// Who signed a file; only a node of the log's own district may.
+/// Returns the name of the node that signed a file. Fails if that node is not of the log's own district.
 fn name_of(maker: &SignedEndorsement, listed: Option<&ListedLog>) -> Result<String, String> {
     let maker = &maker.endorsement;
     if listed.is_some_and(|listed| listed.district != maker.district) {
@@ -159,7 +158,7 @@ fn name_of(maker: &SignedEndorsement, listed: Option<&ListedLog>) -> Result<Stri
     Ok(format!("node {}", maker.node))
 }
 
-/// What was signed of the log's ends must stand in it.
+/// Checks that the log contains each signed end from the list that falls within its range.
 fn contradiction(finding: &Finding, listed: &ListedLog) -> Result<(), String> {
     for mark in listed.marks() {
         let mut passed = finding.traces.passed.iter();

@@ -1,4 +1,5 @@
-//! Reading logs wherever they lie: directories by a copy, files of `log export`, files of `parikshactl log frames`.
+//! Reads logs for verification from any source: log directories (through a scratch copy), files from `log export`, and
+//! files from `parikshactl log frames`.
 
 use std::{
     fs::File,
@@ -25,10 +26,10 @@ use super::{
     place::{Progress, logs_in, scratch},
 };
 
-/// Where a bare frame's magic stands in a file of frames: behind its length.
+/// The offset and bytes of the first frame's magic in a file of bare frames. It follows the 4-byte length prefix.
 const FRAMES_MAGIC: (usize, &[u8]) = (4, b"PKF");
 
-/// The sequences at which the ends of logs were signed.
+/// Looks up the sequences of a log's signed ends in the list of logs, if there is a list.
 pub(super) struct Ends<'a>(pub Option<&'a LogList>);
 
 impl Ends<'_> {
@@ -40,7 +41,7 @@ impl Ends<'_> {
     }
 }
 
-/// What a path holds.
+/// Verifies every log at `path`, and returns a finding for each.
 pub(super) fn read(path: &Path, scratch_in: Option<&Path>, ends: &Ends<'_>) -> anyhow::Result<Vec<Finding>> {
     if !path.is_file() {
         let found = logs_in(path).with_context(|| path.display().to_string())?;
@@ -91,7 +92,7 @@ fn directory(dir: &Path, scratch_in: Option<&Path>, ends: &Ends<'_>) -> anyhow::
     })
 }
 
-/// What begins with this frame.
+/// Starts the finding for a log whose first frame is `first`.
 fn begun(place: &str, first: &Frame) -> Finding {
     let before = Watermark {
         sequence: Sequence(first.first().0 - 1),
@@ -144,7 +145,7 @@ fn exported(path: &Path, ends: &Ends<'_>) -> anyhow::Result<Vec<Finding>> {
     Ok(findings)
 }
 
-/// Whether a file is one of `parikshactl log frames`.
+/// Returns whether `path` is a file of bare frames, as `parikshactl log frames` writes it.
 fn holds_frames(path: &Path) -> bool {
     let (at, magic) = FRAMES_MAGIC;
     let mut start = Vec::new();
@@ -191,7 +192,7 @@ fn frames(path: &Path, ends: &Ends<'_>) -> anyhow::Result<Vec<Finding>> {
     }])
 }
 
-/// The next frame of the file; the inner error says what is wrong with it.
+/// Reads the next length-prefixed frame, or `None` at the end of the file. The inner error describes a damaged frame.
 fn next_frame(file: &mut impl Read) -> io::Result<Result<Option<Frame>, String>> {
     let mut length = Vec::new();
     file.by_ref().take(4).read_to_end(&mut length)?;
@@ -220,7 +221,7 @@ fn next_frame(file: &mut impl Read) -> io::Result<Result<Option<Frame>, String>>
         .map_err(|error| error.to_string()))
 }
 
-/// What is wrong with a frame's place in the file.
+/// Returns a description of the problem if `frame` does not continue the log at the watermark `at`.
 fn misplaced(read: &Finding, at: Watermark, frame: &Frame) -> Option<String> {
     if read.traces.log != Some(frame.log()) {
         return Some(format!("a frame of log {} stands here", frame.log()));

@@ -1,4 +1,5 @@
-//! `log verify`: is what lies here whole, and, with the cluster's public key and list of logs, genuine and complete.
+//! `log verify`: checks that logs are intact and, given the cluster's public key and list of logs, that they are
+//! genuine and complete.
 
 use std::{collections::BTreeSet, path::Path};
 
@@ -17,14 +18,14 @@ use super::{
 
 #[derive(Debug, Serialize)]
 struct Findings {
-    /// Nothing that was checked is wrong or missing.
+    /// Whether every check passed and nothing is missing.
     sound: bool,
-    /// Whether signatures were checked: only with the cluster's public key.
+    /// Whether signatures were checked, which needs the cluster's public key.
     signatures_checked: bool,
-    /// Whether missing logs were looked for: only with the list of logs.
+    /// Whether missing logs were looked for, which needs the list of logs.
     list_checked: bool,
     logs: Vec<Finding>,
-    /// What the list names and is not here.
+    /// The ranges that the list of logs requires and the inputs lack.
     missing: Vec<Missing>,
 }
 
@@ -52,7 +53,8 @@ pub(super) fn run(flags: &Verify) -> Result<(), Failure> {
     })
 }
 
-/// What the auditor brought. A list that the cluster did not sign is evidence as well.
+/// Loads the cluster's key and the list of logs from `flags`. A list that the cluster did not sign counts as evidence
+/// of tampering, and fails with [`NOT_SOUND`].
 fn proof(flags: &Verify) -> Result<Option<Proof>, Failure> {
     let Some(cluster) = flags.cluster_key else {
         return Ok(None);
@@ -130,7 +132,7 @@ fn held_against(list: &LogList, missing: &[Missing]) -> anyhow::Result<String> {
     ))
 }
 
-/// Reads the cluster's public key, or a file that holds it.
+/// Parses `text` as the cluster's public key, or else as the path of a file that contains the key.
 pub(super) fn cluster_key(text: &str) -> Result<ClusterKeys, String> {
     if let Ok(key) = text.parse() {
         return Ok(key);

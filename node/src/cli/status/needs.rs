@@ -1,4 +1,4 @@
-//! The candidates with needs, as `status` names them for the invigilator.
+//! Formats the list of candidates with needs, which `status` shows to the invigilator.
 
 use std::net::SocketAddr;
 
@@ -8,10 +8,10 @@ use reqwest::StatusCode;
 
 use crate::service::{Presence, WithNeeds};
 
-/// Lines below the node's table, which must stay on the screen.
+/// The maximum number of candidates listed below the status table, so that the table stays on the screen.
 const NAMED_MAX: usize = 15;
 
-/// The node tells them only to its own user and to root.
+/// Fetches the candidates with needs. The node returns them only to its own user and to root.
 pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
     let client = crate::cli::operator_port::client()
         .timeout(crate::cli::operator_port::STATUS_MAX)
@@ -24,7 +24,7 @@ pub(super) async fn ask(address: SocketAddr) -> anyhow::Result<Vec<WithNeeds>> {
     }
 }
 
-/// Those who sit now or soon, and how many others there are.
+/// Lists the candidates with needs who sit now or soon, and counts the others.
 pub(super) fn briefly(all: &[WithNeeds]) -> String {
     let near = all.iter().filter(|one| one.presence.is_some());
     format_list(all.len(), near.take(NAMED_MAX))

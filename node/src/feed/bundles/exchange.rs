@@ -1,5 +1,6 @@
-//! Passes the kept bundle on to the district's other nodes, and takes theirs. The node that has a bundle dials: the other one may have no
-//! directory yet, and so know nobody. It goes on offering until each has answered, also after a restart.
+//! Forwards the kept bundle to the district's other nodes, and accepts theirs. The node that has a bundle dials,
+//! because the other may have no directory yet and so know no peers. It keeps offering until each peer has the bundle,
+//! also after a restart.
 
 use std::{collections::BTreeSet, io, path::Path, sync::Arc, time::Duration};
 
@@ -24,25 +25,27 @@ use tokio::{
 use super::{Bundles, ImportError, origin};
 use crate::{disk_work::disk_work, feed::Age, uplink::dial};
 
-/// How long a node on the same LAN may take to be reached.
+/// The timeout for dialling a node on the same LAN.
 const DIAL_MAX: Duration = Duration::from_secs(3);
 
-/// A transfer ends when the link has moved nothing for so long. The other node verifies the file before it answers.
+/// The idle timeout of a transfer. It allows for the receiver verifying the file before it replies.
 pub(super) const SILENCE_MAX: Duration = Duration::from_secs(30);
 
-/// When a node that did not answer is tried again.
+/// The delay before retrying a node that did not answer.
 const RETRY_UNREACHED: Duration = Duration::from_secs(2);
 
-/// When one that refused is: somebody must upgrade it, or make room, first.
+/// The delay before retrying a node that refused. It is long because somebody must first upgrade that node or free disk
+/// space.
 const RETRY_REFUSED: Duration = Duration::from_mins(1);
 
-/// Bytes of the file in one message.
+/// The maximum number of the file's bytes in one message.
 const CHUNK_BYTES: usize = 64 * 1024;
 
-/// Offers that are answered at once. Further ones are dropped, and come again.
+/// The maximum number of incoming offers that are handled concurrently. Further offers are dropped, and their senders
+/// retry.
 const OFFERS_MAX: usize = 4;
 
-/// This node's part in passing bundles on. Clones are the same.
+/// The handle for exchanging bundles with peers. Clones share their state.
 #[derive(Clone)]
 pub struct Exchange {
     bundles: Bundles,
@@ -50,37 +53,35 @@ pub struct Exchange {
     endpoint: Endpoint,
     tasks: Tasks,
     offers: Arc<Semaphore>,
-    /// Somebody waits for a round.
+    /// Notified when a caller wants a round of offers now.
     asked: Arc<Notify>,
     last_round: watch::Sender<Option<Round>>,
 }
 
-/// One offer to each other node.
+/// The results of offering the bundle once to each peer.
 #[derive(Debug)]
 struct Round {
     begun: Instant,
     peers: Vec<PeerDelivery>,
 }
 
-/// How far the bundle is at one other node.
+/// The state of the bundle's delivery to one peer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerDelivery {
-    /// The node's name.
     pub name: String,
-    /// What it said.
     #[serde(flatten)]
     pub delivery: Delivery,
 }
 
-/// What came of an offer.
+/// The outcome of an offer.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", content = "why", rename_all = "lowercase")]
 pub enum Delivery {
-    /// It has the bundle, or something newer.
+    /// The peer has the bundle, or something newer.
     Held,
-    /// No answer has come so far.
+    /// The peer has not answered yet.
     Pending,
-    /// It cannot take it, for this reason.
+    /// The peer refused the bundle, for this reason.
     Refused(String),
 }
 
@@ -100,12 +101,12 @@ impl Exchange {
         exchange
     }
 
-    /// What is passed on.
     pub fn bundles(&self) -> &Bundles {
         &self.bundles
     }
 
-    /// Has the kept bundle offered now, and waits no longer than `limit` for the other nodes' answers.
+    /// Triggers a round of offers, and waits up to `limit` for its results. After a timeout, every peer is reported as
+    /// pending.
     pub async fn deliveries(&self, limit: Duration) -> Vec<PeerDelivery> {
         let (asked, mut rounds) = (Instant::now(), self.last_round.subscribe());
         self.asked.notify_one();
@@ -120,7 +121,7 @@ impl Exchange {
         self.peers().into_iter().map(pending).collect()
     }
 
-    /// Answers another node's offer, in a task of its own.
+    /// Handles a peer's offer in a new task, or drops it if too many are in progress.
     pub fn answer(&self, from: NodeId, head: Bytes, mut stream: FramedStream) {
         let Ok(place) = Arc::clone(&self.offers).try_acquire_owned() else {
             return;
@@ -166,10 +167,10 @@ impl Exchange {
         }
     }
 
-    /// `served` are the nodes that have said that they hold this bundle.
+    /// Offers the bundle to each recipient that is not in `served`, and adds those that now have it to `served`.
     async fn offer_to_all(&self, head: &Head, served: &mut BTreeSet<NodeId>) -> Vec<PeerDelivery> {
         let mut peers = self.peers();
-        // One that joined later had the line then, and so has something newer.
+        // A peer that is not a recipient joined after the bundle was made. It had a line then, so its feed is newer.
         peers.retain(|peer| is_recipient(head, peer.id));
         let offers = peers.iter().map(|peer| {
             let is_served = served.contains(&peer.id);
@@ -190,7 +191,7 @@ impl Exchange {
         peers.into_iter().zip(deliveries).map(outcome).collect()
     }
 
-    /// Offers the bundle that lies at `path` and has this head.
+    /// Offers the bundle at `path`, whose head is `head`, to one peer.
     pub(super) async fn offer(&self, peer: &NodeEntry, head: &Head, path: &Path) -> Delivery {
         let expected = Expect::Exactly(PeerName::Node(peer.id.0));
         let Ok(connection) = dial(&self.endpoint, &peer.link_address, expected, DIAL_MAX).await else {
@@ -234,7 +235,7 @@ impl Exchange {
         };
         loop {
             let mut chunk = BytesMut::with_capacity(CHUNK_BYTES);
-            // A node that refuses in the middle stops reading, and its answer says why.
+            // A failed send is not an error: a peer that refuses midway stops reading, and its answer gives the reason.
             if file.read_buf(&mut chunk).await? == 0 || stream.send_bytes(chunk.freeze()).await.is_err() {
                 break;
             }
@@ -244,7 +245,7 @@ impl Exchange {
     }
 }
 
-/// The other side of [`Exchange::send`].
+/// Receives a bundle that a peer offers with [`Exchange::send`].
 async fn take(bundles: &Bundles, from: NodeId, head: Bytes, stream: &mut FramedStream) -> anyhow::Result<()> {
     let (this, progress) = (bundles.clone(), stream.progress());
     let mut answer = disk_work(move || this.consider(from, &head)).await;
@@ -270,8 +271,8 @@ async fn take(bundles: &Bundles, from: NodeId, head: Bytes, stream: &mut FramedS
 }
 
 impl Bundles {
-    /// What to say to an offer. The offering node need not be in the directory here: the centre's signed head names it. May wait for the
-    /// disk.
+    /// Decides the reply to an offer. The sender need not be in this node's directory, because the centre's signed head
+    /// names it as a recipient. May block on the disk.
     pub(super) fn consider(&self, from: NodeId, head: &[u8]) -> BundleAnswer {
         let head = match self.admit(head) {
             Ok((head, _)) if is_recipient(&head, from) => head,

@@ -1,5 +1,5 @@
-//! One import, from the first byte to the kept file. Beside the documents, which the feed holds in memory anyway, it holds one paper at a
-//! time.
+//! The import of one bundle, from its first byte to the kept file. It holds one paper in memory at a time, plus the
+//! documents, which the feed keeps in memory anyway.
 
 use std::{
     fs::{self, File},
@@ -23,7 +23,7 @@ use crate::{
     feed::{Age, Stored},
 };
 
-/// The turn to import, and the file that comes in. Unless that was kept, it is deleted however the import ends.
+/// The import lock and the temporary file. Dropping it deletes the file, unless that was renamed to the kept bundle.
 struct Incoming {
     path: PathBuf,
     _turn: OwnedMutexGuard<()>,
@@ -36,7 +36,8 @@ impl Drop for Incoming {
 }
 
 impl Bundles {
-    /// Imports the file whose bytes these are. Once the last has come, the import goes on to its end also where the caller stops waiting.
+    /// Imports the bundle whose bytes `chunks` yields. Once the file has been received and synced, the import runs to
+    /// completion even if the caller is cancelled.
     pub async fn import(
         &self,
         chunks: impl Stream<Item = io::Result<Bytes>>,
@@ -63,7 +64,7 @@ impl Bundles {
             file.write_all(&chunk).await?;
             next = chunks.try_next().await?;
         }
-        // Only this reports a failure of the last write.
+        // tokio writes in the background, and only `flush` reports a failure of the last write.
         file.flush().await?;
         file.sync_all().await?;
         let this = self.clone();
@@ -79,7 +80,8 @@ impl Bundles {
         let (deps, header) = (&self.shared.deps, &head.header);
         let entries = self.verify(&incoming.path, key)?;
         let now = self.now();
-        // Before the documents: no sitting appears without its paper, and no exam begins by a clock that nobody has looked at.
+        // Store the papers and the time's lower bound before the documents. Then no sitting appears without its paper,
+        // and no exam begins on an unconfirmed clock.
         let papers_added = self.import_papers(&incoming.path, key, deps.feed.age_of(origin(&head), now))?;
         deps.time.not_before(header.made);
         let (age, documents_changed) = deps.feed.import(origin(&head), entries, now)?;
@@ -104,7 +106,7 @@ impl Bundles {
         Ok(imported)
     }
 
-    /// Checks the file to its end, and gives its documents.
+    /// Verifies the whole file, and returns its documents.
     fn verify(&self, path: &Path, key: &FileKey) -> Result<Vec<Stored>, ImportError> {
         let mut reader = self.read(path)?;
         let mut entries = Vec::new();
@@ -116,7 +118,8 @@ impl Bundles {
         Ok(entries)
     }
 
-    /// Even an outdated bundle may have a paper that a slow line has only announced.
+    /// Stores the bundle's papers, and returns how many were new. From an outdated bundle it takes only papers that the
+    /// feed has announced and not yet fetched.
     fn import_papers(&self, path: &Path, key: &FileKey, age: Age) -> Result<usize, ImportError> {
         let feed = &self.shared.deps.feed;
         let (mut reader, missing) = (self.read(path)?, feed.missing_blobs());

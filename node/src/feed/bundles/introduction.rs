@@ -1,6 +1,6 @@
-//! A new node introduces itself to a peer that has no line, and so lacks the directory and the keys that came with it. The new node fetches
-//! a bundle while it has a line, and offers it when that peer turns it away (`docs/decisions/0052`). The peer believes only the
-//! centre's signature, as with a bundle that a person brings.
+//! Lets a new node introduce itself to a peer that has no line, and so lacks the directory and keys that list the new
+//! node. The new node fetches a bundle while it has a line, and offers it when that peer rejects its connection
+//! (`docs/decisions/0052`). The peer trusts only the centre's signature, as with a bundle that a person brings.
 
 use std::{collections::BTreeSet, io, path::PathBuf, sync::Arc, time::Duration};
 
@@ -20,26 +20,29 @@ use tokio::time::sleep;
 use super::{Delivery, Exchange, exchange::SILENCE_MAX};
 use crate::{disk_work::disk_work, uplink::Uplink};
 
-/// How often the peers are looked at.
+/// The interval at which the peers' state is polled.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// A peer that has a line hears of a new node within so many looks, and needs no bundle.
+/// The number of polls before an introduction is tried. A peer with a line learns of a new node within this time, and
+/// needs no bundle.
 const LOOKS_BEFORE: u32 = 3;
 
-/// The pause after the centre gave no bundle, or a peer did not take it.
+/// The pause after the centre sent no bundle, or a peer did not accept it.
 const RETRY: Duration = Duration::from_secs(5);
 
-/// A bundle that is behind the feed is fetched again at this age. It may hold people whom the feed has erased since.
+/// The age at which a bundle that is behind the feed is fetched again. It may contain people whom the feed has erased
+/// since.
 const STALE_AFTER_MS: i64 = 3_600_000;
 
-/// The longest bundle that is taken. It has no papers.
+/// The maximum size of an introduction bundle, which contains no papers.
 const BYTES_MAX: usize = 128 << 20;
 
-/// Gives the older peers with which this node has never caught up, each with whether it turns this node away.
+/// Returns the older peers with which this node has never caught up, each with whether it rejects this node's
+/// connections.
 pub type Strangers = Arc<dyn Fn() -> Vec<(NodeEntry, bool)> + Send + Sync>;
 
 impl Exchange {
-    /// Runs without end. It holds a bundle only while there are strangers.
+    /// Introduces this node to `strangers`, for ever. The introduction bundle is deleted once there are no strangers.
     pub async fn introduce_loop(self, uplink: Uplink, strangers: Strangers) {
         let (bundles, path) = (self.bundles().clone(), self.introduction_path());
         let read = move || Some(bundles.read(&path).ok()?.head().clone());
@@ -62,7 +65,8 @@ impl Exchange {
         }
     }
 
-    /// Says whether nothing failed.
+    /// Fetches a current bundle into `held` if necessary, and offers it to the strangers that reject this node. Returns
+    /// `false` if any step failed.
     async fn introduce(
         &self,
         uplink: &Uplink,
@@ -92,7 +96,7 @@ impl Exchange {
         is_well
     }
 
-    /// Whether the bundle is for exactly the nodes of today's directory, and not stale.
+    /// Returns whether the bundle is addressed to exactly the nodes of the current directory, and is not stale.
     fn is_current(&self, head: &Head) -> bool {
         let (deps, header) = (&self.bundles().shared.deps, &head.header);
         let catalogue = deps.feed.catalogue();

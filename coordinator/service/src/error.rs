@@ -1,4 +1,5 @@
-//! Why an operation failed, and what would help. A message names no command, flag or button: an adapter adds those from the [`Remedy`].
+//! The error type of all operations, with a suggested remedy. Messages never name a command, flag or button: each
+//! adapter (API or console) adds those from the [`Remedy`].
 
 use cluster::{
     keys::{evidence::EvidenceError, paper_key::KeyError},
@@ -19,34 +20,34 @@ use crate::{
     close::sheets::SheetError, mark::scoring::scorer::ScoreError, publish::portal_client::PortalError,
 };
 
-/// The error of every operation.
+/// The error that every operation returns.
 #[derive(Debug, thiserror::Error)]
 #[error("{message}")]
 pub struct ServiceError {
-    /// What adapters choose a status or an exit code by.
+    /// The category from which adapters choose an HTTP status or an exit code.
     pub kind: ErrorKind,
-    /// What happened, in English.
+    /// A description of the failure, in English.
     pub message: String,
-    /// The lines at fault, for [`ErrorKind::InputHasErrors`].
+    /// The errors in individual lines of a file, for [`ErrorKind::InputHasErrors`].
     pub errors: Vec<InputError>,
-    /// What would help, if anything is known to.
+    /// The suggested way to resolve the error, if one is known.
     pub remedy: Option<Remedy>,
 }
 
-/// What a caller can tell apart without reading the message.
+/// The categories of error that a caller can distinguish without parsing the message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ErrorKind {
-    /// The request cannot be understood.
+    /// The request is malformed.
     BadRequest,
-    /// No token, or not the one that the operation needs.
+    /// The token is missing or invalid, or is not of the kind that the operation needs.
     TokenInvalid,
-    /// No officer has the secret that was sent.
+    /// The officer's secret that was sent belongs to no active officer.
     OfficerTokenInvalid,
-    /// A wrong name, password, code or invitation.
+    /// The name, password, code or invitation is wrong.
     SignInRefused,
-    /// The caller is known, and may not do this.
+    /// The caller is authenticated, but may not do this.
     Forbidden,
-    /// They may, with a fresh code from their app.
+    /// The caller must repeat the request with a fresh code from their authenticator app.
     CodeNeeded,
     /// The caller has tried too often, and must wait.
     RateLimited,
@@ -54,31 +55,31 @@ pub enum ErrorKind {
     NotFound,
     /// The request contradicts what is stored.
     Conflict,
-    /// It takes two officers, and has become a request for the second.
+    /// The act needs two officers, and is now a pending request for the second one.
     AwaitsApproval,
-    /// A bound of the state is reached.
+    /// One of the state's size limits is reached.
     Full,
-    /// The request's body is longer than its bound.
+    /// The request's body exceeds its size limit.
     TooLarge,
-    /// The request stopped arriving.
+    /// The request's body did not arrive in time.
     TooSlow,
-    /// The state refuses a value.
+    /// The state machine rejected a value as invalid.
     Invalid,
-    /// Lines of a file are wrong, and nothing of it was taken.
+    /// Some lines of a file are invalid, so nothing was imported.
     InputHasErrors,
-    /// A fault of ours, which is in the log.
+    /// An internal error, which is also written to the coordinator's log.
     Fault,
     /// The change was proposed, and may or may not have been applied.
     OutcomeUnknown,
-    /// A retry may succeed.
+    /// The operation is temporarily unavailable. A retry may succeed.
     Unavailable,
-    /// This coordinator is no member any more, and did nothing.
+    /// This coordinator was removed from the centre, and did not carry out the request.
     Removed,
     /// A coordinator has no room for the upload.
     DiskFull,
 }
 
-/// What a person can do about an error, in whichever way their adapter offers.
+/// What a person can do about an error. Each adapter presents it in its own way, for example as a command or a link.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[expect(missing_docs, reason = "most names are the whole instruction")]
 pub enum Remedy {
@@ -113,7 +114,7 @@ pub enum Remedy {
     Approve(Box<Awaited>),
     GiveOfficerToken,
     MakeOfficerSecret,
-    /// Add the officer with this name by the hash of a secret that they made.
+    /// Add the named officer using the hash of a secret that the officer generated.
     AppointByHash(String),
     ListExams,
     ListVenues,
@@ -125,7 +126,7 @@ pub enum Remedy {
     ListScoreSets(SittingId),
     /// Read the results of the exam with this name, instead of a sitting's scores.
     SeeExamResults(String),
-    /// Annul this sitting of this exam by an order.
+    /// Annul the sitting by an order. The string is the exam's name.
     Annul(String, SittingId),
     ListMarkedItems(SittingId),
     ExportScripts,
@@ -136,7 +137,6 @@ pub enum Remedy {
 }
 
 impl ServiceError {
-    /// An error without lines or a remedy.
     pub fn new(kind: ErrorKind, message: impl Into<String>) -> Self {
         Self {
             kind,
@@ -146,12 +146,10 @@ impl ServiceError {
         }
     }
 
-    /// An error of the kind [`ErrorKind::NotFound`].
     pub fn not_found(message: impl Into<String>) -> Self {
         Self::new(ErrorKind::NotFound, message)
     }
 
-    /// An error of the kind [`ErrorKind::BadRequest`].
     pub fn bad_request(message: impl Into<String>) -> Self {
         Self::new(ErrorKind::BadRequest, message)
     }
@@ -168,7 +166,8 @@ impl ServiceError {
         Self::new(ErrorKind::Unavailable, message)
     }
 
-    /// Says that a call has become these requests. `parikshactl` 0.5.0 finds their ids by the wording of the message.
+    /// Builds the error which reports that a call has become pending `requests`. Keep the message's wording:
+    /// `parikshactl` 0.5.0 parses the ids out of it.
     pub(crate) fn awaits_approval(kind: ActKind, why: String, requests: Vec<String>) -> Self {
         let approver = if kind == ActKind::NodeRemoval {
             "an officer"
@@ -187,7 +186,7 @@ impl ServiceError {
         })))
     }
 
-    /// Refuses a file because of these lines.
+    /// Builds the error that rejects a file because of `errors` in its lines.
     pub fn input(errors: Vec<InputError>) -> Self {
         let message = format!(
             "the input has {}; nothing was imported",
@@ -199,7 +198,7 @@ impl ServiceError {
         }
     }
 
-    /// Also logs the error.
+    /// Logs `error` and wraps it as an internal error.
     pub fn fault(error: impl std::fmt::Display) -> Self {
         tracing::error!(%error, "an ops request failed");
         Self::new(
@@ -208,7 +207,8 @@ impl ServiceError {
         )
     }
 
-    /// For a caller who typed a value and sent no file, so that lines mean nothing to them.
+    /// Turns an error with line errors into a plain bad request with the last line's message. This is for callers who
+    /// typed a value and sent no file, so that line numbers mean nothing to them.
     #[must_use]
     pub fn without_lines(mut self) -> Self {
         self.errors
@@ -367,7 +367,7 @@ impl From<Rejection> for ServiceError {
             Rejection::UnknownSitting(_) => Remedy::ListSittings,
             Rejection::SittingWindow => Remedy::CloseLater,
             Rejection::UnknownItem { sitting, .. } => Remedy::ListMarkedItems(sitting),
-            // The others say all that there is to do.
+            // The remaining rejections need no remedy, because their messages already say what to do.
             _ => return error,
         };
         error.remedy(remedy)

@@ -1,11 +1,13 @@
-//! What people and programs can do at the centre. Each operation of [`ops_api::operations`] has a [`Handler`] here: a function from a
-//! caller and a request to a result or a [`ServiceError`]. Handlers read the state and propose commands.
+//! The centre's operations, for people and programs. Each operation of [`ops_api::operations`] has a [`Handler`] here:
+//! a function from a caller and a request to a result or a [`ServiceError`]. Handlers read the state and propose
+//! commands.
 //!
-//! The subjects are grouped by an exam's life: `prepare`, `exam_day`, [`close`], [`mark`] and `publish`. Beside those are `access`,
-//! `machines` and `by_batch`. The crates `ops_api`, `ctl` and the console use the same names. The other modules here serve all groups.
+//! The modules follow an exam's life cycle: `prepare`, `exam_day`, [`close`], [`mark`] and `publish`. There are also
+//! `access`, `machines` and `by_batch`. The crates `ops_api`, `ctl` and the console use the same names. The remaining
+//! modules are shared by all of these.
 //!
-//! No operation knows of HTTP or terminals; only `publish::portal_client` calls another server. An error names its [`Remedy`] as a value,
-//! and each adapter puts that in its own words.
+//! No operation knows about HTTP or terminals, and only `publish::portal_client` calls another server. An error carries
+//! its [`Remedy`] as a value, which each adapter (the API or the console) words in its own way.
 
 mod access;
 pub mod blocking;
@@ -56,17 +58,16 @@ use self::{
     publish::{portal::PortalSync, results::ResultCaches},
 };
 
-/// How long a coordinator that forwarded a change waits until it has applied it itself, so that the caller's next
-/// request here sees it. One that is catching up waits for as long as entries come.
+/// How long a coordinator waits to apply a change that it forwarded to the leader, so that the caller's next request
+/// here sees the change. A coordinator that is catching up keeps waiting while entries arrive.
 const APPLIED_WITHIN: Duration = Duration::from_secs(5);
 
-/// What a [`Service`] is built from.
+/// The dependencies from which a [`Service`] is built.
 pub struct Deps {
     /// Reads the state, and proposes commands.
     pub centre: Centre,
-    /// Knows the nodes that are linked to this coordinator.
+    /// The gateway, which knows the nodes that are connected to this coordinator.
     pub gateway: Gateway,
-    /// This coordinator's continuous backup.
     pub backup: Arc<ContinuousBackup>,
     /// Decrypts the secrets in the state.
     pub cluster_key: ClusterKey,
@@ -76,13 +77,13 @@ pub struct Deps {
     pub certificates: OwnCertificates,
     /// The registry to which the service adds its gauges.
     pub metrics: Metrics,
-    /// The most large files that may be in memory at once.
+    /// The maximum number of large files that may be in memory at once.
     pub uploads_max: usize,
-    /// This coordinator's own address for operators.
+    /// The URL of this coordinator's ops API.
     pub own_url: String,
 }
 
-/// What every handler has. Clones share everything.
+/// The shared context of all handlers. Clones are handles to the same state.
 #[derive(Clone)]
 pub struct Service {
     centre: Centre,
@@ -100,17 +101,17 @@ pub struct Service {
     result_caches: Arc<ResultCaches>,
     people_caches: Arc<prepare::namesakes::PeopleCaches>,
     limits: Arc<access::authentication::limits::Limits>,
-    /// This coordinator's own address for operators.
+    /// The URL of this coordinator's ops API.
     own_url: Arc<str>,
-    /// `pariksha serve` has said that no other computer has reached the exam page yet.
+    /// Whether `pariksha serve` has reported that no other computer has reached the exam page yet.
     is_lan_untried: Arc<AtomicBool>,
-    /// In a dry run, this takes the first command instead of Raft.
+    /// Set only in a dry run. The first proposed command is stored here instead of being sent to Raft.
     intercepted: Option<Arc<OnceLock<Command>>>,
 }
 
 /// Carries out one operation. Adapters go through [`Service::call`], which checks the caller's permission first.
 pub trait Handler: Operation {
-    /// Does the work for a caller who has the permission.
+    /// Runs the operation. The caller's permission has already been checked.
     fn run(
         self,
         service: Service,
@@ -166,23 +167,24 @@ impl Service {
         service
     }
 
-    /// A place among the large files that may be in memory at once. It is free again when the permit is dropped.
+    /// Acquires a permit to keep one large file in memory, or fails at once if none is free.
     pub fn upload_permit(&self) -> Result<OwnedSemaphorePermit, ServiceError> {
         let permit = self.uploads.clone().try_acquire_owned();
         permit.map_err(|_| ServiceError::unavailable("other large files are under way; try again"))
     }
 
-    /// How many permits [`Self::upload_permit`] gives out at once.
+    /// Returns the maximum number of [`Self::upload_permit`] permits that can be held at once.
     pub fn uploads_max(&self) -> usize {
         self.uploads_max
     }
 
-    /// The HTTPS certificate of the ops API. The handle follows renewals.
+    /// Returns a handle to the ops API's HTTPS certificate. The handle stays current when the certificate is renewed.
     pub fn certificate(&self) -> InUse {
         self.certificates.served.clone()
     }
 
-    /// The mark of the CA that clients should trust, once the first one has been replaced.
+    /// Returns the mark that identifies the CA which clients should trust, or `None` if the cluster's first CA was
+    /// never replaced.
     pub fn ca_mark(&self) -> Option<String> {
         self.centre.read(|state| {
             let cluster = state.authorities_before().and(state.cluster())?;
@@ -190,13 +192,14 @@ impl Service {
         })
     }
 
-    /// Whether the cluster has a roster, or a sitting outside any exam. Only then does the console offer sittings by batch.
+    /// Returns whether the cluster has a roster, or a sitting outside any exam. Only then does the console offer
+    /// sittings by batch.
     pub fn has_batches(&self) -> bool {
         self.centre
             .read(|state| state.candidate_count() > 0 || state.sittings_in(None).next().is_some())
     }
 
-    /// Whether lists of what is recent leave anything out.
+    /// Returns whether any sitting is too old to appear in lists of recent sittings.
     pub fn has_older_sittings(&self) -> bool {
         self.centre.read(|state| {
             let recent = query::Recent::new(state, self.now());
@@ -204,17 +207,17 @@ impl Service {
         })
     }
 
-    /// Without a leader, nothing can be changed.
+    /// Returns whether a leader is known and a majority is reachable. Otherwise nothing can be changed.
     pub fn has_leader(&self) -> bool {
         self.centre.leader().is_some() && self.centre.hears_majority()
     }
 
-    /// The time that the coordinators agree on.
+    /// Returns the current time that the coordinators agree on.
     pub fn now(&self) -> Instant {
         Instant(self.clock.wall_ms())
     }
 
-    /// Where the ops APIs of all coordinators are, as far as it is known; this one's first.
+    /// Returns the known URLs of all coordinators' ops APIs, this coordinator's first.
     pub fn urls(&self) -> Vec<String> {
         let mut urls = vec![self.own_url.to_string()];
         self.centre.read(|state| {
@@ -239,7 +242,8 @@ impl Service {
         Ok(self.centre.propose(&caller.audit_name(), command).await?)
     }
 
-    /// Refuses what needs accounts, changes or the audit log, before anybody reads a preview of it.
+    /// Fails until the cluster's upgrade has enabled accounts, changes to sittings and the audit log. Checking early
+    /// saves people from reading a preview of something that they cannot do.
     fn require_upgrade(&self) -> Result<(), ServiceError> {
         if self.centre.read(State::has_accounts) {
             return Ok(());
@@ -250,7 +254,8 @@ impl Service {
         )
     }
 
-    /// Refuses something that a coordinator below this command level would misread. `what` names it.
+    /// Fails if the cluster's command level is below `level`, because older coordinators would misread the command.
+    /// `what` names the feature in the error message.
     fn require_level(&self, level: u16, what: &str) -> Result<(), ServiceError> {
         if self.centre.read(State::level) >= level {
             return Ok(());
@@ -259,7 +264,7 @@ impl Service {
         Err(ServiceError::conflict(why).remedy(Remedy::FinishUpgrade))
     }
 
-    /// Refuses what would fill a disk of the centre: every coordinator keeps all of it.
+    /// Fails if any coordinator's disk is nearly full, because every coordinator stores all uploads.
     fn has_room(&self) -> Result<(), ServiceError> {
         match self.centre.short_of_room().first() {
             Some((id, space)) => Err(ServiceError::new(
@@ -273,8 +278,8 @@ impl Service {
         }
     }
 
-    /// Waits until this coordinator's own state shows something: a change that was forwarded is applied here a moment
-    /// after its answer.
+    /// Waits until `look` returns `Some` on this coordinator's state. A change that was forwarded to the leader is
+    /// applied here shortly after the leader's reply.
     async fn wait_until_applied<T>(&self, look: impl Fn(&State) -> Option<T>) -> Result<T, ServiceError> {
         let mut applied = self.centre.applied();
         let seen = async {

@@ -1,11 +1,11 @@
-//! The papers, exams and sittings that a request names.
+//! Resolves the papers, exams and sittings that a request names, with errors for unknown ones.
 
 use protocol::ids::{PaperRef, SittingId};
 use state::{State, exam::Exam};
 
 use crate::{Remedy, Service, ServiceError};
 
-/// Reads a paper's version: `1v1`.
+/// Parses a paper's version, such as `1v1`.
 pub(crate) fn paper_ref(text: &str) -> Result<PaperRef, ServiceError> {
     text.parse().map_err(|_| {
         ServiceError::bad_request(format!(
@@ -14,7 +14,6 @@ pub(crate) fn paper_ref(text: &str) -> Result<PaperRef, ServiceError> {
     })
 }
 
-/// The exam of this name.
 pub(crate) fn exam(service: &Service, name: &str) -> Result<Exam, ServiceError> {
     service.centre.read(|state| exam_in(state, name).cloned())
 }
@@ -25,7 +24,7 @@ pub(crate) fn exam_in<'a>(state: &'a State, name: &str) -> Result<&'a Exam, Serv
         .map_err(|why| ServiceError::not_found(why.to_string()).remedy(Remedy::ListExams))
 }
 
-/// Refuses a number that no sitting has.
+/// Returns `sitting` if it exists, and a not-found error otherwise.
 pub(crate) fn known_sitting(service: &Service, sitting: SittingId) -> Result<SittingId, ServiceError> {
     let is_known = service.centre.read(|state| state.sitting(sitting).is_some());
     is_known
@@ -41,7 +40,7 @@ pub(crate) fn unknown_paper(paper: PaperRef) -> ServiceError {
     ServiceError::not_found(format!("there is no paper {paper}")).remedy(Remedy::ListPapers)
 }
 
-/// The exam of this name, which must have slips.
+/// Looks up an exam by name, and fails unless it is a class test, whose candidates have slips.
 pub(crate) fn class_test(service: &Service, name: &str) -> Result<Exam, ServiceError> {
     let found = exam(service, name)?;
     if service

@@ -1,6 +1,8 @@
-//! Changes to sittings, notices, resits and telephone codes. Here a request becomes an act; the state has the rules.
+//! Changes to sittings, notices, resits and telephone codes. This module turns requests into acts, and the state
+//! machine enforces the rules.
 //!
-//! Submodules: telephone codes, the nodes that a change must reach, previews, reopened exams, and who may deserve a resit.
+//! The submodules cover telephone codes, the nodes that a change must reach, previews, reopened exams, and the
+//! candidates who may deserve a resit.
 
 mod codes;
 mod nodes;
@@ -152,7 +154,8 @@ fn change(
     ))
 }
 
-/// Where a change applies that names no district. Naming a reserve means only the districts that sit it.
+/// Returns the districts to which a change applies if it names none. For a reserve, these are only the districts that
+/// sit it. Cancelled districts are left out, unless all are cancelled.
 fn usual_districts(service: &Service, sitting: &Sitting) -> Result<BTreeSet<DistrictId>, ServiceError> {
     service.centre.read(|state| {
         let meant = state

@@ -8,15 +8,16 @@ use state::{HallRoll, RoaringBitmap, Stages, State};
 
 use crate::{Service, ServiceError, exam_day::deliveries, query::CANDIDATES_AT_ONCE};
 
-/// How far the candidates of a sitting and its reserves are, at one moment.
+/// A snapshot of how far the candidates of a sitting and its reserves have got.
 pub(crate) struct Census {
     pub(crate) stages: Stages,
-    /// Those whose site has not delivered.
+    /// The candidates whose site has not delivered the sitting.
     undelivered: RoaringBitmap,
 }
 
 impl Census {
-    /// Loads the sitting if it is evicted and this coordinator has never counted it.
+    /// Takes a snapshot. It first loads any of the sittings that are evicted and that this coordinator has never
+    /// counted.
     pub(crate) async fn of(service: &Service, original: &Sitting) -> Result<Self, ServiceError> {
         for sitting in service
             .centre
@@ -31,7 +32,7 @@ impl Census {
         }))
     }
 
-    /// The counts of some candidates.
+    /// Counts the candidates in `roll` by their progress.
     pub(crate) fn count(&self, roll: &RoaringBitmap) -> SittingCounts {
         let not_begun = roll - &self.stages.begun;
         let open = (roll & &self.stages.begun) - &self.stages.handed_in;
@@ -46,7 +47,7 @@ impl Census {
         }
     }
 
-    /// Everybody whom the sitting is for or who has begun it, by the hall of their place.
+    /// Returns everybody who is assigned to the sitting or has begun it, grouped by hall.
     pub(crate) async fn halls(
         &self,
         service: &Service,
@@ -56,7 +57,8 @@ impl Census {
         if let Some(halls) = service.centre.read(|state| state.hall_rolls(original, begun)) {
             return Ok(Arc::new(halls));
         }
-        // A start can add somebody without a change of the roster.
+        // Somebody who begins without being assigned changes the halls but not the roster, so their number is part of
+        // the cache version.
         let (revision, strangers) = service
             .centre
             .read(|state| (state.revision().0, state.begun_without_place(original, begun)));
@@ -69,7 +71,8 @@ impl Census {
     }
 }
 
-/// Reads the roster in pieces, so that applying never waits long.
+/// Groups the candidates of a sitting by batch into halls. It reads the roster in chunks, so that the state's lock
+/// never delays applying Raft entries for long.
 async fn halls_by_batch(service: &Service, original: &Sitting, begun: &RoaringBitmap) -> Vec<HallRoll> {
     let mut ids = begun.clone();
     ids.extend(

@@ -13,25 +13,26 @@ use state::{HallRoll, Milestones, Remainder, Stages, State};
 
 use crate::{Service, ServiceError, exam_day::attempt_counts::Census, query::CANDIDATES_AT_ONCE};
 
-/// Somebody whom a sitting is for, or who has begun it.
+/// A candidate who is assigned to a sitting or has begun it.
 pub(crate) struct Sitter<'a> {
     pub(crate) id: CandidateId,
     pub(crate) district: DistrictId,
-    /// Whose terms they have: the venue of their place in an exam, whether or not it has nodes, and else the district.
+    /// The site whose terms apply to the candidate. In an exam it is their venue, whether or not that has nodes.
+    /// Otherwise it is their district.
     pub(crate) site: Site,
-    /// The original or reserve that they began, and that attempt without its answers.
+    /// The original or reserve sitting that the candidate began, and that attempt without its answers.
     pub(crate) begun: Option<(SittingId, &'a Remainder)>,
     /// The milestones of the attempt in `begun`.
     pub(crate) milestones: Option<Milestones>,
-    /// They have signed in, and not begun.
+    /// Whether the candidate has signed in but not begun.
     pub(crate) is_waiting: bool,
-    /// The hall of their place.
     pub(crate) hall: &'a Hall,
-    /// How the hall marked them, if it did.
+    /// The hall's attendance mark for the candidate, or `None` if it made none.
     pub(crate) is_present: Option<bool>,
 }
 
-/// Goes through the candidates of a sitting and its reserves, in pieces so that applying never waits long.
+/// Calls `visit` for each candidate of a sitting and its reserves. It reads in chunks, so that the state's lock never
+/// delays applying Raft entries for long.
 pub(crate) async fn visit(
     service: &Service,
     original: &Sitting,
@@ -40,7 +41,7 @@ pub(crate) async fn visit(
     visit_if(service, original, |_, _| true, visit).await.map(drop)
 }
 
-/// As [`visit`], for the candidates who have begun. Returns the census and the halls of all candidates.
+/// Like [`visit`], but only for candidates who have begun. Returns the census and the halls of all candidates.
 pub(crate) async fn visit_begun(
     service: &Service,
     original: &Sitting,
@@ -111,7 +112,7 @@ async fn visit_if(
     Ok((census, halls))
 }
 
-/// The site whose terms a hall has.
+/// Returns the site whose terms apply to a hall: its venue in an exam, and otherwise its district.
 pub(crate) fn site_of(sitting: &Sitting, roll: &HallRoll) -> Site {
     match sitting.exam() {
         Some(_) => exams::Venue::site_named(roll.district, &roll.hall.centre),
@@ -119,7 +120,8 @@ pub(crate) fn site_of(sitting: &Sitting, roll: &HallRoll) -> Site {
     }
 }
 
-/// Whether any attempt in memory satisfies `is_so`. The state is read in pieces, so that applying never waits long.
+/// Returns whether any of the sitting's attempts in memory satisfies `is_so`. It reads in chunks, so that the state's
+/// lock never delays applying Raft entries for long.
 pub(crate) fn any(service: &Service, sitting: SittingId, is_so: impl Fn(&MergedAttempt) -> bool) -> bool {
     let candidates = service.centre.read(|state| state.candidates_of([sitting]));
     candidates.chunks(CANDIDATES_AT_ONCE).any(|piece| {

@@ -1,4 +1,5 @@
-//! Listing and dismissing cases. The state derives them; this adds names and seats, and keeps each caller to their districts.
+//! Lists and dismisses cases. The state derives the cases. This module adds names and seats, and restricts each caller
+//! to their districts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,7 +32,8 @@ use crate::{
     query::{district_name, halls::Corrections},
 };
 
-/// Cases of older sittings are listed only under their exam or sitting.
+/// How long after its close a sitting counts as recent. Cases of older sittings are listed only when their exam or
+/// sitting is named.
 const RECENT_MS: i64 = 180 * 86_400_000;
 const PEOPLE_LISTED_MAX: usize = 3;
 const PEOPLE_SHOWN_MAX: usize = 200;
@@ -120,7 +122,7 @@ impl Handler for DismissCases {
     }
 }
 
-/// For Today: the open cases of all recent sittings, counted.
+/// Counts the open cases of all recent sittings by sitting, kind and district, for the console's Today page.
 pub(crate) fn open(state: &State, now: Instant) -> Vec<OpenCases> {
     let recent = originals(state).filter(|one| is_recent(state, one, now));
     let mut counts = BTreeMap::new();
@@ -139,7 +141,8 @@ pub(crate) fn open(state: &State, now: Instant) -> Vec<OpenCases> {
     counts.into_iter().map(row).collect()
 }
 
-/// What those who close or publish an exam must know. It blocks neither: results can be withheld only after the closing.
+/// Returns a warning about an exam's open cases, for the officers who close or publish it. Open cases block neither
+/// step, because results can be withheld only after the closing.
 pub(crate) fn warning(state: &State, exam: ExamId, now: Instant) -> Option<String> {
     let own = originals(state).filter(|one| one.exam() == Some(exam));
     let kinds: Vec<_> = own

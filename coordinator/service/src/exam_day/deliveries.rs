@@ -1,6 +1,8 @@
-//! The sites that have not delivered a sitting, as every page and command shows them, and the officers' write-off.
+//! Reports the sites that have not delivered a sitting, in the form that all pages and commands show, and lets officers
+//! write such a site off.
 //!
-//! [`state::deliveries`] decides who is outstanding. This module only adds whether a node is heard now.
+//! [`state::deliveries`] decides which sites are outstanding. This module only adds whether each node is currently
+//! connected.
 
 mod carried;
 pub(crate) mod confirmer;
@@ -31,11 +33,11 @@ use crate::{
     query::district_name,
 };
 
-/// A node that is heard confirms within two seconds, unless it has a backlog.
+/// How long to wait for confirmations. A connected node confirms within two seconds, unless it has a backlog.
 const CONFIRMED_WITHIN: Duration = Duration::from_secs(10);
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
-/// A node's clock may be ahead of the centre's by a little.
+/// The allowance for a node's clock being slightly ahead of the centre's.
 const CLOCK_MARGIN_MS: i64 = 2_000;
 
 pub(crate) type Sessions = BTreeMap<NodeId, NodeSession>;
@@ -60,7 +62,7 @@ impl Handler for WriteOff {
     }
 }
 
-/// The original sitting, and the site that a request names.
+/// Resolves a write-off request to the original sitting and the site that it names.
 fn named_site(
     service: &Service,
     sitting: SittingId,
@@ -100,14 +102,15 @@ pub(crate) async fn preview_write_off(
     })
 }
 
-/// The shortfalls of the sites at which a sitting has ended. A closing ends it everywhere.
+/// Returns the delivery shortfalls of the sites at which a sitting has ended. A closed sitting has ended everywhere.
 pub(crate) fn ended<'a>(state: &'a State, original: &'a Sitting, now: Instant) -> Vec<Shortfall<'a>> {
     let is_closed = state.closing_of(original.id).is_some();
     state.shortfalls(original, |terms| is_closed || terms.ends() <= now)
 }
 
-/// Everybody of whom the centre cannot know whether they sat, or finished. A site at which somebody still has extra time is left out:
-/// it cannot confirm yet, and its counts are as good as its line.
+/// Returns the candidates for whom the centre cannot know whether they sat or finished, because their site has not
+/// delivered. A site at which somebody still has extra time is left out: it cannot confirm yet, and its counts are
+/// current as long as it is connected.
 pub(crate) fn undelivered_candidates(state: &State, original: &Sitting, now: Instant) -> RoaringBitmap {
     let all = ended(state, original, now)
         .into_iter()
@@ -120,7 +123,8 @@ fn is_over(state: &State, shortfall: &Shortfall<'_>, now: Instant) -> bool {
         || shortfall.nodes.iter().any(|node| state.left_at(*node).is_some())
 }
 
-/// Whether a sitting is over everywhere, so that [`undelivered_candidates`] are all of whom something is not known.
+/// Returns whether a sitting is over everywhere, so that the outcome is known for everybody except the
+/// [`undelivered_candidates`].
 pub(crate) fn is_accounted_for(state: &State, original: &Sitting, now: Instant) -> bool {
     state.tracks(original)
         && (state.last_close(original) <= now || state.closing_of(original.id).is_some())
@@ -129,7 +133,7 @@ pub(crate) fn is_accounted_for(state: &State, original: &Sitting, now: Instant) 
             .all(|one| is_over(state, one, now))
 }
 
-/// The shortfalls of one sitting in the API's form, in the same order.
+/// Converts the shortfalls of one sitting to the API's type, keeping their order.
 pub(crate) fn rows(
     state: &State,
     shortfalls: &[Shortfall<'_>],
@@ -184,8 +188,8 @@ fn is_heard(state: &State, sessions: &Sessions, node: NodeId, now: Instant) -> b
             .is_some_and(|one| heartbeats::is_connected(one, now))
 }
 
-/// Waits a little for the confirmations that are on their way, so that a decision is not taken a second too early. It looks only at the
-/// sittings and sites that are wanted.
+/// Waits briefly for confirmations that connected nodes are about to send, so that a decision is not taken a second too
+/// early. Only sittings and sites that satisfy `is_wanted` are considered.
 pub(crate) async fn await_confirmations(service: &Service, is_wanted: impl Fn(SittingId, Site) -> bool) {
     let (sessions, asked) = (heartbeats::all_sessions(service).await, service.now());
     let is_coming = |state: &State| {
@@ -208,12 +212,13 @@ pub(crate) async fn await_confirmations(service: &Service, is_wanted: impl Fn(Si
             tokio::time::sleep(LOOK_EVERY).await;
         }
     };
-    // When the time is over, the caller goes on and names what is outstanding.
+    // A timeout is no error: the caller continues and reports the sites that are still outstanding.
     let _ = tokio::time::timeout(CONFIRMED_WITHIN, confirmed).await;
 }
 
-/// Why a node's disk may have answers that the centre lacks, if it may. That is so while its site is waiting for a sitting that has
-/// ended, and during a sitting while the node is not heard.
+/// Explains why a node's disk may have answers that the centre lacks, or returns `None` if it cannot have any. It may
+/// have some while its site has not delivered a sitting that has ended, and while the node is disconnected during a
+/// sitting.
 pub(crate) async fn why_needed(service: &Service, node: NodeId) -> Option<String> {
     let site = service
         .centre

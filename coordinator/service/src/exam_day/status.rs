@@ -1,7 +1,7 @@
-//! The centre at a glance: coordinators, districts, nodes, alarms. What the state holds comes from here; what nodes say of
-//! themselves comes from whichever coordinator they are linked to.
+//! The centre's status: coordinators, districts, nodes and alarms. Replicated data is read from the local state. Nodes'
+//! own reports are fetched from whichever coordinator they are connected to.
 //!
-//! Submodules: the rules of alarms, the exam day's overview, readiness, metrics and probes.
+//! The submodules cover the alarm rules, the exam day's overview, readiness, metrics and probes.
 
 pub(crate) mod alarms;
 mod attendance;
@@ -49,7 +49,8 @@ use crate::{
     prepare::papers::electives,
 };
 
-/// Sites that are read under one lock of the state. Each lock may wait for an entry to be applied, and a long one delays the next entry.
+/// The number of sites that are read while holding the state's lock. Taking the lock may wait for an entry to be
+/// applied, and holding it for long delays the next entry.
 const SITES_AT_ONCE: usize = 200;
 
 impl Handler for GetStatus {
@@ -71,12 +72,13 @@ pub(crate) fn narrow(status: &mut Status, scope: &Scope) {
         .retain(|alarm| scope.sees_place(&alarm.place));
 }
 
-/// The status without the candidates: their counts are zero, and alarms about halls are missing.
+/// Computes the status without counting candidates. Their counts are zero, and alarms about halls are missing.
 pub(crate) async fn without_candidates(service: &Service) -> Status {
     status_with(service, &Attendance::default()).await.0
 }
 
-/// Also gives the sites that it was made from: by district, its own first and then its venues by name.
+/// Computes the status, and also returns the sites that it was built from. They are sorted by district, with the
+/// district's own site first and then its venues by name.
 async fn status_with(service: &Service, attendance: &Attendance) -> (Status, Vec<SiteStatus>) {
     let ((reported, answered), reasons, health) = tokio::join!(
         sessions_and_answers(service),
@@ -149,7 +151,7 @@ fn continuous_backups(service: &Service) -> BTreeMap<u64, ops_api::machines::bac
         .collect()
 }
 
-/// Still without their nodes.
+/// Returns all sites in display order, with `nodes` still empty.
 fn all_sites(service: &Service, now: Instant) -> Vec<SiteStatus> {
     let mut all: Vec<_> = service.centre.read(|state| {
         let mut sittings = sites::sittings_by_site(state, now);
@@ -173,7 +175,8 @@ impl Handler for ListCoordinators {
     }
 }
 
-/// Looks a second time where a node has two logs: it may only have been restarted.
+/// Returns the nodes of which two copies are running. A node that reports two logs may only have restarted, so it is
+/// checked again after a pause.
 async fn running_twice(service: &Service, reported: &[NodeSession], now: Instant) -> BTreeSet<NodeId> {
     let lately = now.plus_ms(-(copies::REPORTS_WITHIN.as_millis() as i64));
     let suspects = copies::with_several_logs(reported, lately);
@@ -185,7 +188,7 @@ async fn running_twice(service: &Service, reported: &[NodeSession], now: Instant
     &copies::with_several_logs(&reported, now) & &suspects
 }
 
-/// What nodes gave as reasons why they are not ready, to whichever coordinator.
+/// Collects from all coordinators the reasons that nodes gave for not being ready.
 async fn reasons(service: &Service) -> BTreeMap<NodeId, Vec<String>> {
     let others = service.centre.not_ready_at_others().await;
     let own = Visitors::not_ready(&service.gateway);
@@ -199,7 +202,8 @@ fn latest(readiness: impl Iterator<Item = NodeReasons>) -> BTreeMap<NodeId, Vec<
     readiness.into_iter().map(|one| (one.node, one.reasons)).collect()
 }
 
-/// The node's own reasons while it is linked, and what is known here of its program.
+/// Returns why a connected node is not ready: the reasons that it reported, or else any sittings that refuse its
+/// version.
 fn not_ready(
     state: &State,
     site: &SiteStatus,
@@ -213,7 +217,7 @@ fn not_ready(
     if let Some(reasons) = readiness.get(&NodeId(node.id)) {
         return reasons.clone();
     }
-    // Its version does not report readiness, so the centre checks what it can.
+    // This node's version does not report readiness, so the centre checks what it can.
     site.coming(now)
         .filter_map(|sitting| {
             let why = state.versions_of(sitting.id)?.refuses(&node.version)?;
@@ -305,7 +309,7 @@ fn node_status(
     let held = logs.iter().map(|(_, answered)| *answered);
     let silent_ms = now.since_ms(session.last_heard).max(0);
     let connected = is_connected(session, now);
-    // Of a node that is cut off nothing is known since it was last heard: that is the lag.
+    // Nothing is known about a disconnected node since its last report, so that time is added to its lag.
     let lag_ms = session.lag_ms as f64 + if connected { 0.0 } else { silent_ms as f64 };
     NodeStatus {
         id: id.0,
@@ -324,9 +328,12 @@ fn node_status(
     }
 }
 
-/// How many answers the centre lacks of a node that counts `acknowledged`: those of its present log, and of the earlier lives that
-/// still lie on its disk. Which these are it does not say: as many as fit. `logs`: what was delivered of each, the present first. Of
-/// that one more may have come since the node counted.
+/// Estimates how many of a node's answers the centre lacks.
+///
+/// `acknowledged` is the node's own count. It covers the current log and any earlier logs that are still on its disk.
+/// The node does not report which those are, so every earlier log that fits into the count is assumed to be one. `logs`
+/// yields the answers delivered from each log, the current one first. More of the current log may have arrived since
+/// the node counted.
 fn not_delivered(mut logs: impl Iterator<Item = u64>, acknowledged: u64) -> u64 {
     let present = logs.next().unwrap_or_default();
     let rest = logs.fold(acknowledged, |rest, delivered| {
@@ -335,7 +342,7 @@ fn not_delivered(mut logs: impl Iterator<Item = u64>, acknowledged: u64) -> u64 
     rest.saturating_sub(present)
 }
 
-/// `sites` are those of one district, its own first.
+/// Builds a district's status from its `sites`. The district's own site must come first.
 fn district_status(sites: &[SiteStatus], candidates: CandidateCounts) -> DistrictStatus {
     let (own, nodes) = (&sites[0], || sites.iter().flat_map(|site| &site.nodes));
     let venue = |site: &SiteStatus| VenueStatus {

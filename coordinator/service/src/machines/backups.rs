@@ -1,4 +1,4 @@
-//! Naming the folder of this coordinator's continuous backup.
+//! Sets the folder or drive for this coordinator's continuous backup.
 
 use std::{path::Path, time::Duration};
 
@@ -9,7 +9,7 @@ use state::{State, one_pc::OnePcCommand};
 use super::one_pc;
 use crate::{Caller, Handler, Service, ServiceError, blocking};
 
-/// A share whose server is down may never answer.
+/// The timeout for listing drives. A network share whose server is down may never respond.
 const DRIVES_WITHIN: Duration = Duration::from_secs(10);
 
 impl Handler for SetBackupFolder {

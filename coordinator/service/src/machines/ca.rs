@@ -1,5 +1,5 @@
-//! Replacing the cluster's CA while everything runs, in two steps: a new one issues beside the old; when no machine needs the old one, it
-//! is trusted no more. Machines follow by themselves.
+//! Replaces the cluster's CA without downtime, in two steps. First a new CA starts issuing while the old one is still
+//! trusted. Once no machine needs the old one, it is removed. Machines renew their certificates automatically.
 
 use cluster::keys::{authority, cluster_key::Secret};
 use link::Authorities;
@@ -65,7 +65,7 @@ impl Handler for FinishCaReplacement {
     }
 }
 
-/// What a tool should trust from now on.
+/// Returns the CA that a client should trust from now on, given the one that it trusts now.
 impl Handler for FollowCa {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let now = self.body;
@@ -74,7 +74,7 @@ impl Handler for FollowCa {
     }
 }
 
-/// The cluster, and whom its members trust.
+/// Returns the cluster's record and the CAs that its members trust.
 pub(super) fn held(service: &Service) -> Result<(Cluster, Authorities), ServiceError> {
     let cluster = authority::cluster(&service.centre).map_err(ServiceError::unavailable)?;
     let authorities = Authorities::from_pem(&cluster.ca_certificate).map_err(ServiceError::fault)?;
@@ -108,7 +108,7 @@ fn current(service: &Service) -> Result<CaState, ServiceError> {
     Ok(state_of(service, &held(service)?.1))
 }
 
-/// No step leaves a machine behind.
+/// Fails if the next step of a CA replacement would lock any machine out.
 fn all_follow(service: &Service, authorities: &Authorities) -> Result<(), ServiceError> {
     let machines = state_of(service, authorities).machines.into_iter();
     let late: Vec<String> = machines

@@ -1,6 +1,6 @@
-//! Districts: listing them, adding and renaming one, and finding the one that a request names.
+//! Lists, adds and renames districts, and resolves the district that a request names.
 //!
-//! Submodules: a district's feed as a file, and the places that alarms name.
+//! The submodules export a site's feed as a file, and look up the locations that alarms name.
 
 mod bundle;
 pub(crate) mod place;
@@ -16,7 +16,7 @@ use state::{Command, Outcome, State};
 
 use crate::{Caller, Handler, Service, ServiceError};
 
-/// The word for all districts that there are now.
+/// The keyword that stands for all current districts in a list of districts.
 pub(crate) const ALL: &str = "all";
 
 impl Handler for ListDistricts {
@@ -41,7 +41,7 @@ impl Handler for AddDistrict {
 impl Handler for RenameDistrict {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (district, name) = (find(&service, &self.district)?, self.body.name.trim());
-        // A former name is never free again, so such a name would hide another district for good.
+        // Former names stay reserved, so such a name would permanently shadow other districts.
         if name.parse::<u64>().is_ok() || name.eq_ignore_ascii_case(ALL) || name.contains(',') {
             return Err(ServiceError::bad_request(format!(
                 "`{name}` would mean other districts in a list; choose a name that is no number, is not `{ALL}` and has no comma"
@@ -59,7 +59,7 @@ impl Handler for RenameDistrict {
     }
 }
 
-/// A district by a name that it has or had, whatever the capitals, or else by its number.
+/// Finds a district by its current or a former name, ignoring case, or else by its number.
 pub(crate) fn find(service: &Service, text: &str) -> Result<DistrictId, ServiceError> {
     let wanted = text.trim();
     let is_wanted = |name: &String| name.to_lowercase() == wanted.to_lowercase();

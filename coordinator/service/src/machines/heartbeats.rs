@@ -10,15 +10,16 @@ use protocol::{
 
 use crate::Service;
 
-/// A node reports every second; silence for this long is a cut. A busy machine may leave out several.
+/// The silence after which a node counts as disconnected. Nodes report every second, but a busy machine may miss
+/// several reports.
 const CUT_AFTER_MS: i64 = 10_000;
 
-/// What all coordinators know of all nodes.
+/// Returns each node's most recent session, gathered from all coordinators.
 pub(crate) async fn all_sessions(service: &Service) -> BTreeMap<NodeId, NodeSession> {
     freshest(sessions_and_answers(service).await.0)
 }
 
-/// The nodes' sessions at every coordinator, and the coordinators that answered.
+/// Returns the node sessions of all coordinators, and the ids of the coordinators that responded.
 pub(crate) async fn sessions_and_answers(service: &Service) -> (Vec<NodeSession>, Vec<CoordinatorId>) {
     let others = service.centre.sessions_of_others().await;
     let mut answered = vec![service.centre.id()];

@@ -1,4 +1,4 @@
-//! What `doctor`, `upgrade` and `backup` ask of the coordinator on their machine.
+//! Operations that the commands `doctor`, `upgrade` and `backup` call on their own machine's coordinator.
 
 use cluster::keys::{authority, backup_file};
 use ops_api::{
@@ -18,7 +18,8 @@ impl Handler for GetHostStatus {
             status::without_candidates(&service),
             heartbeats::all_sessions(&service)
         );
-        // A node's incident names candidates and quotes what invigilators typed. Without them, the reminder would point at nothing.
+        // Omit incidents, which name candidates and quote what invigilators typed. The reminder about unseen incidents
+        // goes too, because it would refer to nothing.
         centre.alarm_details.retain(|alarm| {
             !matches!(
                 alarm.kind,
@@ -65,10 +66,10 @@ impl Handler for GetHostStatus {
     }
 }
 
-/// All that this coordinator has applied, encrypted, while it goes on.
+/// Streams an encrypted backup of everything that this coordinator has applied, while it keeps running.
 impl Handler for GetBackup {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        // Under another key nobody could restore it.
+        // Check that the cluster key is the right one. Nobody could restore a backup made under another key.
         authority::of_cluster(&service.centre, &service.cluster_key).map_err(ServiceError::conflict)?;
         let centre = service.centre.clone();
         let pieces =

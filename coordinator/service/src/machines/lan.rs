@@ -23,7 +23,7 @@ impl Handler for SetLanAddress {
         if let Some(unchanged) = service.centre.read(once_set) {
             return Ok(unchanged);
         }
-        // Candidates type their access codes there, so it must not lead to a stranger.
+        // Candidates type their access codes at this address, so it must belong to one of the cluster's nodes.
         let url = url_of(&address);
         let is_ours = service.centre.read(|state| {
             let mut contacts = state.nodes().filter_map(|(_, row)| row.contact.as_ref());

@@ -1,6 +1,6 @@
-//! Logs as the centre holds them: how far, signed for auditors, and the frames themselves, unchanged bytes.
+//! The nodes' logs as the centre stores them: their extents, a signed list for auditors, and the frames byte for byte.
 //!
-//! Submodules: the import of exported logs, and reconciliation.
+//! The submodules import exported logs, and reconcile sittings.
 
 mod log_import;
 pub(crate) mod reconciliation;
@@ -28,7 +28,7 @@ use crate::{
     query,
 };
 
-/// Bytes of frames that are read from the disk at once.
+/// The number of bytes of frames that are read from disk at once.
 const FRAMES_BYTES: usize = 256 * 1024;
 
 impl Handler for ListLogs {
@@ -37,7 +37,7 @@ impl Handler for ListLogs {
     }
 }
 
-/// The logs that there must be, as text that the cluster signed: [`LogList`].
+/// Returns the [`LogList`] of all logs that must exist, as text signed by the cluster.
 impl Handler for GetSignedLogList {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let district = self.district.map(|text| districts::find(&service, &text));
@@ -59,7 +59,7 @@ impl Handler for GetSignedLogList {
     }
 }
 
-/// Every log that the centre has frames of, or of which its node signed an end, even if no frame of it ever came.
+/// Lists every log of which the centre has frames, or whose node has signed a head, even if no frame ever arrived.
 fn listed(
     state: &state::State,
     mut heads: BTreeMap<LogId, Watermark>,
@@ -85,7 +85,8 @@ fn listed(
     logs.into_iter().map(row).filter(is_wanted).collect()
 }
 
-/// The frames of another history that came for a log, as they came.
+/// Lists the frames that conflict with a log's stored history, as they were received. The bytes of frames with sealed
+/// answers are omitted.
 impl Handler for ListForks {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let log = log_id(&self.log)?;
@@ -115,7 +116,7 @@ fn fork_row(state: &state::State, fork: &state::Fork) -> ForkRow {
     }
 }
 
-/// The sittings of which a frame shows answers, or a digest of answers.
+/// Returns the sittings for which a frame reveals answers, or a digest of answers.
 fn answered_sittings(frame: &Frame) -> BTreeSet<SittingId> {
     let mut sittings = BTreeSet::new();
     frame.visit(|_, record| {
@@ -137,8 +138,8 @@ fn answered_sittings(frame: &Frame) -> BTreeSet<SittingId> {
     sittings
 }
 
-/// Refuses a range of a log that has sealed answers. It reads the frames, so that a later exam in the same log does not lock away
-/// those of a closed exam. Blocks.
+/// Fails if the range of `log` contains sealed answers. It reads the frames, so that a later exam in the same log does
+/// not block access to a closed exam's frames. Blocks the thread.
 fn require_no_sealed_answers(
     service: &Service,
     log: LogId,
@@ -165,7 +166,7 @@ fn require_no_sealed_answers(
     Ok(())
 }
 
-/// For each frame its length (4 bytes, big-endian) and its bytes.
+/// Streams a log's frames, each as its length (4 bytes, big-endian) followed by its bytes.
 impl Handler for ExportFrames {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let log = log_id(&self.log)?;
@@ -176,7 +177,8 @@ impl Handler for ExportFrames {
             return Err(ServiceError::not_found(format!("there is no log {log}")).remedy(Remedy::ListLogs));
         }
         let from = Sequence(self.from.unwrap_or(1).max(1));
-        // Frames that arrive during the download have not been checked, so it ends where the log ends now.
+        // Stop at the log's current end, because frames that arrive during the download have not been checked for
+        // sealed answers.
         let held = service.centre.read(|state| state.watermark(&log).sequence);
         let to = self.to.map_or(held, Sequence).min(held);
         let worker = service.clone();

@@ -1,4 +1,4 @@
-//! The telephone codes of a sitting's changes, for all its sites in one list.
+//! Lists the telephone codes of a sitting's changes for all its sites.
 
 use ops_api::exam_day::amendments::{ListCodes, TelephoneCode};
 use protocol::telephone::{Code, Order};
@@ -35,7 +35,7 @@ impl Handler for ListCodes {
                     })
                 }));
             }
-            // Venues have no order of their own, and the districts keep theirs.
+            // Sort each district's venues by name, and keep the order of the districts.
             for of_district in codes.chunk_by_mut(|one, other| one.district == other.district) {
                 of_district.sort_by(|one, other| one.venue.cmp(&other.venue));
             }

@@ -1,4 +1,4 @@
-//! Which nodes a change or a resit concerns, and which of them will not follow at once.
+//! Finds the nodes that a change or a resit affects, and warns about those that will not apply it at once.
 
 use std::collections::BTreeSet;
 
@@ -8,10 +8,10 @@ use state::{Change, ChangePlan, State};
 
 use crate::{Service, machines::heartbeats, prepare::venues::names::some_of};
 
-/// The first version whose nodes follow changes and serve resits.
+/// The first node version that applies changes to sittings and serves resits.
 const FOLLOWS_SINCE: &str = "0.3.0";
 
-/// The sites whose nodes get another amendment.
+/// Returns the sites whose amendment `plan` changes. A venue without terms of its own follows its district.
 pub(super) fn changed_sites(state: &State, original: &Sitting, plan: &ChangePlan) -> BTreeSet<Site> {
     let apart: BTreeSet<Site> = state.venue_terms(original).map(|terms| terms.site).collect();
     let has = |site: &Site| plan.amendments.contains_key(site);
@@ -21,7 +21,8 @@ pub(super) fn changed_sites(state: &State, original: &Sitting, plan: &ChangePlan
         .collect()
 }
 
-/// `ways` are those by which it reaches a node without a line.
+/// Warns about the nodes at `sites` that are too old or not connected. `ways` names, for the message, how the change
+/// can reach an offline node.
 pub(super) async fn warnings(service: &Service, sites: &BTreeSet<Site>, ways: &str) -> Vec<PreviewWarning> {
     let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
     let following = VersionRange {
@@ -59,7 +60,7 @@ pub(super) async fn warnings(service: &Service, sites: &BTreeSet<Site>, ways: &s
     old.into_iter().chain(unheard).collect()
 }
 
-/// How a change reaches a node without a line.
+/// Returns, as text for a warning, the ways in which a change can reach an offline node.
 pub(super) fn ways(change: &Change, plan: &ChangePlan) -> &'static str {
     let has_code = match change {
         Change::StartLate(_) | Change::MoreTime(_) | Change::Cancel => true,

@@ -1,4 +1,4 @@
-//! What a change or a resit would do, for the officer who asks and the one who approves. It changes nothing.
+//! Read-only previews of a change or a resit, for both the requesting and the approving officer.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,7 +50,7 @@ pub(crate) async fn of_change(
         return Ok(preview);
     }
     if let Change::Paper(paper) = asked.change {
-        // A reserve that the change would make is not in the state yet.
+        // A reserve that the change would create is not in the state yet, so fill in its paper here.
         let rows = preview.districts.iter_mut().chain(&mut preview.venues);
         service.centre.read(|state| {
             let is_new = |id| state.sitting(id).is_none();
@@ -92,7 +92,8 @@ pub(crate) async fn of_change(
     Ok(preview)
 }
 
-/// Plans a change. If an exam's sitting cannot be cancelled at a venue without nodes, the refusal offers an annulment.
+/// Plans a change. If an exam's sitting cannot be cancelled at a venue that has no nodes of its own, the error suggests
+/// an annulment instead.
 pub(super) fn plan(
     service: &Service,
     asked: &SittingChange,
@@ -112,7 +113,8 @@ pub(super) fn plan(
     })
 }
 
-/// Where numbers begin again in each section, "question 2" may mean several.
+/// Warns if a notice is about a question of a paper whose numbers restart in each section, where "question 2" is
+/// ambiguous.
 fn warn_of_numbering(
     preview: &mut AmendmentPreview,
     service: &Service,
@@ -195,7 +197,7 @@ pub(crate) async fn of_resit(service: &Service, resit: &NewResit) -> Result<Amen
     Ok(preview)
 }
 
-/// A resit keeps its candidates' seats, which another shift may have at that time.
+/// Warns if another sitting needs the resit's seats at that time. A resit keeps its candidates' original seats.
 async fn warn_of_seats(
     preview: &mut AmendmentPreview,
     service: &Service,
@@ -225,7 +227,8 @@ async fn warn_of_seats(
     Ok(())
 }
 
-/// After a leak, those who gained by it would simply stay away from the resit.
+/// Warns if candidates' first attempts would still count should they skip the resit. After a leak, those who gained
+/// from it would simply stay away.
 async fn warn_of_first_attempts(
     preview: &mut AmendmentPreview,
     service: &Service,
@@ -240,7 +243,7 @@ async fn warn_of_first_attempts(
     let count = blocking::run(move || {
         let orders = crate::publish::results::adjustments_of(&service, exam)?;
         let counts = |state: &State, id| {
-            // Until the closing, an attempt may still be on its way.
+            // Until the sitting is closed, assume an attempt, because one may not have been delivered yet.
             (!state.is_closed(original.id) || state.has_begun(original.id, id))
                 && orders.annulment(original.id, id).is_none()
                 && state
@@ -300,7 +303,8 @@ fn warn_of_new_paper(preview: &mut AmendmentPreview, state: &State, paper: Paper
     }
 }
 
-/// `finished` have handed in themselves, or are out of time even after the change.
+/// Warns about the candidates whom a change does not reach. `begun` counts those who have started, and `finished` those
+/// who handed in themselves or are out of time even after the change.
 fn warn_of_candidates(preview: &mut AmendmentPreview, change: &Change, begun: u64, finished: u64) {
     let (count, text) = match change {
         Change::StartLate(_) => (

@@ -1,5 +1,5 @@
-//! The centre has an exam opened again. Only nodes write to attempts, so this is an order to the district, which lapses if it does not
-//! arrive soon: the candidate may have gone home.
+//! Reopens a handed-in attempt from the centre. Only nodes write to attempts, so this sends an order to the district.
+//! The order expires unless it arrives soon, because the candidate may have gone home.
 
 use ops_api::{Reopen, ReopenOrdered, prepare::sittings::ReopenAttempt};
 use protocol::{
@@ -13,13 +13,14 @@ use crate::{Caller, Handler, Remedy, Service, ServiceError, lookup::known_sittin
 
 const MINUTE_MS: u32 = 60_000;
 
-/// How long an order waits for a district without a line.
+/// How long a reopening order stays valid, for a district that is offline.
 const LAPSES_AFTER_MS: u32 = 15 * MINUTE_MS;
 
-/// As much as an invigilator may give.
+/// The maximum time that a reopening may grant. Invigilators have the same limit.
 const MINUTES_MAX: u16 = 240;
 
-/// With less time left, none may be left when the order arrives.
+/// The minimum time that an attempt must have left to be reopened without extra minutes. With less, none might remain
+/// when the order arrives.
 const LEFT_MIN_MS: u32 = 2 * MINUTE_MS;
 
 impl Handler for ReopenAttempt {
@@ -64,7 +65,7 @@ impl Handler for ReopenAttempt {
     }
 }
 
-/// Where it goes, the candidate's name, and the order.
+/// Validates a reopening, and returns the district to send it to, the candidate's name, and the order.
 fn order_for(
     state: &state::State,
     attempt: AttemptKey,

@@ -1,4 +1,4 @@
-//! Finds whom a resit is for: the named candidates, and those at the named places or with the named status.
+//! Selects a resit's candidates: those named individually, and those at the named places or with the named status.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -98,7 +98,8 @@ fn at_places(
     Ok(chosen.flat_map(|(_, ids)| ids).copied().collect())
 }
 
-/// Any status but absence would tell the key of an open exam.
+/// Returns the candidates with `status`. Before the exam is closed, only absence can be queried, because any other
+/// status would leak the answer key.
 async fn having(
     service: &Service,
     original: &Sitting,

@@ -1,4 +1,4 @@
-//! Candidates who may deserve a resit. It proposes them, and officers decide.
+//! Lists candidates who may deserve a resit. The list is only a suggestion, and officers decide.
 
 use std::{cmp::Reverse, collections::BTreeSet};
 
@@ -12,7 +12,8 @@ use crate::{
     Caller, Handler, Service, ServiceError, exam_day::attempt_scan, prepare::candidates, query::halls,
 };
 
-/// Whoever lost less than this to the close, or to a silent computer, is not listed for it.
+/// The minimum time that a candidate must have lost, to the sitting's close or to a silent computer, to be listed for
+/// that reason.
 const SHORT_MS_MIN: i64 = 5 * 60_000;
 
 impl Handler for ListTroubled {

@@ -1,4 +1,5 @@
-//! An exported file as a node's confirmation. Each log in it has a signed time and a signed end, which is all that a report says too.
+//! Accepts an imported log export as a node's confirmation of delivery. Each log in the file has a signed time and a
+//! signed end, which is the same information as in a node's online report.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +15,7 @@ use state::{Command, State, SubjectCommand, deliveries::DeliveryCommand};
 
 use crate::{APPLIED_WITHIN, Caller, Handler, Service, ServiceError, blocking, machines::heartbeats};
 
-/// The logs that one node has exported, each with its last sequence.
+/// The logs that one node has exported, each with its last sequence number.
 type Sections = Vec<(ExportHeader, Sequence)>;
 
 impl Handler for FinishLogImport {
@@ -122,7 +123,7 @@ async fn confirm(
     Ok(())
 }
 
-/// The sittings that have opened at a node's site, and that the site has not delivered.
+/// Returns the sittings that have opened at a node's site, and that the site has not delivered.
 fn sittings_waiting_for(state: &State, node: NodeId, now: Instant) -> Vec<SittingId> {
     let site = state.site_of_node(node);
     let is_own = |terms: &state::Terms<'_>| Some(terms.site) == site && terms.opens() <= now;
@@ -132,8 +133,11 @@ fn sittings_waiting_for(state: &State, node: NodeId, now: Instant) -> Vec<Sittin
         .collect()
 }
 
-/// A whole export has at least two sections, and one that was made with `--log` has one.
-/// So several files of `log export --log` that somebody has joined into one are mistaken for a whole export.
+/// Returns the time up to which the export proves that `node` has delivered everything, or the reason why it proves
+/// nothing.
+///
+/// A full export has at least two sections, and one made with `--log` has one. So several files from `log export --log`
+/// that were concatenated are mistaken for a full export.
 fn delivered_until(state: &State, node: NodeId, sections: &Sections) -> Result<Instant, &'static str> {
     let distinct: BTreeSet<_> = sections.iter().map(|(header, _)| header.ephemeral).collect();
     let made = sections.iter().map(|(header, _)| header.at).min();

@@ -1,4 +1,5 @@
-//! Proposes the confirmations of the nodes that report to this coordinator. Every coordinator runs it, because each has its own nodes.
+//! Proposes the delivery confirmations of the nodes that report to this coordinator. Every coordinator runs this task,
+//! because different nodes connect to each.
 
 use std::time::Duration;
 
@@ -11,10 +12,11 @@ use crate::{Service, ServiceError, query};
 const PAUSE_MS_MIN: u64 = 500;
 const PAUSE_MS_MAX: u64 = 3_000;
 
-/// The pause is so many times as long as a turn took. That bounds what a large state costs while a sitting is open for months.
+/// The pause between rounds, as a multiple of the time that the last round took to compute. It bounds the load from a
+/// large state while a sitting stays open for months.
 const PAUSE_FACTOR: u64 = 200;
 
-/// Runs until the token is cancelled.
+/// Proposes due confirmations in a loop, until `stop` is cancelled.
 pub(crate) async fn run(service: Service, stop: CancellationToken) {
     let work = async {
         loop {

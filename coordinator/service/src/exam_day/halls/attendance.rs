@@ -1,4 +1,5 @@
-//! A sitting's attendance by name: where the halls' marks and the exam disagree, and what was corrected at the door.
+//! A sitting's attendance by candidate: where the halls' marks disagree with who began the exam, and what was corrected
+//! at the door.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +25,7 @@ use crate::{
     },
 };
 
-/// Of each list. The file has everybody.
+/// The maximum number of rows in each list of the attendance report. The CSV export includes everybody.
 const LISTED_MAX: usize = 1_000;
 
 const COLUMNS: [&str; 13] = [
@@ -47,7 +48,7 @@ struct Attendee {
     id: CandidateId,
     district: DistrictId,
     is_present: Option<bool>,
-    /// `None` unless they began.
+    /// The breakdown of the candidate's time, or `None` if they did not begin.
     time: Option<TimeParts>,
     door: Option<Door>,
 }
@@ -105,7 +106,7 @@ impl Handler for ExportAttendance {
     }
 }
 
-/// The original sitting, and its candidates in the caller's districts.
+/// Returns the original sitting, its candidates in the caller's districts, and the corrections made at the door.
 async fn attendees(
     service: &Service,
     caller: &Caller,
@@ -162,7 +163,7 @@ async fn attendees(
     Ok((original.id, found, corrections))
 }
 
-/// In the order of [`COLUMNS`].
+/// Returns a candidate's CSV row, in the order of [`COLUMNS`].
 fn cells(state: &State, sitting: SittingId, one: &Attendee, corrections: &Corrections) -> Vec<String> {
     let (seat, chosen) = corrections.apply(state, one.id, one.district);
     vec![

@@ -1,4 +1,4 @@
-//! Replacing a hall's code of a day.
+//! Replaces a hall's code for one day, and returns the new hall sheets.
 
 use exams::fold;
 use ops_api::exam_day::halls::{HallSheets, NewHallCode, ReplaceHallCode};
@@ -57,7 +57,8 @@ impl Handler for ReplaceHallCode {
     }
 }
 
-/// By centre and hall as a sheet prints them, or else by the hall's own name.
+/// Finds the hall called `wanted`. It first matches venue and hall together, as a hall sheet prints them, and then the
+/// hall's name alone.
 fn find(halls: &[&Hall], wanted: &str) -> Result<Hall, ServiceError> {
     let folded = fold(wanted);
     let named = |is_named: &dyn Fn(&Hall) -> bool| {
@@ -83,7 +84,7 @@ fn find(halls: &[&Hall], wanted: &str) -> Result<Hall, ServiceError> {
     }
 }
 
-/// What to do where a node cannot learn of the replacement now.
+/// Returns a warning with instructions if a node of `sites` is offline, and so cannot learn of the new code.
 async fn cut_off(service: &Service, sites: &[Site], generation: u32) -> Option<String> {
     let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
     service.centre.read(|state| {

@@ -8,7 +8,8 @@ use state::{HallRoll, RoaringBitmap, Stages, State};
 
 use crate::query::{district_name, halls::Corrections};
 
-/// The halls with everybody in the one that they were moved to at the door.
+/// Returns `halls` with the seat corrections applied, so that each candidate is in the hall to which they were moved at
+/// the door.
 pub(crate) fn corrected(state: &State, halls: &[HallRoll], corrections: &Corrections) -> Vec<HallRoll> {
     let corrected: RoaringBitmap = corrections.candidates().map(|id| id.0).collect();
     let mut moved = BTreeMap::<_, RoaringBitmap>::new();
@@ -22,12 +23,12 @@ pub(crate) fn corrected(state: &State, halls: &[HallRoll], corrections: &Correct
     HallRoll::sorted(moved)
 }
 
-/// Whether anybody in a hall has a mark.
+/// Returns whether the hall has marked anybody present or absent.
 pub(crate) fn takes_attendance(roll: &HallRoll, stages: &Stages) -> bool {
     !roll.candidates.is_disjoint(&stages.present) || !roll.candidates.is_disjoint(&stages.absent)
 }
 
-/// The counts of a hall, still without its readiness.
+/// Counts a hall's attendance. [`by_district`] fills in `ready` later.
 pub(crate) fn count(roll: &HallRoll, stages: &Stages) -> HallReport {
     let (all, absent) = (&roll.candidates, &roll.candidates & &stages.absent);
     let unmarked = all - &stages.present - &absent;

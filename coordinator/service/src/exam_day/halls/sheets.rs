@@ -1,4 +1,5 @@
-//! The halls' codes of the day. They are derived from a key and a generation, so a restored centre prints the same ones.
+//! Makes the invigilators' hall sheets, which carry each hall's code for the day. Codes are derived from a key and a
+//! generation number, so a restored centre prints the same ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,14 +24,15 @@ use crate::{
     query::{CANDIDATES_AT_ONCE, district_name, full_title, working_roster},
 };
 
-/// The first version whose nodes serve the hall page.
+/// The first node version that serves the hall page.
 const SERVED_SINCE: &str = "0.4.0";
-/// Of one hall, unless a day is named: a sitting may stay open for months.
+/// The maximum number of days for which one hall gets sheets in one request. A sitting may stay open for months.
 const DAYS_MAX: usize = 7;
 const SHEETS_MAX: usize = 20_000;
 const DAY_SECONDS: i64 = 86_400;
 
-/// In ascending order. Somebody stands there once for each list that puts them into the hall.
+/// The candidates of each hall, in ascending order. A candidate appears once for each list (an exam or the roster) that
+/// seats them in the hall.
 type Halls = BTreeMap<(DistrictId, Hall), Vec<(CandidateId, Group<String>)>>;
 
 impl Handler for MakeHallSheets {
@@ -93,7 +95,8 @@ impl Handler for MakeHallSheets {
     }
 }
 
-/// Those of `ids` by hall, in each list in which they are wanted. Reads the state in pieces, so that applying never waits long.
+/// Groups the entries of `ids` that satisfy `is_wanted` by hall. It reads in chunks, so that the state's lock never
+/// delays applying Raft entries for long.
 pub(crate) fn halls(
     service: &Service,
     ids: &[CandidateId],
@@ -118,7 +121,8 @@ pub(crate) fn halls(
     halls
 }
 
-/// Each with the site whose nodes it is for. A hall has two where its venue has its own nodes, and people of the roster sit there too.
+/// Makes the sheets of `halls`, each paired with the site whose nodes accept its code. A hall has two sites if its
+/// venue has its own nodes and roster candidates, who use the district's nodes, sit there too.
 pub(crate) fn sheets(
     service: &Service,
     halls: &Halls,
@@ -188,7 +192,7 @@ fn of_hall(
     days.into_iter().take(DAYS_MAX).map(sheet).collect()
 }
 
-/// Of sites at which no node has joined.
+/// Returns warnings about the sites whose sheets have no address because no node has joined there.
 fn without_address(state: &State, sheets: &[(Site, HallSheet)]) -> impl Iterator<Item = String> + use<> {
     let sites: BTreeSet<Site> = sheets
         .iter()
@@ -214,7 +218,8 @@ fn without_address(state: &State, sheets: &[(Site, HallSheet)]) -> impl Iterator
         .flatten()
 }
 
-/// The key of a site's telephone and hall codes. A district's first is derived, so it is known before the leader has sent it.
+/// Returns the key for a site's telephone and hall codes. A district's first key is derived from the cluster key, so it
+/// is known before the leader has sent it.
 pub(crate) fn telephone_key(service: &Service, state: &State, site: Site) -> Option<Hash> {
     let derived = || {
         site.venue
@@ -224,7 +229,7 @@ pub(crate) fn telephone_key(service: &Service, state: &State, site: Site) -> Opt
     state.telephone_key(site).or_else(derived)
 }
 
-/// The exams of one hall's candidates, by day from `first` on.
+/// Returns the exams that the candidates of `hall` sit, by day from `first` on.
 fn exams(
     state: &State,
     venue: Site,

@@ -1,4 +1,5 @@
-//! The rules for alarms about the centre itself and about silent nodes. They give values; `ops_api` words them.
+//! The rules for alarms about the centre itself and about silent nodes. They produce structured alarms, and `ops_api`
+//! supplies the wording.
 
 use cluster::{clock::ClockDoubt, keys::authority::is_every_address, raft::MemberRole};
 use daemon::machine::{files_alarm, open_files};
@@ -19,16 +20,17 @@ use crate::{
     publish::portal,
 };
 
-/// A node that is silent beside another is an alarm after this long. A restart takes less.
+/// How long a node may be silent, while another node of its site is connected, before an alarm is raised. A restart
+/// takes less.
 const SILENT_NODE_SECONDS: f64 = 120.0;
 
-/// A coordinator that lags this long is an alarm. The peer heartbeat alone accounts for two seconds.
+/// The replication lag from which a coordinator raises an alarm. The peer heartbeat alone accounts for two seconds.
 const LAGGING_SECONDS: u64 = 10;
 
-/// With fewer coordinators, the loss of one stops the centre.
+/// The recommended minimum number of coordinators. With fewer, losing one stops the centre.
 pub const RECOMMENDED_COORDINATORS: usize = 3;
 
-/// The alarms that need no report of a node. `answered` lists the coordinators that answered just now.
+/// Returns the alarms that do not depend on nodes' reports. `answered` lists the coordinators that have just responded.
 pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Alarm> {
     let mut alarms = service.centre.read(incidents::alarms);
     alarms.extend(service.centre.read(near_limits));
@@ -58,7 +60,8 @@ pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Al
         alarms.push(Alarm::new(kind, AlarmPlace::CENTRE));
     }
     let voters = members.iter().filter(|member| member.role == MemberRole::Voter);
-    // One PC is meant to be one machine. With a second, either's loss stops both, which is worth the alarm.
+    // A one-PC installation is meant to have a single coordinator. With two, losing either stops both, which deserves
+    // the alarm.
     let voters = voters.count();
     alarms.extend(too_few(voters).filter(|_| voters > 1 || !service.centre.read(State::is_one_pc)));
     let silent = members
@@ -74,7 +77,8 @@ pub(super) fn of_centre(service: &Service, answered: &[CoordinatorId]) -> Vec<Al
     alarms
 }
 
-/// A coordinator that is still joining knows of no voter, and says nothing.
+/// Returns an alarm if there are too few voters. Zero raises none, because a coordinator that is still joining knows of
+/// no voter.
 fn too_few(voters: usize) -> Option<Alarm> {
     let kind = AlarmKind::TooFewCoordinators {
         voters: voters as u64,
@@ -85,7 +89,7 @@ fn too_few(voters: usize) -> Option<Alarm> {
         .then(|| Alarm::new(kind, AlarmPlace::CENTRE))
 }
 
-/// Whether nothing waits for the end of an upgrade.
+/// Returns whether the cluster has reached this version's feature level, or has not been founded yet.
 pub(crate) fn is_upgrade_finished(service: &Service) -> bool {
     let (level, is_founded) = service
         .centre
@@ -93,7 +97,8 @@ pub(crate) fn is_upgrade_finished(service: &Service) -> bool {
     level >= LEVEL || !is_founded
 }
 
-/// Nodes of which nothing is heard though another of their site is: fewer are left to fail.
+/// Raises an alarm for each node that is silent while another node of its site is connected, because the site has lost
+/// redundancy.
 pub(super) fn silent_nodes(site: &SiteStatus, now: Instant) -> Vec<Alarm> {
     let Some(connected) = site.connected().next() else {
         return Vec::new();
@@ -125,7 +130,7 @@ fn lost_closings(state: &State) -> Vec<Alarm> {
     state.lost_editions().map(alarm).collect()
 }
 
-/// What each coordinator has last reported about its backup and its files.
+/// Returns alarms from each coordinator's last report on its backup and its files.
 fn storage(service: &Service) -> Vec<Alarm> {
     let mut alarms = Vec::new();
     for (id, report) in service.centre.storage_reports() {
@@ -152,7 +157,7 @@ fn storage(service: &Service) -> Vec<Alarm> {
     alarms
 }
 
-/// Coordinators that run and stay behind the others.
+/// Returns alarms for coordinators that are running but lag behind the others.
 fn lagging(service: &Service) -> impl Iterator<Item = Alarm> {
     service.centre.lags().into_iter().filter_map(|(id, lag)| {
         let lag_seconds = lag.as_secs();
@@ -161,7 +166,7 @@ fn lagging(service: &Service) -> impl Iterator<Item = Alarm> {
     })
 }
 
-/// Bounds that years of use reach.
+/// Returns alarms for the state's size limits that are nearly reached, as happens after years of use.
 fn near_limits(state: &State) -> Vec<Alarm> {
     let alarm = |fill: Fill| {
         let kind = AlarmKind::NearLimit {
@@ -177,7 +182,7 @@ fn near_limits(state: &State) -> Vec<Alarm> {
     state.nearly_full().into_iter().map(alarm).collect()
 }
 
-/// Machines that others are told to dial at an address such as `0.0.0.0`.
+/// Returns alarms for machines that advertise a wildcard address such as `0.0.0.0`.
 fn wildcard_addresses(state: &State) -> Vec<Alarm> {
     let coordinators = state
         .coordinators()

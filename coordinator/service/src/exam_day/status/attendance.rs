@@ -1,6 +1,6 @@
-//! Who sits, by site and sitting, from what the centre has merged; and halls of which nothing is heard though somebody should sit
-//! there. A line that is down during an exam is harmless. A server that is off is not, and looks the same from here: somebody must
-//! telephone the hall.
+//! Counts who is sitting, by site and sitting, from the records that the centre has merged. It also raises alarms for
+//! halls that are silent although somebody should be sitting there. A lost connection during an exam is harmless and a
+//! server that is off is not, but the two look the same from here, so somebody must telephone the hall.
 
 #[cfg(test)]
 mod tests;
@@ -24,40 +24,42 @@ use crate::{
     query::{self, is_counted},
 };
 
-/// So long after its opening somebody has begun, in every hall.
+/// The time after a sitting opens by which somebody should have begun in every hall.
 const BEGUN_WITHIN_MS: i64 = 10 * 60_000;
 
-/// So many who sit never all think for so many minutes.
+/// The minimum number of open attempts for which `QUIET_MINUTES` without any record raise an alarm. That many
+/// candidates never all pause for that long.
 const QUIET_SITTING_MIN: u64 = 5;
 const QUIET_MINUTES: i64 = 10;
 
-/// Installing nodes takes longer than the half hour in which other things become a problem.
+/// How long before a sitting a site without nodes raises an alarm. Installing nodes takes longer than the half hour's
+/// notice that other problems get.
 const NO_NODE_AHEAD_MS: i64 = 24 * 3_600_000;
 
 const MS_PER_MINUTE: i64 = 60_000;
 
-/// How far the candidates are.
+/// The counts of candidates by progress, for each district, site and sitting.
 #[derive(Debug, Default)]
 pub(super) struct Attendance {
     districts: BTreeMap<DistrictId, CandidateCounts>,
-    /// By original sitting. No entry is empty.
+    /// The counts by original sitting and site. Only sites with candidates have an entry.
     halls: BTreeMap<(SittingId, Site), Hall>,
-    /// The title and the label of each paper that is sat, original or reserve.
+    /// The title and the label of each original or reserve sitting that is sat.
     names: BTreeMap<SittingId, (String, String)>,
 }
 
-/// The candidates of a site in a sitting.
+/// The counts of one site's candidates in one sitting.
 #[derive(Debug, Clone, Copy, Default)]
 struct Hall {
-    /// The original or reserve that they sit.
+    /// The original or reserve sitting that the site's candidates sit.
     planned: SittingId,
     opens: Instant,
-    /// Whether it has been open for a while, and who began last may still sit.
+    /// Whether the sitting has been open for `BEGUN_WITHIN_MS`, and the last candidate to begin may still be answering.
     is_going_on: bool,
     counts: SittingCounts,
 }
 
-/// The people of one district, over all sittings that are counted.
+/// The sets of one district's candidates by progress, over all sittings that are counted.
 #[derive(Default)]
 struct People {
     signed_in: RoaringBitmap,
@@ -66,7 +68,8 @@ struct People {
 }
 
 impl Attendance {
-    /// Reads only sets of numbers, and counts them outside the state's lock.
+    /// Computes the attendance. It reads only sets of candidate numbers from the state, and counts them outside its
+    /// lock.
     pub(super) async fn of(service: &Service) -> Result<Self, ServiceError> {
         let now = service.now();
         let originals: Vec<Sitting> = service.centre.read(|state| {
@@ -107,7 +110,8 @@ impl Attendance {
         Ok(attendance)
     }
 
-    /// Makes the entry of a site, and returns its key. `None` where the sitting does not take place.
+    /// Creates the entry for a site and sitting if it is missing, and returns its key. Returns `None` if the sitting
+    /// does not take place there.
     fn hall(&mut self, state: &State, terms: &Terms<'_>, now: Instant) -> Option<(SittingId, Site)> {
         let (key, planned) = ((terms.original, terms.site), terms.planned);
         if !terms.takes_place() {
@@ -130,7 +134,8 @@ impl Attendance {
         self.by_sitting_of(|_, _, _| true)
     }
 
-    /// The sums by sitting and district over some sites. `is_wanted` gets a site, an original sitting and their counts.
+    /// Sums the counts by sitting and district, over the sites for which `is_wanted` returns true. It is passed a site,
+    /// an original sitting and their counts.
     pub(super) fn by_sitting_of(
         &self,
         is_wanted: impl Fn(Site, SittingId, SittingCounts) -> bool,
@@ -163,7 +168,7 @@ impl Attendance {
         self.districts.get(&district).copied().unwrap_or_default()
     }
 
-    /// Candidates who will soon depend on a site at which no node has joined.
+    /// Returns an alarm if candidates will soon sit at a site where no node has joined.
     pub(super) fn without_nodes(&self, site: &SiteStatus, now: Instant) -> Option<Alarm> {
         let is_soon = |sitting: &&SiteSitting| sitting.opens.since_ms(now) < NO_NODE_AHEAD_MS;
         site.coming(now).filter(is_soon).find_map(|sitting| {
@@ -173,7 +178,7 @@ impl Attendance {
         })
     }
 
-    /// Halls that are too quiet. `last_record` gives a node's [`last_record_at`].
+    /// Returns alarms for halls that are too quiet. `last_record` returns a node's [`last_record_at`].
     pub(super) fn alarms(
         &self,
         sites: &[SiteStatus],
@@ -197,7 +202,8 @@ impl Attendance {
     }
 }
 
-/// Counts each person once. Two exams may have them in two districts: then the one counts in which they sit now.
+/// Counts the candidates by district, each person once. If two exams register somebody in different districts, they
+/// count in the district where they are sitting now.
 fn by_district(
     state: &State,
     mut people: BTreeMap<DistrictId, People>,
@@ -215,7 +221,7 @@ fn by_district(
     for (district, one) in people {
         let (others, counts) = (one.signed_in - &seen, districts.entry(district).or_default());
         let handed_in = one.handed_in & &others;
-        // Somebody who was removed counts only for an exam that they had begun.
+        // A removed candidate counts as registered only if they had begun an exam.
         counts.registered += one.open.difference_len(&listed) + handed_in.difference_len(&listed);
         (counts.open, counts.submitted) = (one.open.len(), handed_in.len());
         counts.signed_in = one.open.len() + others.len();
@@ -224,8 +230,9 @@ fn by_district(
     districts
 }
 
-/// When a node made its last record, if the centre has all of them. While an earlier record shows that its halls are not quiet, that
-/// one's time is given: reading the disk for every node would take too long.
+/// Returns the time of a node's last record, if the centre has all its records. While a cached earlier record is recent
+/// enough to show that the node's halls are not quiet, returns that record's time instead: reading the disk for every
+/// node would take too long.
 pub(super) fn last_record_at(service: &Service, session: &NodeSession, now: Instant) -> Option<Instant> {
     let checkpoint = session.checkpoint?;
     let known = || {
@@ -253,11 +260,12 @@ pub(super) fn last_record_at(service: &Service, session: &NodeSession, now: Inst
     last
 }
 
-/// An alarm's kind, and since when it is so.
+/// An alarm's kind, and the time at which its cause began.
 type Trouble = (AlarmKind, Option<Instant>);
 
 impl Hall {
-    /// The servers are heard, the candidates are not: the hall's power or network is gone.
+    /// Detects that the nodes report but no answers arrive, which suggests that the hall's power or local network has
+    /// failed.
     fn fell_silent(
         &self,
         site: &SiteStatus,
@@ -276,7 +284,7 @@ impl Hall {
         (quiet_minutes >= QUIET_MINUTES).then_some((AlarmKind::NoAnswers { open, quiet_minutes }, Some(last)))
     }
 
-    /// Nobody has begun, or the site is cut off while somebody should sit there.
+    /// Detects that nobody has begun, or that the site is cut off while somebody should be sitting there.
     fn trouble(&self, site: &SiteStatus, now: Instant) -> Option<Trouble> {
         let SittingCounts {
             expected,

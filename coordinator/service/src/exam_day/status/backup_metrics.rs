@@ -1,4 +1,4 @@
-//! The metrics of the continuous backups and the archives. A coordinator without such a backup has no series for it.
+//! Metrics for the continuous backups and the archives. A coordinator without a continuous backup has no backup series.
 
 use daemon::{
     Metrics,

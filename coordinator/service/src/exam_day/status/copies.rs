@@ -1,5 +1,5 @@
-//! Nodes that run twice, because somebody started a copy of the machine. The two then write different logs, and both report. A node that
-//! was restarted has two logs as well, but reports of the newer one alone.
+//! Detects nodes that run twice because somebody started a copy of the machine. The two copies write different logs,
+//! and both report. A node that was restarted also has two logs, but reports only the newer one.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -9,10 +9,10 @@ use std::{
 use cluster::sessions::NodeSession;
 use protocol::{ids::NodeId, time::Instant};
 
-/// A node that runs reports within so long.
+/// The longest interval between two reports of a running node.
 pub(super) const REPORTS_WITHIN: Duration = Duration::from_secs(3);
 
-/// Those that have reported of several logs since then.
+/// Returns the nodes that have reported more than one log after `since`.
 pub(super) fn with_several_logs(sessions: &[NodeSession], since: Instant) -> BTreeSet<NodeId> {
     let mut logs: BTreeMap<NodeId, BTreeSet<_>> = BTreeMap::new();
     for session in sessions.iter().filter(|session| session.last_heard > since) {

@@ -1,4 +1,5 @@
-//! What follows from the health that nodes report: answers that are on one disk, and sites that were cut off before they had an exam.
+//! Alarms derived from nodes' health reports: answers that are stored on only one disk, and sites that were cut off
+//! before they received a sitting.
 
 use std::collections::BTreeMap;
 
@@ -10,13 +11,15 @@ use state::State;
 use super::sites::{SiteSitting, SiteStatus};
 use crate::Service;
 
-/// A node that was restarted confirms copies again within this time, and one that was switched off counts as cut.
+/// How long a node may report unreplicated answers before an alarm is raised. Within this time a restarted peer
+/// confirms copies again, and a peer that was switched off counts as disconnected.
 const UNREPLICATED_AFTER_MS: i64 = 10_000;
 
-/// A venue's nodes are often off until shortly before an exam. Until then, what they lack is a matter of readiness.
+/// How long before a sitting a venue's missing paper becomes an alarm. A venue's nodes are often off until shortly
+/// before an exam, so until then it appears only in the readiness report.
 const VENUE_NEEDS_PAPER_WITHIN_MS: i64 = 24 * 3_600_000;
 
-/// The latest health report of each node, whichever coordinator heard it.
+/// The latest health report of each node, from whichever coordinator received it.
 pub(super) struct HealthReports(BTreeMap<NodeId, NodeHealth>);
 
 impl HealthReports {
@@ -35,7 +38,7 @@ impl HealthReports {
         node.replicated = present.map(|health| health.is_replicated);
         node.slow_line = present.and_then(|health| health.slow_line);
         if health.is_none() && !node.version.is_empty() {
-            // It has reported, with a program that does not say what it holds.
+            // The node has reported, but its version does not list the sittings that it stores.
             return;
         }
         let holds = |sitting: &SiteSitting| {
@@ -46,14 +49,15 @@ impl HealthReports {
         node.missing_sittings = missing.map(|sitting| sitting.id.0).collect();
     }
 
-    /// The site's nodes must have been through [`Self::fill_in`].
+    /// Returns the site's health alarms. [`Self::fill_in`] must have been called for each of its nodes.
     pub(super) fn alarms(&self, site: &SiteStatus, now: Instant) -> impl Iterator<Item = Alarm> {
         self.unreplicated(site, now)
             .into_iter()
             .chain(undelivered_sitting(site, now))
     }
 
-    /// Where only one node is heard, the other's silence is the alarm.
+    /// Returns an alarm if connected nodes are not copying their answers to a peer. If only one node is connected, the
+    /// other's silence is the alarm instead.
     fn unreplicated(&self, site: &SiteStatus, now: Instant) -> Option<Alarm> {
         let (nodes, since): (Vec<String>, Vec<Instant>) = site
             .connected()
@@ -67,7 +71,8 @@ impl HealthReports {
     }
 }
 
-/// A site that is heard gets what it lacks by itself.
+/// Returns an alarm if a site is cut off and all its nodes lack an upcoming sitting. A connected site fetches what it
+/// lacks by itself.
 fn undelivered_sitting(site: &SiteStatus, now: Instant) -> Option<Alarm> {
     if site.nodes.is_empty() || site.is_heard() {
         return None;

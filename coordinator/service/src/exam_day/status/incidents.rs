@@ -1,4 +1,4 @@
-//! Incidents: each is an alarm until a person has seen it, and stays in the list afterwards.
+//! Incidents. Each raises an alarm until a person marks it as seen, and stays in the list afterwards.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use state::{Command, Incident, IncidentSource, State, incidents::SEEN_PER_COMMAN
 
 use crate::{Caller, Handler, Service, ServiceError, machines::districts::place::node_place};
 
-/// The status lists at most this many incidents.
+/// The maximum number of incidents that the status lists as alarms.
 const LISTED_MAX: usize = 100;
 
 impl Handler for ListIncidents {
@@ -21,7 +21,8 @@ impl Handler for ListIncidents {
     }
 }
 
-/// Marks incidents as seen, and returns those of them that were new.
+/// Marks incidents as seen, and returns those that were not seen before. Callers cannot mark incidents in which they
+/// had a part.
 impl Handler for AcknowledgeIncidents {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let asked: BTreeSet<String> = self.body.ids.into_iter().collect();
@@ -52,7 +53,8 @@ impl Handler for AcknowledgeIncidents {
     }
 }
 
-/// Whether the caller is behind an incident of an exam, or may be, as with the shared token: by an act of their own, or by holding a share of a paper that a node names.
+/// Returns whether the caller may have caused an incident, by their own act or by holding a share of a paper that a
+/// node's note names. The shared operators' token counts too, because anybody may be behind it.
 fn has_caused(state: &State, caller: &Caller, incident: &Incident) -> bool {
     match &incident.source {
         IncidentSource::Irregular(one) => {
@@ -71,14 +73,15 @@ fn has_caused(state: &State, caller: &Caller, incident: &Incident) -> bool {
     }
 }
 
-/// A node's note is stored as free text. Any note with the paper's id counts, so that no rewording at a node switches the guard off.
+/// Returns whether a node's free-text note contains the paper's id. Any mention counts, so that rewording the note in
+/// the node's code cannot disable this check.
 fn names_paper(note: &str, paper: PaperRef) -> bool {
     let id = paper.to_string();
     note.split(|sign: char| !sign.is_alphanumeric())
         .any(|word| word == id)
 }
 
-/// The incidents that nobody has seen, followed by one alarm that asks to mark them.
+/// Returns an alarm for each unseen incident, followed by one alarm that asks staff to mark them as seen.
 pub(super) fn alarms(state: &State) -> Vec<Alarm> {
     let unseen = unseen(state);
     let omitted = unseen.len().saturating_sub(LISTED_MAX) as u64;
@@ -94,12 +97,12 @@ fn unseen(state: &State) -> Vec<Incident> {
     all
 }
 
-/// JSON's numbers are too short for 64 bits.
+/// Formats an incident's id as hexadecimal text, because JSON numbers cannot represent all 64-bit values.
 fn hex_id(id: u64) -> String {
     format!("{id:016x}")
 }
 
-/// Takes the state's lock for one incident at a time: those of years are many.
+/// Converts incidents to rows. It takes the state's lock once for each, because years of use produce many incidents.
 fn rows(service: &Service, incidents: impl IntoIterator<Item = Incident>) -> Vec<IncidentRow> {
     let row = |incident: Incident| {
         let (id, seen) = (hex_id(incident.id), incident.is_seen);
@@ -156,8 +159,8 @@ fn log_fault(kind: state::AlarmKind) -> LogFault {
     }
 }
 
-/// The time and the node's name that begin a note: `2027-01-31 10:41:07 IST, mumbai-1: …`. The state stores only a note's text, and
-/// older nodes wrote no such prefix.
+/// Parses the time and the node's name at the start of a note: `2027-01-31 10:41:07 IST, mumbai-1: …`. The state stores
+/// only a note's text, and older nodes wrote no such prefix.
 fn parse_note_prefix(note: &str) -> Option<(Instant, &str)> {
     let (time, rest) = note.split_once(" IST, ")?;
     let time = time

@@ -1,5 +1,6 @@
-//! What `/metrics` shows beside what parts count themselves: read off when somebody scrapes, so that nothing runs in
-//! between. Labels are coordinators, districts, districts' own nodes, causes and resources: small sets. Venues have no series of their own.
+//! The gauges in `/metrics` that are computed at each scrape, so that nothing runs between scrapes. Other components
+//! keep their own counters. Labels have low cardinality: coordinators, districts, districts' own nodes, causes and
+//! resources. Venues have no series of their own.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -70,7 +71,8 @@ struct DistrictGauges {
     nodes_not_ready: Family<District, Gauge>,
 }
 
-/// Empty where no venue has its own nodes. A cause that no venue has gets no series.
+/// Counts of venues by district. There are no series if no venue has its own nodes, and none for a cause that affects
+/// no venue.
 #[derive(Debug, Clone)]
 struct VenueGauges {
     venues: Family<District, Gauge>,
@@ -129,7 +131,8 @@ impl Gauges {
         }
     }
 
-    /// Sets all of them. Waits for the other coordinators' answers: 0.8 s for a silent one, 4 s behind a busy line.
+    /// Updates all gauges. It waits for the other coordinators' replies: 0.8 s if one is silent, and 4 s over a
+    /// congested link.
     pub(super) async fn set(&self, service: &Service) {
         self.raft.set(service);
         self.backups.set(service);
@@ -139,7 +142,7 @@ impl Gauges {
         self.alarms.set(count(status.alarm_details.len()));
         self.coordinators_silent
             .set(count(status.coordinators.iter().filter(|row| !row.up).count()));
-        // One that fell silent is not shown with what it said once.
+        // Clear first, so that a coordinator that has gone silent does not keep its old value.
         self.disk_free_bytes.clear();
         for (coordinator, space) in service.centre.spaces() {
             let free = self
@@ -231,7 +234,7 @@ impl RaftGauges {
             let gauge = self.lag_seconds.get_or_create(&[("coordinator", id.0)]);
             gauge.set(whole(lag.as_secs()));
         }
-        // What an earlier leader knew of the others is no longer so.
+        // Clear first, because the lags that this coordinator recorded while it was the leader may be stale.
         self.lag.clear();
         if service.centre.is_leader() {
             for member in service.centre.members() {
@@ -352,7 +355,7 @@ impl VenueGauges {
                     .set(whole(one.venues()));
             }
         }
-        // A district has one alarm for each sitting.
+        // Sum the alarms, because a district has a separate one for each sitting.
         let mut troubled = BTreeMap::<_, usize>::new();
         for alarm in overview.problems.iter().map(|problem| &problem.alarm) {
             if let AlarmKind::Venues { cause, venues } = &alarm.kind {

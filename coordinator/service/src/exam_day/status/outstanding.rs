@@ -1,4 +1,4 @@
-//! The sites that have not delivered a sitting, as the status lists them and as alarms.
+//! Reports the sites that have not delivered a sitting, as rows of the status and as alarms.
 
 use ops_api::{Alarm, AlarmKind, OutstandingSite};
 use protocol::time::Instant;
@@ -10,13 +10,15 @@ use crate::{
     query,
 };
 
-/// Nodes that are heard have this long to deliver, after the last of their candidates could answer.
+/// How long connected nodes have to deliver, counted from the last moment at which one of their candidates could
+/// answer.
 const OVERDUE_AFTER_MS: i64 = 10 * 60_000;
 
 /// How long the status lists a site after it was written off. The sitting's page lists it for ever.
 const WRITTEN_OFF_LISTED_MS: i64 = 7 * 24 * 60 * 60_000;
 
-/// A site raises an alarm from the sitting's end on if a node of it is not heard, and otherwise once it is overdue.
+/// Returns the outstanding sites and their alarms. A site raises an alarm as soon as the sitting ends if one of its
+/// nodes is disconnected, and otherwise once it is overdue.
 pub(super) fn of(state: &State, sessions: &Sessions, now: Instant) -> (Vec<OutstandingSite>, Vec<Alarm>) {
     let (mut listed, mut alarms) = (Vec::new(), Vec::new());
     for original in state.unsettled_sittings() {

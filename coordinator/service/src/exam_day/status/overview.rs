@@ -1,4 +1,5 @@
-//! The exam day for all who watch it: computed once for the whole state, and narrowed to each caller's districts.
+//! The exam day's overview. It is computed once for all districts, shared among all viewers, and then filtered to each
+//! caller's districts.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -116,7 +117,8 @@ impl Handler for ClaimProblem {
 
 type Shared = (Arc<Overview>, Arc<ReadinessReport>);
 
-/// Returns the values for the whole state. They are at most one tick old, or a few seconds where they are slow to compute.
+/// Returns the overview and the readiness report for all districts. They are at most one tick old, or a few seconds old
+/// if they are slow to compute.
 pub(super) async fn shared(service: &Service) -> Result<Arc<Shared>, ServiceError> {
     match service
         .caches
@@ -128,11 +130,11 @@ pub(super) async fn shared(service: &Service) -> Result<Arc<Shared>, ServiceErro
     }
 }
 
-/// Computes the next overview whenever a reader was given the last one.
+/// Recomputes the overview in the background whenever a reader was served the cached one.
 pub(crate) async fn refresh(service: Service) {
     loop {
         service.caches.slow_overview.refresh_wanted().await;
-        // A reader meets the same error once the last value has expired.
+        // Errors are ignored here. A reader gets the same error once the cached value has expired.
         let _ = current(&service).await;
     }
 }
@@ -203,7 +205,7 @@ async fn compute(service: &Service) -> Result<Shared, ServiceError> {
     })
 }
 
-/// Without `recent`, this lists the sittings and papers of all years.
+/// Fills in the overview's sittings and papers. If `recent` is `None`, those of all years are listed.
 fn fill_lists(
     overview: &mut Overview,
     state: &State,
@@ -227,10 +229,11 @@ fn fill_lists(
     overview.papers = query::papers(state, |paper| recent.is_none_or(|recent| recent.has_paper(paper)));
 }
 
-/// A district is not known when none of its sites is.
+/// Records the districts and venues whose counts are stale. A whole district is reported as not known only if all its
+/// sites are stale, or there is no leader.
 fn fill_not_known(overview: &mut Overview, sites: &[SiteStatus], attendance: &Attendance) {
     let (now, mut old) = (Instant(overview.at), BTreeMap::new());
-    // Without a leader nothing is delivered, however well the nodes are heard.
+    // Without a leader nothing is delivered, even from nodes that are connected.
     let lacks_leader = problems::lacks_leader(&overview.status.alarm_details);
     for sites in sites.chunk_by(|one, next| one.site.district == next.site.district) {
         let district = sites[0].place.to_string();

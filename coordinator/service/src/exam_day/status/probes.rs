@@ -1,4 +1,4 @@
-//! What monitoring programs ask: liveness, readiness and metrics.
+//! Endpoints for monitoring systems: liveness, readiness and metrics.
 
 use ops_api::{
     Document, Readiness,

@@ -1,4 +1,4 @@
-//! Which alarms are problems of the exam day, and in which order people should deal with them.
+//! Selects the alarms that count as problems on exam day, and orders them by urgency.
 
 use std::cmp::Reverse;
 
@@ -14,7 +14,8 @@ use super::{
     sites::{self, SiteStatus},
 };
 
-/// Moves the status's warnings to `problems`, and adds what stands in the way of the sittings that are due.
+/// Moves all alarms above `Severity::Info` from the status to `problems`, and adds anything that would prevent a due
+/// sitting.
 pub(super) fn fill(overview: &mut Overview, state: &State, sites: &[SiteStatus], attendance: &Attendance) {
     let now = Instant(overview.at);
     let all = std::mem::take(&mut overview.status.alarm_details).into_iter();
@@ -38,7 +39,7 @@ pub(super) fn fill(overview: &mut Overview, state: &State, sites: &[SiteStatus],
     alarms.sort_by_key(|alarm| (Reverse(alarm.severity), urgency(&alarm.kind)));
     let problem = |alarm: Alarm| {
         let id = id(&alarm);
-        // An older claim was of the last time that this happened.
+        // Ignore a claim from before the alarm began, which was for an earlier occurrence.
         let claim = state
             .claim(&id, now)
             .filter(|claim| alarm.since.is_none_or(|since| since <= claim.at.0));
@@ -61,7 +62,8 @@ fn is_due(terms: &Terms<'_>, now: Instant) -> bool {
     terms.takes_place() && sites::is_due(terms.opens(), terms.ends(), now)
 }
 
-/// A district's own nodes matter only while somebody depends on them.
+/// Returns an alarm if a district's own nodes are stale or not ready, but only while a sitting is due and candidates
+/// still depend on them.
 fn of_district(site: &SiteStatus, attendance: &Attendance, now: Instant) -> Option<Alarm> {
     let place = site.place_in(site.due(now).next()?);
     let mut counts = site
@@ -105,7 +107,8 @@ fn unreleased(state: &State, now: Instant) -> impl Iterator<Item = Alarm> {
         })
 }
 
-/// Candidates who certainly cannot work come before those who may well, and many before few.
+/// Returns an alarm's sort key. Candidates who certainly cannot work come before those who probably can, and larger
+/// numbers before smaller ones.
 fn urgency(kind: &AlarmKind) -> (u8, Reverse<u64>) {
     match kind {
         AlarmKind::NoLeader { .. } | AlarmKind::PaperNotReleased { .. } => (0, Reverse(0)),
@@ -130,7 +133,8 @@ fn urgency(kind: &AlarmKind) -> (u8, Reverse<u64>) {
     }
 }
 
-/// It stands in the audit log, so people can read it. A cut keeps its id, and so its claim, when it becomes more urgent.
+/// Builds a problem's id. It is readable text, because it appears in the audit log. The alarms about a cut-off district
+/// share an id, so that a claim survives when the alarm becomes more urgent.
 fn id(alarm: &Alarm) -> String {
     let kind = match alarm.kind {
         AlarmKind::Venues { cause, .. } => format!("exam centres, {}", cause.name()),

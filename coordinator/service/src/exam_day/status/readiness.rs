@@ -1,4 +1,5 @@
-//! What each site lacks for its coming sittings. It is computed with the overview, from the same reports.
+//! The readiness report: what each site still lacks for its upcoming sittings. It is computed together with the
+//! overview, from the same node reports.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,16 +28,17 @@ use state::State;
 use super::{attendance::Attendance, sites::SiteStatus};
 use crate::{Service, query::district_name};
 
-/// A drill shows that a site works as it was then. After so many days that says too little.
+/// How long a drill stays valid. It shows only that the site worked at the time.
 const DRILL_COUNTS_DAYS: i64 = 30;
 
 const DAY_MS: i64 = 86_400_000;
 
-/// The latest word of each node on how it is prepared and what its doctor finds, whichever coordinator heard it.
+/// Each node's latest reports on its preparation and its checkup, from whichever coordinator received them.
 pub(super) struct Preparations {
     said: BTreeMap<NodeId, NodePreparation>,
     checkups: BTreeMap<NodeId, NodeCheckup>,
-    /// Whether most nodes have a certificate for browsers. Then the halls' computers will not know the cluster's own CA.
+    /// Whether most nodes have a certificate for browsers. If so, the halls' computers will not trust the cluster's own
+    /// CA, and a node without such a certificate is not ready.
     is_web_certificate_usual: bool,
 }
 
@@ -63,7 +65,7 @@ impl Preparations {
     }
 }
 
-/// `sites` are in order, so each district's own comes first.
+/// Builds the readiness report. `sites` must be sorted by district, with each district's own site first.
 pub(super) fn report(
     state: &State,
     sites: &[SiteStatus],
@@ -117,7 +119,8 @@ pub(super) fn report(
     ReadinessReport::new(now.0, districts)
 }
 
-/// The venues of a district in which its coming exams are sat. Any may be, until seats are given.
+/// Returns the district's venues in which candidates of its upcoming exams are seated. Until seats are assigned, that
+/// is all imported venues.
 fn used_venues<'a>(state: &State, own: &SiteStatus, imported: &[&'a Venue], now: Instant) -> Vec<&'a Venue> {
     let exams: BTreeSet<_> = own.coming(now).filter_map(|one| one.exam).collect();
     let mut used = imported.to_vec();
@@ -170,7 +173,8 @@ fn missing(state: &State, site: &SiteStatus, said: &Preparations, now: Instant) 
         let gaps = of_node(state, site, node, said, now).into_iter().chain(faults);
         found.extend(gaps.map(|(gap, what)| (gap, format!("{} {what}", node.name))));
     }
-    // A drill tries the line and the other node. One PC has neither, so there it counts only if it has failed.
+    // A drill tests the link to the centre and the second node. A one-PC installation has neither, so there only a
+    // failed drill is reported.
     let has_failed = |node| {
         said.of_node(node)
             .and_then(|one| one.drill.as_ref())
@@ -195,7 +199,8 @@ fn missing(state: &State, site: &SiteStatus, said: &Preparations, now: Instant) 
     missing
 }
 
-/// Each text continues the node's name. One that is not heard is judged by its last words.
+/// Returns what a node lacks. Each text is written to follow the node's name. A disconnected node is judged by its last
+/// report.
 fn of_node(
     state: &State,
     site: &SiteStatus,
@@ -243,7 +248,7 @@ fn of_node(
             (!preparation.has_right_time).then(|| (Gap::Clock, "has a wrong or unconfirmed clock".into())),
         );
     }
-    // Its own reasons would say the above again.
+    // Show the node's own reasons only if nothing was found above, because they would repeat it.
     if gaps.is_empty() && !node.not_ready.is_empty() {
         gaps.push((Gap::Other, format!("says: {}", node.not_ready.join("; "))));
     } else if preparation.is_none() {
@@ -267,13 +272,13 @@ fn of_node(
     gaps
 }
 
-/// What is wrong with a node that has all that it needs. Each text continues the node's name.
+/// Returns a node's faults, as opposed to things that it lacks. Each text is written to follow the node's name.
 fn faults(site: &SiteStatus, node: &NodeStatus, said: &Preparations) -> Vec<String> {
     let found = said.checkup(node).into_iter().flat_map(|one| &one.faults);
     let mut faults: Vec<_> = found
         .map(|fault| format!("has a fault: {}", fault.trim_end_matches('.')))
         .collect();
-    // Where only one node is heard, the other's silence is the gap.
+    // If only one node is connected, the other's silence is reported instead.
     if node.replicated == Some(false) && site.connected().count() > 1 {
         faults.push(
             "has no other exam server that confirms its copies, so each answer would be on one disk".into(),
@@ -282,7 +287,7 @@ fn faults(site: &SiteStatus, node: &NodeStatus, said: &Preparations) -> Vec<Stri
     faults
 }
 
-/// Where a site's nodes are reached now.
+/// Returns a hash of the current addresses of a site's nodes.
 fn addresses(state: &State, site: &SiteStatus) -> Hash {
     addresses_hash(state.nodes_at(site.site).filter_map(|(id, row)| {
         let contact = row.contact.as_ref()?;
@@ -299,7 +304,8 @@ fn ago(seconds: f64) -> String {
     }
 }
 
-/// Why the site's last drill does not count. Nodes that have said nothing have another gap already.
+/// Returns why the site has no valid drill, or `None` if it has one. It also returns `None` if no node has reported its
+/// preparation, because that is already listed as another gap.
 fn drill(site: &SiteStatus, said: &Preparations, addresses: Hash, now: Instant) -> Option<String> {
     let known = site
         .nodes
@@ -311,13 +317,13 @@ fn drill(site: &SiteStatus, said: &Preparations, addresses: Hash, now: Instant) 
     let Some((leader, last)) = led.max_by_key(|(_, drill)| drill.at) else {
         return Some("no drill was held".into());
     };
-    // A node of 0.5.0 does not note where its drills were held.
+    // Nodes of version 0.5.0 do not record the addresses at which a drill was held.
     let noted = said.checkup(leader).and_then(|one| one.drill);
     let has_moved = noted.is_some_and(|(at, then)| at == last.at && then != addresses);
     lapse(site, last, now).or_else(|| has_moved.then(|| "an address has changed since the last drill".into()))
 }
 
-/// Why a drill does not count, wherever it was held.
+/// Returns why the drill `last` is not valid, without considering changed addresses.
 fn lapse(site: &SiteStatus, last: &DrillOutcome, now: Instant) -> Option<String> {
     if let Some(step) = &last.failed {
         return Some(format!("the last drill failed: {step}"));
@@ -352,7 +358,7 @@ mod tests {
         site
     }
 
-    /// Node 1 has led a drill with these nodes at the instant 0.
+    /// Builds reports in which node 1 has led a drill with the nodes `drilled`, at time 0.
     fn said(drilled: &[u32], checkup: Option<Checkup>) -> Preparations {
         let (node, told, mut preparation) = (NodeId(1), Instant(0), Preparation::default());
         let drilled = drilled.iter().copied().map(NodeId).collect();

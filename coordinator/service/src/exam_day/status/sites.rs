@@ -1,4 +1,4 @@
-//! Each site with its nodes and its sittings. The rules of alarms and of readiness judge one site at a time.
+//! The status of each site, with its nodes and its sittings. The alarm and readiness rules examine one site at a time.
 
 use std::collections::BTreeMap;
 
@@ -13,27 +13,27 @@ use state::State;
 
 use crate::query::counted_sittings;
 
-/// What a sitting still lacks becomes a problem this long before it opens.
+/// How long before a sitting opens anything that it still lacks becomes a problem.
 const DUE_WITHIN_MS: i64 = 30 * 60_000;
 
-/// The counts of a site whose deliveries lag this far are not shown as current.
+/// The delivery lag from which a site's counts are no longer shown as current.
 const LAG_SECONDS_MAX: f64 = 60.0;
 
-/// A district's own nodes, or those of a venue.
+/// The status of one site: a district's own nodes, or a venue's nodes.
 #[derive(Debug, Default)]
 pub(super) struct SiteStatus {
     pub(super) site: Site,
-    /// The district, and the venue if it is one.
+    /// The site's district, and its venue if the site is a venue.
     pub(super) place: AlarmPlace,
-    /// Those that have joined.
+    /// The nodes that have joined.
     pub(super) nodes: Vec<NodeStatus>,
-    /// The names of the others.
+    /// The names of the nodes that were invited and have not joined yet.
     pub(super) invited: Vec<String>,
-    /// Those of [`counted_sittings`] that take place here.
+    /// The [`counted_sittings`] that take place at this site.
     pub(super) sittings: Vec<SiteSitting>,
 }
 
-/// A sitting as it stands at one site: [`state::Terms`] without the borrow.
+/// A sitting as it applies at one site. This is an owned copy of the relevant parts of [`state::Terms`].
 #[derive(Debug)]
 pub(super) struct SiteSitting {
     /// The original or the reserve that is sat here.
@@ -47,7 +47,8 @@ pub(super) struct SiteSitting {
     pub(super) ends: Instant,
 }
 
-/// Goes by sitting, so that the sittings of earlier years cost nothing for each site.
+/// Returns the counted sittings that take place at each site. It iterates over sittings rather than sites, so that
+/// earlier years' sittings add no cost per site.
 pub(super) fn sittings_by_site(state: &State, now: Instant) -> BTreeMap<Site, Vec<SiteSitting>> {
     let mut all = BTreeMap::<_, Vec<_>>::new();
     for sitting in counted_sittings(state, now) {
@@ -70,12 +71,12 @@ pub(super) fn sittings_by_site(state: &State, now: Instant) -> BTreeMap<Site, Ve
     all
 }
 
-/// Whether a sitting with these times is open, or opens so soon that what it lacks is a problem.
+/// Returns whether a sitting with these times is open, or opens within `DUE_WITHIN_MS`.
 pub(super) fn is_due(opens: Instant, ends: Instant, now: Instant) -> bool {
     (opens.plus_ms(-DUE_WITHIN_MS)..ends).contains(&now)
 }
 
-/// The instant that a status made at `now` shows as `last_heard_seconds`.
+/// Converts an age in seconds, such as `last_heard_seconds`, back to an instant.
 pub(super) fn seconds_before(now: Instant, seconds: f64) -> Instant {
     now.plus_ms(-(seconds * 1000.0).round() as i64)
 }
@@ -89,23 +90,23 @@ impl SiteStatus {
         self.nodes.iter().filter(|node| node.wan == Wan::Connected)
     }
 
-    /// One node is enough.
+    /// Returns whether at least one of the site's nodes is connected.
     pub(super) fn is_heard(&self) -> bool {
         self.connected().next().is_some()
     }
 
-    /// For how long none of its nodes was heard; `None` if nobody remembers hearing one.
+    /// Returns the seconds since any of the site's nodes last reported, or `None` if no coordinator remembers a report.
     pub(super) fn silent_seconds(&self) -> Option<f64> {
         let silences = self.nodes.iter().filter_map(|node| node.last_heard_seconds);
         silences.reduce(f64::min)
     }
 
-    /// Whether the centre's counts of its candidates may be old.
+    /// Returns whether the centre's counts for this site may be stale, because every node is disconnected or lags.
     pub(super) fn is_old(&self) -> bool {
         self.connected().all(|node| node.lag_seconds >= LAG_SECONDS_MAX)
     }
 
-    /// The time up to which the centre has its records.
+    /// Returns the time up to which the centre has the site's records, or `None` if no node has reported.
     pub(super) fn known_until(&self, now: Instant) -> Option<Instant> {
         let heard = self.nodes.iter().filter(|node| node.last_heard_seconds.is_some());
         Some(seconds_before(
@@ -125,7 +126,7 @@ impl SiteStatus {
         }
     }
 
-    /// The sittings that can still be begun.
+    /// Returns the sittings that can still be begun.
     pub(super) fn coming(&self, now: Instant) -> impl Iterator<Item = &SiteSitting> {
         self.sittings.iter().filter(move |one| now < one.closes)
     }
@@ -136,7 +137,7 @@ impl SiteStatus {
             .filter(move |one| is_due(one.opens, one.ends, now))
     }
 
-    /// A reserve counts under its original.
+    /// Returns the alarm location for `sitting` at this site. A reserve is listed under its original's number.
     pub(super) fn place_in(&self, sitting: &SiteSitting) -> AlarmPlace {
         self.place
             .clone()
@@ -146,7 +147,8 @@ impl SiteStatus {
 
 #[cfg(test)]
 impl SiteStatus {
-    /// Pune's own site, whose nodes `pune-1` and so on were last heard so many seconds ago.
+    /// Builds Pune's district site. Each element of `nodes` gives the link state of `pune-1`, `pune-2` and so on, and
+    /// the seconds since its last report.
     pub(super) fn sample(nodes: &[(Wan, Option<f64>)]) -> Self {
         let node = |(number, (wan, heard)): (u32, &(Wan, Option<f64>))| NodeStatus {
             id: 1,

@@ -1,5 +1,5 @@
-//! Alarms about venues with their own nodes. The rules raise one for each venue or node, as they do for districts. [`group`] then makes
-//! one of all that share a cause, a district and a sitting.
+//! Alarms about venues that have their own nodes. The rules raise one alarm for each venue or node, as they do for
+//! districts. [`group`] then merges all that share a cause, a district and a sitting.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,10 +18,12 @@ use super::{
     sites::{SiteSitting, SiteStatus, seconds_before},
 };
 
-/// A practice sitting may stay open for months, and nodes join meanwhile.
+/// How long a node that joined after a paper's release is reported. A practice sitting may stay open for months, and
+/// nodes join meanwhile.
 const JOINED_WITHIN_MS: i64 = 24 * 3_600_000;
 
-/// What stands in the way of a venue's sitting that is due. Without a leader all deliveries lag, and that is no fault of a venue.
+/// Returns alarms for anything that would prevent a venue's due sittings. Without a leader all deliveries lag, so a
+/// connected venue is then not blamed for lag.
 pub(super) fn alarms(
     state: &State,
     site: &SiteStatus,
@@ -115,7 +117,7 @@ fn obstacle(
 const NOT_DELIVERED: &str = "no exam server has confirmed that it has the paper";
 const NONE_KNOWN: &str = "none is known to have begun";
 
-/// Replaces the alarms about venues by their groups, which come last and the most urgent first.
+/// Merges the alarms about venues into groups. The groups follow all other alarms, most urgent first.
 pub(super) fn group(alarms: Vec<Alarm>) -> Vec<Alarm> {
     let (mut others, mut singles) = (Vec::new(), Vec::new());
     for alarm in alarms {
@@ -131,7 +133,8 @@ pub(super) fn group(alarms: Vec<Alarm>) -> Vec<Alarm> {
     );
     for (cause, venue, alarm) in singles {
         let district = alarm.place.district.as_ref().map(|named| named.id);
-        // One call deals with a venue, so its gravest trouble stands for the rest. These are for other people, or about a past sitting.
+        // Staff deal with a venue in one telephone call, so it is listed only under its most serious cause. The causes
+        // below are exempt, because they concern other people or a past sitting.
         let stands_apart = matches!(
             cause,
             Cause::JoinedLate | Cause::Upkeep | Cause::AnswersOutstanding
@@ -174,7 +177,8 @@ pub(super) fn group(alarms: Vec<Alarm>) -> Vec<Alarm> {
     others
 }
 
-/// `None` for an alarm that is not about a venue, and for an incident: each of those is marked as seen by itself.
+/// Converts an alarm about a venue into a group member. Returns `None` for other alarms, and for incidents, which are
+/// marked as seen individually.
 fn single(alarm: &Alarm) -> Option<(Cause, TroubledVenue)> {
     let name = alarm.place.venue.clone()?;
     let (cause, candidates, detail) = match &alarm.kind {

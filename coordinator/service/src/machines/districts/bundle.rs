@@ -1,5 +1,5 @@
-//! A site's whole feed as a file ([`protocol::bundle`]). It holds exactly what the site's nodes would get by the line, so a paper's
-//! key only after the release. Making one changes nothing.
+//! Exports a site's whole feed as a file ([`protocol::bundle`]). It contains exactly what the site's nodes would
+//! receive online, so it has a paper's key only after the release. Making a bundle changes nothing.
 
 use std::time::Duration;
 
@@ -15,18 +15,18 @@ use state::{State, retirement::Audience};
 
 use crate::{Caller, Handler, Remedy, Service, ServiceError, blocking, machines::districts};
 
-/// How long it may take to learn that this coordinator has all that was decided.
+/// The timeout for confirming that this coordinator has applied all committed entries.
 const CURRENT_WITHIN: Duration = Duration::from_secs(5);
 
-/// The leader makes gates and check values a moment after a change. So often, and so many times, they are looked for.
+/// The pause between checks for the gates and check values that the leader adds shortly after a change.
 const SETTLE_PAUSE: Duration = Duration::from_millis(100);
 const SETTLE_TRIES: usize = 100;
 
 impl Handler for GetBundle {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        // Like an upload, it holds megabytes until it is through.
+        // A bundle keeps megabytes in memory until it is sent, so it takes an upload permit.
         let place = service.upload_permit()?;
-        // The bundle's time says that it has all that was decided until then.
+        // A bundle's timestamp promises that it includes every change committed until then.
         if !service.centre.is_up_to_date(CURRENT_WITHIN).await {
             return Err(ServiceError::unavailable(
                 "this machine cannot tell whether it has the latest changes; a bundle needs a majority of the main server's machines",
@@ -81,8 +81,9 @@ fn site_meant(state: &State, district: DistrictId, venue: Option<&str>) -> Resul
     }
 }
 
-/// On a line, what the leader adds to a change follows within a second. A bundle without it would leave the nodes not ready, or unable to
-/// check officers' shares, until somebody travels again.
+/// Returns a snapshot of the feed once the leader has added its follow-ups to recent changes, which normally takes
+/// under a second. A bundle without them would leave the nodes not ready, or unable to check officers' shares, until
+/// somebody travels there again.
 async fn settled(service: &Service, audience: Audience) -> Result<Snapshot, ServiceError> {
     for _ in 0..SETTLE_TRIES {
         let (centre, now) = (service.centre.clone(), service.now());
@@ -99,7 +100,8 @@ async fn settled(service: &Service, audience: Audience) -> Result<Snapshot, Serv
     .remedy(Remedy::CheckStatus))
 }
 
-/// Called under the lock under which the feed was read. The papers are shared with the state, not copied.
+/// Adds the sealed papers to `feed`. Call it under the same lock under which the feed was read. The papers' bytes are
+/// shared with the state, not copied.
 fn with_papers(state: &State, feed: Snapshot) -> Result<Snapshot, ServiceError> {
     let notices = feed.entries.iter().filter_map(|entry| match &entry.document {
         Document::Paper(notice) | Document::ElectivePaper(notice, _) => Some(notice),

@@ -1,10 +1,10 @@
-//! Looks up the place of an alarm in the state.
+//! Looks up an alarm's location (district, venue and node) in the state.
 
 use ops_api::AlarmPlace;
 use protocol::{ids::NodeId, site::Site};
 use state::State;
 
-/// A node with its district and venue, also if it was removed. One that the cluster never knew has no place but the centre.
+/// Returns a node's location, even if the node was removed. An unknown node is located at the centre.
 pub(crate) fn node_place(state: &State, id: NodeId) -> AlarmPlace {
     let known = state.node(id).zip(state.site_of_node(id));
     known.map_or(AlarmPlace::CENTRE, |(node, site)| {

@@ -1,5 +1,6 @@
-//! Exported logs coming in: each part is a file's header and some of its pieces, checked as if nothing had been checked
-//! before, opened with the cluster's secret, and delivered like frames that came over the link: once by log and sequence.
+//! Imports exported logs. Each uploaded part consists of the file's header and some of its pieces. A part is verified
+//! on its own, decrypted with the cluster's secret, and delivered like frames from a node's link, so it is deduplicated
+//! by log and sequence number.
 
 use bytes::Bytes;
 use cluster::{gateway::entries, keys::evidence};
@@ -17,7 +18,7 @@ use state::Outcome;
 
 use crate::{Caller, Handler, Service, ServiceError, blocking};
 
-/// A part that was checked and opened.
+/// An uploaded part, verified and decrypted.
 struct Part {
     log: LogId,
     frames: Vec<Frame>,
@@ -42,7 +43,8 @@ impl Handler for ImportLog {
         service.has_room()?;
         let keys = evidence::keys(&service.centre, &service.cluster_key).await?;
         let secret = evidence::sealing_secret(&keys, &service.cluster_key)?;
-        // The frames are as large as the upload, so its permit is held until they are delivered.
+        // Pass a clone, so that `self` keeps the upload's permit until the frames, which are as large as the upload,
+        // are delivered.
         let request = self.clone();
         let (part, maker) = blocking::run(move || opened(&request, &keys.public, &secret)).await??;
         let log = part.log;
@@ -102,7 +104,7 @@ fn opened(
     Ok((Part { log, frames }, header.maker.endorsement))
 }
 
-/// Proposes the frames; says how far the centre holds the log afterwards.
+/// Proposes the frames, and returns the last sequence number that the centre then has of the log.
 async fn deliver(
     service: &Service,
     caller: &Caller,
@@ -124,7 +126,7 @@ async fn deliver(
                 .sequence;
         }
     }
-    // The caller's next question to this coordinator must see it.
+    // Wait, so that the caller's next request to this coordinator sees the frames.
     service
         .wait_until_applied(|state| (state.watermark(&part.log).sequence >= after).then_some(()))
         .await?;

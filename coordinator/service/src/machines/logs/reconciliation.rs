@@ -1,4 +1,5 @@
-//! The reconciliation of a sitting, and what it cannot know: a node that nobody hears may have acknowledged more.
+//! Reconciles a sitting's records, and reports what cannot be known: a disconnected node may have acknowledged more
+//! answers.
 
 mod count;
 
@@ -24,8 +25,8 @@ use crate::{
     machines::heartbeats, mark::scoring::staleness, prepare::papers::verdicts, query,
 };
 
-/// How long scoring and reconciling wait for what nodes say they have handed over and this coordinator has not applied
-/// yet. When a district is cut off it will not come; the reconciliation then says so.
+/// How long scoring and reconciliation wait for records that nodes have reported but this coordinator has not applied
+/// yet. Records from a district that is cut off will not arrive, and the reconciliation then reports that.
 const ARRIVAL_WITHIN: Duration = Duration::from_secs(3);
 
 type Sessions = BTreeMap<NodeId, NodeSession>;
@@ -87,7 +88,8 @@ impl Handler for Reconcile {
     }
 }
 
-/// A warning if nodes of the sitting's districts are not heard: their candidates may be missing from its scores altogether.
+/// Returns a warning if nodes in the sitting's districts are disconnected, because their candidates may be missing from
+/// its scores altogether.
 pub(crate) async fn unheard(service: &Service, sitting: SittingId) -> Option<ScoreWarning> {
     let (sessions, now) = (heartbeats::all_sessions(service).await, service.now());
     let names: Vec<String> = service.centre.read(|state| {
@@ -113,7 +115,8 @@ pub(crate) async fn unheard(service: &Service, sitting: SittingId) -> Option<Sco
     })
 }
 
-/// The sites that have not delivered a sitting, and whose silence [`not_known`] cannot show because the node is gone.
+/// Returns the sites that have not delivered a sitting and have a removed node. [`not_known`] cannot report those,
+/// because the node no longer exists.
 fn with_removed_nodes(
     state: &State,
     sitting: SittingId,
@@ -128,7 +131,7 @@ fn with_removed_nodes(
     rows
 }
 
-/// Waits a little until all that the nodes say they have is here.
+/// Waits briefly until this coordinator has all the records that the nodes have reported.
 pub(crate) async fn arrived(service: &Service) {
     let sessions = heartbeats::all_sessions(service).await;
     arrival(service, &heads(service, &sessions)).await;
@@ -161,14 +164,15 @@ fn reconciled(
     }
 }
 
-/// The sites that may hold answers of these sittings. A venue without a part in their exam may well be switched off.
+/// Returns the sites that may store answers of these sittings. Other venues are left out, because they may well be
+/// switched off.
 fn sites_of(state: &State, sittings: impl IntoIterator<Item = SittingId>) -> BTreeSet<Site> {
     let known = sittings.into_iter().filter_map(|id| state.sitting(id));
     known.flat_map(|sitting| state.sites_of(sitting)).collect()
 }
 
-/// What nodes that are not heard may hold and the centre cannot know: a sentence for each of the district's own, and one for its
-/// venues among `sites`.
+/// Describes the answers that disconnected nodes may have. There is one sentence for each of the district's own nodes,
+/// and one for all its venues among `sites`.
 fn not_known(
     state: &State,
     district: DistrictId,
@@ -210,8 +214,9 @@ fn not_known(
     own.chain(of_venues).collect()
 }
 
-/// The nodes that may hold answers of these sittings which the centre lacks, and the sites that have not delivered. Of a sitting whose
-/// deliveries are not tracked, all that is known is whether its nodes are heard now.
+/// Returns the nodes that may have answers of these sittings which the centre lacks, and the sites that have not
+/// delivered. For a sitting whose deliveries are not tracked, it can go only by the nodes' current connection and
+/// backlog.
 pub(crate) async fn missing(
     service: &Service,
     sittings: &BTreeSet<SittingId>,
@@ -254,7 +259,7 @@ pub(crate) async fn missing(
     })
 }
 
-/// How many records a node has, by its signed word, that the centre lacks.
+/// Returns how many records the centre lacks from a node, according to the node's signed log heads.
 pub(crate) async fn undelivered(service: &Service, node: NodeId) -> u64 {
     let heads = heads(service, &heartbeats::all_sessions(service).await);
     let lacking = |(log, head): (&LogId, &Sequence)| {
@@ -268,8 +273,8 @@ pub(crate) async fn undelivered(service: &Service, node: NodeId) -> u64 {
         .sum()
 }
 
-/// How far logs go by their nodes' signed words: the last that any coordinator heard, and the last that the state keeps,
-/// which outlives the coordinators' processes.
+/// Returns each log's highest signed head. It combines the nodes' latest reports to any coordinator with the heads in
+/// the state, which survive coordinator restarts.
 fn heads(service: &Service, sessions: &Sessions) -> BTreeMap<LogId, Sequence> {
     let mut heads: BTreeMap<LogId, Sequence> = service.centre.read(|state| {
         let signed = state.signed_heads();
@@ -284,7 +289,7 @@ fn heads(service: &Service, sessions: &Sessions) -> BTreeMap<LogId, Sequence> {
     heads
 }
 
-/// Waits a little until this coordinator has applied what the nodes say they have.
+/// Waits briefly until this coordinator has applied each log up to its entry in `heads`.
 async fn arrival(service: &Service, heads: &BTreeMap<LogId, Sequence>) {
     let all_here = |state: &State| {
         heads
@@ -292,6 +297,7 @@ async fn arrival(service: &Service, heads: &BTreeMap<LogId, Sequence>) {
             .all(|(log, head)| state.watermark(log).sequence >= *head)
             .then_some(())
     };
-    // Not in time: the caller goes on with what is there, and the reconciliation names what is missing.
+    // A timeout is no error: the caller continues with what has arrived, and the reconciliation reports what is
+    // missing.
     let _ = tokio::time::timeout(ARRIVAL_WITHIN, service.wait_until_applied(all_here)).await;
 }

@@ -1,6 +1,8 @@
-//! Counts a sitting for its reconciliation: a loaded one in memory, an evicted one from its frames. It blocks.
+//! Counts a sitting's records for its reconciliation: in memory if the sitting is loaded, and from its frames if it is
+//! evicted. This blocks the thread.
 //!
-//! The state's lock is held only briefly: behind a writer that waits for it, every reader waits too, and so do Raft's heartbeats.
+//! The state's lock is held only briefly. Once a writer waits for it, every reader waits too, and so do Raft's
+//! heartbeats.
 
 use std::{
     sync::{Mutex, MutexGuard, PoisonError},
@@ -32,7 +34,7 @@ pub(super) fn reconcile(service: &Service, sitting: SittingId) -> Result<Reconci
     Ok(centre.read(|state| draft.finish(state)))
 }
 
-/// Two threads take the parts in turn, so the answers of two sites are in memory at most.
+/// Recounts `parts` from disk on two threads, so that the answers of at most two sites are in memory at once.
 fn merge(centre: &Centre, parts: Vec<RecountPart>, recount: &mut Recount) -> Result<(), ServiceError> {
     let (parts, recount) = (Mutex::new(parts.into_iter()), Mutex::new(recount));
     let next = || lock(&parts).next();

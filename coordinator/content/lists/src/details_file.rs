@@ -1,4 +1,5 @@
-//! Other personal details for candidates of a closed exam. They are read by the rules of an exam's list, from a file or from a form.
+//! Reads changes of personal details for candidates of a closed exam, from a file or a form, by the same rules as an
+//! exam's list of applicants.
 
 use import::{
     mapping::{ColumnMapping, SKIP_UNKNOWN, is_remark},
@@ -21,12 +22,13 @@ const FIELDS: [Field; 9] = [
 const COLUMNS: &str =
     "number, name, roll, category, disability, gender, date_of_birth, mothers_name and medium";
 
-/// Reads CSV or a workbook, whole or not at all. An empty cell changes nothing, but that of a disability means no.
+/// Parses a CSV file or a workbook. Any error rejects the whole file. An empty cell changes nothing, except that an
+/// empty `disability` cell means "no".
 pub fn read(bytes: &[u8]) -> Result<Vec<NewDetails>, Vec<InputError>> {
     read_mapped(bytes, &ColumnMapping::default())
 }
 
-/// As [`read`], with what the person says the columns are.
+/// Like [`read`], with the user's column mapping.
 pub fn read_mapped(bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<NewDetails>, Vec<InputError>> {
     let list = applications::read(bytes, mapping, &ColumnMapping::default());
     let mut errors: Vec<InputError> = import::condensed(list.errors.clone(), list.rows.len())
@@ -79,7 +81,8 @@ fn details(list: &Applications, row: &ApplicationRow) -> Result<NewDetails, (&'s
     })
 }
 
-/// The details as a list's row would give them, or what is wrong with them. An empty text still clears its field.
+/// Validates and normalises `new` as if it were a row of a file, or returns the first problem. An empty string still
+/// clears its field.
 pub fn normalised(mut new: NewDetails) -> Result<NewDetails, String> {
     let refused = |number, column: &str, problem: &str| format!("candidate {number}, {column}: {problem}");
     let number = new.candidate;

@@ -1,4 +1,5 @@
-//! From a class list to the entries of [`ops_api::prepare::slips::RegisterNames`]. Cells are checked as in a list of applicants.
+//! Converts a class list into the entries of [`ops_api::prepare::slips::RegisterNames`]. Cells are validated as in a
+//! list of applicants.
 
 use std::collections::BTreeMap;
 
@@ -15,20 +16,22 @@ use protocol::{
 
 use crate::application_file::{Glossary, Known, Options, answered_patch};
 
-/// The centre's bound for a roll number and a gender. The importer counts characters, which may have three bytes each.
+/// The centre's limit on a roll number or gender, in bytes. It is checked here because the importer counts characters,
+/// which may take three bytes each.
 const SHORT_BYTES_MAX: usize = 64;
 
-/// Headings that divide a class.
+/// Words for "boys" and "girls", which class lists use as group headings.
 const GROUPS: [&str; 7] = ["boys", "girls", "मुले", "मुलगे", "मुली", "छात्र", "छात्राएँ"];
 
 /// A class list without errors.
 #[derive(Debug, Default)]
 pub struct NamesFile {
-    /// In the order of the list.
+    /// One registration per person, in list order.
     pub people: Vec<Patch>,
-    /// Each person's batch or division as the list was read, or an empty text.
+    /// Each person's batch or division, or an empty string, in the order in which the list was read.
     pub batches: Vec<String>,
-    /// The columns that gave those. They are among the skipped ones, because only a new exam uses them.
+    /// The headers of the columns that supplied `batches`. They are also in `skipped`, because only a new exam uses
+    /// them.
     pub batch_columns: Vec<String>,
     /// Names that several people have, with no roll number to tell them apart.
     pub namesakes: Vec<String>,
@@ -36,12 +39,13 @@ pub struct NamesFile {
     pub skipped: Vec<String>,
     /// The lines below the list that are left out, such as `Class Teacher`.
     pub footer: Vec<String>,
-    /// The lines that are taken, but may be headings or signatures.
+    /// The lines that are imported as names, but may be headings or signatures.
     pub doubted: Vec<String>,
 }
 
 impl NamesFile {
-    /// Reads a text or a workbook. `offered` are the paper's electives; without any, a column of subjects is ignored.
+    /// Parses a text file or a workbook. `offered` are the paper's electives; if it is empty, a column of subjects is
+    /// ignored.
     pub fn read(bytes: &[u8], district: DistrictId, offered: &Electives) -> Result<Self, Vec<InputError>> {
         let mut file = Self::read_with(bytes, &Known::default(), &Options::default(), offered)?;
         for person in &mut file.people {
@@ -50,7 +54,8 @@ impl NamesFile {
         Ok(file)
     }
 
-    /// As [`Self::read`], with the columns, answers and district that the person gives. Without a district, any will do.
+    /// Like [`Self::read`], with the user's column mapping, answers and district. Without a district, people get no
+    /// district preference, unless only one district exists.
     pub fn read_with(
         bytes: &[u8],
         known: &Known,
@@ -98,8 +103,8 @@ impl NamesFile {
         if errors.is_empty() { Ok(file) } else { Err(errors) }
     }
 
-    /// Removes one person for each slip that has their name and roll number, and gives those slips. So a list that is imported again adds
-    /// only its new lines.
+    /// Removes one person for each slip with the same name and roll number, and returns the slips that matched.
+    /// Importing a list again thus adds only its new lines.
     pub fn remove_registered<'a>(&mut self, slips: &'a [Slip]) -> Vec<&'a Slip> {
         let is_same =
             |own: &Option<String>, theirs: &str| fold(own.as_deref().unwrap_or_default()) == fold(theirs);
@@ -113,7 +118,7 @@ impl NamesFile {
         registered.collect()
     }
 
-    /// Adds the people of one sheet, and gives its errors.
+    /// Adds the people of one sheet, and returns the sheet's errors.
     fn add(
         &mut self,
         mut list: names::Names,
@@ -131,7 +136,7 @@ impl NamesFile {
         for (line, cells) in list.rows {
             let taken = person(&cells).and_then(|patch| {
                 let [name, roll] = [&patch.name, &patch.roll].map(|text| text.clone().unwrap_or_default());
-                // Roll numbers may begin again in each division.
+                // Roll numbers may restart in each division.
                 let batch = list.batches.remove(&line).unwrap_or_default();
                 let first = *first_lines
                     .entry((fold(&name), fold(&roll), batch.clone()))
@@ -176,7 +181,8 @@ fn name(cells: &names::Cells) -> String {
     parts.map(|(_, cell)| cell.as_str()).collect::<Vec<_>>().join(" ")
 }
 
-/// The names that may be headings. Where roll numbers do not tell, these are words such as `Girls`, and the few lines that stand alone.
+/// Returns the names that may really be headings. If most rows have a roll number, these are the rows without one.
+/// Otherwise they are words such as `Girls`, and lines between blank lines if there are few of those.
 fn doubted(rows: &[(u64, names::Cells)]) -> Vec<String> {
     if rows.iter().filter(|(_, cells)| has_roll(cells)).count() * 2 > rows.len() {
         return without_roll(rows);
@@ -193,7 +199,7 @@ fn doubted(rows: &[(u64, names::Cells)]) -> Vec<String> {
     headings.map(|(_, cells)| name(cells)).collect()
 }
 
-/// The names on the rows without a roll number, unless at least half of the rows are like that.
+/// Returns the names in the rows without a roll number, or nothing if at least half of the rows lack one.
 fn without_roll(rows: &[(u64, names::Cells)]) -> Vec<String> {
     let lacking = rows.iter().filter(|(_, cells)| !has_roll(cells));
     let names: Vec<String> = lacking.map(|(_, cells)| name(cells)).collect();

@@ -1,4 +1,4 @@
-//! The candidates of an order, as a file. The console and the command line both read it here.
+//! Reads the file that lists the candidates of an order, for both the console and the command line.
 
 use std::collections::BTreeMap;
 
@@ -18,24 +18,25 @@ use ops_api::{
 };
 use protocol::wording::and_more;
 
-/// The most doubtful rows that are named.
+/// The maximum number of doubtful rows that are reported individually.
 const DOUBTS_MAX: usize = 50;
 
 /// The file of an order, without errors.
 #[derive(Debug, Default)]
 pub struct OrderFile {
-    /// Each has a candidate number, or else an application number. Either all have marks, or none.
+    /// The people listed. Each has a candidate number, or else an application number. Either all rows have marks, or
+    /// none has.
     pub rows: Vec<Person>,
 }
 
 impl OrderFile {
-    /// Reads the file as [`read`] does, with what the person says its columns are.
+    /// Parses the file as [`read`] does, with the user's column mapping.
     pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Result<Self, Vec<InputError>> {
         let rows = people::ordered(bytes, mapping).map_err(refused)?;
         Ok(Self { rows })
     }
 
-    /// Reads the file of an award, which may have a column `marks`.
+    /// Parses the file of an award, which may have a `marks` column.
     pub fn with_marks(bytes: &[u8], mapping: &ColumnMapping) -> Result<Self, Vec<InputError>> {
         let rows = people::awarded(bytes, mapping).map_err(refused)?;
         let mut firsts = BTreeMap::new();
@@ -56,7 +57,7 @@ impl OrderFile {
         Ok(Self { rows })
     }
 
-    /// Whom the order names.
+    /// Returns the candidate and application numbers that the order names.
     pub fn numbers(&self) -> Numbers {
         Numbers::of(&self.rows)
     }
@@ -72,7 +73,8 @@ impl OrderFile {
         }
     }
 
-    /// Warns of each row whose number, application and name are not one person's in this exam.
+    /// Returns a warning for each row whose candidate number, application number and name do not belong to the same
+    /// person in `exam`.
     pub async fn doubts<E>(
         &self,
         exam: &str,
@@ -118,8 +120,9 @@ fn refused(errors: Vec<RowError>) -> Vec<InputError> {
     errors.into_iter().map(InputError::from).collect()
 }
 
-/// Reads CSV or a workbook, whole or not at all. A row counts by its candidate number, or else by its application number, and other
-/// columns are ignored. A file without a header has one candidate number on each line.
+/// Parses a CSV file or a workbook. Any error rejects the whole file. A row is identified by its candidate number, or
+/// else by its application number, and other columns are ignored. A file without a header has one candidate number on
+/// each line.
 pub fn read(bytes: &[u8]) -> Result<Numbers, Vec<InputError>> {
     numbers::read(bytes).map_err(refused)
 }

@@ -1,4 +1,4 @@
-//! A roster file beside what the centre has registered, its check, and the requests that import it.
+//! Compares a roster file with the centre's registrations, checks it, and builds the requests that import it.
 
 mod check;
 
@@ -22,46 +22,47 @@ use protocol::{
 
 pub use self::check::{Findings, NoRoom};
 
-/// A roster that was read, with what it was read against.
+/// A parsed roster, with the centre's data that it was parsed against.
 pub struct RosterFile {
     /// The rows without an error.
     pub rows: Vec<RosterRow>,
-    /// Every error, by line.
+    /// All errors, ordered by line.
     pub errors: Vec<InputError>,
-    /// Columns about people that no exam needs.
+    /// Columns of personal data that were ignored, because no exam needs them.
     pub ignored_columns: Vec<String>,
-    /// Columns that were read though a person does not see them.
+    /// Columns that were read although they are hidden in the workbook.
     pub hidden_columns: Vec<String>,
-    /// Words in the column `medium` that name no language.
+    /// Values in the `medium` column that name no known language.
     pub unknown_mediums: Vec<String>,
-    /// A warning in English if its own access codes are easy to guess.
+    /// A warning in English if the access codes in the file are easy to guess.
     pub weak_codes: Option<String>,
     /// The districts that the file may name.
     pub districts: Vec<DistrictRow>,
-    /// What the centre has of the file's candidates.
+    /// The centre's current records of the file's candidates.
     pub known: Registrations,
 }
 
-/// The centre's side of an import.
+/// The centre's existing registrations, against which a roster is imported.
 #[derive(Default)]
 pub struct Registrations {
-    /// The registered candidates, by their numbers.
+    /// The registered candidates, keyed by candidate number.
     pub candidates: Candidates,
-    /// Whether the upgrade to 0.4.0 is finished.
+    /// Whether the centre stores halls, seats, mediums and electives, which it does once the upgrade to 0.4.0 is
+    /// finished.
     pub keeps_seats: bool,
-    /// How many more the centre has, whom the file does not name.
+    /// The number of registered candidates who were not fetched, because the file does not name them.
     others: u64,
-    /// Those whom only exams know, as the check has found.
+    /// The numbers that are not in the roster but already have an access code from an exam, as found by the check.
     have_codes: BTreeSet<u32>,
 }
 
 impl RosterFile {
-    /// Reads CSV, a workbook or a OneRoster zip. `today` is a date such as `2027-01-31`.
+    /// Parses a CSV file, a workbook or a OneRoster zip. `today` is a date such as `2027-01-31`.
     pub fn read(bytes: &[u8], districts: Vec<DistrictRow>, known: Registrations, today: &str) -> Self {
         Self::read_mapped(bytes, districts, known, today, &ColumnMapping::default())
     }
 
-    /// As [`Self::read`], with what the person says the columns are.
+    /// Like [`Self::read`], with the user's column mapping.
     pub fn read_mapped(
         bytes: &[u8],
         districts: Vec<DistrictRow>,
@@ -86,7 +87,7 @@ impl RosterFile {
         }
     }
 
-    /// Whether the file has halls, seats, mediums or electives that the centre cannot store yet.
+    /// Returns whether the file has halls, seats, mediums or electives that the centre cannot store yet.
     pub fn loses_seats(&self) -> bool {
         !self.known.keeps_seats
             && self
@@ -95,7 +96,7 @@ impl RosterFile {
                 .any(|row| row.place.is_seated() || row.choices != *Choices::NONE)
     }
 
-    /// What an import of the good rows would change.
+    /// Returns what importing the valid rows would change.
     pub fn difference(&self) -> Difference {
         let unseated = |row: &RosterRow| RosterRow {
             place: Place::default(),
@@ -115,13 +116,13 @@ impl RosterFile {
     }
 }
 
-/// The name of one of these districts.
 pub fn district_name(districts: &[DistrictRow], id: DistrictId) -> Option<&str> {
     let found = districts.iter().find(|district| district.id == id.0);
     found.map(|district| district.name.as_str())
 }
 
-/// The names and roll numbers that the rows change, as corrections of results that show the former ones.
+/// Returns a correction for each row that changes a name or roll number, for use on results that still show the former
+/// values.
 pub fn name_corrections(rows: &[RosterRow], known: &Candidates) -> Vec<NameCorrection> {
     let renamed = rows.iter().filter_map(|row| {
         let former = known
@@ -140,7 +141,7 @@ pub fn name_corrections(rows: &[RosterRow], known: &Candidates) -> Vec<NameCorre
     renamed.collect()
 }
 
-/// A candidate whom the centre has, as a row of a file.
+/// Converts a registered candidate into a roster row.
 fn row_of(entry: RosterEntry) -> RosterRow {
     let district = DistrictId(entry.district.unwrap_or_default());
     RosterRow {
@@ -168,8 +169,8 @@ fn row_of(entry: RosterEntry) -> RosterRow {
 }
 
 impl Registrations {
-    /// Fetches the registrations that a file needs, and skips those of other years. `numbers` gives [`roster::numbers`], and is awaited
-    /// only if the centre has several pages.
+    /// Fetches the registrations that a file needs, skipping those of other years. `numbers` yields the file's
+    /// [`roster::numbers`], and is awaited only if the centre's list has several pages.
     pub async fn fetch<E, Page: Future<Output = Result<Registered, E>>>(
         list: impl Fn(ListCandidates) -> Page,
         numbers: impl Future<Output = Result<BTreeSet<u32>, E>>,
@@ -199,7 +200,7 @@ impl Registrations {
         Ok(known)
     }
 
-    /// Adds a page of the centre's list, and says where the next begins.
+    /// Adds a page of the centre's list. Returns the cursor for the next page, or `None` after the last.
     pub fn add(&mut self, page: Registered) -> Option<u32> {
         self.candidates
             .extend(page.candidates.into_iter().map(|one| (one.number, row_of(one))));
@@ -207,12 +208,13 @@ impl Registrations {
         page.next_after
     }
 
-    /// Whether a candidate of the file has an access code: they are registered, or the check has found them in an exam.
+    /// Returns whether candidate `number` already has an access code, because they are in the roster or the check found
+    /// them in an exam.
     pub fn has(&self, number: CandidateId) -> bool {
         self.candidates.contains_key(&number.0) || self.have_codes.contains(&number.0)
     }
 
-    /// Rows as they are sent to this centre.
+    /// Converts `rows` into a request body, using only the fields that this centre accepts.
     pub fn chunk<'a>(&self, rows: impl IntoIterator<Item = &'a RosterRow>) -> RosterChunk {
         RosterChunk {
             candidates: rows.into_iter().map(|row| self.entry(row)).collect(),
@@ -236,7 +238,7 @@ impl Registrations {
             district: Some(row.district.0),
             batch: Some(row.batch.clone()),
             extra_permille: Some(row.extra_permille),
-            // Earlier coordinators refuse the field.
+            // Older coordinators reject this field, so it is sent only when needed.
             needs: (had_needs || !row.needs.is_empty()).then(|| row.needs.clone()),
             centre,
             hall,

@@ -1,5 +1,5 @@
-//! From a table with a row for each hall to venues. The console and `parikshactl` both read it with [`VenueFile::read`], get answers to
-//! its questions, and call [`VenueFile::import`].
+//! Converts a table with one row per hall into venues. The console and `parikshactl` both parse it with
+//! [`VenueFile::read`], collect answers to its questions, and call [`VenueFile::import`].
 
 use std::collections::BTreeMap;
 
@@ -20,29 +20,30 @@ use protocol::ids::DistrictId;
 
 use crate::application_file::{Answer, Glossary, InvalidOptions, Known, Question};
 
-/// A table of halls that was read.
+/// A parsed table of halls.
 #[derive(Debug, Default)]
 pub struct VenueFile {
-    /// In the order of the file, without the rows that have an error or a question.
+    /// The venues in file order, without the rows that have an error or an open question.
     pub venues: Vec<Venue>,
-    /// Values that nobody has explained. Nothing is imported while there is one.
+    /// Questions about unrecognised values. Nothing is imported while any is open.
     pub questions: Vec<Question>,
-    /// By line. Nothing is imported while there is one.
+    /// The errors, ordered by line. Nothing is imported if there are any.
     pub errors: Vec<InputError>,
-    /// What was passed over, as sentences in English.
+    /// Notes in English on what was skipped.
     pub notes: Vec<String>,
-    /// Names the rows of sums, which are left out.
+    /// A warning that lists the rows left out because they contain totals.
     pub warning: Option<String>,
     /// The first row of each venue.
     rows: Vec<HallRow>,
-    /// Venues by district and folded name.
+    /// Indices into `venues`, keyed by district and folded name.
     places: BTreeMap<(DistrictId, String), usize>,
     learnt: Vec<Meaning>,
     keep_accessible: bool,
 }
 
 impl VenueFile {
-    /// Reads CSV or a workbook. The names for `columns` are [`venues::COLUMNS`]. `district` is that of a table that names none.
+    /// Parses a CSV file or a workbook. `columns` maps to the names in [`venues::COLUMNS`]. `district` is the default
+    /// for a table that names no district.
     pub fn read(
         bytes: &[u8],
         known: &Known,
@@ -103,7 +104,7 @@ impl VenueFile {
         Ok(file)
     }
 
-    /// Says what an import would do. The errors are the file's and the centre's, by the file's lines.
+    /// Reports what an import would do. The errors are both the file's and the centre's, with the file's line numbers.
     pub async fn preview<E>(&self, centre: &impl Call<ImportVenues, E>) -> Result<VenuesImported, E> {
         self.send(
             centre,
@@ -116,7 +117,7 @@ impl VenueFile {
         .await
     }
 
-    /// Imports all venues and remembers the answers, or with an error does nothing.
+    /// Imports all venues and saves the user's answers at the centre. If there is any error, nothing changes.
     pub async fn import<E, C>(&self, centre: &C) -> Result<VenuesImported, E>
     where
         C: Call<ImportVenues, E> + Call<SaveMeanings, E>,

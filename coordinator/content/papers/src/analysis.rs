@@ -1,15 +1,17 @@
-//! Item analysis: how hard each item was, whether it told good candidates from weak ones, what was chosen instead, where
-//! it was left out. The ops API feeds it one candidate after the other; it keeps sums alone, never candidates.
+//! Item analysis: how hard each item was, whether it distinguished strong candidates from weak ones, which wrong
+//! answers were chosen, and how often it was skipped. The ops API adds candidates one at a time; only sums are kept,
+//! never individual candidates.
 //!
-//! Formulas (`docs/reference/scoring.md` says how to read them). Over the candidates whose item is decided (not under review, not
-//! unmarked, not dropped):
-//! - facility: mean marks ÷ the item's maximum; below nothing where penalties prevail;
+//! The formulas (`docs/reference/scoring.md` says how to read them) cover the candidates whose item is decided, that
+//! is, not under review, unmarked or dropped:
+//! - facility: mean marks ÷ the item's maximum; negative where penalties prevail;
 //! - item-rest: Pearson's correlation of the item's marks with the total without the item;
-//! - upper-lower: the facility in the best 27 % less that in the weakest 27 %, by total, equal totals by number;
-//! - an item that was left out is "not reached" when nothing after it in the candidate's own order was answered, else
+//! - upper-lower: the facility in the best 27 % minus that in the weakest 27 %, ranked by total, with ties broken by
+//!   candidate number;
+//! - an unanswered item is "not reached" when nothing after it in the candidate's own order was answered, and otherwise
 //!   "omitted".
 //!
-//! Sums are exact; the quotients are rounded to four places at the end, halves away from nothing.
+//! Sums are exact. Quotients are rounded to four decimal places at the end, with halves rounded away from zero.
 
 mod item;
 mod labels;
@@ -37,33 +39,34 @@ use crate::{
 };
 use item::Sums;
 
-/// Of the upper and the lower group, in hundredths of the candidates.
+/// The size of the upper group and of the lower group, as a percentage of the candidates.
 pub const GROUP_PERCENT: usize = 27;
 
-/// Places of what is reported.
+/// The number of decimal places in reported statistics.
 pub(crate) const PLACES: u32 = 4;
 
-/// One candidate's attempt, as it was scored.
+/// One candidate's scored attempt.
 #[derive(Debug)]
 pub struct Taken<'a> {
     /// The candidate who sat the attempt.
     pub candidate: CandidateId,
-    /// Where they are registered.
+    /// The district in which the candidate is registered.
     pub district: DistrictId,
     /// The candidate's marks over all items.
     pub total: Decimal,
-    /// What each item brought.
+    /// The candidate's score on each item.
     pub items: &'a BTreeMap<ItemNo, ItemScore>,
-    /// What they gave.
+    /// The candidate's response to each answered item.
     pub responses: &'a BTreeMap<ItemNo, &'a Response>,
-    /// The items in the order in which they met them; empty where it is not known.
+    /// The items in the order in which the candidate saw them. Empty if that order is unknown.
     pub order: &'a [ItemNo],
 }
 
-/// Who belongs to the upper and who to the lower group.
+/// The cut-offs that assign candidates to the upper and the lower group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Groups {
-    /// The greatest of the lower and the least of the upper.
+    /// The highest rank in the lower group and the lowest rank in the upper group. `None` with fewer than two
+    /// candidates.
     bounds: Option<(Rank, Rank)>,
 }
 
@@ -76,7 +79,7 @@ enum Group {
     Lower,
 }
 
-/// What all candidates' attempts say about the items.
+/// Accumulates item statistics over all candidates' attempts.
 #[derive(Debug)]
 pub struct Analysis {
     groups: Groups,
@@ -85,65 +88,70 @@ pub struct Analysis {
     knows_order: bool,
 }
 
-/// What is known of one item.
+/// The statistics of one item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ItemReport {
     /// The item's number in the paper.
     pub item: ItemNo,
-    /// Its greatest marks.
+    /// The item's maximum marks.
     pub max: String,
-    /// Candidates for whom it is decided.
+    /// The number of candidates whose marks for the item are decided.
     pub candidates: u32,
-    /// Candidates for whom a person must still decide.
+    /// The number of candidates whose response still awaits marking or review.
     pub undecided: u32,
-    /// Mean marks ÷ maximum; none for a dropped item.
+    /// Mean marks ÷ maximum. Null for a dropped item.
     pub facility: Option<String>,
-    /// Item-rest correlation; none where all have the same marks, or the same rest.
+    /// The correlation of the item's marks with the total of the other items. Null if either is the same for all
+    /// candidates.
     pub item_rest: Option<String>,
-    /// Upper less lower facility.
+    /// The facility in the upper group of candidates minus that in the lower group.
     pub upper_lower: Option<String>,
-    /// Left out, though something after it was answered.
+    /// The number of candidates who skipped the item but answered a later one. If their order of items is unknown, all
+    /// who skipped it.
     pub omitted: u32,
-    /// Left out with everything after it; none where the candidates' order is not known.
+    /// The number of candidates who answered neither this item nor any later one. Null if their order of items is
+    /// unknown.
     pub not_reached: Option<u32>,
-    /// What was given how often, the most frequent first; none for texts.
+    /// How often each response was given, most frequent first. Text responses are not listed.
     pub given: Vec<GivenReport>,
     /// The same statistics for each district by itself.
     pub districts: Vec<DistrictReport>,
 }
 
-/// One response to an item, or an option of it.
+/// How often one response, or one option, was given for an item.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GivenReport {
-    /// An option's number, a number, an order (`3,1,2`), a pair (`1-2`), a part's (`2:3`); `other` for all beyond
-    /// the first 200.
+    /// The response: an option's number, a number, an order (`3,1,2`), a pair (`1-2`), or a part and its response
+    /// (`2:3`). `other` counts all responses beyond the first 200 distinct ones.
     pub given: String,
-    /// The same in the question's words, where the numbers in `given` are not the places in the paper's file.
+    /// The response in the question's own words. Provided where the numbers in `given` may differ from the positions in
+    /// the paper's source file.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub words: String,
-    /// By how many.
+    /// The number of candidates who gave this response.
     pub candidates: u32,
-    /// What these have in total, on average.
+    /// The mean total marks of those candidates.
     pub mean_total: String,
 }
 
-/// An item in one district.
+/// The statistics of one item in one district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DistrictReport {
     /// The district whose candidates are counted here.
     pub district: DistrictId,
-    /// Candidates for whom it is decided.
+    /// The number of candidates whose marks for the item are decided.
     pub candidates: u32,
     /// Mean marks ÷ maximum.
     pub facility: Option<String>,
-    /// Left out, though something after it was answered.
+    /// The number of candidates who skipped the item but answered a later one.
     pub omitted: u32,
-    /// Left out with everything after it.
+    /// The number of candidates who answered neither this item nor any later one.
     pub not_reached: u32,
 }
 
 impl ItemReport {
-    /// Whether weak candidates did better on it than strong ones, as they do when its key is wrong.
+    /// Returns whether weak candidates did significantly better on the item than strong ones, as happens when its key
+    /// is wrong.
     ///
     /// By chance alone, a correlation among n candidates has the variance 1 ÷ (n − 1). This is a one-sided test at 5 %.
     pub fn is_doubtful(&self) -> bool {
@@ -154,10 +162,10 @@ impl ItemReport {
 }
 
 impl Groups {
-    /// From every candidate's total. With fewer than two candidates there are no groups.
+    /// Computes the groups from every candidate's total. With fewer than two candidates there are no groups.
     pub fn of(mut totals: Vec<Rank>) -> Self {
         totals.sort_unstable();
-        // Rounded to the nearest whole candidate, the half up; at least one.
+        // The group size is rounded to the nearest whole candidate, halves up, and is at least one.
         let size = ((totals.len() * GROUP_PERCENT * 2 + 100) / 200).max(1);
         if totals.len() < 2 {
             return Self::default();
@@ -177,7 +185,7 @@ impl Groups {
 }
 
 impl Analysis {
-    /// An analysis of items with these maxima.
+    /// Creates an empty analysis. `maxima` gives each item's maximum marks.
     pub fn new(maxima: BTreeMap<ItemNo, Decimal>, groups: Groups) -> Self {
         let items = maxima.into_iter().map(|(no, max)| (no, Sums::new(max)));
         Self {
@@ -188,7 +196,7 @@ impl Analysis {
         }
     }
 
-    /// Takes a candidate in.
+    /// Adds one candidate's attempt.
     pub fn add(&mut self, taken: &Taken<'_>) {
         self.count(1);
         self.knows_order &= !taken.order.is_empty();
@@ -207,12 +215,12 @@ impl Analysis {
         }
     }
 
-    /// One candidate, to be summed with those who gave the same answer.
+    /// Returns the [`Tally`] of a single candidate, to be summed with those of others who gave the same answer.
     pub fn tally_of(&self, candidate: CandidateId, total: Decimal) -> Tally {
         Tally::of(total, self.groups.group((total, candidate)))
     }
 
-    /// Takes in, for one item, the candidates of a district who gave the same response and got the same marks.
+    /// Adds, for one item, all candidates of a district who gave the same response and got the same marks.
     pub fn add_alike(
         &mut self,
         (item, district): (ItemNo, DistrictId),
@@ -224,17 +232,18 @@ impl Analysis {
         }
     }
 
-    /// Counts the candidates whose answers come through [`Self::add_alike`].
+    /// Adds to the number of candidates. Callers of [`Self::add_alike`] must call this, because that method does not
+    /// count them.
     pub fn count(&mut self, candidates: u32) {
         self.candidates += candidates;
     }
 
-    /// How many candidates were taken in.
+    /// Returns the number of candidates added so far.
     pub fn candidates(&self) -> u32 {
         self.candidates
     }
 
-    /// What they say, by item.
+    /// Returns the statistics of each item.
     pub fn report(&self) -> Vec<ItemReport> {
         let knows_order = self.knows_order;
         self.items
@@ -243,12 +252,14 @@ impl Analysis {
             .collect()
     }
 
-    /// The same with [`GivenReport::words`] for pairs, and for options that the paper has in another order than its file.
+    /// Like [`Self::report`], but fills in [`GivenReport::words`] for pairs, and for options whose order in the paper
+    /// differs from the source file.
     pub fn report_in_words(&self, paper: &Paper, key: &AnswerKey) -> Vec<ItemReport> {
         self.worded(paper, key, is_reordered)
     }
 
-    /// The same with words for every item, for a reader who does not have the paper's file at hand.
+    /// Like [`Self::report`], but fills in [`GivenReport::words`] for every item, for readers who do not have the
+    /// paper's source file.
     pub fn report_all_in_words(&self, paper: &Paper, key: &AnswerKey) -> Vec<ItemReport> {
         self.worded(paper, key, |_, _| true)
     }
@@ -281,7 +292,7 @@ impl Analysis {
     }
 }
 
-/// Whether the ids of an item's options may differ from their places in the file that it came from.
+/// Returns whether the ids of an item's options may differ from their positions in its source file.
 fn is_reordered(item: &Item, key: &ItemKey) -> bool {
     match item.kind {
         ItemKind::Match(_) | ItemKind::Associate(_) | ItemKind::Gaps(_) | ItemKind::Parts(_) => true,
@@ -292,10 +303,10 @@ fn is_reordered(item: &Item, key: &ItemKey) -> bool {
     }
 }
 
-/// With the places that are reported, always all of them.
+/// Formats `value` with exactly [`PLACES`] decimal places.
 fn places(value: Decimal) -> String {
     let rounded = value.round_dp_with_strategy(PLACES, RoundingStrategy::MidpointAwayFromZero);
-    // Nothing has no sign.
+    // Avoid printing a negative zero.
     let rounded = if rounded.is_zero() { Decimal::ZERO } else { rounded };
     format!("{rounded:.4}")
 }

@@ -1,6 +1,6 @@
-//! The answer key: what is right for each item and what it is worth. Importers make it, [`crate::scoring`] reads it.
-//! It never leaves the coordinators, and lies there only wrapped ([`crate::wrap`]); it must never be put into a paper,
-//! a log line or a feed document.
+//! The answer key: the correct response to each item, and its marks. Importers create it, and [`crate::scoring`] reads
+//! it. It never leaves the coordinators, and is stored there only wrapped ([`crate::wrap`]). It must never be put into
+//! a paper, a log line or a feed document.
 
 mod key;
 mod layout;
@@ -40,33 +40,35 @@ pub use words::{question_words, response_words, words};
 /// The first bytes of a stored answer key: name and format version.
 const MAGIC: [u8; 4] = *b"PKA\x01";
 
-/// The first bytes of a stored answer key with rules beside its keys. A reader that does not know the rules would pass
-/// over them and score otherwise; it must refuse the key instead.
+/// The first bytes of a stored answer key that has extra scoring rules: alternative keys, dropped or bonus items, or
+/// section minimums. An older reader would ignore the rules and score differently, so this prefix makes it refuse the
+/// key.
 const MAGIC_WITH_RULES: [u8; 4] = *b"PKR\x01";
 
-/// The first bytes of a stored answer key that is packed: keys with programs of their own are long, and pack well.
+/// The first bytes of a gzip-compressed answer key. Keys with QTI programs are long, and compress well.
 const MAGIC_PACKED: [u8; 4] = *b"PKZ\x01";
 
-/// Bytes of JSON from which on a key is packed.
+/// A key is compressed if its JSON has at least this many bytes.
 const PACKED_FROM_BYTES: usize = 64 * 1024;
 
-/// Bytes that a packed key may unpack to.
+/// The maximum size of a compressed key after decompression.
 const UNPACKED_BYTES_MAX: usize = 16 * 1024 * 1024;
 
-/// Keys beside an item's first one.
+/// The maximum number of alternative keys of one item, besides its main key.
 pub const ALSO_MAX: usize = 10;
 
 /// A paper's answer key.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnswerKey {
-    /// Which paper it belongs to.
+    /// The paper that this key belongs to.
     pub paper: PaperRef,
-    /// What is right, by item.
+    /// The key of each item.
     pub items: BTreeMap<ItemNo, ItemKey>,
     /// The paper's sections, where it has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sections: Vec<Section>,
-    /// How the paper's file numbered items and pairs; `None` where a version that did not keep this imported the paper.
+    /// How the paper's source file numbered items and pairs. `None` if the paper was imported by a version that did not
+    /// record this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layout: Option<FileLayout>,
     /// The items that only some candidates get.
@@ -74,24 +76,24 @@ pub struct AnswerKey {
     pub electives: ElectiveItems,
 }
 
-/// What is right for one item and what it is worth.
+/// The correct response to one item, and its marks.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemKey {
-    /// What is right.
+    /// The main key, which defines the correct response.
     pub key: Key,
-    /// Marks for a right response.
+    /// The marks for a correct response.
     pub marks: Marks,
-    /// Marks taken for a wrong one.
+    /// The marks deducted for a wrong response.
     pub penalty: Marks,
-    /// Other keys that are accepted as well; the one that brings most counts.
+    /// Alternative keys that are also accepted. The key that awards the most marks is used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub also: Vec<Key>,
-    /// Whether it counts.
+    /// Whether the item counts normally, is dropped, or is a bonus.
     #[serde(default, skip_serializing_if = "ItemStatus::counts")]
     pub standing: ItemStatus,
 }
 
-/// Bytes that are not an answer key.
+/// Why an answer key cannot be encoded or decoded.
 #[derive(Debug, thiserror::Error)]
 pub enum AnswerKeyError {
     /// The bytes name a format that this program does not know.
@@ -99,29 +101,29 @@ pub enum AnswerKeyError {
         "these bytes are not an answer key of a known format; a newer coordinator wrote them or they are damaged"
     )]
     UnknownFormat,
-    /// It cannot be packed or unpacked.
+    /// Compression or decompression failed.
     #[error("the answer key cannot be unpacked: {0}; import the paper or the corrected key again")]
     Packing(#[from] std::io::Error),
-    /// The format is known, the content is not an answer key.
+    /// The format is known, but the content is not a valid answer key.
     #[error("the answer key cannot be read: {0}; import the paper or the corrected key again")]
     Unreadable(#[from] serde_json::Error),
 }
 
-/// An answer key that does not belong to a paper.
+/// Why an answer key does not match a paper.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeyMismatch {
-    /// It is for another paper.
+    /// The key is for another paper.
     #[error("the answer key is for paper {key}, not for {paper}; give the key that was made for {paper}")]
     OtherPaper {
-        /// What the key names.
+        /// The paper that the key names.
         key: PaperRef,
-        /// What it was compared with.
+        /// The paper that the key was checked against.
         paper: PaperRef,
     },
     /// An item has no key, or a key has no item.
     #[error("item {0} stands in only one of paper and answer key; they must have the same items")]
     Items(ItemNo),
-    /// The key does not fit how the item is answered.
+    /// The item's key does not match its kind of response or its options.
     #[error("item {0}: the answer key does not fit the item's kind or its options")]
     Kind(ItemNo),
 }
@@ -143,7 +145,7 @@ fn unpacked(bytes: &[u8]) -> Result<Vec<u8>, AnswerKeyError> {
     Ok(json)
 }
 
-/// The JSON within the stored form of a key, byte for byte as it was written.
+/// Extracts the JSON from the stored form of a key, byte for byte as it was written.
 pub fn stored_json(bytes: &[u8]) -> Result<Vec<u8>, AnswerKeyError> {
     if let Some(packed) = bytes.strip_prefix(&MAGIC_PACKED) {
         return unpacked(packed);
@@ -155,7 +157,7 @@ pub fn stored_json(bytes: &[u8]) -> Result<Vec<u8>, AnswerKeyError> {
 }
 
 impl AnswerKey {
-    /// The stored form: what is wrapped and put on disk.
+    /// Encodes the key in its stored form, which is then wrapped and written to disk.
     pub fn to_bytes(&self) -> Result<Vec<u8>, AnswerKeyError> {
         let json = serde_json::to_vec(self)?;
         if json.len() >= PACKED_FROM_BYTES {
@@ -165,17 +167,17 @@ impl AnswerKey {
         Ok([&magic[..], &json].concat())
     }
 
-    /// Reads the stored form.
+    /// Decodes the form that [`Self::to_bytes`] produces.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, AnswerKeyError> {
         Ok(serde_json::from_slice(&stored_json(bytes)?)?)
     }
 
-    /// What all items bring together.
+    /// Returns the sum of the marks of all items that are not dropped.
     pub fn max(&self) -> Decimal {
         self.max_of(self.items.keys())
     }
 
-    /// What a faultless attempt with these electives gets.
+    /// Returns the maximum marks for a candidate with the `chosen` electives.
     pub fn max_for(&self, chosen: &Electives) -> Decimal {
         self.max_of(
             self.items
@@ -184,7 +186,7 @@ impl AnswerKey {
         )
     }
 
-    /// What these items bring together. Dropped ones bring nothing.
+    /// Returns the sum of the marks of `items`, excluding dropped ones.
     pub fn max_of<'a>(&self, items: impl IntoIterator<Item = &'a ItemNo>) -> Decimal {
         let counted = items
             .into_iter()
@@ -193,14 +195,15 @@ impl AnswerKey {
         counted.map(|item| item.marks.decimal()).sum()
     }
 
-    /// Lets dropped and bonus items count again, as they must when the paper is used for another exam.
+    /// Resets dropped and bonus items to count normally, as is required when the paper is reused for another exam.
     pub fn count_all(&mut self) {
         for item in self.items.values_mut() {
             item.standing = ItemStatus::Counts;
         }
     }
 
-    /// The number that an item has within its section in the paper's file, where numbers begin again in each.
+    /// Returns the item's number within its section in the source file, if that file restarts its numbering in each
+    /// section.
     pub fn number_in_section(&self, no: ItemNo) -> Option<&str> {
         self.layout.as_ref()?.numbers.get(&no).map(String::as_str)
     }
@@ -210,7 +213,7 @@ impl AnswerKey {
             || self.sections.iter().any(|section| section.minimum.is_some())
     }
 
-    /// Checks that the key belongs to a paper: the same paper, the same items, a key of the right kind for each.
+    /// Checks that the key matches `outline`: the same paper, the same items, and a key of the right kind for each.
     pub fn check(&self, outline: &Outline) -> Result<(), KeyMismatch> {
         if self.paper != outline.paper {
             return Err(KeyMismatch::OtherPaper {
@@ -238,7 +241,7 @@ impl AnswerKey {
 }
 
 impl ItemKey {
-    /// A key without further rules.
+    /// Creates the key of an item that counts normally and has no alternative keys.
     pub fn new(key: Key, marks: Marks, penalty: Marks) -> Self {
         Self {
             key,
@@ -249,7 +252,7 @@ impl ItemKey {
         }
     }
 
-    /// The most that a response can take: what candidates are told beforehand.
+    /// Returns the largest deduction that a response can incur. Candidates are told this beforehand.
     pub fn greatest_penalty(&self) -> Decimal {
         let by_share = |shares: &mut dyn Iterator<Item = Share>| {
             let least = shares.map(Share::exact).min().unwrap_or_default();
@@ -264,7 +267,8 @@ impl ItemKey {
         rounded(taken + self.penalty.decimal())
     }
 
-    /// Whether every accepted key is of the item's kind and names what it has.
+    /// Returns whether the main key and all alternatives match the item's kind and options, and there are at most
+    /// [`ALSO_MAX`] alternatives.
     pub fn fits(&self, item: &ItemOutline) -> bool {
         self.also.len() <= ALSO_MAX && self.key.fits(item) && self.also.iter().all(|key| key.fits(item))
     }

@@ -14,7 +14,7 @@ use crate::{
     scoring::{ItemScore, Verdict, is_blank, score_answers},
 };
 
-/// What becomes of the marks of a cancelled question, where it is not simply dropped or a bonus for all.
+/// How a cancelled question's marks are treated, if it is neither simply dropped nor a bonus for everybody.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Cancellation {
@@ -29,7 +29,7 @@ pub enum Cancellation {
 pub struct Cancellations {
     /// These questions are spread in each medium in which they are dropped.
     pub spread: BTreeSet<ItemNo>,
-    /// These questions need an answer in each medium in which they are a bonus.
+    /// These questions are a bonus only for candidates who answered them, in each medium in which they are a bonus.
     pub attempted: BTreeSet<ItemNo>,
 }
 
@@ -38,26 +38,26 @@ pub struct Cancellations {
 pub struct KeyRules<'a> {
     /// The medium's key, or the common one.
     pub key: &'a AnswerKey,
-    /// What refines the key's dropped and bonus questions.
+    /// The cancellations that refine the key's dropped and bonus questions.
     pub cancellations: &'a Cancellations,
 }
 
-/// All that decides what one question brings in one medium.
+/// Everything that determines the marks for one question in one medium.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ItemRule<'a> {
-    /// What is right, and whether the question counts.
+    /// The question's key, including whether it counts, is dropped or is a bonus.
     pub key: &'a ItemKey,
-    /// What refines the key's status.
+    /// The cancellation that refines the key's dropped or bonus status, if any.
     pub cancellation: Option<Cancellation>,
 }
 
 impl Cancellations {
-    /// Whether the keys alone say everything, as they must for format 1 and for a sitting's stored scores.
+    /// Returns whether there are no cancellations, as is required for format 1 and for a sitting's stored scores.
     pub fn is_empty(&self) -> bool {
         self.spread.is_empty() && self.attempted.is_empty()
     }
 
-    /// Lists a question under a cancellation.
+    /// Adds question `no` to the list for `cancellation`.
     pub fn insert(&mut self, no: ItemNo, cancellation: Cancellation) {
         match cancellation {
             Cancellation::Spread => self.spread.insert(no),
@@ -65,7 +65,7 @@ impl Cancellations {
         };
     }
 
-    /// Takes a question off both lists.
+    /// Removes question `no` from both lists.
     pub fn remove(&mut self, no: ItemNo) {
         self.spread.remove(&no);
         self.attempted.remove(&no);
@@ -83,12 +83,13 @@ impl Cancellations {
 }
 
 impl<'a> KeyRules<'a> {
-    /// The rule for one question, if the paper has it.
+    /// Returns the rule for question `no`, if the paper has it.
     pub fn item(self, no: ItemNo) -> Option<ItemRule<'a>> {
         Some(self.cancellations.rule(no, self.key.items.get(&no)?))
     }
 
-    /// The maximum of a candidate's questions in one section. Without another question that counts, a spread one is simply dropped.
+    /// Returns the maximum marks of a candidate's `items` in one section, including those of spread questions. If no
+    /// other question in the section counts, a spread question is simply dropped.
     pub fn section_max<'n>(self, items: impl Iterator<Item = &'n ItemNo> + Clone) -> Decimal {
         let counted = self.key.max_of(items.clone());
         let all = items.filter_map(|no| self.item(*no));
@@ -96,7 +97,7 @@ impl<'a> KeyRules<'a> {
         spread.fold(counted, |sum, rule| sum + rule.key.marks.decimal())
     }
 
-    /// The rules for all questions, by ascending number.
+    /// Returns the rules for all questions, by ascending number.
     pub fn items(self) -> impl Iterator<Item = (ItemNo, ItemRule<'a>)> {
         let all = self.key.items.iter();
         all.map(move |(no, key)| (*no, self.cancellations.rule(*no, key)))
@@ -115,7 +116,7 @@ impl ItemRule<'_> {
         score_answers(self.key, answers, manual)
     }
 
-    /// Says what is right, in the first of these languages that the question has.
+    /// Describes the correct answer or the cancellation, using the first of `languages` in which the question exists.
     pub fn words(self, item: &Item, languages: &[String]) -> String {
         match self.cancellation {
             Some(Cancellation::Spread) => "dropped: its marks are spread over the rest of its section".into(),

@@ -1,11 +1,12 @@
-//! Whether two papers ask the same: the sealed one, and the one that a second setter read. Numbers, titles and what a program writes
-//! by itself do not count.
+//! Compares a sealed paper with the file that a second setter read. Paper numbers, titles and generated fields are
+//! ignored.
 
 use protocol::paper::{Flow, Item, Paper};
 
 use super::answer_key::AnswerKey;
 
-/// What differs, in words; nothing where both ask the same and accept the same. Of the keys only that they differ.
+/// Describes each difference between the sealed paper `one` and the file's paper `other`. Empty if both have the same
+/// questions and keys. For the answer keys, it reports only that they differ.
 pub fn differences(one: (&Paper, &AnswerKey), other: (&Paper, &AnswerKey)) -> Vec<String> {
     let ((one, one_key), (other, other_key)) = (one, other);
     let mut found = Vec::new();
@@ -15,7 +16,7 @@ pub fn differences(one: (&Paper, &AnswerKey), other: (&Paper, &AnswerKey)) -> Ve
     if one_key.electives != other_key.electives {
         found.push("the electives".to_owned());
     }
-    // A paper that was sealed before 0.7.0 has none, whatever its file says.
+    // A paper that was sealed before 0.7.0 has no instructions, whatever its file says.
     if !one.instructions().is_empty() && one.instructions() != other.instructions() {
         found.push("the instructions".to_owned());
     }

@@ -1,7 +1,8 @@
-//! One version of a paper's answer key, with the corrections that hold for some mediums only. A translation can spoil a question that is
-//! sound in the other languages.
+//! One version of a paper's answer key, with the corrections that apply to some mediums only. A translation can spoil a
+//! question that is sound in the other languages.
 //!
-//! It is stored as an [`AnswerKey`] with the further fields `mediums`, `spread` and `attempted`, so [`AnswerKey::from_bytes`] reads the common key of it.
+//! It is stored as an [`AnswerKey`] with the additional fields `mediums`, `spread` and `attempted`, so
+//! [`AnswerKey::from_bytes`] can read its common key.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,15 +14,15 @@ use crate::{
     answer_key::{self, AnswerKeyError},
 };
 
-/// The whole key for each medium.
+/// The complete answer key for each medium of a paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Stored", into = "Stored")]
 pub struct KeySet {
-    /// For everybody whose medium has no key of its own.
+    /// The key for every medium that has no key of its own.
     pub common: AnswerKey,
-    /// By the code of a language. Each has the items, worths and sections of `common`.
+    /// The mediums' own keys, by language code. Each has the same items, marks and sections as `common`.
     pub mediums: BTreeMap<String, AnswerKey>,
-    /// What refines the dropped and bonus questions of all these keys.
+    /// The cancellations that refine the dropped and bonus questions of all these keys.
     pub cancellations: Cancellations,
 }
 
@@ -48,12 +49,12 @@ struct Stored {
 #[derive(Serialize, Deserialize)]
 struct Overrides {
     items: BTreeMap<ItemNo, ItemKey>,
-    /// By the section's name.
+    /// The section minimums that differ, keyed by section name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     minimums: BTreeMap<String, Option<Marks>>,
 }
 
-/// Mediums as a message names them: `Kannada, Urdu`. A code that names no known language stays as it is.
+/// Formats medium codes for a message, as in `Kannada, Urdu`. An unknown code is printed unchanged.
 pub fn medium_names(codes: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     let name = |code: &str| {
         Language::named(code)
@@ -65,7 +66,7 @@ pub fn medium_names(codes: impl IntoIterator<Item = impl AsRef<str>>) -> String 
 }
 
 impl KeySet {
-    /// The same keys for another paper with the same questions.
+    /// Reassigns all keys to `paper`, which must have the same questions.
     #[must_use]
     pub fn numbered(mut self, paper: protocol::ids::PaperRef) -> Self {
         for key in self.mediums.values_mut().chain([&mut self.common]) {
@@ -74,12 +75,12 @@ impl KeySet {
         self
     }
 
-    /// The key that scores a sheet of this medium.
+    /// Returns the key that scores an answer sheet in `medium`.
     pub fn of_medium(&self, medium: &str) -> &AnswerKey {
         self.mediums.get(medium).unwrap_or(&self.common)
     }
 
-    /// All that scores a sheet of this medium.
+    /// Returns the key and cancellations that score an answer sheet in `medium`.
     pub fn rules_of(&self, medium: &str) -> KeyRules<'_> {
         KeyRules {
             key: self.of_medium(medium),
@@ -87,7 +88,7 @@ impl KeySet {
         }
     }
 
-    /// All that scores a sheet whose medium has no key of its own.
+    /// Returns the key and cancellations for a medium that has no key of its own.
     pub fn common_rules(&self) -> KeyRules<'_> {
         KeyRules {
             key: &self.common,
@@ -95,18 +96,18 @@ impl KeySet {
         }
     }
 
-    /// Whether the common key alone scores every sheet.
+    /// Returns whether the common key alone scores every sheet: no medium differs, and there are no cancellations.
     pub fn is_plain(&self) -> bool {
         self.corrected_mediums().next().is_none() && self.cancellations.is_empty()
     }
 
-    /// The mediums whose key differs from the common one.
+    /// Returns the mediums whose key differs from the common key.
     pub fn corrected_mediums(&self) -> impl Iterator<Item = &str> {
         let differing = self.mediums.iter().filter(|(_, key)| **key != self.common);
         differing.map(|(medium, _)| medium.as_str())
     }
 
-    /// The stored form. For a plain set it is that of the common key.
+    /// Encodes the set in its stored form. A plain set is encoded exactly like its common key.
     pub fn to_bytes(&self) -> Result<Vec<u8>, AnswerKeyError> {
         if self.is_plain() {
             return self.common.to_bytes();
@@ -114,7 +115,7 @@ impl KeySet {
         answer_key::packed(&serde_json::to_vec(self)?)
     }
 
-    /// Reads the stored form of any key.
+    /// Decodes a stored [`KeySet`] or [`AnswerKey`].
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, AnswerKeyError> {
         Ok(serde_json::from_slice(&answer_key::stored_json(bytes)?)?)
     }

@@ -1,9 +1,10 @@
-//! What a paper is worth: answer keys, sealing, scoring. Pure: bytes and values in, values and bytes out; no I/O, no clock, no
-//! randomness (keys and nonces come in as arguments).
+//! Answer keys, sealing of papers, and scoring. The crate is pure: it has no I/O, clock or randomness (encryption keys
+//! and nonces are passed in as arguments).
 //!
-//! An importer makes a [`protocol::paper::Paper`] and an [`AnswerKey`]; from then on the two never meet again outside a
-//! coordinator. The paper is sealed for the browser ([`seal`]); the answer key and the paper's key are wrapped under the
-//! cluster key ([`wrap`]); after the sitting each merged attempt is scored against the answer key ([`scoring`]).
+//! An importer produces a [`protocol::paper::Paper`] and an [`AnswerKey`]; from then on, the two are never together
+//! outside a coordinator. The paper is sealed for the browser ([`seal`]). The answer key and the paper's encryption key
+//! are wrapped under the cluster key ([`wrap`]). After the sitting, each merged attempt is scored against the answer
+//! key ([`scoring`]).
 
 pub mod analysis;
 pub mod answer_key;
@@ -12,7 +13,7 @@ pub mod difference;
 mod key_set;
 pub mod manual;
 pub mod normalise;
-// Shared by the centre's crates, and no part of what `content` promises.
+// Shared by the centre's crates, but not part of the stable API of `content`.
 #[doc(hidden)]
 pub mod plural;
 pub mod scoring;

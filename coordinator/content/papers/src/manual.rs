@@ -1,9 +1,9 @@
-//! Manual marks: what two markers and a moderator gave becomes one mark, or the reason why there is none yet. The scorer
-//! and the ops API call it with what the state holds; nothing here knows whose the script is.
+//! Combines the marks of two markers and a moderator into one mark, or the reason why there is none yet. The scorer and
+//! the ops API call it with the stored marks; nothing here knows whose script it is.
 //!
-//! The rule: the moderator's mark stands where there is one. Two markers who differ by no more than the tolerance agree,
-//! and the mark is half of their sum, exactly. Everything else waits for a person. Marks and tolerance are shares of the
-//! item's worth, and are scaled when a corrected key changes it.
+//! A moderator's mark takes precedence. Two markers who differ by no more than the tolerance agree, and the mark is
+//! their exact mean. Every other case waits for a person. Marks and tolerance are fractions of the item's maximum
+//! marks, and are scaled when a corrected key changes that maximum.
 
 mod mark;
 
@@ -14,26 +14,27 @@ use qti::{
 };
 use rust_decimal::Decimal;
 
-/// Decimal places of a scaled mark in a score: as many as a share has, so that thirds add up and the total is rounded once.
+/// The number of decimal places of a scaled mark in a score. It matches that of a share, so that thirds add up and the
+/// total is rounded only once.
 const SCALED_PLACES: u32 = 14;
 
-/// Where a script stands.
+/// The marking status of a script.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Marking {
-    /// Nobody has marked it.
+    /// Nobody has marked the script.
     New,
-    /// One marker has marked it; it waits for the second.
+    /// One marker has marked the script, and the second has not.
     Once,
-    /// Two have, and they agree.
+    /// Two markers agree within the tolerance. Contains the mean of their marks.
     Agreed(Decimal),
-    /// Two have, and they differ by more than the tolerance.
+    /// Two markers differ by more than the tolerance.
     Differs,
     /// A moderator has decided.
     Moderated(Decimal),
 }
 
 impl Marking {
-    /// What the script brings, once that is decided.
+    /// Returns the script's marks, or `None` while they are undecided.
     pub fn marks(self) -> Option<Decimal> {
         match self {
             Self::Agreed(marks) | Self::Moderated(marks) => Some(marks),
@@ -42,13 +43,13 @@ impl Marking {
     }
 }
 
-/// Whether two names are one person's: capitals, blanks and full stops are typed as they come, or left out.
+/// Returns whether two typed names are the same person's, ignoring case, spaces and full stops.
 pub fn is_same_person(one: &str, other: &str) -> bool {
     let letters = |name: &str| comparable(name).to_lowercase().replace([' ', '.'], "");
     letters(one) == letters(other)
 }
 
-/// Where a script stands under a key by which its item is worth `max`. It has at most two markers' marks and a moderator's.
+/// Determines a script's marking status for an item that is now worth `max`. Only the first two of `markers` are used.
 pub fn marking(markers: &[Mark], moderator: Option<Mark>, tolerance: Mark, max: Marks) -> Marking {
     if let Some(marks) = moderator.and_then(|mark| mark.scored(max)) {
         return Marking::Moderated(marks);
@@ -58,7 +59,7 @@ pub fn marking(markers: &[Mark], moderator: Option<Mark>, tolerance: Mark, max: 
         (None, _) => Marking::New,
         (Some(_), None) => Marking::Once,
         (Some(first), Some(second)) => {
-            // Compared as people see them: a third of 10 is the 3.3333 that somebody typed.
+            // Compare at the displayed precision, so that a third of 10 equals the 3.3333 that somebody typed.
             let visible = |marks: Decimal| rounded(marks.round_dp(SCALED_PLACES));
             if visible((first - second).abs()) <= visible(tolerance.scaled(max).unwrap_or_default()) {
                 Marking::Agreed(((first + second) / Decimal::TWO).round_dp(SCALED_PLACES))
@@ -73,12 +74,12 @@ pub fn marking(markers: &[Mark], moderator: Option<Mark>, tolerance: Mark, max: 
 mod tests {
     use super::*;
 
-    /// Marks out of 10, for an item that is still worth 10.
+    /// Returns the marking status for marks out of 10, on an item that is still worth 10.
     fn of(markers: &[&str], moderator: Option<&str>, tolerance: &str) -> Marking {
         at_worth("10", markers, moderator, tolerance)
     }
 
-    /// Marks are out of 10 unless they say otherwise.
+    /// Returns the marking status on an item now worth `max`. Marks are out of 10 unless written like `3/5`.
     fn at_worth(max: &str, markers: &[&str], moderator: Option<&str>, tolerance: &str) -> Marking {
         let mark = |text: &str| Mark::parse(text, |_| "10".parse().ok()).expect("a mark");
         let markers: Vec<Mark> = markers.iter().copied().map(mark).collect();

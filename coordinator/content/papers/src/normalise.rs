@@ -1,12 +1,14 @@
-//! Percentiles across slots: candidates who sat papers of different difficulty on one list. The ops API calls it with the
-//! totals of several sittings; exact whole numbers throughout, so that anybody can compute the same from the export.
+//! Percentile normalisation across slots, which puts candidates who sat papers of different difficulty on one merit
+//! list. The ops API calls it with the totals of several sittings. It uses exact integer arithmetic, so that anybody
+//! can reproduce the result from the export.
 //!
-//! For a candidate of a slot with `n` scored candidates, `m` of them with a total of at most the candidate's own:
-//! percentile = 100 × m ÷ n, to seven places, the half rounded up. Equal totals have equal percentiles, the best of a
-//! slot has 100.
+//! For a candidate in a slot with `n` scored candidates, `m` of whom have a total of at most the candidate's own:
+//! percentile = 100 × m ÷ n, to seven decimal places, with halves rounded up. Equal totals have equal percentiles, and
+//! the best of a slot has 100.
 //!
-//! The merit list is ordered by percentile (as published, seven places), then fewer wrong responses; who is equal in both
-//! shares a rank, and the ranks after it are left out (1, 2, 2, 4). Within a rank the order is that of the numbers.
+//! The merit list is ordered by percentile (as published, seven places), then by fewer wrong responses. Candidates who
+//! are equal in both share a rank, and the following ranks are skipped (1, 2, 2, 4). Within a rank, they are ordered by
+//! candidate number.
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
@@ -16,7 +18,7 @@ use rust_decimal::Decimal;
 /// Decimal places of a percentile.
 pub const PERCENTILE_PLACES: u32 = 7;
 
-/// Candidates of all slots together: as many as one roster file has.
+/// The maximum number of candidates in all slots together, which is the limit of one roster file.
 pub const CANDIDATES_MAX: usize = 1_000_000;
 
 /// One candidate's total.
@@ -26,22 +28,22 @@ pub struct Sat {
     pub candidate: CandidateId,
     /// The candidate's marks over all items.
     pub total: Decimal,
-    /// Their wrong responses.
+    /// The candidate's number of wrong responses.
     pub wrong: u16,
 }
 
-/// One candidate's place on the list.
+/// One candidate's entry in the merit list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Placed {
-    /// From 1; equal ones share it.
+    /// The rank, counted from 1. Tied candidates share a rank.
     pub rank: u32,
-    /// In which slot.
+    /// The sitting (slot) in which the candidate was scored.
     pub sitting: SittingId,
-    /// What they brought.
+    /// The candidate's number and raw score.
     pub sat: Sat,
-    /// Scored candidates of the slot.
+    /// The number of scored candidates in the slot.
     pub slot: u32,
-    /// Of these, those with a total of at most theirs.
+    /// The number of candidates in the slot whose total is at most this candidate's.
     pub at_most: u32,
     /// The candidate's percentile within their own slot.
     pub percentile: Percentile,
@@ -51,22 +53,22 @@ pub struct Placed {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Percentile(u32);
 
-/// Why there is no list.
+/// Why a merit list cannot be made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NormaliseError {
-    /// Somebody stands in two slots.
+    /// A candidate appears in two slots.
     #[error(
         "candidate {candidate} was scored in sittings {one} and {other}; a merit list has everybody once: leave one of the sittings out"
     )]
     Twice {
         /// The candidate who was scored in both sittings.
         candidate: CandidateId,
-        /// In this one.
+        /// The first of the two sittings.
         one: SittingId,
-        /// And in this one.
+        /// The second of the two sittings.
         other: SittingId,
     },
-    /// Over the bound.
+    /// There are more than [`CANDIDATES_MAX`] candidates.
     #[error(
         "{0} candidates are more than the {CANDIDATES_MAX} of one list; normalise fewer sittings at once"
     )]
@@ -74,21 +76,21 @@ pub enum NormaliseError {
 }
 
 impl Percentile {
-    /// 100 × `at_most` ÷ `slot`; `slot` is not 0.
+    /// Computes 100 × `at_most` ÷ `slot`. `slot` must not be 0.
     pub fn of(at_most: u32, slot: u32) -> Self {
         let all = 100 * 10u64.pow(PERCENTILE_PLACES);
         let (at_most, slot) = (u64::from(at_most), u64::from(slot));
-        // The half is rounded up: (2a + n) ÷ 2n, cut off.
+        // Rounds a ÷ n half up, as the integer quotient (2a + n) ÷ 2n.
         Self(((2 * all * at_most + slot) / (2 * slot)) as u32)
     }
 
-    /// As decimal text, always with seven places.
+    /// Formats the percentile with exactly seven decimal places.
     pub fn text(self) -> String {
         Decimal::new(i64::from(self.0), PERCENTILE_PLACES).to_string()
     }
 }
 
-/// The merit list of several slots.
+/// Computes the merit list of all `slots`, best first.
 pub fn normalise(slots: &BTreeMap<SittingId, Vec<Sat>>) -> Result<Vec<Placed>, NormaliseError> {
     let count = slots.values().map(Vec::len).sum();
     if count > CANDIDATES_MAX {

@@ -1,17 +1,21 @@
-//! Scoring: a pure function of answer key, merged attempt and late policy. The scorer calls it; its result goes through
-//! Raft as a value, so replicas never compute scores of their own. Items are exact; their sum is rounded once, to four places.
+//! Scoring: a pure function of answer key, merged attempt and late policy. The scorer calls it, and its result goes
+//! through Raft as a value, so replicas never compute scores of their own. Item marks are exact; their sum is rounded
+//! once, to four decimal places.
 //!
 //! The rules, per item (`docs/reference/scoring.md` has an example of each):
 //! - no response, or a cleared one: **omitted**, no marks, no penalty;
-//! - one choice: right gives the marks, wrong takes the penalty; with shares an option brings (or takes) its own;
-//! - several choices: all or nothing, exactly the right set; or the sum of the chosen options' shares, never below nothing;
-//! - a number: right when it equals the key, or lies in the key's range with both ends included, compared exactly
-//!   (`3.5` = `3.50`; no tolerance but the one the key writes down); of several the first that fits counts;
-//! - a text: the first accepted one that fits counts; an order: all or nothing; pairs: each right one brings its marks;
+//! - one choice: right earns the marks, wrong incurs the penalty; with shares, each option earns (or deducts) its own
+//!   share;
+//! - several choices: all or nothing, for exactly the right set; or the sum of the chosen options' shares, never below
+//!   zero;
+//! - a number: right when it equals the key, or is within the key's range with both ends included, compared exactly
+//!   (`3.5` = `3.50`; the only tolerance is the key's own range); of several ranges, the first that matches is used;
+//! - a text: the first accepted text that matches is used; an order: all or nothing; pairs: each right pair earns its
+//!   marks;
 //! - marked by hand: **unmarked** until there is a mark; devices that disagree, or a response of another kind than the
-//!   key's: **review**; no marks until a person decides;
-//! - several accepted keys: the one that brings most;
-//! - **dropped**: counts for nobody, the maximum is without it; **bonus**: its marks for everybody who started.
+//!   key's: **review**, with no marks until a person decides;
+//! - several accepted keys: the key that earns the most is used;
+//! - **dropped**: counts for nobody, and is excluded from the maximum; **bonus**: full marks for everybody who started.
 
 mod judge;
 mod program;
@@ -36,27 +40,27 @@ pub use sections::{SectionScore, sections};
 
 use crate::answer_key::{AnswerKey, ItemKey, ItemStatus};
 
-/// What an attempt is worth.
+/// The score of one attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Score {
     /// The sum of the items' marks, rounded once to four places; below zero when penalties prevail.
     pub total: Decimal,
-    /// What a faultless attempt gets.
+    /// The highest total that this candidate could get.
     pub max: Decimal,
-    /// Every item that the candidate had.
+    /// The score of every item that the candidate had.
     pub items: BTreeMap<ItemNo, ItemScore>,
-    /// The sections that the candidate had.
+    /// The score of every section that the candidate had.
     pub sections: Vec<SectionScore>,
-    /// Items that the attempt has a response to and the answer key does not know: a sign of a wrong key.
+    /// Items that the attempt answers but the answer key lacks, which suggests that the wrong key was used.
     pub unknown: Vec<ItemNo>,
     /// The digest of the responses that were scored ([`protocol::digest`]).
     pub digest: Hash,
 }
 
-/// What one item brought.
+/// The score of one item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ItemScore {
-    /// The marks it brought, negative for a penalty.
+    /// The marks earned; negative for a penalty.
     #[serde(with = "decimal_text")]
     pub marks: Decimal,
     /// The judgement that led to these marks.
@@ -67,26 +71,26 @@ pub struct ItemScore {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Verdict {
-    /// Right: the full marks.
+    /// The response is right, and earns full marks.
     Right,
-    /// Wrong: the penalty.
+    /// The response is wrong, and incurs any penalty.
     Wrong,
-    /// Part of the marks.
+    /// The response earns part of the marks.
     Partial,
     /// The candidate gave no response.
     Omitted,
-    /// Not decided: a person must look.
+    /// The rules cannot judge the response, so a person must review it.
     Review,
     /// The item counts for nobody.
     Dropped,
-    /// The item's marks, whatever was given.
+    /// The item is a bonus, and earns full marks whatever the response.
     Bonus,
-    /// Marked by hand, and no mark yet.
+    /// The item is marked by hand, and has no mark yet.
     Unmarked,
 }
 
 impl ItemScore {
-    /// No marks, for this reason.
+    /// Returns a score of zero marks with `verdict`.
     fn none(verdict: Verdict) -> Self {
         Self {
             marks: Decimal::ZERO,
@@ -94,13 +98,13 @@ impl ItemScore {
         }
     }
 
-    /// The marks as people are shown them: rounded like a total.
+    /// Formats the marks for display, rounded like a total.
     pub fn marks_text(&self) -> String {
         rounded(self.marks).to_string()
     }
 }
 
-/// How many items were judged how.
+/// The number of items with each verdict.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Counts {
     /// Items judged [`Verdict::Right`].
@@ -109,28 +113,28 @@ pub struct Counts {
     pub wrong: u16,
     /// Items that earned a part of their marks.
     pub partial: u16,
-    /// Without a response.
+    /// Items without a response.
     pub omitted: u16,
-    /// Waiting for a person: not decided, or not marked.
+    /// Items waiting for a person: under review, or not yet marked.
     pub review: u16,
-    /// Of these, not marked.
+    /// The items in `review` that are marked by hand and have no mark yet.
     pub unmarked: u16,
     /// Items that count for nobody.
     pub dropped: u16,
-    /// Items whose full marks everybody gets who started.
+    /// Items for which everybody who started gets full marks.
     pub bonus: u16,
 }
 
-/// Marks that people gave, by item: agreed ones, or a moderator's.
+/// The final manual marks, by item: the markers' agreed mark, or a moderator's.
 pub type ManualMarks = BTreeMap<ItemNo, Decimal>;
 
-/// Scores an attempt for which nobody gave marks.
+/// Scores an attempt that has no manual marks.
 pub fn score(key: &AnswerKey, attempt: &MergedAttempt, policy: LatePolicy) -> Score {
     score_with(key, attempt, policy, &ManualMarks::new())
 }
 
-/// Scores an attempt. A manual mark counts where the rules leave an item to a person, and nowhere else; one below zero
-/// or above the item's marks is not taken.
+/// Scores an attempt. A manual mark is used only for an item that the rules leave to a person. A mark below zero or
+/// above the item's maximum leaves the item under review.
 pub fn score_with(
     key: &AnswerKey,
     attempt: &MergedAttempt,
@@ -177,19 +181,21 @@ pub fn score_with(
     }
 }
 
-/// A text of nothing but spaces is no response, and nobody is asked to mark it.
+/// Returns whether `response` is a text of only white space. It counts as no response, and nobody is asked to mark it.
 pub fn is_blank(response: &Response) -> bool {
     matches!(response, Response::Text(text) if text.split_whitespace().all(|word| comparable(word).is_empty()))
 }
 
-/// Whether a person must decide: devices disagree, or the key cannot judge the answer.
+/// Returns whether a person must review the answer, because devices disagree or the key cannot judge it.
 pub fn needs_review(item: &ItemKey, register: &Register) -> bool {
     register.decided().is_none() || score_item(item, Some(register), true).verdict == Verdict::Review
 }
 
-/// Scores one item of an answer sheet. Several answers are those of devices that disagree, and `None` is a cleared one.
+/// Scores one item of an answer sheet. `answers` has several elements if devices disagree, and `None` is a cleared
+/// answer.
 ///
-/// Published results are computed again with this. If it ever gives other marks, the crate `results` needs a new version of its rules.
+/// Published results are recomputed with this function. If a change makes it award different marks, the crate `results`
+/// needs a new version of its rules.
 pub fn score_answers(item: &ItemKey, answers: &[Option<Response>], manual: Option<Decimal>) -> ItemScore {
     with_mark(
         item,
@@ -229,7 +235,7 @@ fn score_given<'a>(
     }
 }
 
-/// A person's mark counts only where the rules leave an item to a person.
+/// Applies the `manual` mark, but only if the rules left the item to a person.
 fn with_mark(item: &ItemKey, score: ItemScore, manual: Option<Decimal>) -> ItemScore {
     match (score.verdict, manual) {
         (Verdict::Review | Verdict::Unmarked, Some(marks)) => marked(item, marks),
@@ -237,7 +243,7 @@ fn with_mark(item: &ItemKey, score: ItemScore, manual: Option<Decimal>) -> ItemS
     }
 }
 
-/// A person's mark.
+/// Converts a manual mark into a score. A mark that is out of range leaves the item under review.
 fn marked(item: &ItemKey, marks: Decimal) -> ItemScore {
     let all = item.marks.decimal();
     let verdict = match marks {
@@ -249,7 +255,7 @@ fn marked(item: &ItemKey, marks: Decimal) -> ItemScore {
     ItemScore { marks, verdict }
 }
 
-/// How many of these items were judged how.
+/// Counts `items` by verdict.
 pub fn counts_of(items: &BTreeMap<ItemNo, ItemScore>) -> Counts {
     let mut counts = Counts::default();
     for item in items.values() {
@@ -272,38 +278,39 @@ pub fn counts_of(items: &BTreeMap<ItemNo, ItemScore>) -> Counts {
 }
 
 impl Score {
-    /// How many items were judged how.
+    /// Counts the items by verdict.
     pub fn counts(&self) -> Counts {
         counts_of(&self.items)
     }
 
-    /// The total as it is stored and shown: the shortest exact text.
+    /// Formats the total as it is stored and shown: exactly, without trailing zeros.
     pub fn total_text(&self) -> String {
         self.total.normalize().to_string()
     }
 
-    /// The greatest total as it is stored and shown.
+    /// Formats the maximum total as it is stored and shown.
     pub fn max_text(&self) -> String {
         self.max.normalize().to_string()
     }
 
-    /// The items as they are stored with a result.
+    /// Encodes the item scores for storage with a result.
     pub fn encode_items(&self) -> Result<Vec<u8>, CodecError> {
         codec::encode(&self.items)
     }
 }
 
-/// Reads what [`Score::encode_items`] wrote.
+/// Decodes the item scores that [`Score::encode_items`] wrote.
 pub fn decode_items(bytes: &[u8]) -> Result<BTreeMap<ItemNo, ItemScore>, CodecError> {
     Ok(decode_item_list(bytes)?.into_iter().collect())
 }
 
-/// As [`decode_items`], in the order of the items. The codec writes a map like a list of pairs.
+/// Like [`decode_items`], but returns a list in item order. This works because the codec encodes a map like a list of
+/// pairs.
 pub fn decode_item_list(bytes: &[u8]) -> Result<Vec<(ItemNo, ItemScore)>, CodecError> {
     codec::decode(bytes)
 }
 
-/// Decimals as text in every format: exact, and readable by a codec that does not describe itself.
+/// Serialises decimals as text in every format. Text is exact, and can be read by a codec that is not self-describing.
 mod decimal_text {
     use std::fmt;
 
@@ -318,7 +325,7 @@ mod decimal_text {
         deserializer.deserialize_str(Text)
     }
 
-    /// Parses the text where it lies: a sitting has tens of millions.
+    /// A visitor that parses the string without copying it, because a sitting has tens of millions of item scores.
     struct Text;
 
     impl de::Visitor<'_> for Text {

@@ -1,6 +1,6 @@
-//! Sealing of a paper: JSON, gzip, then the chunked form of [`protocol::sealed`] that the browser opens. A coordinator
-//! seals each paper version once under its own random key; [`open`] is for coordinators and tests, nodes never open.
-//! A key must never seal two papers, for the chunks' nonces would repeat.
+//! Seals a paper: JSON, gzip, then the chunked encryption of [`protocol::sealed`], which the browser opens. A
+//! coordinator seals each paper version once, under its own random key. [`open`] is for coordinators and tests; nodes
+//! never open a paper. A key must never seal two papers, because the chunks' nonces would repeat.
 
 use std::io::{Read, Write};
 
@@ -13,13 +13,14 @@ use protocol::{
     sealed::{CHUNK_BYTES, HEADER_BYTES, NotSealed, SealedHeader, TAG_BYTES},
 };
 
-/// A paper's greatest length as JSON: what opening one may take of memory, whatever its gzip claims.
+/// The maximum size of a paper as JSON. It bounds the memory needed to open a paper, whatever size its gzip data
+/// claims.
 pub const PAPER_JSON_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 /// Why a paper could not be sealed or opened.
 #[derive(Debug, thiserror::Error)]
 pub enum SealError {
-    /// More than a blob may hold.
+    /// The paper exceeds the limit on its sealed size or on its JSON size.
     #[error(
         "paper {paper} is too large: {bytes} bytes, at most {max} are allowed; split it or shorten its texts",
         max = BLOB_BYTES_MAX
@@ -27,31 +28,31 @@ pub enum SealError {
     TooLarge {
         /// The paper that was to be sealed.
         paper: PaperRef,
-        /// How large it is when sealed or opened.
+        /// The size that exceeds the limit.
         bytes: u64,
     },
-    /// Not a sealed paper.
+    /// The bytes are not a sealed paper.
     #[error("{0}; fetch the paper again")]
     NotSealed(#[from] NotSealed),
-    /// The bytes end too early or go on after the end.
+    /// The sealed data is shorter or longer than its header says.
     #[error("the sealed paper {paper} has {held} bytes, its header promises {promised}; fetch it again")]
     WrongLength {
         /// The paper that the header names.
         paper: PaperRef,
-        /// How many bytes there are.
+        /// The actual length in bytes.
         held: u64,
-        /// How many there must be.
+        /// The length in bytes that the header implies.
         promised: u64,
     },
-    /// The key is another one or the bytes were altered.
+    /// Decryption failed: the key is wrong, or the bytes were altered.
     #[error("the sealed paper {0} does not open: the key is not this paper's or the bytes were altered")]
     DoesNotOpen(PaperRef),
-    /// The paper inside is another one than the header says.
+    /// The decrypted paper is not the one that the header names.
     #[error("the sealed paper {header} holds paper {content}; it was sealed wrongly, publish it again")]
     OtherPaper {
-        /// What the header says.
+        /// The paper that the header names.
         header: PaperRef,
-        /// What was inside.
+        /// The paper that the content names.
         content: PaperRef,
     },
     /// JSON or gzip failed.
@@ -64,12 +65,12 @@ fn cipher(key: &[u8; 32]) -> LessSafeKey {
     LessSafeKey::new(key)
 }
 
-/// Seals a paper under a key that is used for nothing else.
+/// Seals a paper. `key` must not be used for anything else.
 pub fn seal(paper: &Paper, key: &[u8; 32]) -> Result<Vec<u8>, SealError> {
     seal_padded(paper, key, 0)
 }
 
-/// Like [`seal`], but the gzip inside has at least so many bytes, so that the size says nothing about the content.
+/// Like [`seal`], but pads the gzip data to at least `gzip_bytes`, so that the size reveals nothing about the content.
 pub fn seal_padded(paper: &Paper, key: &[u8; 32], gzip_bytes: usize) -> Result<Vec<u8>, SealError> {
     let sealed = seal_chunks(
         &padded(gzipped(paper)?, gzip_bytes),
@@ -86,12 +87,13 @@ pub fn seal_padded(paper: &Paper, key: &[u8; 32], gzip_bytes: usize) -> Result<V
     Ok(sealed)
 }
 
-/// The length of a paper's gzip before any padding.
+/// Returns the length of a paper's gzip data before any padding.
 pub fn gzip_bytes(paper: &Paper) -> Result<usize, SealError> {
     Ok(gzipped(paper)?.len())
 }
 
-/// Browsers refuse bytes after the end of a gzip. So the padding is empty deflate blocks, and a comment for the remainder.
+/// Pads `gzip` to at least `bytes`. Browsers reject data after the end of a gzip stream, so the padding consists of
+/// empty deflate blocks, and a header comment for the remainder.
 fn padded(mut gzip: Vec<u8>, bytes: usize) -> Vec<u8> {
     const HEADER_END: usize = 10;
     const HAS_COMMENT: u8 = 0x10;

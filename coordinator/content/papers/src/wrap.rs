@@ -1,17 +1,18 @@
-//! Wrapping of what the coordinators keep secret (the CA's key, papers' keys, answer keys) under the cluster key.
-//! Coordinators call it before anything of that kind reaches Raft or a disk.
+//! Wraps (encrypts) the coordinators' secrets under the cluster key: the CA's key, papers' encryption keys, and answer
+//! keys. Coordinators call it before any such secret reaches Raft or a disk.
 //!
 //! ```text
 //! 0  4  magic "PKW" and the format version
 //! 4  12 nonce: random, from the caller
 //! 16 n  AES-256-GCM: ciphertext, then the 16-byte tag
 //! ```
-//! The magic and the context are associated data: what was wrapped as one thing cannot be passed off as another. A nonce
-//! must never be used twice under one cluster key; 96 random bits are ample for the few thousand secrets of a season.
+//! The magic and the context are associated data, so a secret wrapped for one purpose cannot be passed off as another.
+//! A nonce must never be used twice under one cluster key; 96 random bits are ample for the few thousand secrets of a
+//! season.
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 
-/// The nonce's length.
+/// The length of the AES-GCM nonce.
 pub const NONCE_BYTES: usize = 12;
 
 const MAGIC: [u8; 4] = *b"PKW\x01";
@@ -19,17 +20,17 @@ const MAGIC: [u8; 4] = *b"PKW\x01";
 /// Why a secret could not be wrapped or unwrapped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum WrapError {
-    /// Not something that [`wrap`] made.
+    /// The bytes are not in the format that [`wrap`] produces.
     #[error(
         "{0}: these bytes are not a wrapped secret of a known format; restore them from another coordinator"
     )]
     UnknownFormat(String),
-    /// The key is another one, the context is another one, or the bytes were altered.
+    /// Decryption failed: the key or the context is wrong, or the bytes were altered.
     #[error(
         "{0}: the wrapped secret does not open; the cluster key is not the one it was wrapped under, or the bytes were altered"
     )]
     DoesNotOpen(String),
-    /// The cipher refused to seal; only for lengths beyond what a message may have.
+    /// The secret exceeds the maximum message length of AES-GCM.
     #[error("{0}: the secret cannot be wrapped; it is too long")]
     TooLong(String),
 }
@@ -43,7 +44,7 @@ fn bound_to(context: &str) -> Aad<Vec<u8>> {
     Aad::from([&MAGIC[..], context.as_bytes()].concat())
 }
 
-/// Wraps a secret. `context` names what it is, e.g. `answer-key 1v1`; the same must be given to unwrap it.
+/// Wraps a secret. `context` names what it is, such as `answer-key 1v1`; the same context is needed to unwrap it.
 pub fn wrap(
     cluster_key: &[u8; 32],
     context: &str,
@@ -61,7 +62,7 @@ pub fn wrap(
     Ok([&MAGIC[..], &nonce, &sealed].concat())
 }
 
-/// Opens what [`wrap`] made under the same key and context.
+/// Decrypts a secret that [`wrap`] produced with the same key and context.
 pub fn unwrap(cluster_key: &[u8; 32], context: &str, wrapped: &[u8]) -> Result<Vec<u8>, WrapError> {
     let unknown = || WrapError::UnknownFormat(context.to_owned());
     let rest = wrapped.strip_prefix(&MAGIC).ok_or_else(unknown)?;

@@ -75,8 +75,8 @@ impl Plan {
         })
     }
 
-    /// Saves the user's answers at the centre, and imports the valid rows that change something. Returns the affected
-    /// candidates whose exam is open.
+    /// Saves the user's answers at the centre, and imports the valid rows that change something. Returns the candidates
+    /// whose registration changed while they are sitting an exam.
     pub async fn import<E>(
         &self,
         centre: &impl Centre<E>,

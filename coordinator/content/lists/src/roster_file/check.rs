@@ -1,5 +1,5 @@
-//! Has the centre check a whole roster before any of it is imported. An import goes in chunks, and must not stop half-way. The console and
-//! `parikshactl` both call this; they carry the requests and word the findings.
+//! Has the centre check a whole roster before any of it is imported, because an import is sent in chunks and must not
+//! stop half-way. The console and `parikshactl` both call this; they transport the requests and present the findings.
 
 use std::collections::BTreeSet;
 
@@ -8,37 +8,37 @@ use protocol::limits::ROSTER_PAGE_MAX;
 
 use super::RosterFile;
 
-/// What is wrong with a roster, or worth a warning.
+/// The errors and warnings found in a roster.
 #[derive(Debug, Default)]
 pub struct Findings {
-    /// By line: those of the file itself, and the centre's.
+    /// The file's own errors and those the centre found, ordered by line.
     pub errors: Vec<InputError>,
-    /// Whether the file itself has errors, whatever the centre says.
+    /// Whether the file had errors before the centre was consulted.
     pub is_malformed: bool,
     /// Whether the file has halls, seats, mediums or electives that the centre cannot store yet.
     pub loses_seats: bool,
     /// Removed candidates whose numbers the file would register again.
     pub removed: Vec<CandidateRow>,
-    /// Registered candidates for whom the file has another access code than the one that works now.
+    /// Registered candidates whose access code in the file differs from their current one.
     pub other_codes: Vec<u32>,
-    /// If this is set, nothing may be imported, not even the good rows.
+    /// If this is set, nothing may be imported, not even the valid rows.
     pub no_room: Option<NoRoom>,
 }
 
-/// The good rows have more new candidates than the centre can take.
+/// The valid rows contain more new candidates than the centre has room for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NoRoom {
-    /// How many are not registered yet.
+    /// The number of candidates in the file who are not registered yet.
     pub new: usize,
-    /// How many more the centre takes.
+    /// The number of further candidates that the centre accepts.
     pub room: usize,
-    /// Whether it takes more once its upgrade to 0.4.0 is finished.
+    /// Whether the limit rises once the centre's upgrade to 0.4.0 is finished.
     pub is_until_upgrade: bool,
 }
 
 impl RosterFile {
-    /// Asks the centre about every row, and takes the errors and the refused rows out of the file. `ask` gives `None` for a centre
-    /// before 0.2.0, which checks each chunk only when it imports it.
+    /// Has the centre check every row. Moves the file's errors into the findings, and removes the refused rows. `ask`
+    /// returns `None` for a centre older than 0.2.0, which checks each chunk only when it imports it.
     pub async fn check<E, Answer: Future<Output = Result<Option<RosterChecked>, E>>>(
         &mut self,
         ask: impl Fn(CheckRoster) -> Answer,
@@ -95,7 +95,7 @@ mod tests {
     use super::*;
     use crate::roster_file::Registrations;
 
-    /// Two chunks: candidates 1 to this, each in the line after their number.
+    /// Enough rows for two chunks. Candidate `n`, counted from 1, is on line `n + 1`.
     const ROWS: u32 = ROSTER_PAGE_MAX as u32 + 10;
 
     fn error(line: u64) -> InputError {
@@ -106,7 +106,7 @@ mod tests {
         }
     }
 
-    /// Candidate 1 is registered.
+    /// Builds a roster file in which candidate 1 is already registered.
     fn file(errors: Vec<InputError>) -> RosterFile {
         let row = |number| {
             RosterRow::new(
@@ -125,7 +125,8 @@ mod tests {
         }
     }
 
-    /// The centre refuses the second entry of each chunk. Without `room` it has no check.
+    /// Checks `file` against a mock centre that refuses the second entry of each chunk. With `room` as `None`, the
+    /// centre does not support checks.
     fn checked(file: &mut RosterFile, room: Option<usize>) -> Findings {
         let ask = |request: CheckRoster| {
             ready(Ok::<_, ()>(room.map(|room| RosterChecked {

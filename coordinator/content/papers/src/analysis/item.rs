@@ -1,4 +1,4 @@
-//! The sums of one item, and the figures that follow from them.
+//! The running sums of one item, and the statistics derived from them.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,6 @@ use rust_decimal::Decimal;
 use super::{DistrictReport, ItemReport, Tally, labels::Given, places, tally::steps};
 use crate::scoring::{ItemScore, Verdict};
 
-/// What is summed of one item.
 #[derive(Debug)]
 pub(super) struct Sums {
     max: Decimal,
@@ -25,14 +24,14 @@ pub(super) struct Sums {
     districts: BTreeMap<DistrictId, Tried>,
 }
 
-/// A sum of marks and of how many.
+/// A sum of marks and a number of candidates, from which the mean follows.
 #[derive(Debug, Clone, Copy, Default)]
 struct Mean {
     marks: Decimal,
     candidates: u32,
 }
 
-/// The same, with what was left out.
+/// A [`Mean`] with the numbers of candidates who omitted or did not reach the item.
 #[derive(Debug, Clone, Copy, Default)]
 struct Tried {
     mean: Mean,
@@ -40,7 +39,7 @@ struct Tried {
     not_reached: u32,
 }
 
-/// Sums for the correlation of an item's marks (x) and the rest (y).
+/// The sums for correlating an item's marks (x) with the total of the other items (y).
 #[derive(Debug, Clone, Copy, Default)]
 struct Moments {
     count: i128,
@@ -155,7 +154,7 @@ impl Mean {
 }
 
 impl Moments {
-    /// Each candidate's rest is their total less these marks.
+    /// Adds the candidates in `tally`, who all got `marks`. Each candidate's y is their total minus `marks`.
     fn add(&mut self, marks: Decimal, tally: &Tally) {
         let (x, count) = (steps(marks), i128::from(tally.candidates));
         let rests = tally.totals - count * x;
@@ -167,7 +166,8 @@ impl Moments {
         self.xy += x * rests;
     }
 
-    /// The sums are exact; only their quotient is a binary float.
+    /// Returns Pearson's correlation, or `None` if x or y does not vary. The sums are exact; only the final quotient
+    /// uses floating point.
     fn correlation(&self) -> Option<String> {
         let both = self.count * self.xy - self.x * self.y;
         let (of_x, of_y) = (

@@ -1,4 +1,4 @@
-//! What was given for an item, as short labels that can be counted: the table of distractors.
+//! Counts the responses to an item as short labels, for the table of distractors.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -13,13 +13,14 @@ use rust_decimal::Decimal;
 use super::{GivenReport, places};
 use crate::answer_key::Wording;
 
-/// Different labels that are counted for one item; numbers and orders can be anything.
+/// The maximum number of distinct responses that are counted separately for one item. Numeric and ordering responses
+/// could otherwise be unbounded.
 pub const LABELS_MAX: usize = 200;
 
-/// What stands for all labels beyond the bound.
+/// The label for all responses beyond [`LABELS_MAX`].
 const OTHER: &str = "other";
 
-/// How often what was given, and by candidates with which total.
+/// How often each response was given, with the sum of those candidates' totals.
 #[derive(Debug, Default)]
 pub(super) struct Given {
     labels: BTreeMap<String, Tally>,
@@ -33,7 +34,7 @@ struct Tally {
     total: Decimal,
 }
 
-/// One thing that is counted, with the part of the item that it was given for.
+/// One counted response, with the part of the item that it answers.
 #[derive(Debug)]
 struct Label {
     part: Option<PartNo>,
@@ -68,7 +69,7 @@ impl Given {
         }
     }
 
-    /// The most frequent first.
+    /// Returns one row per response, most frequent first.
     pub(super) fn report(&self) -> Vec<GivenReport> {
         let mut rows: Vec<(&String, &Tally)> = self.labels.iter().collect();
         rows.sort_by_key(|(_, tally)| std::cmp::Reverse(tally.candidates));
@@ -81,7 +82,8 @@ impl Given {
         rows.into_iter().map(row).collect()
     }
 
-    /// What a label of the report stands for in an item of this kind; `None` where the label says it itself.
+    /// Describes the label `text` in the question's own words. Returns `None` if the label needs no description, as for
+    /// a number.
     pub(super) fn words(&self, text: &str, kind: &ItemKind, wording: &Wording<'_>) -> Option<String> {
         let Label { part, value } = self.labels.get(text)?.label.as_ref()?;
         match (part, kind) {
@@ -138,7 +140,7 @@ fn values<P>(response: &ResponseOf<P>) -> Vec<Value> {
         ResponseOf::Choice(option) => vec![Value::Option(*option)],
         ResponseOf::Choices(chosen) => chosen.iter().copied().map(Value::Option).collect(),
         ResponseOf::Number(typed) => {
-            // One value is one answer, however it was typed.
+            // Equal numbers count as one response, however they were typed.
             let number = comparable(typed).parse::<Number>();
             vec![Value::Number(
                 number.map_or_else(|_| typed.clone(), |number| number.to_string()),
@@ -149,7 +151,7 @@ fn values<P>(response: &ResponseOf<P>) -> Vec<Value> {
             .iter()
             .map(|(first, second)| Value::Pair(*first, *second))
             .collect(),
-        // A text may be anybody's own words; nothing is learnt from counting them. Parts have no parts.
+        // Free text is not counted, because everybody words it differently. Parts cannot be nested.
         ResponseOf::Text(_) | ResponseOf::Parts(_) => Vec::new(),
     }
 }

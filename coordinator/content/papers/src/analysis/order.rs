@@ -1,4 +1,4 @@
-//! In which order a candidate met the items: what tells an item that was not reached from one that was left out.
+//! Reconstructs the order in which a candidate saw the items, to distinguish items not reached from items omitted.
 
 use std::collections::BTreeMap;
 
@@ -15,16 +15,16 @@ use protocol::{
 pub struct ItemOrder {
     secret: Hash,
     order: PaperOrder,
-    /// The items in the paper's order, each with its section's place.
+    /// The items in the paper's order, each with the index of its section.
     items: Vec<(ItemNo, usize)>,
-    /// The same without options: their order is not asked for, and costs time.
+    /// The paper's outline without options. Their order is not needed here, and computing it costs time.
     outline: Outline,
-    /// Items of a lower block come first for everybody. Within a block they are shuffled.
+    /// Each item's block. Lower blocks come first for every candidate, and items are shuffled within a block.
     blocks: BTreeMap<ItemNo, usize>,
 }
 
 impl ItemOrder {
-    /// From the opened paper and the sitting's secret.
+    /// Builds the order from the unsealed paper and the sitting's secret.
     pub fn of(paper: &Paper, secret: Hash) -> Self {
         let mut sections: Vec<&str> = Vec::new();
         let mut items = Vec::with_capacity(paper.items.len());
@@ -60,8 +60,8 @@ impl ItemOrder {
         }
     }
 
-    /// Of the items that a candidate left out, those that came after all that they answered. They keep their order.
-    /// It agrees with [`Self::of_candidate`], and hashes only as many items as it must.
+    /// Returns the items in `omitted` that came after all items in `answered` for this candidate, keeping their order.
+    /// It agrees with [`Self::of_candidate`], but hashes only as many items as necessary.
     pub fn not_reached(
         &self,
         candidate: CandidateId,
@@ -86,7 +86,7 @@ impl ItemOrder {
         left.into_iter().map(|(no, ..)| no).collect()
     }
 
-    /// The candidate's order.
+    /// Returns the items in the order in which `candidate` saw them.
     pub fn of_candidate(&self, candidate: CandidateId) -> Vec<ItemNo> {
         let shuffled = || {
             let places = order::of_candidate(&self.secret, candidate, &self.outline);
@@ -98,7 +98,7 @@ impl ItemOrder {
             PaperOrder::Sections => {
                 let sections: BTreeMap<ItemNo, usize> = self.items.iter().copied().collect();
                 let mut items = shuffled();
-                // Stable: within a section the candidate's own order stays.
+                // The sort is stable, so the candidate's own order is kept within each section.
                 items.sort_by_key(|no| sections.get(no).copied());
                 items
             }
@@ -136,7 +136,7 @@ mod tests {
     }
 
     proptest! {
-        /// Each item has a section, and is answered (0), left out (1) or of another elective (2).
+        /// Each generated item has a section, and is answered (0), omitted (1) or part of another elective (2).
         #[test]
         fn not_reached_is_what_follows_the_last_answer_in_the_candidates_order(
             items in prop::collection::vec((0..3_u8, 0..3_u8), 1..24),

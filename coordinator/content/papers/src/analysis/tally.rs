@@ -1,4 +1,5 @@
-//! Some candidates, as sums. The analysis of a large exam adds these up for each answer, and so needs no decimal arithmetic for each cell.
+//! Integer sums over a set of candidates. The analysis of a large exam adds these up for each distinct answer, and so
+//! avoids decimal arithmetic for every candidate and item.
 
 use std::ops::AddAssign;
 
@@ -6,10 +7,10 @@ use rust_decimal::{Decimal, prelude::ToPrimitive as _};
 
 use super::Group;
 
-/// Marks are summed in millionths: the squares of 400,000 candidates stay far inside 128 bits.
+/// Marks are summed in millionths. The sum of squares over 400,000 candidates stays far within 128 bits.
 const PLACES: u32 = 6;
 
-/// What the analysis needs to know of candidates who answered one item alike.
+/// Sums over the candidates who gave the same answer to one item.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
     pub(super) candidates: u32,
@@ -18,7 +19,7 @@ pub struct Tally {
     pub(super) not_reached: u32,
     /// The sum of their totals, in [`steps`].
     pub(super) totals: i128,
-    /// The sum of the squares of those.
+    /// The sum of the squares of their totals.
     pub(super) squares: i128,
 }
 
@@ -35,14 +36,14 @@ impl Tally {
         }
     }
 
-    /// The same, of whom so many more answered nothing after this item.
+    /// Records that `more` of these candidates did not reach the item.
     #[must_use]
     pub fn with_not_reached(mut self, more: u32) -> Self {
         self.not_reached += more;
         self
     }
 
-    /// Whether it has nobody.
+    /// Returns whether the tally contains no candidates.
     pub fn is_empty(&self) -> bool {
         self.candidates == 0
     }
@@ -64,7 +65,7 @@ impl AddAssign<&Self> for Tally {
     }
 }
 
-/// Marks in whole millionths.
+/// Converts `marks` to whole millionths.
 pub(super) fn steps(marks: Decimal) -> i128 {
     let scaled = marks * Decimal::from(10_i64.pow(PLACES));
     scaled.round().to_i128().unwrap_or_default()

@@ -1,5 +1,5 @@
-//! What is right for one item, and whether that can be right for an item that is answered so. Values only; what a
-//! response is worth under a key is [`crate::scoring`]'s.
+//! The kinds of key that an item can have, and the check that a key suits an item. This module has only the data;
+//! [`crate::scoring`] computes what a response is worth.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,107 +20,107 @@ use serde::{Deserialize, Serialize};
 
 use super::{SHARE_PLACES_MAX, Share};
 
-/// Accepted texts or numbers of one item.
+/// The maximum number of accepted texts or numbers for one item.
 pub const ACCEPTED_MAX: usize = 100;
 
-/// What is right. Stored as JSON: variants are only ever added.
+/// Defines the correct responses to an item. It is stored as JSON, so variants may only be added.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Key {
     /// Exactly this option is right.
     Choice(OptionId),
-    /// Exactly these options.
+    /// Exactly this set of options is right.
     Choices(BTreeSet<OptionId>),
     /// A number from `from` to `to`, both included; equal for a single value.
     Number {
-        /// The least that is right.
+        /// The lowest correct value.
         from: Number,
-        /// The greatest that is right.
+        /// The highest correct value.
         to: Number,
     },
-    /// One option, each with what it brings; an option that is not named brings nothing.
+    /// Single choice, with a share of the marks for each option. Options that are not listed score zero.
     Shares(BTreeMap<OptionId, Share>),
-    /// Any options: the sum of what the chosen ones bring, never below nothing.
+    /// Multiple choice, which scores the sum of the chosen options' shares, but never less than zero.
     Sum(BTreeMap<OptionId, Share>),
-    /// One of these texts.
+    /// Any of these texts is accepted.
     Texts(TextsKey),
-    /// One of these numbers; the first that fits counts.
+    /// A number in any of these ranges is accepted. The first matching range is used.
     Numbers(Vec<NumberShare>),
-    /// Exactly this order.
+    /// Exactly this order is right.
     Order(Vec<OptionId>),
     /// Rows must be matched with the right columns.
     Pairs(PairsKey),
-    /// A person marks it.
+    /// A person marks the response.
     #[serde(rename = "by_hand")]
     ByHand,
-    /// What the rules of a QTI item say.
+    /// The response-processing rules of a QTI item decide the marks.
     Program(Box<ProgramKey>),
-    /// A corrected key of an item whose choices have names in its file.
+    /// A corrected key of an item whose choices have identifiers in its source file.
     Named(Box<NamedKey>),
 }
 
-/// A key that was corrected, and the names by which it can be corrected again.
+/// A corrected key, with the source file's identifiers for the choices, so that it can be corrected again.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NamedKey {
-    /// What is right.
+    /// The corrected key.
     pub key: Key,
-    /// What the board's own file calls the choices.
+    /// The identifiers of the choices in the board's source file.
     pub names: FileNames,
 }
 
-/// Texts that are accepted.
+/// The accepted answers to a text item.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TextsKey {
-    /// They; the first that fits counts.
+    /// The accepted texts. The first that matches is used.
     pub accepted: Vec<TextShare>,
-    /// Whether capitals must be as written.
+    /// Whether upper and lower case must match.
     #[serde(default)]
     pub is_case_sensitive: bool,
 }
 
-/// A text that is accepted.
+/// An accepted text, with its share of the marks.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TextShare {
-    /// The text; `*` stands for any text, `\*` for the sign itself.
+    /// The text. `*` matches any text, and `\*` a literal asterisk.
     pub text: String,
-    /// What it brings.
+    /// The share of the item's marks that this text earns.
     pub share: Share,
 }
 
-/// A number that is accepted.
+/// An accepted range of numbers, with its share of the marks.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NumberShare {
-    /// The least that fits.
+    /// The lowest accepted value.
     pub from: Number,
-    /// The greatest that fits.
+    /// The highest accepted value.
     pub to: Number,
-    /// What it brings.
+    /// The share of the item's marks that this range earns.
     pub share: Share,
 }
 
-/// Pairs that are right.
+/// The key of an item that is answered with pairs.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PairsKey {
-    /// They, by what stands first and second.
+    /// The correct pairs, as (first, second) option ids.
     pub pairs: BTreeSet<(OptionId, OptionId)>,
-    /// What each right pair brings; all of them and no other bring the item's marks.
+    /// The marks for each correct pair. A response with exactly the correct pairs earns the item's full marks.
     pub each: Marks,
 }
 
 impl PairsKey {
-    /// Pairs that bring the same.
+    /// Creates a key that divides `marks` evenly among `pairs`.
     pub fn even(pairs: BTreeSet<(OptionId, OptionId)>, marks: Marks) -> Self {
         let each = part_of(marks, pairs.len());
         Self { pairs, each }
     }
 
-    /// The same pairs, worth other marks together.
+    /// Divides the new total `marks` evenly among the pairs.
     pub fn set_marks(&mut self, marks: Marks) {
         self.each = part_of(marks, self.pairs.len());
     }
 
-    /// What so many right pairs of an item of these marks bring. `each` is cut to four places; where it is an even part, the
-    /// part itself counts.
+    /// Returns the marks for `count` correct pairs in an item worth `marks`. `each` is truncated to four decimal
+    /// places, so if it is an even share of `marks`, the untruncated share is used.
     pub(crate) fn brings(&self, count: usize, marks: Marks) -> Decimal {
         let count = Decimal::from(count);
         if self.each == part_of(marks, self.pairs.len()) {
@@ -131,16 +131,16 @@ impl PairsKey {
     }
 }
 
-/// What each of so many pairs brings: its part of the marks, cut to four places.
+/// Divides `marks` by the number of `pairs`, truncated to four decimal places.
 fn part_of(marks: Marks, pairs: usize) -> Marks {
     let part = marks.decimal() / Decimal::from(pairs.max(1));
     let cut = part.trunc_with_scale(MARKS_PLACES_MAX);
-    // A part of marks is within their bounds.
+    // A fraction of valid marks is valid too, so parsing cannot fail.
     cut.normalize().to_string().parse().unwrap_or(Marks::ZERO)
 }
 
 impl Key {
-    /// What decides: the key within a named one.
+    /// Returns the key that decides the marks: the inner key of a [`Key::Named`], and otherwise `self`.
     pub fn itself(&self) -> &Self {
         match self {
             Self::Named(named) => named.key.itself(),
@@ -148,7 +148,7 @@ impl Key {
         }
     }
 
-    /// The same for an item that is worth other marks.
+    /// Adapts the key to an item that is now worth `marks`. Only keys of pairs depend on this.
     pub fn set_marks(&mut self, marks: Marks) {
         match self {
             Self::Pairs(pairs) => pairs.set_marks(marks),
@@ -157,7 +157,7 @@ impl Key {
         }
     }
 
-    /// What the choices are called in the file that the item came from, where they have names there.
+    /// Returns the identifiers of the choices in the item's source file, if it had any.
     pub fn names(&self) -> Option<FileNames> {
         match self {
             Self::Program(rules) => rules.names(),
@@ -166,7 +166,7 @@ impl Key {
         }
     }
 
-    /// Whether the key is of the item's kind and names what it has.
+    /// Returns whether the key matches the item's kind of response, and refers only to options that the item has.
     pub fn fits(&self, item: &ItemOutline) -> bool {
         let known = |option: &OptionId, options: u8| (1..=options).contains(&option.0);
         match (self, &item.kind) {

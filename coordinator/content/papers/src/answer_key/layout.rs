@@ -1,5 +1,6 @@
-//! How the board's file numbered what the paper numbers otherwise. A correction speaks of the file, because that is what the
-//! board has before it. The order of pairs tells what is right, so this stays with the answer key and out of the paper.
+//! Records how the board's source file numbered items and pairs, where the paper numbers them differently. A key
+//! correction refers to the file, because that is what the board works from. The order of pairs reveals the solution,
+//! so this is stored with the answer key and not in the paper.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,7 @@ pub struct FileLayout {
     pub pairs: BTreeMap<ItemNo, Vec<PairLine>>,
 }
 
-/// One line of a matching item, such as `Pune -> Mutha`, by the ids that its halves have in the paper.
+/// One line of a matching item, such as `Pune -> Mutha`, given as the option ids that its two sides have in the paper.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PairLine {
     /// The left half; `None` for a line that only offers a wrong answer.

@@ -1,4 +1,5 @@
-//! A key as the responses that it accepts, so that a page can show it in the question's own options and language.
+//! Expresses a key as the responses that it accepts, so that a page can show it with the question's own options and
+//! language.
 
 use std::collections::BTreeMap;
 
@@ -13,21 +14,22 @@ use serde::{Deserialize, Serialize};
 
 use super::{ItemKey, Key, Share};
 
-/// A response that brings marks.
+/// A response that earns marks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct RightAnswer {
-    /// In a text, `*` stands for any text.
+    /// The accepted response. In a text, `*` matches any text.
     pub response: Response,
-    /// For a number: all from `response` up to this one are right.
+    /// For a range of numbers, the upper bound. `response` is then the lower bound.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub up_to: Option<String>,
-    /// The share of the marks that it brings, unless that is all of them.
+    /// The percentage of the marks that the response earns. `None` for full marks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub percent: Option<String>,
 }
 
-/// What the key and its further keys accept. Empty if people mark the item, or if its own QTI rules name nothing as correct.
+/// Returns the responses that the item's main and alternative keys accept. Empty if the item is marked by hand, or if
+/// its QTI rules declare no correct response.
 pub fn right_answers(item: &Item, key: &ItemKey) -> Vec<RightAnswer> {
     let keys = std::iter::once(&key.key).chain(&key.also);
     keys.flat_map(|one| of_key(item, one, key.marks)).collect()
@@ -76,7 +78,8 @@ fn of_key(item: &Item, key: &Key, marks: Marks) -> Vec<RightAnswer> {
         Key::Pairs(pairs) => only(Response::Pairs(pairs.pairs.clone())),
         Key::ByHand => Vec::new(),
         Key::Program(rules) => Vec::from_iter(of_program(item, rules).and_then(|response| {
-            // A mapping's best values may be alternatives, or bring less than the stated maximum.
+            // The best values of a QTI mapping may be mutually exclusive, or earn less than the stated maximum, so
+            // validate and score the response.
             response.check(&item.outline()).ok()?;
             let part = rules.marks(&response).ok()?.checked_div(marks.decimal());
             worth(
@@ -88,7 +91,7 @@ fn of_key(item: &Item, key: &Key, marks: Marks) -> Vec<RightAnswer> {
     }
 }
 
-/// With two places, and never more than all.
+/// Converts `percent` to a share, clamped to 0–100 and rounded to two decimal places.
 fn shown(percent: Decimal) -> Share {
     Share::of_percent(percent.clamp(Decimal::ZERO, Decimal::ONE_HUNDRED).round_dp(2)).unwrap_or(Share::ALL)
 }
@@ -146,12 +149,13 @@ mod tests {
     use super::*;
     use crate::scoring::score_answers;
 
-    /// The first is the item's key, and the others are accepted too. Scoring must give each answer what it says.
+    /// Returns the right answers for `keys`, of which the first is the main key and the rest are alternatives. Asserts
+    /// that scoring awards each answer the share that it claims.
     fn answers(keys: Value) -> Value {
         let mut keys: Vec<Key> = serde_json::from_value(keys).unwrap();
         let mut key = ItemKey::new(keys.remove(0), "4".parse().unwrap(), Marks::ONE);
         key.also = keys;
-        // Only QTI rules look at the item. The tests of `import` have those.
+        // Only QTI rules depend on the item, and the tests of `import` cover those.
         let all = right_answers(&Item::plain(ItemNo(1), KindOf::Number, Text::new()), &key);
         for one in &all {
             let percent = one.percent.as_deref().unwrap_or("100").parse().unwrap();

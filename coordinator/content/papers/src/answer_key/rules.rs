@@ -1,5 +1,5 @@
-//! Rules that stand beside a key: an item that is dropped or a bonus, and the least that a section asks for. Corrected
-//! keys carry them; a key of an import has at most sections.
+//! Scoring rules beyond the correct response: dropped and bonus items, and section minimums. Key corrections add them;
+//! a freshly imported key has at most sections.
 
 use std::collections::BTreeSet;
 
@@ -7,19 +7,19 @@ use protocol::ids::ItemNo;
 use qti::marks::Marks;
 use serde::{Deserialize, Serialize};
 
-/// Sections that a key knows.
+/// The maximum number of sections in an answer key.
 pub const SECTIONS_MAX: usize = 500;
 
-/// Whether an item counts.
+/// Whether an item counts normally, or has been cancelled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ItemStatus {
-    /// As its key says.
+    /// The item is scored by its key.
     #[default]
     Counts,
-    /// For nobody: it brings and takes nothing, and the greatest total is without it.
+    /// The item counts for nobody: it earns no marks or penalty, and is excluded from the maximum total.
     Dropped,
-    /// Its full marks for everybody who started.
+    /// Everybody who started gets the item's full marks.
     Bonus,
 }
 
@@ -40,7 +40,7 @@ pub struct Section {
     pub name: String,
     /// The numbers of the items that belong to it.
     pub items: BTreeSet<ItemNo>,
-    /// The least that its items must bring together; a result below it says so and keeps its total.
+    /// The minimum marks required in this section. A result below it is flagged, but keeps its total.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub minimum: Option<Marks>,
 }

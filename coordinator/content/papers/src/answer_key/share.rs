@@ -1,29 +1,31 @@
-//! What a response brings, as a share of the item's marks: a percentage from -100 to 100. Importers put it into keys as the
-//! file writes it, scoring multiplies what it stands for ([`Share::exact`]) with the marks; with the bounds kept here and by
-//! [`Marks`] no product is ever rounded.
+//! The value of a response as a share of the item's marks: a percentage from -100 to 100. Importers store it in keys as
+//! the file writes it, and scoring multiplies the intended value ([`Share::exact`]) by the marks. The bounds here and
+//! on [`Marks`] ensure that no product is ever rounded.
 
 use std::{fmt, str::FromStr};
 
 use qti::{marks::Marks, stored_as_text};
 use rust_decimal::Decimal;
 
-/// Decimal places of a share. With the four of marks and the two of a percentage they leave room for a paper's sum.
+/// The maximum number of decimal places in a share. With the four places of marks and the two that a percentage adds, a
+/// `Decimal` still has room for a paper's sum.
 pub const SHARE_PLACES_MAX: u32 = 14;
 
-/// Shares that reach this together count as all: files write a third as 33.33333.
+/// 99.9 %. Shares that add up to at least this count as full marks, because files write a third as 33.33333.
 const NEARLY_ALL: Decimal = Decimal::from_parts(999, 0, 0, false, 1);
 
-/// Equal parts of which a share can be some: each of an item's options may bring one.
+/// The largest denominator that [`Share::exact`] recognises, since each of an item's options may earn one equal part.
 const PARTS_MAX: u32 = 26;
 
-/// The same for a share with one decimal place, which says less: 7.7 is 7.7, and 33.3 a third.
+/// The largest denominator for a share with only one decimal place, which is less precise: 7.7 stays 7.7, but 33.3 is a
+/// third.
 const PARTS_MAX_BY_ONE_PLACE: u32 = 9;
 
 /// A percentage of an item's marks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Share(Decimal);
 
-/// A text or number that is not a share.
+/// The error for a text or number that is not a valid [`Share`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a percentage; write a number from -100 to 100, e.g. 50 or -33.33333")]
 pub struct NotAShare(String);
@@ -34,7 +36,8 @@ impl Share {
     /// 0 percent: no marks and no penalty.
     pub const NONE: Self = Self(Decimal::ZERO);
 
-    /// A share of so many per cent.
+    /// Creates a share from a percentage. Fails if it is outside -100 to 100, or has more than [`SHARE_PLACES_MAX`]
+    /// decimal places.
     pub fn of_percent(percent: Decimal) -> Result<Self, NotAShare> {
         let value = percent.normalize();
         if value.abs() > Decimal::ONE_HUNDRED || value.scale() > SHARE_PLACES_MAX {
@@ -43,13 +46,14 @@ impl Share {
         Ok(Self(value))
     }
 
-    /// The value, from -100 to 100.
+    /// Returns the percentage as it was written, from -100 to 100.
     pub fn percent(self) -> Decimal {
         self.0
     }
 
-    /// The percentage that is meant: 33.33333, 33.33 and 33.3 are a third, to [`SHARE_PLACES_MAX`] places. A percentage stands
-    /// for a part of so many equal ones where it is that part, rounded or cut to the places that were written.
+    /// Returns the intended percentage: 33.33333, 33.33 and 33.3 all become a third, to [`SHARE_PLACES_MAX`] places. A
+    /// percentage is taken as a simple fraction if it equals that fraction, rounded or truncated to the places that
+    /// were written.
     pub fn exact(self) -> Decimal {
         let places = self.0.scale();
         let parts_max = match places {
@@ -66,12 +70,12 @@ impl Share {
         found.map_or(self.0, |meant| meant.round_dp(SHARE_PLACES_MAX).normalize())
     }
 
-    /// Whether shares of so many per cent together stand for all marks.
+    /// Returns whether `percent`, a sum of shares, is close enough to 100 to count as full marks.
     pub fn is_nearly_all(percent: Decimal) -> bool {
         percent >= NEARLY_ALL
     }
 
-    /// So many per cent of the marks, exactly.
+    /// Returns `percent` per cent of `marks`, exactly.
     pub fn of(percent: Decimal, marks: Marks) -> Decimal {
         percent * marks.decimal() * Decimal::new(1, 2)
     }

@@ -1,5 +1,5 @@
-//! What a key says in the words of the question, for whoever corrects it: a letter that was mistaken for another looks right,
-//! and its words do not.
+//! Describes a key in the words of the question, for the person who corrects it. A mistaken option letter looks
+//! plausible, whereas the wrong option's text does not.
 
 use protocol::{
     ids::OptionId,
@@ -11,15 +11,15 @@ use qti::{ProgramKey, value::Scalar};
 use super::{FileNames, ItemKey, ItemStatus, Key, Share};
 use crate::plural;
 
-/// Characters of one answer's text.
+/// The maximum number of characters shown of one option's or answer's text.
 const CHARS_MAX: usize = 120;
 
-/// Names an item's options by their texts, in the first of these languages that has them.
+/// Describes an item's options by their texts, using the first of `languages` in which a text exists.
 pub(crate) struct Wording<'a> {
     pub(crate) languages: &'a [String],
 }
 
-/// What is right for an item, in the first of these languages that has it.
+/// Describes the item's correct answers and marks, using the first of `languages` in which the item exists.
 pub fn words(item: &Item, key: &ItemKey, languages: &[String]) -> String {
     let wording = Wording { languages };
     match key.standing {
@@ -36,7 +36,7 @@ pub fn words(item: &Item, key: &ItemKey, languages: &[String]) -> String {
     )
 }
 
-/// The beginning of a question, on one line.
+/// Returns the beginning of the question's stem, on one line.
 pub fn question_words(item: &Item, languages: &[String]) -> String {
     const QUESTION_CHARS_MAX: usize = 80;
     let text = languages.iter().find_map(|language| item.stem.get(language));
@@ -50,7 +50,7 @@ pub fn question_words(item: &Item, languages: &[String]) -> String {
     }
 }
 
-/// What a candidate answered, in the words of the question. A typed text is given whole.
+/// Describes a candidate's response in the words of the question. Typed text is not shortened.
 pub fn response_words(item: &Item, response: &Response, languages: &[String]) -> String {
     let wording = Wording { languages };
     let (ItemKind::Parts(parts), Response::Parts(answered)) = (&item.kind, response) else {
@@ -91,7 +91,7 @@ impl Wording<'_> {
         text.unwrap_or_else(|| format!("number {option}"))
     }
 
-    /// An option, or what stands first in a pair.
+    /// Returns the text of an option, or of the first element of a pair.
     pub(crate) fn first<P>(&self, kind: &KindOf<P>, option: OptionId) -> String {
         match kind {
             KindOf::Match(matched) => self.listed(&matched.rows, option),
@@ -165,7 +165,7 @@ impl Wording<'_> {
             }
             Key::ByHand => "marked by people".to_owned(),
             Key::Program(rules) => self.program(kind, rules),
-            // `itself` looked into it.
+            // Unreachable: `Key::itself` has already unwrapped a named key.
             Key::Named(_) => String::new(),
         }
     }
@@ -185,7 +185,7 @@ impl Wording<'_> {
         }
     }
 
-    /// What the item's own rules call correct.
+    /// Describes the responses that a QTI item's rules declare correct.
     fn program(&self, kind: &ItemKind, rules: &ProgramKey) -> String {
         let correct = rules.correct();
         let mut parts = Vec::with_capacity(correct.len());

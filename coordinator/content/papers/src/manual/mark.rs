@@ -1,7 +1,7 @@
-//! A person's mark with the worth that it was given out of, and the text that the state stores for it.
+//! A manual mark with the maximum that it was given out of, and its stored text form.
 //!
-//! The text is `3/10`. Coordinators below command level 5 write and read only `3`; such a mark is out of what the item was
-//! worth when it was given, which the versions of the answer key tell.
+//! The text is `3/10`. Coordinators below command level 5 write and read only `3`. Such a mark is out of the item's
+//! maximum at the time it was given, which is derived from the versions of the answer key.
 
 use std::fmt;
 
@@ -9,21 +9,21 @@ use protocol::time::Instant;
 use qti::marks::{Marks, rounded};
 use rust_decimal::Decimal;
 
-/// So many marks out of so many.
+/// A manual mark, such as 3 out of 10.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Mark {
     /// The number that the person wrote.
     pub marks: Marks,
-    /// What the item was worth for that person.
+    /// The item's maximum marks when the person marked it.
     pub out_of: Marks,
 }
 
-/// What an item was worth under each version of its answer key, oldest first.
+/// The history of an item's maximum marks across the versions of its answer key, oldest first.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct WorthHistory(Vec<(Instant, Marks)>);
 
 impl Mark {
-    /// Reads the stored text. `out_of` is asked for the worth of a plain number.
+    /// Parses the stored text. For a plain number without `/`, `out_of` is called to supply the maximum.
     pub fn parse(stored: &str, out_of: impl FnOnce(Marks) -> Option<Marks>) -> Option<Self> {
         let (marks, out_of) = if let Some((marks, out_of)) = stored.split_once('/') {
             (marks.parse().ok()?, out_of.parse().ok()?)
@@ -34,7 +34,8 @@ impl Mark {
         Some(Self { marks, out_of })
     }
 
-    /// The same share of another worth, not rounded. A mark out of 0 is no share of anything else.
+    /// Scales the mark to the maximum `max`, without rounding. Returns `None` for a mark out of 0, unless `max` is 0
+    /// too.
     pub fn scaled(self, max: Marks) -> Option<Decimal> {
         if self.out_of == max {
             return Some(self.marks.decimal());
@@ -42,24 +43,25 @@ impl Mark {
         (self.marks.decimal() * max.decimal()).checked_div(self.out_of.decimal())
     }
 
-    /// The scaled mark as it enters a score.
+    /// Returns the mark scaled to `max`, at the precision used in a score.
     pub fn scored(self, max: Marks) -> Option<Decimal> {
         self.scaled(max).map(|marks| marks.round_dp(super::SCALED_PLACES))
     }
 
-    /// The scaled mark as people are shown it, with at most four places.
+    /// Returns the mark scaled to `max` for display, with at most four decimal places.
     pub fn shown(self, max: Marks) -> Option<Decimal> {
         self.scaled(max).map(rounded)
     }
 
-    /// Whether a new mark says the same as this one, as far as four places tell.
+    /// Returns whether `new` equals this mark when both are scaled to the smaller maximum and rounded to four decimal
+    /// places.
     pub fn is_repeated_by(self, new: Self) -> bool {
         let coarser = self.out_of.min(new.out_of);
         self.scaled(new.out_of).is_some() && self.shown(coarser) == new.shown(coarser)
     }
 }
 
-/// The stored text.
+/// Formats the mark as its stored text, such as `3/10`.
 impl fmt::Display for Mark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.marks, self.out_of)
@@ -67,27 +69,28 @@ impl fmt::Display for Mark {
 }
 
 impl WorthHistory {
-    /// Adds the next version of the key.
+    /// Records the item's maximum under the next version of the key, in force from `since`.
     pub fn push(&mut self, since: Instant, worth: Marks) {
         if self.0.last().is_none_or(|(_, last)| *last != worth) {
             self.0.push((since, worth));
         }
     }
 
-    /// Whether a correction has ever changed the worth.
+    /// Returns whether a key correction has ever changed the item's maximum.
     pub fn has_changed(&self) -> bool {
         self.0.len() > 1
     }
 
-    /// Whether the item had this worth under some version.
+    /// Returns whether `worth` was the item's maximum under some version of the key.
     pub fn contains(&self, worth: Marks) -> bool {
         self.0.iter().any(|(_, held)| *held == worth)
     }
 
-    /// Reads a mark that was stored at this time.
+    /// Parses a mark that was stored at `at`. A plain number is taken as out of the item's maximum at that time.
     pub fn mark(&self, stored: &str, at: Instant) -> Option<Mark> {
         Mark::parse(stored, |marks| {
-            // No mark above the worth was ever taken. That decides where two leaders' clocks disagree about the order.
+            // A mark above the maximum was never accepted. This settles the cases in which two leaders' clocks disagree
+            // about the order of events.
             let mut possible = self.0.iter().filter(|(_, worth)| marks <= *worth);
             let then = possible.clone().rfind(|(since, _)| *since <= at);
             then.or_else(|| possible.next()).map(|(_, worth)| *worth)

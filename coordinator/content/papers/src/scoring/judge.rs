@@ -1,4 +1,5 @@
-//! What a response is worth under an item's keys. Called for decided responses only; [`super`] looks after the rest.
+//! Scores one response against an item's keys. It is called only for an unambiguous, non-blank response; [`super`]
+//! handles all other cases.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,8 @@ use rust_decimal::Decimal;
 use super::{ItemScore, Verdict, texts};
 use crate::answer_key::{ItemKey, Key, NumberShare, PairsKey, Share, TextsKey};
 
-/// The best of what the item's keys say; the first of those that say the same.
+/// Scores `response` by each of the item's keys, and returns the best score. On equal marks, a right verdict wins, and
+/// otherwise the earlier key.
 pub(super) fn judge(item: &ItemKey, response: &Response) -> ItemScore {
     let mut best = judge_by(&item.key, item, response);
     for key in &item.also {
@@ -25,7 +27,7 @@ pub(super) fn judge(item: &ItemKey, response: &Response) -> ItemScore {
     best
 }
 
-/// By one key.
+/// Scores `response` by a single `key`.
 fn judge_by(key: &Key, item: &ItemKey, response: &Response) -> ItemScore {
     match (key.itself(), response) {
         (Key::Choice(right), Response::Choice(given)) => all_or_nothing(item, right == given),
@@ -55,7 +57,7 @@ fn judge_by(key: &Key, item: &ItemKey, response: &Response) -> ItemScore {
             | Key::Numbers(_)
             | Key::Order(_)
             | Key::Pairs(_)
-            // What is within it was looked at.
+            // Unreachable: `Key::itself` has already unwrapped a named key.
             | Key::Named(_),
             _,
         ) => ItemScore::none(Verdict::Review),
@@ -69,7 +71,7 @@ fn right(item: &ItemKey) -> ItemScore {
     }
 }
 
-/// Takes the penalty, and what the response itself takes (not positive).
+/// Scores a wrong response: the item's penalty, plus the response's own deduction `taken`, which is zero or negative.
 fn wrong(item: &ItemKey, taken: Decimal) -> ItemScore {
     ItemScore {
         marks: taken - item.penalty.decimal(),
@@ -85,7 +87,7 @@ fn all_or_nothing(item: &ItemKey, is_right: bool) -> ItemScore {
     }
 }
 
-/// So many per cent of the marks.
+/// Scores a response that earns `percent` per cent of the item's marks.
 fn of_percent(item: &ItemKey, percent: Decimal) -> ItemScore {
     if Share::is_nearly_all(percent) {
         return right(item);
@@ -100,7 +102,7 @@ fn of_percent(item: &ItemKey, percent: Decimal) -> ItemScore {
     }
 }
 
-/// The sum of the chosen options' shares: never below nothing, the penalty apart.
+/// Scores the sum of the chosen options' shares. The sum is never below zero, but the item's penalty may still apply.
 fn sum(
     item: &ItemKey,
     shares: &BTreeMap<OptionId, Share>,
@@ -131,7 +133,8 @@ fn of_number(item: &ItemKey, numbers: &[NumberShare], text: &str) -> ItemScore {
     of_percent(item, accepted.map_or(Decimal::ZERO, |one| one.share.exact()))
 }
 
-/// Each right pair brings its marks. What stands first in several pairs brings nothing: naming everything is no answer.
+/// Scores each right pair. An element that is paired more often than the key pairs it earns nothing, so that selecting
+/// every pair does not pay.
 fn of_pairs(
     item: &ItemKey,
     key: &PairsKey,

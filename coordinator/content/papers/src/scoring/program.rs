@@ -1,5 +1,5 @@
-//! What a response to a QTI item is worth: the item's own rules say it. Full marks are right, part of them partial, none or
-//! less wrong. What the rules cannot judge waits for a person.
+//! Scores a response to a QTI item by the item's own rules. Full marks are right, some marks are partial, and zero or
+//! less is wrong. A response that the rules cannot judge goes to review.
 
 use protocol::response::Response;
 use qti::ProgramKey;

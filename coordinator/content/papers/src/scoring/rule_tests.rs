@@ -39,7 +39,7 @@ fn attempt(responses: &[(u16, Response)]) -> MergedAttempt {
     merged(&records)
 }
 
-/// Marks and verdict of a response to the only item.
+/// Scores `response` in a paper that has only `item`, and returns the marks and verdict.
 fn judged(item: &ItemKey, response: &Response) -> (String, Verdict) {
     let score = score(
         &of(vec![item.clone()]),
@@ -206,7 +206,7 @@ fn an_item_by_hand_waits_for_its_mark_and_takes_no_other() {
         ("5.1", "0", Verdict::Review),
         ("-1", "0", Verdict::Review),
     ] {
-        // The mark for item 2 is nobody's to give: its key decided.
+        // The manual mark for item 2 is ignored, because its key decides it.
         let score = with(&[(1, marks), (2, "1")]);
         assert_eq!(
             (score.total_text().as_str(), score.items[&ItemNo(1)].verdict),
@@ -244,7 +244,7 @@ fn a_section_below_its_minimum_says_so_and_keeps_its_marks() {
     assert_eq!(sections(&key, &score.items), score.sections);
 }
 
-/// Any item that four options fit, with a response that may or may not be of its kind.
+/// Generates any item with four options, and a response that may or may not be of the item's kind.
 fn any_item() -> impl Strategy<Value = (ItemKey, Option<Response>)> {
     let percent = (-10_000i64..=10_000).prop_map(|units| Share::of_percent(Decimal::new(units, 2)).unwrap());
     let by_option = proptest::collection::btree_map((1u8..5).prop_map(OptionId), percent, 1..4);
@@ -292,7 +292,7 @@ proptest! {
     ) {
         let numbered: Vec<_> = (1u16..).zip(items).collect();
         let score = scored(&numbered);
-        // In units of the twentieth place, as whole numbers: an account of its own.
+        // Recompute the sum independently, in integer units of the twentieth decimal place.
         let units = |value: Decimal| {
             let mut value = value;
             value.rescale(20);

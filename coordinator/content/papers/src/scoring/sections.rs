@@ -1,4 +1,5 @@
-//! What each section brought, from an attempt's items alone: the same from a fresh score as from a stored one.
+//! Computes section scores from an attempt's item scores alone, so that a stored score gives the same result as a fresh
+//! one.
 
 use std::collections::BTreeMap;
 
@@ -9,22 +10,22 @@ use rust_decimal::Decimal;
 use super::ItemScore;
 use crate::answer_key::{AnswerKey, Section};
 
-/// What one section brought.
+/// The score of one section.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SectionScore {
     /// The name by which keys and results refer to the section.
     pub name: String,
-    /// The sum of its items' marks, rounded once like the whole.
+    /// The sum of the section's item marks, rounded once like the overall total.
     pub total: Decimal,
-    /// What a faultless attempt gets in it.
+    /// The section's maximum marks.
     pub max: Decimal,
-    /// The least that it asks for.
+    /// The minimum marks that the section requires, if any.
     pub minimum: Option<Decimal>,
-    /// Whether the total lies below that.
+    /// Whether `total` is below `minimum`.
     pub is_below: bool,
 }
 
-/// The sections in the key's order. An elective section is left out unless `items` has its questions.
+/// Returns the section scores in the key's order. An elective section is omitted unless `items` has its questions.
 pub fn sections(key: &AnswerKey, items: &BTreeMap<ItemNo, ItemScore>) -> Vec<SectionScore> {
     let one = |section: &Section| {
         let scored = section.items.iter().filter_map(|no| items.get(no));

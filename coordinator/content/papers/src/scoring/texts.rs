@@ -1,8 +1,9 @@
-//! Whether a text that was typed is one that a key accepts: [`qti::typed`] says what is the same, a star stands for any text.
+//! Matches a typed text against a key's accepted texts. [`qti::typed`] defines which texts are equal, and `*` matches
+//! any text.
 
 use qti::typed::comparable;
 
-/// Whether a text, already [`comparable`], is what the accepted one says.
+/// Returns whether `given`, which must already be [`comparable`], matches the pattern `accepted`.
 pub(super) fn is_accepted(given: &str, accepted: &str, is_case_sensitive: bool) -> bool {
     let case = |text: String| {
         if is_case_sensitive {
@@ -20,7 +21,8 @@ pub(super) fn is_accepted(given: &str, accepted: &str, is_case_sensitive: bool) 
     }
 }
 
-/// The first piece at the beginning, the last at the end, the others between them in their order.
+/// Returns whether `given` starts with `first`, ends with `last`, and contains the `middle` pieces between them in
+/// order.
 fn fits(given: &str, first: &str, middle: &[String], last: &str) -> bool {
     let Some(rest) = given.strip_prefix(first) else {
         return false;
@@ -29,7 +31,7 @@ fn fits(given: &str, first: &str, middle: &[String], last: &str) -> bool {
         return false;
     };
     for piece in middle {
-        // The earliest place leaves the most for the others.
+        // The earliest match leaves the most room for the remaining pieces.
         let Some(place) = rest.find(piece.as_str()) else {
             return false;
         };
@@ -38,7 +40,7 @@ fn fits(given: &str, first: &str, middle: &[String], last: &str) -> bool {
     true
 }
 
-/// What stands between the signs `*`; `\*` is the sign itself.
+/// Splits a pattern at each `*`. The escape `\*` is a literal asterisk.
 fn pieces(accepted: &str) -> Vec<String> {
     let mut pieces = vec![String::new()];
     let mut characters = accepted.chars().peekable();

@@ -1,4 +1,5 @@
-//! Tables with a row for each question: papers, and corrections of their answer keys. Both write a key in the same way.
+//! Imports tables with one row for each question: papers, and corrections of their answer keys. Both use the same
+//! syntax for keys.
 
 pub(crate) mod columns;
 pub mod csv;

@@ -1,8 +1,9 @@
-//! A draft: what an importer makes of one question, before it becomes part of a deliverable paper. It carries everything
-//! that the file says, also what no node can deliver yet, so that a later step can. [`deliver`] is the rule that makes
-//! today's item and key of it, or says by name why not.
+//! A draft is an importer's result for one question, before it becomes part of a paper. It keeps everything that the
+//! file says, including features that nodes cannot deliver yet. [`deliver`] converts it to an item and its key, or
+//! explains why that is impossible.
 //!
-//! A draft holds what is right: it stays at whoever prepares the paper, and shows nothing of it by `Debug`.
+//! A draft contains the right answers. It must stay with whoever prepares the paper, and its `Debug` output reveals
+//! nothing of them.
 
 mod deliver;
 mod fraction;
@@ -21,54 +22,55 @@ pub use passage::{Markup, PASSAGE_CHARS_MAX, Passage, PassageFault, Shown};
 use protocol::ids::OptionId;
 use qti::marks::Marks;
 
-/// A text by language code.
+/// The versions of one text, by language code.
 pub type Passages = BTreeMap<String, Passage>;
 
-/// Answers (options, accepted texts, pairs, …) of one draft.
+/// The maximum number of answers (options, accepted texts, pairs, …) in one draft.
 pub const ANSWERS_MAX: usize = 100;
 
-/// One question as its file says it.
+/// One question as its file describes it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Draft {
-    /// The line of the file on which it begins, from 1.
+    /// The line of the file on which the question begins, from 1.
     pub line: u64,
-    /// The identifier that the file gives it.
+    /// The question's identifier in the file.
     pub id: Option<String>,
-    /// Its name; not shown to candidates.
+    /// The question's name, which candidates do not see.
     pub title: Option<String>,
-    /// The category or section it stands in.
+    /// The question's category or section.
     pub category: Option<String>,
-    /// The elective that its section belongs to; `None` for a section that everybody gets.
+    /// The elective that the question's section belongs to. `None` for a section that everybody gets.
     pub elective: Option<String>,
-    /// The least that its section asks for, where the file says it here.
+    /// The minimum marks of the question's section, if the file states them with this question.
     pub minimum: Option<Marks>,
-    /// The labels that its file gives it; [`crate::tagged`] selects by them.
+    /// The question's tags, by which [`crate::tagged`] selects questions.
     pub tags: Vec<String>,
-    /// What the question is about, with others; empty for nothing.
+    /// The passage that the question is about, which other questions may share. Empty if there is none.
     pub about: Passages,
     /// The question's own text, without its options.
     pub stem: Passages,
-    /// Whether the answer stands within the stem, at the underscores.
+    /// Whether the answer belongs inside the stem, at a blank shown as underscores.
     pub is_embedded: bool,
-    /// How it is answered, and what is right.
+    /// How the question is answered, and which answers are right.
     pub interaction: Interaction,
-    /// Whether its options keep the file's order for everybody. They also do where one of them speaks of the others.
+    /// Whether the options keep the file's order for everybody. They are also not shuffled if one of them refers to the
+    /// others.
     pub is_fixed: bool,
-    /// Options that keep their place when the others are shuffled, from 0.
+    /// The indices of the options that keep their position when the others are shuffled.
     pub fixed_options: Vec<usize>,
-    /// What its file says of it and no paper can, for a person to look at.
+    /// Warnings about things in the file that a paper cannot express, for a person to check.
     pub remarks: Vec<String>,
-    /// Marks for a right response.
+    /// The marks for a right response.
     pub marks: Marks,
-    /// Marks taken for any wrong response, beside what single answers take.
+    /// The marks deducted for any wrong response, in addition to any negative fraction of the chosen answer.
     pub penalty: Marks,
-    /// Shown after an answer by the system that the file is of; kept aside, never part of a paper.
+    /// The feedback that the originating system shows after an answer. It never becomes part of a paper.
     pub feedback: Option<Passage>,
-    /// Files that the question brings with it.
+    /// The files, such as pictures, that are attached to the question.
     pub files: Vec<AttachedFile>,
 }
 
-/// How a draft is answered, and what is right.
+/// How a question is answered, and which answers are right.
 #[derive(Clone, PartialEq, Eq)]
 pub enum Interaction {
     /// Choose one option.
@@ -77,41 +79,42 @@ pub enum Interaction {
     Choices(Vec<DraftOption>, ChoicesRule),
     /// Say whether the stem is true.
     TrueFalse {
-        /// What is right.
+        /// Whether the right answer is "true".
         is_true: bool,
-        /// Kept aside: the first and the second feedback of the file.
+        /// The file's first and second feedback texts, which candidates never see.
         feedback: [Option<Passage>; 2],
     },
     /// Type a number.
     Number(Vec<AcceptedNumber>),
     /// Type a short text.
     ShortText {
-        /// What is accepted; `*` stands for any text.
+        /// The accepted texts, in which `*` is a wildcard.
         accepted: Vec<AcceptedText>,
-        /// Whether capitals must be as written.
+        /// Whether upper and lower case must match.
         is_case_sensitive: bool,
     },
-    /// Find the answer to each prompt.
+    /// Match each prompt with its answer.
     Matching(Vec<Pair>),
-    /// The same in several languages: each prompt with its answer, or an answer alone that belongs to none.
+    /// Like [`Self::Matching`], but in several languages. Each row is a prompt and its answer. A row without a prompt
+    /// is a distractor.
     MatchingRows(Vec<(Option<Passages>, Passages)>),
-    /// Put the options into an order.
+    /// Put the options in order.
     Order {
-        /// They, as the file lists them.
+        /// The options, in the file's order.
         options: Vec<Passages>,
-        /// What is right: options by number, from 1.
+        /// The right order, as option numbers from 1.
         right: Vec<OptionId>,
     },
-    /// Write; marked by hand.
+    /// Write a long text, which a person marks.
     ExtendedText,
-    /// Nothing to answer: a text between questions.
+    /// A text between questions, with nothing to answer.
     Description,
 }
 
 /// How several chosen options are scored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ChoicesRule {
-    /// Exactly the options with a positive fraction, or nothing.
+    /// Full marks for choosing exactly the options with a positive fraction, and otherwise nothing.
     AllOrNothing,
     /// The sum of the chosen options' fractions, never below zero.
     SumOfFractions,
@@ -120,9 +123,9 @@ pub enum ChoicesRule {
 /// One option of a choice question, as its file gives it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct DraftOption {
-    /// What it says.
+    /// The option's text in each language.
     pub text: Passages,
-    /// What choosing it brings.
+    /// The fraction of the marks that choosing the option earns.
     pub fraction: Fraction,
     /// The file's feedback for this answer; it is read, but candidates never see it.
     pub feedback: Option<Passage>,
@@ -133,7 +136,7 @@ pub struct DraftOption {
 pub struct AcceptedNumber {
     /// The numbers that earn the fraction.
     pub range: NumberRange,
-    /// What they bring.
+    /// The fraction of the marks that a number in the range earns.
     pub fraction: Fraction,
     /// The file's feedback for this answer; it is read, but candidates never see it.
     pub feedback: Option<Passage>,
@@ -142,9 +145,9 @@ pub struct AcceptedNumber {
 /// A text that is accepted.
 #[derive(Clone, PartialEq, Eq)]
 pub struct AcceptedText {
-    /// What is to be typed.
+    /// The text that the candidate must type.
     pub text: Passage,
-    /// What it brings.
+    /// The fraction of the marks that the text earns.
     pub fraction: Fraction,
     /// The file's feedback for this answer; it is read, but candidates never see it.
     pub feedback: Option<Passage>,
@@ -153,25 +156,25 @@ pub struct AcceptedText {
 /// A prompt and its answer.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Pair {
-    /// What is to be matched; `None` for an answer that belongs to no prompt.
+    /// The text to be matched. `None` for an answer that belongs to no prompt.
     pub prompt: Option<Passage>,
-    /// What belongs to the prompt.
+    /// The right answer for the prompt.
     pub answer: Passage,
 }
 
-/// A file within the imported one.
+/// A file, such as a picture, that is embedded in the imported file or stored next to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AttachedFile {
-    /// Its name as the texts use it.
+    /// The name by which texts refer to the file.
     pub name: String,
-    /// Its length in bytes.
+    /// The length of `content`.
     pub bytes: usize,
-    /// The bytes; many questions may show one picture.
+    /// The file's bytes, which are shared because many questions may show one picture.
     pub content: Arc<[u8]>,
 }
 
 impl Draft {
-    /// A draft with nothing but a stem and how it is answered.
+    /// Creates a draft worth one mark, with only a stem and an interaction.
     pub fn new(line: u64, stem: Passages, interaction: Interaction) -> Self {
         Self {
             line,
@@ -195,13 +198,14 @@ impl Draft {
         }
     }
 
-    /// How a message names it: by its title, else by its text.
+    /// Returns the question's name for messages: its title, or else its stem.
     pub(crate) fn name(&self) -> String {
         let stem = || self.stem.values().next().map(Passage::text).unwrap_or_default();
         self.title.clone().unwrap_or_else(stem)
     }
 
-    /// Every text that a candidate would read: the stem, what it is about, then options or prompts and answers, as `(what, texts)`.
+    /// Returns every text that a candidate would read, each with a description for messages. The order is stem,
+    /// passage, and then the options or the prompts and answers.
     pub fn shown(&self) -> Vec<(String, Passages)> {
         let mut shown = vec![("stem".to_owned(), self.stem.clone())];
         if !self.about.is_empty() {
@@ -213,7 +217,7 @@ impl Draft {
                 shown.extend(named.map(|(place, option)| (option_name(place), option.text.clone())));
             }
             Interaction::Matching(pairs) => {
-                // Pairs have one language, the stem's.
+                // These pairs have a single language, which is the stem's.
                 let language = self.stem.keys().next().cloned().unwrap_or_default();
                 for (number, pair) in (1..).zip(pairs) {
                     let texts = pair.prompt.iter().chain([&pair.answer]);
@@ -243,7 +247,7 @@ impl Draft {
     }
 }
 
-/// How an option is named to a person: by its letter, or beyond Z by its number.
+/// Returns how messages refer to the option at index `place`: by its letter, or beyond Z by its number.
 pub(crate) fn option_name(place: usize) -> String {
     match u8::try_from(place) {
         Ok(place @ 0..26) => format!("option {}", char::from(b'A' + place)),
@@ -252,7 +256,7 @@ pub(crate) fn option_name(place: usize) -> String {
 }
 
 impl Interaction {
-    /// The interaction's name in reports; part of the JSON that `parikshactl paper check` prints.
+    /// Returns the interaction's name in reports. It is part of the JSON that `parikshactl paper check` prints.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Choice(_) => "choice",

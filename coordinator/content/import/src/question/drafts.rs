@@ -1,30 +1,31 @@
-//! What an importer gives back: the drafts of a file, and by name what it refused. One face for all importers of questions.
+//! The common result type of the question importers: a file's drafts, and the questions that were refused.
 
 use qti::{marks::NotMarks, xml::XmlFault};
 
 use super::draft::{Draft, NotAFraction, PassageFault};
 use crate::{fault::excerpt, markup::raw_text::RawText};
 
-/// Questions of one file.
+/// The maximum number of questions in one file.
 pub const DRAFTS_MAX: usize = 5_000;
 
 pub use qti::{REFUSALS_MAX, Refusal};
 
-/// Words of a question's name in a message; it is cut shorter still.
+/// The maximum number of words taken from a question's name for a message. The result is then truncated further.
 const NAME_WORDS_MAX: usize = 30;
 
 /// The questions of a file.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct Drafts {
-    /// In the file's order.
+    /// The questions that were read, in the file's order.
     pub drafts: Vec<Draft>,
-    /// What was not taken; by line. All of it is listed, so that a partial import can name what it leaves out.
+    /// The questions that were refused, by line. All are listed, so that a partial import can report what it leaves
+    /// out.
     pub refused: Vec<Refusal>,
-    /// How many more faults a table has than are listed.
+    /// The number of further faults in a table that are not listed.
     pub more_refused: usize,
 }
 
-/// A whole file that is refused.
+/// Creates the refusal of a whole file.
 pub(crate) fn refused_file(reason: &Reason) -> Refusal {
     Refusal {
         file: String::new(),
@@ -34,7 +35,7 @@ pub(crate) fn refused_file(reason: &Reason) -> Refusal {
     }
 }
 
-/// A question that is refused, named by what is known of it.
+/// Creates the refusal of one question. `name` is its title or its text, and may be empty.
 pub(crate) fn refused_question(line: u64, name: &str, reason: &Reason) -> Refusal {
     let words: Vec<&str> = name.split_whitespace().take(NAME_WORDS_MAX).collect();
     let what = match words.join(" ").as_str() {
@@ -49,7 +50,7 @@ pub(crate) fn refused_question(line: u64, name: &str, reason: &Reason) -> Refusa
 }
 
 impl Drafts {
-    /// Keeps what an importer made of one question.
+    /// Records the result for one question.
     pub(crate) fn add(&mut self, draft: Result<Draft, Refusal>) {
         match draft {
             Ok(draft) => self.drafts.push(draft),
@@ -57,7 +58,7 @@ impl Drafts {
         }
     }
 
-    /// Whether another question may be read.
+    /// Fails if the file already has [`DRAFTS_MAX`] questions.
     pub(crate) fn check_room(&self) -> Result<(), Refusal> {
         if self.drafts.len() + self.refused.len() + self.more_refused < DRAFTS_MAX {
             Ok(())
@@ -66,7 +67,7 @@ impl Drafts {
         }
     }
 
-    /// The same, unless there is nothing in it.
+    /// Returns `self`, or fails if no question was either read or refused.
     pub(crate) fn not_empty(self) -> Result<Self, Refusal> {
         if self.drafts.is_empty() && self.refused.is_empty() {
             return Err(refused_file(&Reason::NoQuestions));
@@ -75,10 +76,10 @@ impl Drafts {
     }
 }
 
-/// Why something is refused, in the words of whoever made the file.
+/// Why a file or a question is refused, with a message worded for the author of the file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Reason {
-    // The file.
+    // Faults of the whole file.
     #[error("{0}")]
     Message(String),
     #[error("archives within archives are not opened; pack one folder")]
@@ -101,7 +102,7 @@ pub(crate) enum Reason {
     Xml(XmlFault),
     #[error("the root element is `{0}`, not `quiz`; this is not Moodle XML")]
     NotMoodle(String),
-    // A question's texts and numbers.
+    // Faults in a question's texts and numbers.
     #[error("{part}: {fault}")]
     Passage { part: &'static str, fault: PassageFault },
     #[error("{0}: {1}")]
@@ -120,7 +121,7 @@ pub(crate) enum Reason {
     NoStem,
     #[error("more than {0} answers; split the question")]
     TooManyAnswers(usize),
-    // GIFT.
+    // Faults specific to GIFT.
     #[error(
         "the brace that opens the answers is not closed before the next blank line; close it, or write \\{{ for a brace in the text"
     )]
@@ -161,7 +162,7 @@ pub(crate) enum Reason {
         "`$CATEGORY:` stands within the question, and candidates would see it; give the category a line of its own"
     )]
     CategoryInText,
-    // Aiken.
+    // Faults specific to Aiken.
     #[error("`{0}` is no part of a question, and candidates would see it; delete the line")]
     Remark(String),
     #[error("this format has no names, and candidates would see it; delete the ::name:: before the question")]
@@ -186,7 +187,7 @@ pub(crate) enum Reason {
         "the question's text has more than {0} lines; end each question with a line `ANSWER: ` and a letter"
     )]
     TooManyLines(usize),
-    // Moodle XML.
+    // Faults specific to Moodle XML.
     #[error("questions of type {0} are not imported; give it another type, or leave it out")]
     UnknownType(String),
     #[error("`{element}` is `{given}`, which is not {expected}")]

@@ -1,5 +1,5 @@
-//! What keeps the file's order for everybody, where somebody who publishes a paper says so. Without that, candidates get questions
-//! and options in orders of their own.
+//! Lets whoever publishes a paper keep the file's order for all candidates. By default, each candidate gets the
+//! questions and options in a different order.
 
 use std::str::FromStr;
 
@@ -12,15 +12,15 @@ use crate::fault::RowError;
 /// The part of a paper that is not shuffled: the value of `--keep-order`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum KeepOrder {
-    /// Sections follow each other as in the file; the questions within each are shuffled.
+    /// Sections keep the file's order, and the questions within each are shuffled.
     Sections,
-    /// All questions; their options are shuffled.
+    /// All questions keep their order, and their options are shuffled.
     Questions,
-    /// Questions and options.
+    /// Both questions and options keep their order.
     All,
 }
 
-/// A word that says none of these.
+/// The error for a word that is not a [`KeepOrder`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is nothing that can keep its order; write sections, questions or all")]
 pub struct UnknownKeepOrder(String);
@@ -45,7 +45,7 @@ impl FromStr for KeepOrder {
 }
 
 impl KeepOrder {
-    /// The word that [`KeepOrder::from_str`] reads.
+    /// Returns the word that [`KeepOrder::from_str`] parses.
     pub fn name(self) -> &'static str {
         match self {
             Self::Sections => "sections",
@@ -54,7 +54,7 @@ impl KeepOrder {
         }
     }
 
-    /// Says it in a paper. What the file itself keeps stays so.
+    /// Applies the setting to a paper. Anything that the file itself fixes stays fixed.
     pub fn keep(self, imported: &mut Imported) {
         let order = &mut imported.paper.order;
         match self {
@@ -85,7 +85,7 @@ impl KeepOrder {
     }
 }
 
-/// Whether the file's order is what the question asks for.
+/// Returns whether the item is an ordering question whose options are already in the right order.
 fn is_given_away(item: &Item, key: &Key) -> bool {
     let options = item.kind.options().iter().map(|option| option.id);
     matches!(key, Key::Order(right) if options.eq(right.iter().copied()))

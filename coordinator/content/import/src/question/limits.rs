@@ -1,14 +1,15 @@
-//! How long the texts of a question may be, whichever file it comes from.
+//! Size limits for the parts of a question, in every file format.
 
-/// Characters of a stem.
+/// The maximum length of a stem.
 pub(crate) const STEM_CHARS_MAX: usize = 8_000;
-/// Characters of an option.
+/// The maximum length of an option.
 pub(crate) const OPTION_CHARS_MAX: usize = 2_000;
-/// Characters of a section's name.
+/// The maximum length of a section's name.
 pub(crate) const SECTION_CHARS_MAX: usize = 100;
 
-/// Characters that a field for a short text takes. The same for all: a width would tell of the key.
+/// The maximum length of a response in a short text field. It is the same for all questions, because a specific width
+/// would hint at the key.
 pub(crate) const SHORT_TEXT_CHARS_MAX: u16 = 500;
 
-/// Bytes of a paper's pictures together: with its texts around them, sealed, they stay within a blob.
+/// The maximum total size of a paper's pictures, chosen so that the sealed paper with its texts fits into one blob.
 pub(crate) const PICTURES_BYTES_MAX: usize = 10 * 1024 * 1024;

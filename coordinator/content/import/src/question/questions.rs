@@ -1,5 +1,5 @@
-//! The questions of a file on their way into a paper: each draft becomes an item and its key, or an error. Whatever the
-//! format, this is the way.
+//! Builds a paper from a file's drafts. Each draft becomes an item and its key, or an error. All formats that produce
+//! drafts use this module.
 
 pub(crate) mod electives;
 mod split;
@@ -26,23 +26,23 @@ use crate::{
     text::order::is_about_questions,
 };
 
-/// Translations by the section's own name.
+/// The translations of section names, keyed by the name in the main language.
 pub(crate) type SectionNames = BTreeMap<String, Text>;
 
-/// An imported paper and, apart from it, its answer key. Both have the number 0v0 until [`Imported::numbered`].
+/// An imported paper and its separate answer key. Both have the number 0v0 until [`Imported::numbered`] is called.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Imported {
-    /// What candidates see.
+    /// The paper as candidates see it.
     pub paper: Paper,
-    /// What stays at the centre.
+    /// The answer key, which never leaves the centre.
     pub key: AnswerKey,
-    /// What is allowed but looks like a slip, e.g. two options that say the same.
+    /// Things that are allowed but look like mistakes, such as two options with the same text.
     pub warnings: Vec<RowError>,
 }
 
 impl Imported {
-    /// Takes so many marks for a wrong answer to each question that has no penalty of its own. It leaves out the questions that a person
-    /// or their own program marks.
+    /// Sets the penalty for a wrong answer on every question that has none of its own. Questions that a person marks,
+    /// or that have their own scoring program, are left unchanged.
     pub fn set_penalty(&mut self, penalty: Marks) {
         for item in &mut self.paper.items {
             if let Some(own) = self.key.items.get_mut(&item.no)
@@ -54,7 +54,7 @@ impl Imported {
         }
     }
 
-    /// The same paper and key under the number that the centre gave.
+    /// Gives the paper and its key the number that the centre assigned.
     #[must_use]
     pub fn numbered(mut self, paper: PaperRef) -> Self {
         self.paper.paper = paper;
@@ -63,17 +63,17 @@ impl Imported {
     }
 }
 
-/// What could be imported of a file with faults, and the faults.
+/// The result of importing a file that may have faults.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartlyImported {
-    /// The items without a fault.
+    /// The paper of the faultless questions.
     pub imported: Imported,
-    /// The others; none for a faultless file.
+    /// The errors of the other questions. Empty for a faultless file.
     pub errors: ImportErrors,
 }
 
 impl PartlyImported {
-    /// The paper, if it is whole.
+    /// Returns the paper, or the errors if any question was left out.
     pub fn whole(self) -> Result<Imported, ImportErrors> {
         if self.errors.is_empty() {
             Ok(self.imported)
@@ -83,14 +83,15 @@ impl PartlyImported {
     }
 }
 
-/// What became of a file's questions.
+/// The items, errors and warnings collected from a file's questions.
 #[derive(Default)]
 pub(crate) struct Questions {
     pub(crate) errors: ImportErrors,
     pub(crate) warnings: ImportErrors,
-    /// Lines whose questions are left out, because an error says why already.
+    /// The lines whose questions are left out, because an error has already been recorded for them.
     pub(crate) left_out: BTreeSet<u64>,
-    /// Lines in which several questions begin, as in XML without line ends: such a line names none of them.
+    /// The lines on which several questions begin, as in XML without line breaks. Such a line number does not identify
+    /// one question.
     pub(crate) shared_lines: BTreeSet<u64>,
     pub(crate) section_names: SectionNames,
     pub(crate) layout: FileLayout,
@@ -98,13 +99,13 @@ pub(crate) struct Questions {
     /// The names of the pictures that each item shows.
     shown: BTreeMap<ItemNo, Vec<String>>,
     delivered: Vec<Delivered>,
-    /// The pictures of all of them, each once.
+    /// The pictures of all items, deduplicated by name.
     pictures: BTreeMap<String, Picture>,
     seen: Seen,
     electives: ElectiveItems,
 }
 
-/// A file's questions with all else that its paper needs. They may be too many for one paper.
+/// A file's questions with everything else that its paper needs. They may be too many for one paper.
 #[derive(Default)]
 pub(crate) struct Collected {
     pub(crate) questions: Questions,
@@ -124,7 +125,7 @@ impl Collected {
 }
 
 impl Questions {
-    /// None yet, of a file in which this is wrong.
+    /// Creates an empty collection that starts with `errors`.
     pub(crate) fn after(errors: ImportErrors) -> Self {
         Self {
             errors,
@@ -132,7 +133,8 @@ impl Questions {
         }
     }
 
-    /// Makes an item of a draft, or an error. Returns the item.
+    /// Converts `draft` to an item and returns it. If the draft is refused or left out, returns `None`, with the reason
+    /// in `errors`.
     pub(crate) fn take(&mut self, draft: &Draft, no: ItemNo) -> Option<&Item> {
         let elective = draft.elective.as_deref().map(str::parse::<Elective>).transpose();
         let elective = elective
@@ -181,7 +183,8 @@ impl Questions {
         self.errors.add(draft.line, "", &problem);
     }
 
-    /// The paper of what was taken; its first language is that of the title. Sections have these minimums.
+    /// Builds the paper from the collected items. The title is in the first of `languages`. `minimums` are the minimum
+    /// marks by section name.
     pub(crate) fn into_paper(
         mut self,
         title: &str,
@@ -205,13 +208,13 @@ impl Questions {
                 if held.is_none() {
                     stimuli.push(made.about);
                 }
-                // There are no more of them than items.
+                // This fits, because there are no more passages than items.
                 made.item.stimulus = u16::try_from(place).ok();
             }
             items.push(made.item);
         }
         for (name, former) in electives::separate_sections(&mut items, &self.electives) {
-            // Candidates read the file's name.
+            // Candidates still see the section's name from the file, without the elective.
             let mut names: Text = languages
                 .iter()
                 .map(|code| (code.clone(), former.clone()))
@@ -255,7 +258,7 @@ impl Questions {
         })
     }
 
-    /// Whether a paper can be made of them.
+    /// Checks that the collected items can form a paper.
     fn check(&mut self) -> Result<(), ImportErrors> {
         let pictures = self.pictures.values();
         let pictures_bytes: usize = pictures.map(|picture| picture.data.len() / 4 * 3).sum();
@@ -280,7 +283,7 @@ impl Questions {
     }
 }
 
-/// The sections of a paper by their names, with what they ask for at least.
+/// Groups `items` into sections by name, each with its minimum marks.
 pub(crate) fn sections_of(items: &[Item], minimums: &BTreeMap<String, Marks>) -> Vec<Section> {
     let mut sections: Vec<Section> = Vec::new();
     for item in items.iter().filter(|item| !item.section.is_empty()) {

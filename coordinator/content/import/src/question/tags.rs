@@ -1,11 +1,11 @@
-//! What classifies a question in its bank. Tags select questions, and never reach a candidate.
+//! The tags that classify a question in a bank. They are used to select questions, and never reach a candidate.
 
 use std::collections::BTreeSet;
 
-/// Each tag's kind and value; [`crate::bank::Part::tags`] lists the kinds.
+/// A set of (kind, value) pairs. [`crate::bank::Part::tags`] lists the kinds.
 pub(crate) type Tags = BTreeSet<(String, String)>;
 
-/// Tags of one kind, without the empty ones.
+/// Creates tags of one `kind` from `values`, skipping the empty ones.
 pub(crate) fn of_kind(kind: &str, values: impl IntoIterator<Item: AsRef<str>>) -> Tags {
     let tags = values
         .into_iter()
@@ -13,7 +13,8 @@ pub(crate) fn of_kind(kind: &str, values: impl IntoIterator<Item: AsRef<str>>) -
     tags.filter(|(_, value)| !value.is_empty()).collect()
 }
 
-/// The part of a Moodle category's path that a person named. Any other name stays whole.
+/// Strips the prefixes that Moodle generates, such as `$course$/top/`, from a category path. Any other name is returned
+/// unchanged.
 pub(crate) fn named_path(category: &str) -> String {
     let is_context = |part: &str| {
         let name = part.strip_prefix('$').and_then(|rest| rest.strip_suffix('$'));
@@ -33,7 +34,7 @@ pub(crate) fn named_path(category: &str) -> String {
     }
 }
 
-/// Each level of a category's path. Moodle doubles a slash within a name.
+/// Splits a category path into its levels. Moodle escapes a slash within a name by doubling it.
 pub(crate) fn levels(category: &str) -> Vec<String> {
     let path = named_path(category).replace("//", "\0");
     path.split('/').map(|level| level.replace('\0', "/")).collect()

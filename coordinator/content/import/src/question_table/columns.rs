@@ -1,4 +1,5 @@
-//! Which column of a paper's file means what: read from the line that names them once, asked for every row.
+//! Maps the columns of a paper's table to their meanings. The header row is parsed once, and the result is used for
+//! every row.
 
 pub(crate) mod classifier;
 mod name;
@@ -26,53 +27,53 @@ use crate::{
 const NAMES: &str = "item, section, elective, minimum, kind, marks, penalty, key, also, case, fixed, only, tags, passage, stem, a to z, and for \
      another language stem_hi, section_hi, passage_hi, a_hi to z_hi";
 
-/// Where everything stands. Numbers are places in a row.
+/// The layout of a paper's table. The numbers are column indices.
 #[derive(Default)]
 pub(crate) struct Columns {
     plain: BTreeMap<Plain, usize>,
-    /// By language, the main one too.
+    /// The text columns by language, including the main language.
     pub(crate) texts: BTreeMap<String, TextColumns>,
-    /// The translations of the section's name, by language.
+    /// The columns with translations of the section's name, by language.
     pub(crate) sections: BTreeMap<String, usize>,
-    /// The language that the paper begins with.
+    /// The paper's main language.
     pub(crate) main: String,
-    /// The language of the columns that name none.
+    /// The language of the columns whose headers name no language.
     unnamed: String,
-    /// How many columns the header names.
+    /// The number of columns in the header.
     pub(crate) count: usize,
-    /// Whether the options have numbers, so that the key names them by these.
+    /// Whether the option columns are numbered rather than lettered, so that keys refer to them by number.
     pub(crate) are_options_numbered: bool,
-    /// How the keys name options, where the name of their column says it.
+    /// How keys identify options, if the header of the key column says so.
     pub(crate) key_style: Option<KeyStyle>,
-    /// Whether letters before the options' texts are only their letters.
+    /// Whether the letters at the start of the options' texts are just labels, to be removed.
     pub(crate) are_options_lettered: bool,
-    /// Whether numbers before the questions' texts are only their numbers.
+    /// Whether the numbers at the start of the stems are just question numbers, to be removed.
     pub(crate) are_stems_numbered: bool,
-    /// The letters by which the key names options in a file in Hindi or Marathi.
+    /// The Devanagari letters by which keys identify options, in a file in Hindi or Marathi.
     pub(crate) letters: Option<&'static str>,
-    /// Columns that are passed over, as they are named.
+    /// The headers of the columns that are skipped.
     pub(crate) needless: Vec<String>,
-    /// The columns whose cells become tags, by their places.
+    /// The columns whose cells become tags, by index.
     pub(crate) classifiers: BTreeMap<usize, Classifier>,
-    /// The marks of a row that gives none, where its sheet says them.
+    /// The default marks for a row, if the sheet states any.
     pub(crate) sheet_marks: Option<qti::marks::Marks>,
-    /// The columns that are read, by their names here.
+    /// The index of each column that is read, by its canonical name.
     by_name: BTreeMap<String, usize>,
 }
 
 /// The columns of one language.
 #[derive(Debug, Default)]
 pub(crate) struct TextColumns {
-    /// What the question is about, with others.
+    /// The index of the column with the passage.
     pub(crate) passage: Option<usize>,
     /// The index of the column with the question's text.
     pub(crate) stem: Option<usize>,
-    /// The options by their place, from 0 for A.
+    /// Maps each option's index, with 0 for A, to the index of its column.
     pub(crate) options: BTreeMap<usize, usize>,
 }
 
 impl TextColumns {
-    /// All of them.
+    /// Returns the indices of all these columns.
     pub(crate) fn all(&self) -> impl Iterator<Item = usize> {
         let texts = self.passage.iter().chain(&self.stem);
         texts.chain(self.options.values()).copied()
@@ -80,7 +81,7 @@ impl TextColumns {
 }
 
 impl Columns {
-    /// The columns of a file without a header: question, A, B, C, D, key.
+    /// Returns the layout of a file without a header: question, A, B, C, D, key.
     pub(crate) fn six(language: &str) -> Self {
         let main = TextColumns {
             passage: None,
@@ -101,13 +102,14 @@ impl Columns {
         }
     }
 
-    /// Looks up every cell of a row.
+    /// Interprets every cell of `row` as a column name.
     pub(crate) fn header<'a>(row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a> {
         let letters = name::alphabet_of(&row.cells);
         Header::new(row, mapping, |cell| Some(Name::of(cell, letters)?.own))
     }
 
-    /// Whether a row names the columns: a third of its cells are known, and the question and its key are among them.
+    /// Returns whether `row` is a header: more than a third of its cells are known names, including the stem and either
+    /// the key or the kind.
     pub(crate) fn are_named_by(row: &Row, mapping: &ColumnMapping) -> bool {
         let header = Self::header(row, mapping);
         let known = header.names.iter().flatten().count();
@@ -116,7 +118,7 @@ impl Columns {
             && known * 3 > header::filled(row)
     }
 
-    /// Whether the first row is meant to name them, though something is missing.
+    /// Returns whether `row` is meant as a header, even if a required column is missing.
     pub(crate) fn are_meant_by(row: &Row, mapping: &ColumnMapping) -> bool {
         let names = |wanted: &str| row.cells.iter().any(|cell| cell.eq_ignore_ascii_case(wanted));
         let header = Self::header(row, mapping);
@@ -127,12 +129,12 @@ impl Columns {
             || (has_options && (has(&header, "stem") || has(&header, "key")))
     }
 
-    /// Whether a first line looks like a row of the form without a header.
+    /// Returns whether `row` looks like a question in the layout of [`Self::six`].
     pub(crate) fn are_six_in(row: &Row) -> bool {
         row.cells.len() == 6 && matches!(bare_option(row.cell(5)), "A" | "B" | "C" | "D")
     }
 
-    /// Reads the header; columns that name no language are in this one.
+    /// Parses the header. Columns that name no language are in `language`.
     pub(crate) fn of_header(
         row: &Row,
         language: &str,
@@ -164,7 +166,7 @@ impl Columns {
             let Some(named) = Name::of(header.given(index).unwrap_or(cell), letters) else {
                 continue;
             };
-            // The keys go by the file's own header, whatever the person calls the column.
+            // Keys refer to the header in the file, even if the user mapped the column to another name.
             let has_number =
                 matches!(named.meaning, Meaning::Option(option, _) if number_in(cell) == Some(option + 1));
             columns.are_options_numbered |= named.is_numbered || has_number;
@@ -174,7 +176,8 @@ impl Columns {
                 errors.add(row.line, cell, &header.twice(first, index));
             }
         }
-        // Essays and matches have no key; where others need one, their rows say so.
+        // A table with a `kind` column needs no `key` column, because essays and matching questions have no key. Other
+        // kinds report a missing key in their rows.
         if columns.place(Plain::Key).is_none() && columns.place(Plain::Kind).is_none() {
             errors.add(row.line, "key", &header::missing("key"));
         }
@@ -188,12 +191,12 @@ impl Columns {
         errors.or(columns)
     }
 
-    /// Where a column stands that a file has once.
+    /// Returns the index of a column that does not depend on the language.
     pub(crate) fn place(&self, plain: Plain) -> Option<usize> {
         self.plain.get(&plain).copied()
     }
 
-    /// Gives a sheet without a column of sections one that has the sheet's name.
+    /// If a sheet has no section column, adds one that contains the sheet's name.
     pub(crate) fn add_sheet_as_section(&mut self, table: &mut Table) {
         let Some(name) = table
             .sheet
@@ -210,23 +213,23 @@ impl Columns {
         self.count += 1;
     }
 
-    /// Passes a column over.
+    /// Ignores the column from now on.
     pub(crate) fn forget(&mut self, plain: Plain) {
         self.plain.remove(&plain);
     }
 
-    /// Where a column stands, by its name here.
+    /// Returns the index of the column with this canonical name.
     pub(crate) fn place_of(&self, name: &str) -> Option<usize> {
         self.by_name.get(name).copied()
     }
 
-    /// A column's name here; `None` where it is not read.
+    /// Returns the canonical name of the column at index `place`. `None` if it is not read.
     pub(crate) fn name_at(&self, place: usize) -> Option<&str> {
         let found = self.by_name.iter().find(|(_, column)| **column == place);
         found.map(|(name, _)| name.as_str())
     }
 
-    /// What a text's column is called in this language, as messages name it.
+    /// Returns the name that messages use for the text column `base` in `language`.
     pub(crate) fn text_name(&self, base: &str, language: &str) -> String {
         let name = column_name(base, language);
         if language == self.unnamed && !self.by_name.contains_key(&name) {
@@ -236,12 +239,12 @@ impl Columns {
         }
     }
 
-    /// Keeps a column's place; returns the place that stood there.
+    /// Records a column's index. Returns the index of an earlier column with the same meaning, if any.
     fn put(&mut self, meaning: Meaning, index: usize) -> Option<usize> {
         match meaning {
             Meaning::Skipped => None,
             Meaning::Section(language) => {
-                // The paper has this language then, and needs its questions in it.
+                // The paper now has this language, so its questions must be given in it too.
                 self.texts.entry(language.clone()).or_default();
                 self.sections.insert(language, index)
             }
@@ -261,7 +264,7 @@ impl Columns {
         self.texts.entry(language).or_default()
     }
 
-    /// The main language is that of the columns without a language, else the first that is named.
+    /// Sets the main language. It is that of the columns without a language, or else that of the leftmost text column.
     fn find_main(&mut self) {
         let first = self.texts.iter().min_by_key(|(_, texts)| texts.all().min());
         self.main = match first {
@@ -289,7 +292,7 @@ impl Columns {
         }
     }
 
-    /// The languages, the main one first.
+    /// Returns the paper's languages, the main one first.
     pub(crate) fn languages(&self) -> Vec<String> {
         let others = self.texts.keys().filter(|language| **language != self.main);
         std::iter::once(self.main.clone())
@@ -298,7 +301,7 @@ impl Columns {
     }
 }
 
-/// Whether a header has this column, in any language.
+/// Returns whether `header` has the column `wanted`, in any language.
 fn has(header: &Header<'_>, wanted: &str) -> bool {
     header
         .read()
@@ -309,7 +312,7 @@ fn number_in(cell: &str) -> Option<usize> {
     cell.chars().filter_map(digit).collect::<String>().parse().ok()
 }
 
-/// The letter of an option by its place, from 0.
+/// Returns the letter of the option at this index, with `A` for 0.
 pub(crate) fn letter(option: usize) -> char {
     debug_assert!(option < OPTIONS_MAX, "columns name 26 options");
     char::from(b'A' + option.min(OPTIONS_MAX - 1) as u8)

@@ -1,30 +1,31 @@
-//! A paper from a table: a text file or an Excel workbook. `parikshactl paper import` and the ops API call it.
+//! Imports a paper from a table, which is a text file or an Excel workbook. `parikshactl paper import` and the
+//! operators' API call it.
 //!
-//! One row names the columns, in any order; usual names for them are understood too ([`super::columns`]):
+//! One row names the columns, in any order. Common synonyms are recognised too ([`super::columns`]).
 //!
-//! | column | what | when left out |
+//! | column | meaning | when left out |
 //! |---|---|---|
 //! | `item` | the item's number, from 1 | the rows are counted |
-//! | `section` | the section it stands in | no section |
+//! | `section` | the item's section | no section |
 //! | `section_hi` … | the section's name in another language | everybody reads `section` |
-//! | `elective` | who gets the section: those who chose this | everybody |
+//! | `elective` | the elective whose candidates get the section | everybody |
 //! | `kind` | `choice`, `choices`, `number`, `text`, `order`, `match` or `long` | `choice` |
 //! | `marks` | marks for a right response, e.g. `1` or `0.5` | 1 |
-//! | `penalty` | marks taken for a wrong response, without a sign | 0 |
-//! | `key` | `B`, or the option's text; `A;C`; `3.5` or `3.4..3.6`, both ends included; more in [`super::key_text`] | required, but for `match` and `long` |
-//! | `also` | what is accepted besides the key | nothing |
-//! | `case` | `yes` where capitals of a text must be as in the key | `no` |
-//! | `fixed` | `yes` where all options keep their place, or the letters of those that do | the candidate's own order |
-//! | `only` | the language that everybody reads the item in | each reads their own |
-//! | `minimum` | the least that the item's section asks for | none |
-//! | `passage` | what the item is about, with others | nothing |
+//! | `penalty` | marks deducted for a wrong response, without a sign | 0 |
+//! | `key` | `B`, or the option's text; `A;C`; `3.5` or `3.4..3.6`, both ends included; more in [`super::key_text`] | required, except for `match` and `long` |
+//! | `also` | answers accepted besides the key | none |
+//! | `case` | `yes` if a text's case must match the key | `no` |
+//! | `fixed` | `yes` if all options keep their position, or the letters of those that do | shuffled for each candidate |
+//! | `only` | the language in which everybody reads the item | each reads their own |
+//! | `minimum` | the minimum marks of the item's section | none |
+//! | `passage` | the passage that the item is about, which items may share | none |
 //! | `stem` | the question | required |
-//! | `a` to `z` | the options, from `a` without a gap; of a match its pairs, `Pune -> Mula` | |
-//! | `stem_hi`, `a_hi` … | the same in another language (`hi`, `mr`, …) | the paper has not that language |
+//! | `a` to `z` | the options, from `a` without a gap; for a match its pairs, `Pune -> Mula` | |
+//! | `stem_hi`, `a_hi` … | the texts in another language (`hi`, `mr`, …) | the paper lacks that language |
 //!
-//! A language that has columns must be complete. Columns without a language's code are in the language that the caller names.
-//! Texts may show pictures and tables ([`super::item`]). A file without such a line whose rows are
-//! `question,A,B,C,D,letter` is recognised too: one choice, one mark, no penalty.
+//! A language that has any column must be complete. Columns without a language code are in the language that the caller
+//! names. Texts may show pictures and tables ([`super::item`]). A file without a header is recognised too if its rows
+//! are `question,A,B,C,D,letter`. Each is then a single-choice question with one mark and no penalty.
 
 mod minimums;
 mod script;
@@ -55,7 +56,7 @@ use crate::{
     },
 };
 
-/// Characters of a paper's title.
+/// The maximum length of a paper's title.
 const TITLE_CHARS_MAX: usize = 200;
 
 const WHAT_IT_NEEDS: &str = "at least `stem` and `key`; the options are `a`, `b` and so on";
@@ -65,12 +66,14 @@ pub fn paper(bytes: &[u8], title: &str) -> Result<Imported, ImportErrors> {
     paper_partly(bytes, title)?.whole()
 }
 
-/// Imports the rows without a fault and lists the others. Fails when there is none, or the file is wrong as a whole.
+/// Imports the faultless rows, and lists the errors of the others. Fails if no row is faultless, or if the file as a
+/// whole is invalid.
 pub fn paper_partly(bytes: &[u8], title: &str) -> Result<PartlyImported, ImportErrors> {
     paper_beside(bytes, title, "en", &beside::nothing, &ColumnMapping::default())
 }
 
-/// The same with the pictures that lie beside the file. Columns that name no language are in this one.
+/// Like [`paper_partly`], but with a lookup for pictures and a column mapping. Columns that name no language are in
+/// `language`.
 pub(crate) fn paper_beside(
     bytes: &[u8],
     title: &str,
@@ -82,7 +85,7 @@ pub(crate) fn paper_beside(
     collect(bytes, language, beside, mapping, ITEMS_MAX)?.into_paper(title)
 }
 
-/// The questions of a table that has at most `rows_max` of them.
+/// Reads the questions of a table, which may have at most `rows_max` of them.
 pub(crate) fn collect(
     bytes: &[u8],
     language: &str,
@@ -122,12 +125,12 @@ pub(crate) fn collect(
     })
 }
 
-/// Reads a file as drafts; rows with faults are refused one by one.
+/// Reads a table as drafts. Each faulty row is refused separately.
 pub fn drafts(bytes: &[u8]) -> Drafts {
     drafts_in(bytes, "en", &ColumnMapping::default())
 }
 
-/// The same for a file whose columns that name no language are in this one.
+/// Like [`drafts`], but with a column mapping. Columns that name no language are in `language`.
 pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> Drafts {
     let (rows, errors, mut remarks) = match read(bytes, language, mapping, DRAFTS_MAX) {
         Ok(read) => (read.rows, read.errors, read.remarks),
@@ -150,14 +153,14 @@ pub(crate) fn drafts_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -
     drafts
 }
 
-/// The translations of a file's section names, which drafts do not carry.
+/// Returns the translations of a file's section names, which drafts do not carry.
 pub(crate) fn section_names_in(bytes: &[u8], language: &str, mapping: &ColumnMapping) -> SectionNames {
     read(bytes, language, mapping, DRAFTS_MAX)
         .map(|read| read.section_names)
         .unwrap_or_default()
 }
 
-/// The warnings about one line.
+/// Returns the texts of the warnings about `line`.
 fn remarks(warnings: &ImportErrors, line: u64) -> Vec<String> {
     let own = warnings.errors.iter().filter(|warning| warning.line == line);
     own.map(|warning| match warning.column.as_str() {
@@ -167,12 +170,12 @@ fn remarks(warnings: &ImportErrors, line: u64) -> Vec<String> {
     .collect()
 }
 
-/// Whether a text of which nothing else is known is a table of questions.
+/// Returns whether `head`, the beginning of a text file of unknown format, is a table of questions.
 pub(crate) fn is_one(head: &[u8]) -> bool {
     table::has_columns(head, &|row| Columns::are_named_by(row, &ColumnMapping::default()))
 }
 
-/// A file that has been read: its rows without a fault, the faults of the others, and what a person should look at.
+/// The result of reading a table: its faultless rows, the errors of the other rows, and warnings.
 struct Read {
     main: String,
     languages: Vec<String>,
@@ -187,7 +190,8 @@ struct Read {
 }
 
 impl Read {
-    /// Adds the next sheet. If its numbers begin again they are counted on, and the key keeps the sheet's own numbers.
+    /// Appends the next sheet. If its item numbers start again, they are offset to follow the earlier ones, and the
+    /// key's layout records the sheet's own numbers.
     fn append(&mut self, mut next: Self) {
         let last = self.rows.keys().next_back().map_or(0, |no| no.0);
         let offset = if next.rows.keys().any(|no| no.0 <= last) {
@@ -225,16 +229,17 @@ impl Read {
     }
 }
 
-/// The sheets with questions, each from its header on, and the names of the other sheets that have rows.
+/// Returns the sheets with questions, each starting at its header, and the names of the other non-empty sheets.
 pub(crate) fn tables_of(
     bytes: &[u8],
     mapping: &ColumnMapping,
     rows_max: usize,
 ) -> Result<(Vec<Table>, Vec<String>), ImportErrors> {
-    // One more for the columns' names.
+    // Allow one more row for the header.
     let (rows_max, by_words) = (rows_max + 1, mapping.without_positions());
     let are_sections = mapping.has(SHEETS_AS_SECTIONS);
-    // A position may name the column that a header lacks, and a section must not be lost because it lacks one.
+    // Accept incomplete headers in these cases. A mapping by position may supply the missing column, and a section's
+    // sheet must not be skipped for lacking one.
     let is_header = if are_sections || mapping.last_position() > 0 {
         Columns::are_meant_by
     } else {
@@ -261,7 +266,7 @@ pub(crate) fn tables_of(
     Ok((tables, others))
 }
 
-/// A table whose header is not recognised, from its first wide row on.
+/// Skips the title rows of a table whose header is not recognised, up to its first wide row.
 fn below_title(
     table: Table,
     bytes: &[u8],
@@ -271,7 +276,7 @@ fn below_title(
     let line = table.first()?.0.line;
     let table = header::from_first_wide_row(table, bytes, rows_max)?;
     let (first, _) = table.first()?;
-    // Without a header, what stands above may be a damaged question rather than a title.
+    // In a table without a header, the skipped rows may be a damaged question rather than a title.
     if first.line != line && Columns::are_six_in(first) && !Columns::are_meant_by(first, mapping) {
         return Err(ImportErrors::only(line, &Problem::NoHeader(WHAT_IT_NEEDS)));
     }
@@ -376,7 +381,7 @@ fn read_sheet(mut table: Table, language: &str, mapping: &ColumnMapping) -> Resu
     })
 }
 
-/// Warns of questions without a section among others, and of marks that only the sheet names.
+/// Warns if only some questions have a section, and if only the sheet's name or title mentions marks.
 fn check_sheet(
     table: &Table,
     columns: &Columns,
@@ -395,7 +400,8 @@ fn check_sheet(
     }
 }
 
-/// A check lists only remarks on questions, so the first question also names the columns that were not read.
+/// Groups the warnings by item. A check lists only remarks on questions, so the first question also reports the columns
+/// that were not read.
 fn remarks_by_item(
     rows: &BTreeMap<ItemNo, ItemRow>,
     columns: &Columns,
@@ -415,7 +421,7 @@ fn remarks_by_item(
         .collect()
 }
 
-/// Whether a row has only a short label such as `Total marks`, and at most the marks beside it.
+/// Returns whether `row` has only a short label such as `Total marks`, and possibly a number in the marks column.
 fn is_sum(row: &Row, columns: &Columns) -> bool {
     let marks = columns
         .place(Plain::Marks)
@@ -425,8 +431,8 @@ fn is_sum(row: &Row, columns: &Columns) -> bool {
         && row.cells.iter().all(|cell| cell.split_whitespace().count() <= 2)
 }
 
-/// What the rows say together: which letters stand before options, what is repeated from above, whose numbers begin again. Returns
-/// those numbers.
+/// Applies what can only be learnt from all rows together: labels before options and stems, cells repeated from above,
+/// and numbering that restarts in each section. If it restarts, returns each item's number in the file.
 fn prepare(
     table: &mut Table,
     columns: &mut Columns,
@@ -486,8 +492,8 @@ fn prepare(
     section_numbers::of_rows(rows, item)
 }
 
-/// Whether each section counts its own questions, as printed papers do: then the same number stands in several sections, and never
-/// twice in one. Electives count apart, also under one section's name.
+/// Returns whether each section numbers its own questions, as printed papers do. The same number then occurs in several
+/// sections, but never twice in one. Different electives count as different sections, even under one name.
 fn do_numbers_begin_again(rows: &[Row], columns: &Columns) -> bool {
     let Some(item) = columns.place(Plain::Item) else {
         return false;
@@ -518,7 +524,7 @@ pub(crate) fn check_title(title: &str) -> Result<(), ImportErrors> {
     Err(errors)
 }
 
-/// The columns, and the place of the first row that holds an item.
+/// Returns the layout of the columns, and the index of the first row with an item.
 fn columns_of(
     table: &Table,
     language: &str,
@@ -552,7 +558,7 @@ fn keep(read: ItemRow, rows: &mut BTreeMap<ItemNo, ItemRow>, errors: &mut Import
     }
 }
 
-/// Options that say what an earlier one says, with the earlier one's place before theirs.
+/// Returns the indices (earlier, later) of options that have the same content in the language `main`.
 fn same_options(item: &Item, main: &str) -> Vec<(usize, usize)> {
     let options = item.kind.options();
     let text = |place: usize| (options[place].text.get(main), options[place].body.get(main));

@@ -1,15 +1,16 @@
-//! Slips that show only beside other questions: a section that is written in two ways, a passage that the next question lacks.
+//! Finds mistakes that show only when questions are compared, such as a section spelt in two ways, or a passage that
+//! the next question lacks.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Finding;
 use crate::draft::Draft;
 
-/// How a finding of [`passages`] ends; it applies only to tables.
+/// The advice that ends a finding of [`passages`]. It applies only to tables.
 pub(crate) const LONE_PASSAGE_ADVICE: &str =
     "write `same` into the column `passage` here if this one is about it too";
 
-/// Findings for sections that differ only in capitals and spaces, each once.
+/// Warns about section names that differ only in case and spacing, once for each spelling.
 pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding> {
     let mut first: BTreeMap<String, (&str, u64)> = BTreeMap::new();
     let mut reported = BTreeSet::new();
@@ -31,7 +32,8 @@ pub(super) fn sections<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Findi
     found
 }
 
-/// Findings for common questions right after an elective's in one section: its name may stand in its first row alone.
+/// Warns about a common question that directly follows an elective's question in the same section. The author may have
+/// named the elective only in its first row.
 pub(super) fn electives<'a>(drafts: impl Iterator<Item = &'a Draft> + Clone) -> Vec<Finding> {
     let finding = |(draft, next): (&Draft, &Draft)| {
         let elective = draft.elective.as_ref()?;
@@ -46,7 +48,7 @@ pub(super) fn electives<'a>(drafts: impl Iterator<Item = &'a Draft> + Clone) -> 
     drafts.clone().zip(drafts.skip(1)).filter_map(finding).collect()
 }
 
-/// Findings for questions without a passage, right after the only one of their section that is about one.
+/// Warns if a passage belongs to a single question, and the next question of the same section has no passage.
 pub(super) fn passages<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding> {
     let drafts: Vec<&Draft> = drafts.collect();
     let is_lone = |place: usize| {

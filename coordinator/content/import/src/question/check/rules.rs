@@ -1,5 +1,6 @@
-//! Rules beside the keys that cannot be meant, or were meant for another exam: a minimum that nobody can reach, an essay with a
-//! key, last year's dropped questions. Check, import and correction all warn of them; none of them refuses a file.
+//! Finds scoring rules that cannot be intended, or were intended for another exam: an unreachable minimum, an essay
+//! with a key, last year's dropped questions. Checks, imports and key corrections warn about them, but never refuse a
+//! file for them.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ use rust_decimal::Decimal;
 use super::{Finding, Severity};
 use crate::draft::Draft;
 
-/// A warning about the whole file.
+/// Creates a warning about the whole file.
 fn warning(problem: String) -> Finding {
     Finding {
         severity: Severity::Warns,
@@ -23,7 +24,7 @@ fn warning(problem: String) -> Finding {
     }
 }
 
-/// What to say of a section that brings at most `max`, if that is less than its minimum.
+/// Returns a message if `max`, the most that a section can earn, is less than its minimum.
 fn unreachable(section: &str, minimum: Marks, max: Decimal) -> Option<String> {
     (max < minimum.decimal()).then(|| {
         format!(
@@ -35,7 +36,7 @@ fn unreachable(section: &str, minimum: Marks, max: Decimal) -> Option<String> {
     })
 }
 
-/// Sections of a file whose minimum is more than their questions bring, each at the line that names the minimum.
+/// Warns about sections whose minimum exceeds the total marks of their drafts, at the line that states the minimum.
 pub(super) fn minimums_of_drafts(drafts: &[Draft]) -> Vec<Finding> {
     let mut sections: BTreeMap<&str, (Decimal, Option<&Draft>)> = BTreeMap::new();
     for draft in drafts {
@@ -52,7 +53,7 @@ pub(super) fn minimums_of_drafts(drafts: &[Draft]) -> Vec<Finding> {
     found.collect()
 }
 
-/// Sections whose minimum is more than their questions bring; dropped questions bring nothing.
+/// Warns about sections whose minimum exceeds the total marks of their questions. Dropped questions do not count.
 pub(crate) fn minimums(key: &AnswerKey) -> Vec<Finding> {
     key.sections
         .iter()
@@ -66,7 +67,7 @@ fn with_keys<'a>(paper: &'a Paper, key: &'a AnswerKey) -> impl Iterator<Item = (
     items.filter_map(|item| Some((item, key.items.get(&item.no)?)))
 }
 
-/// Essays that were given a key, which earlier versions allowed.
+/// Warns about essays that were given a key, which earlier versions allowed.
 pub(crate) fn essays_with_keys(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     let has_key = |key: &ItemKey| key.key != Key::ByHand || !key.also.is_empty();
     let found = with_keys(paper, key).filter(|(item, key)| item.is_marked_by_hand && has_key(key));
@@ -80,7 +81,7 @@ pub(crate) fn essays_with_keys(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     found.map(finding).collect()
 }
 
-/// What the corrections of an earlier exam left in an exported paper, and would apply to the next one.
+/// Warns about an earlier exam's key corrections that remain in an exported paper, and would apply to the next exam.
 pub(crate) fn carried_over(paper: &Paper, key: &AnswerKey) -> Vec<Finding> {
     let mut found = Vec::new();
     for (status, column, effect) in [

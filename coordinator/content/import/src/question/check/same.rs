@@ -1,4 +1,4 @@
-//! Questions that stand twice, and options that say the same.
+//! Finds duplicate questions and duplicate options.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -7,7 +7,7 @@ use protocol::choices::Elective;
 use super::Finding;
 use crate::draft::{Draft, Interaction, Passages, option_name};
 
-/// What a text says, by language.
+/// Returns the [`Passage::sense`](crate::draft::Passage::sense) of a text in each language.
 fn sense(texts: &Passages) -> BTreeMap<&str, String> {
     texts
         .iter()
@@ -15,7 +15,7 @@ fn sense(texts: &Passages) -> BTreeMap<&str, String> {
         .collect()
 }
 
-/// Findings for each stem that an earlier question has already. Different electives may ask the same.
+/// Returns a finding for each stem that an earlier question already has. Different electives may ask the same question.
 pub(super) fn stems<'a>(drafts: impl Iterator<Item = &'a Draft>) -> Vec<Finding> {
     let mut earlier: HashMap<(&str, String), BTreeMap<Option<Elective>, &Draft>> = HashMap::new();
     let mut found = Vec::new();
@@ -63,7 +63,7 @@ fn twice(draft: &Draft, first: &Draft, language: &str) -> Finding {
     Finding::warns(draft, problem)
 }
 
-/// What a candidate reads beside the stem, in no order.
+/// Returns all texts that a candidate reads other than the stem, sorted so that their order does not matter.
 fn rest(draft: &Draft) -> Vec<BTreeMap<String, String>> {
     let owned = |texts: &Passages| {
         texts
@@ -81,7 +81,7 @@ fn rest(draft: &Draft) -> Vec<BTreeMap<String, String>> {
     rest
 }
 
-/// Findings for options that say the same in any language.
+/// Returns findings for options that have the same text in any language.
 pub(super) fn options(draft: &Draft) -> Vec<Finding> {
     let (Interaction::Choice(options) | Interaction::Choices(options, _)) = &draft.interaction else {
         return Vec::new();

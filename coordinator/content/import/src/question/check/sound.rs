@@ -1,5 +1,5 @@
-//! Options that look different and sound alike: whoever listens to the paper cannot choose between them. `paper check` refuses
-//! them. An import only names them, because released versions took such papers.
+//! Finds options that look different but sound alike, so that a candidate with a screen reader cannot choose between
+//! them. `paper check` refuses them. An import only warns, because released versions accepted such papers.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -8,7 +8,7 @@ use protocol::paper::{Choice, Item, KindOf, Node, Paper};
 use super::{FINDINGS_MAX, Finding, Severity, spoken::words};
 use crate::fault::excerpt;
 
-/// Findings of an item that begins in this line; one for each thing that is heard twice.
+/// Returns one finding at `line` for each spoken text that several of the item's options share.
 pub(crate) fn alike(item: &Item, line: u64) -> Vec<Finding> {
     let mut lists = lists_of(&item.kind);
     if let KindOf::Parts(parts) = &item.kind {
@@ -26,7 +26,7 @@ pub(crate) fn alike(item: &Item, line: u64) -> Vec<Finding> {
     twice.into_iter().map(finding).collect()
 }
 
-/// The same for a paper that has no lines: each finding names its question.
+/// Like [`alike`], but for a whole paper that has no line numbers. Each finding names its question.
 pub(crate) fn in_paper(paper: &Paper) -> impl Iterator<Item = Finding> {
     let found = paper.items.iter().flat_map(|item| {
         alike(item, 0).into_iter().map(move |finding| Finding {
@@ -37,7 +37,7 @@ pub(crate) fn in_paper(paper: &Paper) -> impl Iterator<Item = Finding> {
     found.take(FINDINGS_MAX)
 }
 
-/// The lists within which a candidate must tell one from another.
+/// Returns the lists of an item whose entries a candidate must be able to tell apart.
 fn lists_of<Parts>(kind: &KindOf<Parts>) -> Vec<&[Choice]> {
     match kind {
         KindOf::Match(matched) => vec![matched.rows.as_slice(), matched.columns.as_slice()],
@@ -46,7 +46,8 @@ fn lists_of<Parts>(kind: &KindOf<Parts>) -> Vec<&[Choice]> {
     }
 }
 
-/// The words with their language. What also looks the same, as a word that a sentence has twice, puts nobody at a loss.
+/// Returns each spoken text that different-looking options share, with its language. Options that also look the same,
+/// such as a word that a sentence needs twice, put nobody at a disadvantage.
 fn homophones(options: &[Choice]) -> Vec<(String, &str)> {
     let mut first: HashMap<(String, &str), Vec<Node>> = HashMap::new();
     let mut twice = Vec::new();

@@ -1,5 +1,6 @@
-//! The words that the exam page gives a screen reader for a text, by the rules of `node/web/js/question/kinds/spoken.js`. Both are
-//! held to `node/web/tests/spoken.json`. English is enough here: the page's other languages put one word for each English one.
+//! Computes the words that the exam page gives a screen reader for a text, by the same rules as
+//! `node/web/js/question/kinds/spoken.js`. Both are tested against `node/web/tests/spoken.json`. English is enough
+//! here, because the page's other languages translate it word for word.
 
 use protocol::paper::{Element, Node};
 use qti::html::is_block;
@@ -8,14 +9,14 @@ const RAISED: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁼⁽⁾ⁿˣᵐᵃ";
 const LOWERED: &str = "₀₁₂₃₄₅₆₇₈₉₊₋₌₍₎ₙₓₘₐ";
 const LEVEL: &str = "0123456789+-=()nxma";
 
-/// Fractions that are one sign, and what stands above and below the line in each.
+/// The fractions that are a single character, in the same order as their spellings in [`FRACTIONS_WRITTEN`].
 const FRACTIONS: &str = "¼½¾⅐⅑⅒⅓⅔⅕⅖⅗⅘⅙⅚⅛⅜⅝⅞";
 const FRACTIONS_WRITTEN: &str = "1/4 1/2 3/4 1/7 1/9 1/10 1/3 2/3 1/5 2/5 3/5 4/5 1/6 5/6 1/8 3/8 5/8 7/8";
 
-/// What is raised without being a power.
+/// Superscripts that are not powers.
 const ENDINGS: [&str; 6] = ["st", "nd", "rd", "th", "°", "′"];
 
-/// Signs that voices leave out, or know in English only.
+/// Symbols that speech synthesisers skip or know only in English, with the words for them.
 const SIGNS: [(&str, &str); 16] = [
     ("+", "plus"),
     ("-−–", "minus"),
@@ -35,14 +36,14 @@ const SIGNS: [(&str, &str); 16] = [
     ("|", "vertical bar"),
 ];
 
-/// Where a text stands: signs become words in formulas only.
+/// The context of a text. Symbols are spoken as words only in formulas.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Within {
     Prose,
     Formula,
 }
 
-/// What is heard of content.
+/// Returns the words that a screen reader speaks for `nodes`.
 pub(super) fn words(nodes: &[Node]) -> String {
     tidy(&of_nodes(nodes, Within::Prose))
 }
@@ -159,7 +160,7 @@ fn of_formula(element: &Element) -> String {
     }
 }
 
-/// Pairs of what is lowered and what is raised; first those on the right.
+/// Speaks the alternating subscripts and superscripts of an `mmultiscripts`, starting with those on the right.
 fn scripts(said: &[String]) -> String {
     let of_side = |side: &[String]| -> String {
         let names = ["subscript", "superscript"].into_iter().cycle();
@@ -188,7 +189,7 @@ fn script(name: &str, said: &str) -> String {
     }
 }
 
-/// With brackets where nobody could hear its end.
+/// Adds spoken brackets, unless `said` is a single number or symbol. Otherwise a listener could not hear where it ends.
 fn group(said: &str) -> String {
     if is_one(said) {
         said.to_owned()
@@ -197,7 +198,7 @@ fn group(said: &str) -> String {
     }
 }
 
-/// Whether it is one number or one sign.
+/// Returns whether `said` is a single number or a single character.
 fn is_one(said: &str) -> bool {
     said.chars().count() == 1 || said.chars().all(|sign| sign.is_numeric() || sign == '.')
 }

@@ -1,5 +1,5 @@
-//! The rule that makes an item and its key of a draft, where they say the same; else it names what they cannot say. It
-//! never rounds, guesses or leaves something out: a draft becomes an item that is shown and scored as the file means it.
+//! Converts a draft to an item and its key, or reports what an item cannot express. It never rounds, guesses or omits
+//! anything: the item is shown and scored exactly as the file intends.
 
 mod content;
 mod keys;
@@ -32,16 +32,16 @@ use crate::{
     text::order::may_refer_to_others,
 };
 
-/// Lines that a field for a long text shows.
+/// The height of the input field for a long text, in lines.
 pub(crate) const LONG_TEXT_LINES: u8 = 10;
 
-/// What items cannot say.
+/// Why a draft cannot become an item.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Undeliverable {
-    /// Nothing to answer.
+    /// The draft is a description, with nothing to answer.
     #[error("a description has nothing to answer; put its text into the questions that it belongs to")]
     Description,
-    /// An element that is not shown.
+    /// A text has an HTML element that cannot be shown.
     #[error("{part}: the element `{element}` is not shown to candidates; write it in another way")]
     Markup {
         /// The part of the question that has the fault, in words for the message.
@@ -49,42 +49,43 @@ pub enum Undeliverable {
         /// The element's name, without brackets.
         element: String,
     },
-    /// A style, a font or an object that is not shown.
+    /// A text has a style, a font or an object that cannot be shown.
     #[error("{part}: {loss}")]
     Lost {
-        /// The text that has it: the question, or an option.
+        /// The part of the question that has the fault, in words for the message.
         part: String,
         /// What candidates would miss.
         loss: Loss,
     },
-    /// Elements within elements.
+    /// A text's elements are nested too deeply.
     #[error("{part}: its elements stand more than {max} deep within each other; simplify it")]
     TooDeep {
         /// The part of the question that has the fault, in words for the message.
         part: String,
-        /// How deep they may.
+        /// The maximum depth.
         max: usize,
     },
-    /// TeX outside the delimiters of a formula, or where no formula can be shown.
+    /// There is TeX outside the delimiters of a formula, or where no formula can be shown. Carries the part of the
+    /// question, in words.
     #[error("{0}: {INSTEAD}")]
     Tex(String),
-    /// A character that only one font shows.
+    /// A text has a character that only one font can show.
     #[error("{part}: {why}")]
     Character {
-        /// The text that has it.
+        /// The part of the question that has the fault, in words for the message.
         part: String,
-        /// Which character it is, and what to do.
+        /// A message that names the character and says what to do.
         why: String,
     },
-    /// Markdown that uses markup; holds the part of the question, in words.
+    /// A Markdown text uses markup. Carries the part of the question, in words.
     #[error("{0}: Markdown with markup in it is not shown; write plain text or HTML")]
     Markdown(String),
-    /// A picture that is not there.
+    /// A text refers to a picture that is missing.
     #[error(
         "the picture `{0}` is not in the file; add it, or put it beside the file and give the folder in which both lie"
     )]
     NoPicture(String),
-    /// A picture that is not taken.
+    /// A picture's file is not an acceptable image.
     #[error("the picture `{name}` {why}")]
     Picture {
         /// The name by which the text refers to the picture.
@@ -92,10 +93,10 @@ pub enum Undeliverable {
         /// What is wrong with its bytes.
         why: NotAPicture,
     },
-    /// Too many of them.
+    /// The question's pictures are too large in total.
     #[error("its pictures have more than {PICTURES_BYTES_MAX} bytes together; make them smaller")]
     Pictures,
-    /// A text that is required is empty; holds the part of the question, in words.
+    /// A required text is empty. Carries the part of the question, in words.
     #[error("{0} has no text; write it")]
     Empty(String),
     /// A text that is too long to be shown.
@@ -103,32 +104,32 @@ pub enum Undeliverable {
     TooLong {
         /// The part of the question that has the fault, in words for the message.
         part: String,
-        /// How many it has.
+        /// The number of characters in the text.
         held: usize,
-        /// How many it may have.
+        /// The maximum number of characters.
         max: usize,
     },
-    /// The number of options.
+    /// The question has too few or too many options. Carries their number.
     #[error("the question has {0} options; 2 to {OPTIONS_MAX} can be delivered")]
     Options(usize),
-    /// The number of pairs.
+    /// A matching question has too few or too many prompts or distinct answers. Carries both numbers.
     #[error(
         "the question has {0} prompts and {1} different answers; write 1 to 99 prompts and 2 to 99 answers"
     )]
     Pairs(usize, usize),
-    /// Nothing brings all marks.
+    /// No answer earns full marks.
     #[error("no answer brings all marks; give the right one 100 %")]
     NoKey,
-    /// Several choices that together do not bring all marks.
+    /// The right options together earn only this percentage of the marks.
     #[error("the right options bring {0} % together; make it 100 %")]
     TooLittle(Decimal),
-    /// A fraction with more places than are kept.
+    /// A fraction has more decimal places than a key can store.
     #[error("{0} cannot be kept exactly; use fewer decimal places")]
     Fraction(Fraction),
-    /// A bound that no response could be compared with.
+    /// An accepted number has too many digits to be compared exactly.
     #[error("the accepted number has too many digits to be compared exactly; round it in the file")]
     NumberTooLong,
-    /// True and false in a language without words for it here.
+    /// The words for true and false are not known in this language.
     #[error("the language `{0}` has no words for true and false here; write the question with two options")]
     Language(String),
 }
@@ -146,23 +147,23 @@ impl Undeliverable {
     }
 }
 
-/// An item that can be delivered.
+/// A draft that has been converted to an item and its key.
 pub(crate) struct Delivered {
     pub(crate) item: Item,
-    /// What it is about, with others.
+    /// The passage that the item is about, which other items may share.
     pub(crate) about: Flow,
     pub(crate) key: ItemKey,
-    /// The lines of a matching item as its file orders them.
+    /// The pairs of a matching item, in the file's order.
     pub(crate) pair_lines: Vec<PairLine>,
     pub(crate) pictures: BTreeMap<String, Picture>,
 }
 
-/// The item and its key under this number.
+/// Converts `draft` to the item numbered `no` and its key.
 pub fn item_of(draft: &Draft, no: ItemNo) -> Result<(Item, ItemKey), Undeliverable> {
     delivered(draft, no, &mut Seen::default()).map(|delivered| (delivered.item, delivered.key))
 }
 
-/// The same with the pictures that it shows, of which others before may have shown some.
+/// Like [`item_of`], but also returns the item's passage and pictures. `seen` is shared by all questions of a file.
 pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<Delivered, Undeliverable> {
     let topic = Topic::of(draft.stem.values().map(Passage::text));
     check_other_texts(draft, topic)?;
@@ -179,7 +180,8 @@ pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<De
     }
     let key = ItemKey::new(key, draft.marks, penalty);
     let mut options = kind.options().iter().flat_map(|option| option.text.values());
-    // Where the order is what is asked, the file's may be the solution.
+    // Only choice questions keep the file's order for this reason. In an ordering question, the file's order may be the
+    // solution.
     let is_chosen = matches!(
         draft.interaction,
         Interaction::Choice(_) | Interaction::Choices(..)
@@ -203,7 +205,7 @@ pub(crate) fn delivered(draft: &Draft, no: ItemNo, seen: &mut Seen) -> Result<De
     })
 }
 
-/// Checks the texts that are no content: the section's name, and the answers that candidates must type.
+/// Checks the texts that are not rendered as content: the section's name, and the answers that candidates must type.
 fn check_other_texts(draft: &Draft, topic: Topic) -> Result<(), Undeliverable> {
     let section = draft.category.as_deref().unwrap_or_default();
     raw_text::check_characters(section).map_err(|raw| Undeliverable::raw("the section", &raw))?;
@@ -216,7 +218,8 @@ fn check_other_texts(draft: &Draft, topic: Topic) -> Result<(), Undeliverable> {
     checked.map_err(|raw| Undeliverable::raw("an answer", &raw))
 }
 
-/// The section's name: of a category's path in Moodle what a person named, as much from its end as fits.
+/// Derives a section's name from a Moodle category path. If the part that a person named is too long, its beginning and
+/// its last level are kept.
 fn section_of(category: &str) -> String {
     let name = crate::question::tags::named_path(category);
     if name.chars().count() <= SECTION_CHARS_MAX {
@@ -269,7 +272,7 @@ fn answered(draft: &Draft, writer: &mut Writer<'_>) -> Result<(ItemKind, Rule), 
     }
 }
 
-/// The options that are shuffled.
+/// Returns the options that are subject to shuffling.
 fn options_of(kind: &mut ItemKind) -> &mut [Choice] {
     match kind {
         ItemKind::Choice(options) | ItemKind::Choices(options) => options,
@@ -278,7 +281,6 @@ fn options_of(kind: &mut ItemKind) -> &mut [Choice] {
     }
 }
 
-/// A field for a short text.
 fn short_text() -> ItemKind {
     ItemKind::Text(TextField {
         lines: 1,
@@ -287,7 +289,7 @@ fn short_text() -> ItemKind {
     })
 }
 
-/// A field for a text that a person marks.
+/// Returns the input field for an essay.
 fn long_text() -> ItemKind {
     ItemKind::Text(TextField {
         lines: LONG_TEXT_LINES,
@@ -296,7 +298,7 @@ fn long_text() -> ItemKind {
     })
 }
 
-/// All options in an order.
+/// Builds an ordering item in which all options must be placed.
 fn order(options: Vec<Choice>) -> ItemKind {
     let max = u8::try_from(options.len()).unwrap_or(u8::MAX);
     ItemKind::Order(Order {

@@ -1,39 +1,39 @@
-//! What an answer brings, as a percentage of the question's marks: an exact decimal from -100 to 100. Importers make it;
-//! thirds are what the file writes (33.33333), never a binary fraction.
+//! What an answer earns, as a percentage of the question's marks: an exact decimal from -100 to 100. A third is stored
+//! as the file writes it (33.33333), never as a binary floating-point number.
 
 use std::{fmt, str::FromStr};
 
 use papers::answer_key::Share;
 use rust_decimal::Decimal;
 
-/// Characters of a fraction as written.
+/// The maximum length of a fraction that is kept exactly as written.
 const CHARS_MAX: usize = 16;
-/// Characters of a binary fraction as programs print it, such as 33.333333333333336.
+/// The maximum length of a floating-point number as programs print it, such as 33.333333333333336.
 const PRINTED_CHARS_MAX: usize = 24;
-/// Decimal places that are kept of such a fraction, as Moodle writes a third.
+/// The number of decimal places to which such a floating-point number is rounded. It matches how Moodle writes a third.
 const PRINTED_PLACES: u32 = 5;
 
 /// What an answer earns, as a percentage of the question's marks from -100 to 100.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Fraction(Decimal);
 
-/// A text that is not a fraction.
+/// The error for a text that is not a valid [`Fraction`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a percentage; write a number from -100 to 100, e.g. 50 or -33.33333")]
 pub struct NotAFraction(String);
 
 impl Fraction {
-    /// It brings nothing.
+    /// 0 %: the answer earns nothing.
     pub const NONE: Self = Self(Decimal::ZERO);
-    /// It brings all marks.
+    /// 100 %: the answer earns full marks.
     pub const ALL: Self = Self(Decimal::ONE_HUNDRED);
 
-    /// The value, from -100 to 100.
+    /// Returns the percentage, from -100 to 100.
     pub fn percent(self) -> Decimal {
         self.0
     }
 
-    /// Whether it brings marks.
+    /// Returns whether the answer earns any marks.
     pub fn is_positive(self) -> bool {
         self.0 > Decimal::ZERO
     }
@@ -52,7 +52,7 @@ impl FromStr for Fraction {
         let refused = || NotAFraction(text.chars().take(CHARS_MAX).collect());
         let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
         let is_plain = digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
-        // Rounding must not make nothing of a small share.
+        // Refuse long values below 1 % instead of rounding them, which could turn them into zero.
         let chars_max = if digits.starts_with('0') {
             CHARS_MAX
         } else {

@@ -1,5 +1,5 @@
-//! Labels before the options of a question that has an option such as `Both (a) and (b)`. They become part of the options' texts, so
-//! that every page, printout and screen reader has them, in the script that the setter used.
+//! Adds labels to the options of a question that has an option such as `Both (a) and (b)`. The labels become part of
+//! the options' texts, in the script that the setter used, so that every page, printout and screen reader has them.
 
 use super::{Draft, DraftOption, Passage, Passages, Shown};
 use crate::text::order::{may_refer_to_others, named, names_letters};
@@ -19,7 +19,7 @@ const ALPHABETS: [&str; 11] = [
     "ఎ బి సి డి",
 ];
 
-/// The options' texts as candidates read them.
+/// Returns the options' texts as candidates read them, with labels where they are needed.
 pub(super) fn option_texts(draft: &Draft, options: &[DraftOption]) -> Vec<Passages> {
     let mut all: Vec<Passages> = options.iter().map(|option| option.text.clone()).collect();
     for language in draft.stem.keys() {
@@ -37,7 +37,7 @@ pub(super) fn option_texts(draft: &Draft, options: &[DraftOption]) -> Vec<Passag
     all
 }
 
-/// A label for each option, if one option names earlier ones and can mean nothing else.
+/// Returns a label for each option, if one option unambiguously refers to earlier options by their labels.
 pub(crate) fn labels(draft: &Draft, options: &[DraftOption], language: &str) -> Option<Vec<String>> {
     let texts = options.iter().map(|option| option.text.get(language).map(plain));
     let texts: Vec<String> = texts.collect::<Option<_>>()?;
@@ -61,7 +61,8 @@ pub(crate) fn labels(draft: &Draft, options: &[DraftOption], language: &str) -> 
                     labels.len() >= texts.len()
                         && names.iter().all(|name| labels[..place].contains(&name.as_str()))
                 })?;
-            // The letters may be statements of the question, or the vitamins of the options above.
+            // The letters may instead refer to statements in the stem, or be part of the earlier options, as with
+            // vitamins A and B.
             let are_used_in = |text: &str| {
                 names.iter().all(|name| {
                     text.split(|sign: char| sign.is_whitespace() || sign.is_ascii_punctuation())
@@ -92,7 +93,7 @@ pub(crate) fn labels(draft: &Draft, options: &[DraftOption], language: &str) -> 
         })
 }
 
-/// Whether the question itself labels a statement with each letter that this option names.
+/// Returns whether the stem or passage has a labelled statement for each letter that `option` mentions.
 pub(crate) fn names_statements(draft: &Draft, language: &str, option: &str) -> bool {
     let asked = asked(draft, language);
     let labels = asked
@@ -105,7 +106,7 @@ pub(crate) fn names_statements(draft: &Draft, language: &str, option: &str) -> b
     })
 }
 
-/// An option in the usual form: `Both(a)&(b) are correct` as `Both (a) & (b)`.
+/// Normalises an option's text, so that `Both(a)&(b) are correct` becomes `Both (a) & (b)`.
 fn plain(option: &Passage) -> String {
     let mut text = option.text();
     if text.to_lowercase().contains("both") {
@@ -117,7 +118,7 @@ fn plain(option: &Passage) -> String {
     bare.unwrap_or(&text).to_owned()
 }
 
-/// The passage and the stem, in small letters.
+/// Returns the passage and the stem in lower case.
 fn asked(draft: &Draft, language: &str) -> String {
     let texts =
         [&draft.about, &draft.stem].map(|texts| texts.get(language).map(Passage::text).unwrap_or_default());

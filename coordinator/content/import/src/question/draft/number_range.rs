@@ -3,19 +3,19 @@
 use qti::number::Number;
 use rust_decimal::Decimal;
 
-/// Numbers in the form that the file gives them; all bounds belong to the range.
+/// A range of accepted numbers, in the form that the file gives. All bounds are inclusive.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NumberRange {
     /// Only this number is accepted.
     Exactly(Number),
-    /// This one, or off by at most so much.
+    /// A number with a tolerance on either side.
     Within {
         /// The middle of the range.
         number: Number,
-        /// How far it may be off; not negative.
+        /// The maximum deviation. Never negative.
         tolerance: Number,
     },
-    /// From one to another.
+    /// The numbers between two bounds.
     Between {
         /// The least number that is accepted.
         from: Number,
@@ -25,8 +25,7 @@ pub enum NumberRange {
 }
 
 impl NumberRange {
-    /// The least and the greatest number of a range, both in it; `None` where they have more digits than can be computed
-    /// exactly.
+    /// Returns the inclusive lower and upper bound. `None` if they have too many digits to be computed exactly.
     pub(crate) fn bounds(&self) -> Option<(Number, Number)> {
         match self {
             NumberRange::Exactly(number) => Some((number.clone(), number.clone())),
@@ -42,7 +41,7 @@ impl NumberRange {
     }
 }
 
-/// The sum, unless it would be rounded.
+/// Returns the sum, or `None` if it would be rounded.
 fn exact(left: Decimal, right: Decimal) -> Option<Number> {
     let sum = left.checked_add(right)?;
     let is_exact = sum.scale() == left.scale().max(right.scale());

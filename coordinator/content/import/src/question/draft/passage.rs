@@ -1,30 +1,31 @@
-//! A text of a question: as the file writes it, and as it may be shown. What is shown is plain text or a sanitised
-//! fragment, made once when the passage is made; nothing else of a foreign file ever comes near a page.
+//! A text of a question, both as the file writes it and in the form that may be shown. That form is plain text or a
+//! sanitised fragment, computed once on construction. Nothing else from an untrusted file ever reaches a page.
 
 use std::sync::Arc;
 
 use super::AttachedFile;
 use crate::sanitise::{self, Fragment};
 
-/// Characters of one passage as written, markup included, except `data:` pictures and the tags of formulas.
+/// The maximum length of one passage as written. Markup counts, except for `data:` pictures and the tags of formulas.
 pub const PASSAGE_CHARS_MAX: usize = 20_000;
-/// Characters of those tags. MathML needs ten or more for each letter.
+/// The maximum number of characters of formula tags that are exempt from [`PASSAGE_CHARS_MAX`]. MathML needs ten or
+/// more for each letter.
 const FORMULA_MARKUP_CHARS_MAX: usize = 100_000;
 
-/// How a text is written.
+/// The markup language of a text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Markup {
-    /// As it stands.
+    /// Plain text, shown literally.
     Plain,
     /// HTML, which is sanitised before it is shown.
     Html,
     /// Markdown, which is delivered only if it uses no markup.
     Markdown,
-    /// Moodle's own: HTML in which a line's end is one.
+    /// Moodle's own format: HTML in which line breaks are shown.
     Moodle,
 }
 
-/// A text and what may be shown of it.
+/// A text as written in a file, with its safe form for display.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Passage {
     markup: Markup,
@@ -33,36 +34,36 @@ pub struct Passage {
     shown: Shown,
 }
 
-/// What may be shown.
+/// The form of a [`Passage`] that is safe to show.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Shown {
     /// Text without any markup.
     Plain(String),
-    /// HTML of which only allowed elements and attributes are left.
+    /// Sanitised HTML.
     Html(Fragment),
-    /// Markdown with markup in it; nothing renders it yet.
+    /// Markdown that uses markup, which cannot be rendered.
     Unrendered,
 }
 
-/// A text that is not taken.
+/// Why a text is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum PassageFault {
     /// The text has more than [`PASSAGE_CHARS_MAX`] characters.
     #[error("the text has {held} characters, at most {PASSAGE_CHARS_MAX} are read; shorten it")]
     TooLong {
-        /// How many it has.
+        /// The number of characters in the text.
         held: usize,
     },
-    /// Markup without end.
+    /// The text has too many HTML elements, or they are nested too deeply.
     #[error("the text has too many or too deeply nested HTML elements; simplify it")]
     TooNested,
-    /// Codes that no text holds.
+    /// The text contains the control character with this code.
     #[error("the text holds a control character (code {0}); remove it")]
     ControlCharacter(u32),
 }
 
 impl Passage {
-    /// Takes a text in.
+    /// Validates and sanitises a text, and extracts its embedded pictures.
     pub fn new(markup: Markup, written: &str) -> Result<Self, PassageFault> {
         if !matches!(markup, Markup::Html | Markup::Moodle) || !written.contains("data:") {
             return Self::without_files(markup, written);
@@ -102,7 +103,7 @@ impl Passage {
         })
     }
 
-    /// The text of a table's cell, within whose bounds no passage is too long.
+    /// Creates a plain passage from a table cell without validation. The limit on cells already keeps it short enough.
     pub(crate) fn of_cell(text: String) -> Self {
         Self {
             markup: Markup::Plain,
@@ -112,22 +113,22 @@ impl Passage {
         }
     }
 
-    /// How it is written.
+    /// Returns the markup language of the text.
     pub fn markup(&self) -> Markup {
         self.markup
     }
 
-    /// As the file writes it. Never for a page.
+    /// Returns the unsanitised text as the file writes it. It must never be put on a page.
     pub fn written(&self) -> &str {
         &self.written
     }
 
-    /// What may be shown.
+    /// Returns the form that is safe to show.
     pub fn shown(&self) -> &Shown {
         &self.shown
     }
 
-    /// Whether there is nothing to read or see.
+    /// Returns whether there is nothing to read or see.
     pub fn is_empty(&self) -> bool {
         match &self.shown {
             Shown::Plain(text) => text.trim().is_empty(),
@@ -136,7 +137,7 @@ impl Passage {
         }
     }
 
-    /// A text to compare by: what is shown, without differences of spacing.
+    /// Returns a form for comparing texts: the shown text or HTML, with spacing normalised.
     pub fn sense(&self) -> String {
         let text = match &self.shown {
             Shown::Plain(text) => text.as_str(),
@@ -147,7 +148,7 @@ impl Passage {
         words.join(" ")
     }
 
-    /// What there is to read, without any markup that could be taken out.
+    /// Returns the text without its HTML markup. Unrendered Markdown is returned as written.
     pub fn text(&self) -> String {
         match &self.shown {
             Shown::Plain(text) => text.clone(),
@@ -156,12 +157,12 @@ impl Passage {
         }
     }
 
-    /// The pictures that the text itself holds.
+    /// Returns the pictures that were embedded in the text as `data:` URLs.
     pub(crate) fn files(&self) -> &[AttachedFile] {
         &self.files
     }
 
-    /// Images that it shows.
+    /// Returns the images that the text shows.
     pub fn images(&self) -> Vec<sanitise::Image> {
         match &self.shown {
             Shown::Html(fragment) => fragment.images(),
@@ -186,7 +187,7 @@ fn shown(markup: Markup, written: &str) -> Result<Shown, PassageFault> {
     Ok(shown)
 }
 
-/// The plain text that Markdown without markup means; `None` where it has some.
+/// Converts Markdown that uses no markup to plain text. `None` if it may use some.
 fn markdown(written: &str) -> Option<String> {
     let is_plain_line = |line: &str| {
         let starts_a_block = |text: &str| {
@@ -203,7 +204,7 @@ fn markdown(written: &str) -> Option<String> {
     let mut text = String::new();
     for line in written.lines() {
         text.push_str(line.trim());
-        // Two spaces at a line's end are a line's end; without them a line goes on.
+        // In Markdown a line break is kept only after two trailing spaces. Otherwise it becomes a space.
         text.push(if line.is_empty() || line.ends_with("  ") {
             '\n'
         } else {

@@ -1,4 +1,5 @@
-//! The electives of a file's questions. Keys and results know a section by its name alone, so each section has one elective at most.
+//! Separates the sections of different electives. Keys and results identify a section by its name alone, so each
+//! section may belong to at most one elective.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +8,8 @@ use protocol::{
     paper::Item,
 };
 
-/// Renames `Language I` to `Language I (urdu)` where several electives share the name. Returns the former names by the new ones.
+/// Renames `Language I` to `Language I (urdu)` if several electives share the name. Returns a map from each new name to
+/// the former one.
 pub(super) fn separate_sections(items: &mut [Item], electives: &ElectiveItems) -> BTreeMap<String, String> {
     let mut owners: BTreeMap<String, BTreeSet<_>> = BTreeMap::new();
     for item in &*items {
@@ -31,7 +33,7 @@ pub(super) fn separate_sections(items: &mut [Item], electives: &ElectiveItems) -
     renamed
 }
 
-/// What results call one elective's part of a shared section.
+/// Returns the name that results use for one elective's part of a shared section.
 pub(crate) fn section_name(section: &str, elective: &Elective) -> String {
     format!("{section} ({elective})")
 }

@@ -9,8 +9,9 @@ use super::{Collected, Questions};
 use crate::question::{draft::Delivered, limits::PICTURES_BYTES_MAX};
 
 impl Collected {
-    /// As many parts as the limits of a paper ask for. The first has the errors and warnings. Several parts have no minimums or
-    /// instructions, which speak of the whole file.
+    /// Splits the questions into as many parts as the limits of a paper require. The first part has the errors and
+    /// warnings. If there are several parts, the minimums and instructions are dropped, because they refer to the whole
+    /// file.
     pub(crate) fn split(mut self) -> Vec<Self> {
         let all = &mut self.questions;
         if all.delivered.len() <= ITEMS_MAX {
@@ -48,7 +49,7 @@ impl Collected {
 }
 
 impl Questions {
-    /// The size that a part's pictures would have with this group in it.
+    /// Returns the total size that the pictures of `part` would have with `group` added.
     fn pictures_bytes(&self, part: &Self, group: &[Delivered]) -> usize {
         let added = group
             .iter()
@@ -62,7 +63,7 @@ impl Questions {
             .sum()
     }
 
-    /// Gives an item the part's next number. The key remembers the number in the file.
+    /// Moves an item into `part` under that part's next number. The key's layout records the item's number in the file.
     fn move_to(&mut self, part: &mut Self, mut made: Delivered) {
         let no = ItemNo(u16::try_from(part.delivered.len() + 1).unwrap_or(u16::MAX));
         let former = std::mem::replace(&mut made.item.no, no);
@@ -98,7 +99,7 @@ impl Questions {
     }
 }
 
-/// The questions of each passage together, and every other question alone.
+/// Groups the questions that share a passage. Every other question is a group of its own.
 fn by_passage(all: Vec<Delivered>) -> Vec<Vec<Delivered>> {
     let mut groups: Vec<Vec<Delivered>> = Vec::new();
     for made in all {

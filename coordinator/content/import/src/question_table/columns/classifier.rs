@@ -5,7 +5,8 @@ use crate::{
     tables::vocabulary::{readings, words},
 };
 
-/// Each kind of tag with the words that name it. The first that fits counts, so `Difficulty level` is a difficulty.
+/// Each kind of tag, with the header words that indicate it. The first match counts, so `Difficulty level` is a
+/// difficulty.
 const KINDS: [(&str, &str); 4] = [
     ("unit", "unit module chapter lesson घटक प्रकरण धडा अध्याय इकाई"),
     ("topic", "topic subtopic उपघटक"),
@@ -15,15 +16,15 @@ const KINDS: [(&str, &str); 4] = [
         "co clo po bl bt btl rbt bloom taxonomy outcome level पातळी स्तर",
     ),
 ];
-/// Other words that such a header may have.
+/// Other words that the header of a classifying column may contain.
 const FILLERS: &str =
     "no number name title of the s sub question course learning cognitive mapping mapped क्र क्रमांक";
 
-/// What a column's cells say of their questions.
+/// A column whose cells become tags of one kind.
 #[derive(Debug, Clone)]
 pub(crate) struct Classifier {
     kind: &'static str,
-    /// The header's own word, which a bare number gets before it.
+    /// The keyword from the header, such as `Unit`. It is put before a cell that contains only a number.
     word: String,
 }
 
@@ -70,7 +71,7 @@ impl Classifier {
     }
 }
 
-/// The unit that a sheet's name gives, as `Unit 2` of `Unit-2 (1 mark)`.
+/// Returns the unit in a sheet's name, such as `Unit 2` for `Unit-2 (1 mark)`.
 pub(crate) fn unit_in(name: &str) -> Option<String> {
     let all = words(name);
     let pair = all

@@ -1,4 +1,5 @@
-//! What a column is, by the name that people gave it: `Q. No`, `Option 1`, `Correct Answer`, `पर्याय अ`, `stem_mr`.
+//! Recognises a column from the header that people gave it: `Q. No`, `Option 1`, `Correct Answer`, `पर्याय अ`,
+//! `stem_mr`.
 
 use protocol::{language::Language, limits::OPTIONS_MAX};
 
@@ -11,43 +12,43 @@ use crate::{
     tables::vocabulary::{readings, words},
 };
 
-/// What people call an option, before its letter or number.
+/// The words for "option" that precede its letter or number.
 const OPTION: [&str; 5] = ["option ", "choice ", "opt ", "पर्याय ", "विकल्प "];
 
-/// What stands behind the names of columns that somebody left over, and is no language.
+/// Suffixes of leftover columns, as in `stem_old`, that must not be taken for language codes.
 const LEFT_OVER: [&str; 4] = ["old", "new", "bak", "tmp"];
 
-/// Headers that only look like an option with a language's code.
+/// Headers that look like an option letter with a language code, but are not.
 const NO_OPTIONS: [&str; 5] = ["q_no", "q_id", "q_num", "q_ans", "s_no"];
 
 /// The letters that papers in Marathi and in Hindi give to options, in their order.
 pub(crate) const DEVANAGARI: [&str; 3] = ["अबकडइफ", "कखगघङच", "अबसद"];
 
-/// How keys name options.
+/// How keys identify options.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum KeyStyle {
-    /// By letter or number: `B`, `2`.
+    /// By letter or by number from 1, such as `B` or `2`.
     Positions,
-    /// By number, as programs count: `0` is the first.
+    /// By number from 0, as programs count.
     FromZero,
-    /// By what they say: `Godavari`.
+    /// By the option's text, such as `Godavari`.
     Texts,
 }
 
-/// A column's name, understood.
+/// A parsed column header.
 pub(super) struct Name {
     pub(super) meaning: Meaning,
-    /// What it is called here: `key`, `a_mr`.
+    /// The column's canonical name, such as `key` or `a_mr`.
     pub(super) own: String,
-    /// Whether it is an option with a number.
+    /// Whether the column is an option that the header identifies by number.
     pub(super) is_numbered: bool,
-    /// How the keys are meant, where this is a name of their column that says so.
+    /// How keys identify options, if this is a key column whose header says so.
     pub(super) key_style: Option<KeyStyle>,
 }
 
-/// A column's meaning. Texts have the code of their language, or none where the column names none.
+/// A column's meaning. Text columns carry their language code, which is empty if the header names no language.
 pub(super) enum Meaning {
-    /// What candidates never see.
+    /// A column that is not imported as content.
     Skipped,
     Plain(Plain),
     Section(String),
@@ -56,7 +57,7 @@ pub(super) enum Meaning {
     Option(usize, String),
 }
 
-/// Columns that a file has once.
+/// The columns that do not depend on the language, and so occur at most once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Plain {
     Item,
@@ -90,7 +91,7 @@ const PLAIN: [(&str, Plain); 13] = [
     ("tags", Plain::Tags),
 ];
 
-/// What an option is called without the word before it: `B` of `Option B`.
+/// Strips the word for "option" from a name, so that `Option B` becomes `B`.
 pub(crate) fn bare_option(name: &str) -> &str {
     let name = name.trim();
     let starts = |word: &&&str| {
@@ -103,7 +104,8 @@ pub(crate) fn bare_option(name: &str) -> &str {
         .map_or(name, |word| name[word.len()..].trim())
 }
 
-/// The letters by which these name options: `क` is the third in Marathi and the first in Hindi, so that one alone says nothing.
+/// Returns the Devanagari alphabet that `names` use as option letters, if it is unambiguous. `क` alone is not enough,
+/// because it is the third letter in Marathi and the first in Hindi.
 pub(crate) fn alphabet<'a>(names: impl Iterator<Item = &'a str>) -> Option<&'static str> {
     let is_one = |letter: &char| DEVANAGARI.iter().any(|letters| letters.contains(*letter));
     let used: Vec<char> = names
@@ -127,7 +129,7 @@ pub(crate) fn alphabet<'a>(names: impl Iterator<Item = &'a str>) -> Option<&'sta
         .then_some(first)
 }
 
-/// The letters that a header gives to options.
+/// Returns the Devanagari alphabet with which a header row labels its options.
 pub(super) fn alphabet_of(header: &[String]) -> Option<&'static str> {
     let labels = header
         .iter()
@@ -135,16 +137,16 @@ pub(super) fn alphabet_of(header: &[String]) -> Option<&'static str> {
     alphabet(labels.collect::<Vec<_>>().iter().map(String::as_str))
 }
 
-/// The code of a language by its name.
+/// Returns the code of the language called `name`.
 pub(crate) fn language_code(name: &str) -> Option<&'static str> {
     Language::named(name).map(|language| language.code)
 }
 
-/// A header's other words, and the codes of the languages that it names.
+/// Splits a header into its other words, and the codes of the languages that it names.
 fn without_languages(header: &str) -> (Vec<String>, Vec<&'static str>) {
     let (mut words, mut codes) = (words(header), Vec::new());
     words.retain(|word| {
-        // These codes are English words too.
+        // These language codes are also English words.
         let code = language_code(word).filter(|_| !matches!(word.as_str(), "as" | "or"));
         codes.extend(code);
         code.is_none()
@@ -153,7 +155,7 @@ fn without_languages(header: &str) -> (Vec<String>, Vec<&'static str>) {
     (words, codes)
 }
 
-/// The letter or number in the header of an option: `Option 1`, `optiona`, `Answer B`, `(C)`.
+/// Returns the letter or number in an option's header, such as `Option 1`, `optiona`, `Answer B` or `(C)`.
 fn option_label(words: &[String]) -> Option<String> {
     let words: Vec<&str> = words
         .iter()
@@ -178,7 +180,7 @@ fn option_label(words: &[String]) -> Option<String> {
 }
 
 impl Name {
-    /// Options may have these letters.
+    /// Parses a header cell. `letters` is the Devanagari alphabet of the options, if the table uses one.
     pub(super) fn of(written: &str, letters: Option<&str>) -> Option<Self> {
         let lower = written.to_ascii_lowercase();
         if let Some(name) = Self::exact(&lower).filter(|_| !NO_OPTIONS.contains(&lower.as_str())) {
@@ -187,7 +189,7 @@ impl Name {
         if super::classifier::Classifier::of(written).is_some() {
             return Some(Self::new(Meaning::Skipped, SKIP));
         }
-        // A language counts also where it stands in a remark.
+        // Look for a language in the whole header, including any remark in it.
         let language = match without_languages(written).1[..] {
             [] => "",
             [code] => code,
@@ -265,7 +267,7 @@ impl Meaning {
     }
 }
 
-/// A text column's name in the file; a language without a code has none behind it.
+/// Builds a text column's canonical name, such as `stem_mr`. An empty `language` adds no suffix.
 pub(super) fn column_name(base: &str, language: &str) -> String {
     if language.is_empty() {
         base.to_owned()

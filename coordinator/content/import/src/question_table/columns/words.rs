@@ -1,4 +1,4 @@
-//! The words that question banks put above their columns, other than those of options.
+//! The vocabulary of column headers in question banks, except for the headers of options.
 
 use std::sync::LazyLock;
 
@@ -7,12 +7,12 @@ use crate::{
     tables::vocabulary::{Rule, Synonyms, Vocabulary},
 };
 
-/// The key's column where it says that it names options by letter or number.
+/// The name of a key column whose header says that keys are option letters or numbers.
 pub(super) const KEY_POSITION: &str = "key_position";
-/// The key's column where it says that it names options by what they say.
+/// The name of a key column whose header says that keys are option texts.
 pub(super) const KEY_TEXT: &str = "key_text";
 
-/// The key's column where it says that 0 is the first option.
+/// The name of a key column whose header says that 0 is the first option.
 pub(super) const KEY_FROM_ZERO: &str = "key_from_zero";
 
 const SYNONYMS: &[Synonyms] = &[
@@ -44,7 +44,7 @@ const SYNONYMS: &[Synonyms] = &[
     ("tag", "keyword"),
     ("passage", "paragraph comprehension उतारा गद्यांश"),
     ("level", "पातळी स्तर"),
-    // What people write for themselves beside the questions.
+    // Columns in which people keep their own notes on the questions.
     (
         "note",
         "remark comment chapter topic subtopic unit lesson subject class standard std difficulty bloom taxonomy source reference \
@@ -53,7 +53,7 @@ const SYNONYMS: &[Synonyms] = &[
     ),
 ];
 
-/// `Answer index` is not among them: programs count from 0, and people from 1.
+/// `Answer index` has no rule, because it is ambiguous: programs count from 0, and people from 1.
 const RULES: &[Rule] = &[
     ("item", "no", "question item serial"),
     ("item", "serial", ""),
@@ -85,7 +85,7 @@ const RULES: &[Rule] = &[
     ("only", "only", ""),
     ("tags", "tag", ""),
     ("passage", "passage", "text"),
-    // A bank's own identifiers may begin at 0, or be no numbers.
+    // A bank's own ids are skipped rather than used as item numbers, because they may begin at 0 or not be numbers.
     (SKIP, "id", "question item no"),
     (SKIP, "note", "name no id level answer"),
 ];

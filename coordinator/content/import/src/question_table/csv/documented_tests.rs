@@ -1,4 +1,5 @@
-//! The examples of `docs/reference/scoring.md`, read as a spreadsheet writes their keys: what is promised there is what is given.
+//! Checks that the examples in `docs/reference/scoring.md` score as documented, with their keys written as in a
+//! spreadsheet.
 
 use papers::score;
 use protocol::{
@@ -12,7 +13,7 @@ use protocol::{
 
 use super::paper;
 
-/// An attempt that gives this response to an item.
+/// Builds an attempt with a single response, to `item`.
 pub(crate) fn attempt(item: ItemNo, response: Response) -> MergedAttempt {
     let mut attempt = MergedAttempt::default();
     attempt.apply(&Record {
@@ -37,7 +38,7 @@ pub(crate) fn attempt(item: ItemNo, response: Response) -> MergedAttempt {
     attempt
 }
 
-/// Imports one item of marks 2 and penalty 0.5 and scores a response to it.
+/// Imports one item with 2 marks and a penalty of 0.5, and returns the score of `response`.
 fn brings(kind: &str, key: &str, options: &str, response: Response) -> String {
     let file = format!("kind,marks,penalty,key,stem,a,b,c,d\n{kind},2,0.5,{key},Q,{options}\n");
     let imported = paper(file.as_bytes(), "T").unwrap_or_else(|why| panic!("{file}: {why}"));

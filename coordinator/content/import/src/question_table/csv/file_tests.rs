@@ -1,4 +1,4 @@
-//! The importer on whole files: real ones, and the sample paper of the local system.
+//! Tests of the importer on whole files: real ones, and the sample paper of the local system.
 
 use protocol::paper::{Choice, ItemKind};
 

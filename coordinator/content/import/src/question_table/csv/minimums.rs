@@ -1,5 +1,5 @@
-//! The column `minimum`. A section has one, wherever it is written. Electives that share a section's name have the same, unless
-//! each gives its own.
+//! Reads the column `minimum`. A section has one minimum, which may be written in any of its rows. Electives that share
+//! a section's name share its minimum, unless each gives its own.
 
 use std::collections::BTreeMap;
 
@@ -12,10 +12,10 @@ use crate::{
     question::questions::electives::section_name,
 };
 
-/// For each elective of a section, its first question with a minimum, or else its first.
+/// For each elective of a section, its first question that has a minimum, or else its first question.
 type ByElective<'a> = BTreeMap<Option<Elective>, &'a Draft>;
 
-/// The minimums by the names that their sections may have in the paper.
+/// Returns the minimums, keyed by every name that their sections may get in the paper.
 pub(super) fn of_drafts<'a>(
     drafts: impl Iterator<Item = &'a Draft>,
     errors: &mut ImportErrors,

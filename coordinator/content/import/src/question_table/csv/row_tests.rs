@@ -1,4 +1,4 @@
-//! Rows of every kind: what their cells say is what becomes of them, in every language.
+//! Tests that rows of every kind are imported as their cells say, in every language.
 
 use papers::score;
 use proptest::prelude::*;
@@ -74,7 +74,7 @@ fn faulty_rows_and_files_are_refused_by_line_and_column() {
     assert!(no_paper.drafts.is_empty() && no_paper.refused[0].why.contains("must name the columns"));
 }
 
-/// A row's kind, key and penalty, and the row: with keys and cells that fit the kind or nearly do.
+/// Generates (kind, key, penalty, CSV row), with keys and cells that fit the kind or nearly do.
 fn any_row() -> impl Strategy<Value = (&'static str, String, &'static str, String)> {
     let kinds = vec!["choice", "choices", "number", "text", "order", "match", "long"];
     let shares = vec![
@@ -129,7 +129,7 @@ fn any_row() -> impl Strategy<Value = (&'static str, String, &'static str, Strin
     )
 }
 
-/// What somebody may answer to an item of this kind.
+/// Returns sample responses to an item of this kind.
 fn responses(kind: &str) -> Vec<Response> {
     let several = |bits: u8| {
         let chosen = (0..5).filter(|option| bits & (1 << option) != 0);

@@ -1,5 +1,5 @@
-//! The texts of a draft as a paper shows them: plain where they are plain, content where they are formatted, with the
-//! pictures that they show. What cannot be shown as it is meant is named.
+//! Converts a draft's texts to the form in which a paper stores them: plain text, plus content nodes and pictures if
+//! they are formatted. Anything that cannot be shown as intended is an error.
 
 use std::{
     collections::{BTreeMap, btree_map::Entry},
@@ -20,14 +20,15 @@ use crate::{
     sanitise::{of_plain, plain_of},
 };
 
-/// A text in every language: plain, and as it is formatted where it is.
+/// A text in every language. `text` is the plain version. `body` is the formatted version, and is empty if no language
+/// has formatting.
 pub(super) struct Content {
     pub(super) text: Text,
     pub(super) body: Flow,
 }
 
 impl Content {
-    /// The text as content, whether it is formatted or not.
+    /// Returns the text as content nodes, even if it has no formatting.
     pub(super) fn flow(self) -> Flow {
         if !self.body.is_empty() {
             return self.body;
@@ -39,18 +40,18 @@ impl Content {
     }
 }
 
-/// What the questions before showed.
+/// State that is shared by all questions of a file.
 #[derive(Default)]
 pub(crate) struct Seen {
-    /// A picture that many of them show is read once.
+    /// A cache by the address of a file's content, so that a picture which many questions show is processed once.
     pictures: BTreeMap<usize, (Arc<[u8]>, String, Picture)>,
     mathml_bytes: usize,
 }
 
 impl Seen {
-    /// A file as the paper has it, with its name there.
+    /// Returns the paper's name and picture for a file's content.
     fn picture(&mut self, content: &Arc<[u8]>) -> Result<(&str, &Picture), NotAPicture> {
-        // As long as the file is held here, no other one lies at its address.
+        // The cache keeps the `Arc` alive, so no other file can get the same address.
         let address = Arc::as_ptr(content).cast::<u8>().addr();
         let (_, name, picture) = match self.pictures.entry(address) {
             Entry::Occupied(seen) => seen.into_mut(),
@@ -63,7 +64,7 @@ impl Seen {
     }
 }
 
-/// Turns texts into content, and keeps the pictures that it meets.
+/// Converts the texts of one question to content, and collects the pictures that they show.
 pub(super) struct Writer<'a> {
     files: &'a [AttachedFile],
     topic: Topic,
@@ -83,7 +84,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// A text of the draft.
+    /// Converts one text in all its languages. `part` names it in errors.
     pub(super) fn content(
         &mut self,
         part: &str,
@@ -96,7 +97,7 @@ impl<'a> Writer<'a> {
             let (plain, nodes) = self.typeset(part, plain, nodes)?;
             let held = plain.chars().count();
             match held {
-                // A picture without words is a finding of the check, not nothing.
+                // A picture without alternative text is not an empty text. The checks report it separately.
                 0 if nodes.as_ref().is_none_or(Vec::is_empty) => {
                     return Err(Undeliverable::Empty(part.to_owned()));
                 }
@@ -122,7 +123,7 @@ impl<'a> Writer<'a> {
         Ok(Content { text, body })
     }
 
-    /// A text that is shown as an option.
+    /// Converts a text to the option numbered `id`.
     pub(super) fn choice(
         &mut self,
         id: u8,
@@ -137,7 +138,7 @@ impl<'a> Writer<'a> {
         })
     }
 
-    /// The text with its TeX as formulas. Refuses what candidates would still see raw.
+    /// Replaces the TeX in a text with formulas. Refuses anything that candidates would still see raw.
     fn typeset(
         &mut self,
         part: &str,
@@ -223,7 +224,7 @@ impl<'a> Writer<'a> {
     }
 }
 
-/// The file that a text means; texts write spaces as `%20`.
+/// Finds the file that a text calls `name`. Texts may write spaces as `%20`.
 pub(crate) fn file_named<'a>(files: &'a [AttachedFile], name: &str) -> Option<&'a AttachedFile> {
     let spaced = name.replace("%20", " ");
     files.iter().find(|file| file.name == name || file.name == spaced)

@@ -1,5 +1,5 @@
-//! What is right in a draft as a key: the plainest one that says the same. Nothing is rounded; a third stays what the file
-//! writes.
+//! Converts a draft's right answers to the simplest key that scores in the same way. Nothing is rounded: a third is
+//! stored as the file writes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,10 +17,10 @@ use crate::{
     question::limits::SHORT_TEXT_CHARS_MAX,
 };
 
-/// A key, and what a wrong response takes beside what the key says.
+/// A key, and the penalty for a wrong response in addition to any negative shares in the key.
 pub(super) type Rule = (Key, Marks);
 
-/// The options' fractions by their ids; how many options there may be has been checked.
+/// Returns the options' ids and fractions. The number of options is checked elsewhere.
 fn with_ids(options: &[DraftOption]) -> impl Iterator<Item = (OptionId, Fraction)> {
     let ids = (1..=u8::MAX).map(OptionId);
     ids.zip(options.iter().map(|option| option.fraction))
@@ -30,7 +30,7 @@ fn share(fraction: Fraction) -> Result<Share, Undeliverable> {
     Share::of_percent(fraction.percent()).map_err(|_| Undeliverable::Fraction(fraction))
 }
 
-/// An option that brings nothing needs no share.
+/// Returns each option's share, leaving out the options that earn nothing.
 fn shares(options: &[DraftOption]) -> Result<BTreeMap<OptionId, Share>, Undeliverable> {
     with_ids(options)
         .filter(|(_, fraction)| *fraction != Fraction::NONE)
@@ -38,17 +38,18 @@ fn shares(options: &[DraftOption]) -> Result<BTreeMap<OptionId, Share>, Undelive
         .collect()
 }
 
-/// One option is right and the others take the same: a plain key. Else each option has its share.
+/// Builds the key of a single-choice question. It is a plain key if one option is right and all others cost the same.
+/// Otherwise each option has its own share.
 pub(super) fn of_choice(options: &[DraftOption], draft: &Draft) -> Result<Rule, Undeliverable> {
     let (right, others): (Vec<_>, Vec<_>) = with_ids(options).partition(|(_, one)| brings_all(*one));
     if right.is_empty() {
         return Err(Undeliverable::NoKey);
     }
-    // What 33.33 stands for is a third, and is taken exactly.
+    // `exact` treats 33.33 % as exactly a third.
     let taken = others.iter().map(|(_, one)| Ok(-share(*one)?.exact()));
     let taken: BTreeSet<Decimal> = taken.collect::<Result<_, Undeliverable>>()?;
     let most = taken.last().copied().unwrap_or_default().max(Decimal::ZERO);
-    // At most 100 % of at most 1000 marks, with few places: exact.
+    // This is exact: it is at most 100 % of at most 1000 marks, with few decimal places.
     let penalty = (Share::of(most, draft.marks) + draft.penalty.decimal()).normalize();
     if let ([(only, _)], true, Ok(penalty)) = (
         right.as_slice(),
@@ -60,7 +61,8 @@ pub(super) fn of_choice(options: &[DraftOption], draft: &Draft) -> Result<Rule, 
     Ok((Key::Shares(shares(options)?), draft.penalty))
 }
 
-/// All or nothing; or a sum, unless that is the same: one option brings everything and each other one takes everything.
+/// Builds the key of a multiple-choice question: all or nothing, or a sum of shares. A sum becomes all or nothing if
+/// one option earns 100 % and every other costs 100 %.
 pub(super) fn of_choices(
     options: &[DraftOption],
     rule: ChoicesRule,
@@ -88,7 +90,8 @@ pub(super) fn of_choices(
     Ok((key, draft.penalty))
 }
 
-/// The first number that fits counts. One that brings nothing says something only where a later one would fit too.
+/// Builds the key of a numeric question, in which the first matching range counts. A range that earns nothing is kept
+/// only if it overlaps a later one.
 pub(super) fn of_numbers(accepted: &[AcceptedNumber]) -> Result<Key, Undeliverable> {
     if !accepted.iter().any(|number| brings_all(number.fraction)) {
         return Err(Undeliverable::NoKey);

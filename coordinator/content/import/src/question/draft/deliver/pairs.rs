@@ -1,5 +1,5 @@
-//! Pairs as rows and columns. The columns stand in the order of their texts, which says nothing of what is right; equal
-//! ones stand once.
+//! Converts pairs to the rows and columns of a matching item. The columns are deduplicated and sorted by their text, so
+//! that their order reveals nothing about the key.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,13 +17,13 @@ use crate::{
     question::limits::OPTION_CHARS_MAX,
 };
 
-/// A row and the text that belongs to it; without a row a text that belongs to none.
+/// A prompt (`row`) and its answer (`column`). Without a prompt, the answer is a distractor.
 struct Line {
     row: Option<Passages>,
     column: Passages,
 }
 
-/// Pairs in one language, the stem's.
+/// Converts pairs that are in a single language, which is the stem's.
 pub(super) fn of_pairs(
     pairs: &[Pair],
     language: &str,
@@ -41,7 +41,7 @@ pub(super) fn of_pairs(
     matched(&lines, sense, marks, writer)
 }
 
-/// Pairs in several languages.
+/// Converts pairs that are in several languages.
 pub(super) fn of_rows(
     rows: &[(Option<Passages>, Passages)],
     marks: Marks,
@@ -57,7 +57,8 @@ pub(super) fn of_rows(
     matched(&lines, main, marks, writer)
 }
 
-/// The file's lines by the ids that [`matched`] gives their halves; none for what is not matched.
+/// Returns the pairs in the file's order, with the ids that [`matched`] gives their rows and columns. Empty for other
+/// interactions.
 pub(super) fn in_file_order(interaction: &Interaction) -> Vec<PairLine> {
     let lines: Vec<(bool, String)> = match interaction {
         Interaction::Matching(pairs) => pairs
@@ -82,19 +83,20 @@ pub(super) fn in_file_order(interaction: &Interaction) -> Vec<PairLine> {
     lines.iter().filter_map(line).collect()
 }
 
-/// What a text says in its language, without differences of spacing.
+/// Returns a text's content in all its languages, with spacing normalised.
 fn sense(passages: &Passages) -> String {
     let senses: Vec<String> = passages.values().map(Passage::sense).collect();
     senses.join("\n")
 }
 
-/// A text in English, or in the first language that it has: what is the same in one is the same in all.
+/// Returns the English version of a text, or else its first language. Texts that are equal in one language must be
+/// equal in all.
 fn main(passages: &Passages) -> String {
     let main = passages.get("en").or_else(|| passages.values().next());
     main.map(Passage::sense).unwrap_or_default()
 }
 
-/// Columns are the same where `name` gives the same for them, and stand in the order of it.
+/// Builds a matching item and its key. Columns are deduplicated and sorted by the result of `name`.
 fn matched(
     lines: &[Line],
     name: fn(&Passages) -> String,
@@ -130,7 +132,7 @@ fn matched(
     ))
 }
 
-/// The id of what has this place, from 0.
+/// Converts an index from 0 to an id from 1.
 fn id_of(place: usize) -> Result<u8, Undeliverable> {
     u8::try_from(place + 1).map_err(|_| Undeliverable::Pairs(place, place))
 }

@@ -1,4 +1,5 @@
-//! Replaces the TeX in a text by MathML. Every format but QTI passes here, after its own escapes and markup are resolved.
+//! Replaces the TeX in a text with MathML. Every format except QTI uses this, after its own escapes and markup are
+//! resolved.
 
 use protocol::paper::{Element, Node};
 use qti::html::is_block;
@@ -10,15 +11,16 @@ use crate::{
     sanitise::{self, of_plain},
 };
 
-/// Bytes of MathML that the TeX of one file may become: more than a sealed paper holds. A letter of TeX takes hundreds of bytes in memory.
+/// The maximum total size of the MathML generated for one file, which is more than a sealed paper can contain. One
+/// letter of TeX takes hundreds of bytes in memory.
 const MATHML_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 /// Typesets one text.
 pub(super) struct Typesetter<'a> {
-    /// What the file's formulas have become so far.
+    /// The size of the MathML generated for the file so far.
     mathml_bytes: &'a mut usize,
     pub(super) has_formulas: bool,
-    /// The text around all formulas, in which no TeX may be left.
+    /// The text outside all formulas, which must contain no leftover TeX.
     pub(super) prose: String,
 }
 
@@ -31,10 +33,10 @@ impl<'a> Typesetter<'a> {
         }
     }
 
-    /// The content with its formulas; `Err` quotes the first one that is refused, and says why.
+    /// Returns `nodes` with their TeX converted. The error quotes the first formula that is refused, and says why.
     pub(super) fn nodes(&mut self, nodes: &[Node], depth: usize) -> Result<Vec<Node>, String> {
         let mut typeset = Vec::with_capacity(nodes.len());
-        // A formula may go on over the end of a line.
+        // Process adjacent texts and line breaks together, because a formula may span lines.
         for run in nodes.chunk_by(|one, next| text_of(one).is_some() && text_of(next).is_some()) {
             match run {
                 [Node::Element(element)] if element.tag != "br" => {
@@ -81,7 +83,7 @@ impl<'a> Typesetter<'a> {
                 .formula(&span, depth)
                 .map_err(|why| format!("in `{}`, {why}", excerpt(whole)))?;
             if span.is_displayed {
-                // An option that is one formula stays beside its letter.
+                // An option that consists of one formula must stay on the line of its letter.
                 let (name, value) = if whole == text.trim() {
                     ("displaystyle", "true")
                 } else {

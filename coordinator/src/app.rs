@@ -1,7 +1,8 @@
-//! One running coordinator: built in order, stopped in order. Called by `pariksha-coordinator run` and by tests.
+//! Starts and stops one coordinator. Called by `pariksha-coordinator run` and by tests.
 //!
-//! Up: identity and keys, endpoint, Raft (reads all that is on the disk), its own maintenance, front door, ops API, the duties of a leader.
-//! Down: the shutdown token ends all tasks; the endpoint is closed last, so that others hear of it.
+//! The startup order is: identity and keys, the endpoint, Raft (which loads the state from the disk), maintenance, the
+//! accept loop, the ops API, and the leader's tasks. At shutdown the shutdown token ends all tasks. The endpoint is
+//! closed last, so that peers are notified.
 
 mod backup_watch;
 mod boot_time;
@@ -48,10 +49,10 @@ use crate::{
     data_dir::{founding_file, members_file::MembersFile},
 };
 
-/// How long tasks may take to end.
+/// How long tasks may take to end at shutdown.
 const GRACE: Duration = Duration::from_secs(10);
 
-/// A coordinator that runs.
+/// A handle to a running coordinator.
 pub struct Running {
     tasks: Tasks,
     endpoint: Endpoint,
@@ -62,7 +63,7 @@ pub struct Running {
     gateway: Gateway,
 }
 
-/// Builds and starts everything. Errors say what to change.
+/// Starts a coordinator on the data directory `data`. An error's message says what to change.
 pub async fn start(
     settings: &CoordinatorSettings,
     data: &Path,
@@ -76,14 +77,14 @@ pub async fn start(
         let path = identity_directory.display();
         anyhow::bail!("{path} is an exam server's identity; give a data directory of the main server");
     };
-    // Now, because a start can take minutes.
+    // Capture these files early, because startup can take minutes and they might be deleted meanwhile.
     let protected = ProtectedFiles::of(&[identity_directory.clone(), data.join(config::CONFIG_FILE)])?;
     let protected = Arc::new(protected);
     let cluster_key = ClusterKey::read(&settings.cluster_key_file)?;
-    // From here on nothing asks the machine's clock but this one.
+    // From here on, only this `CentreClock` reads the machine's clock.
     let clock = CentreClock::new(CoordinatorId(id), clock);
     boot_time::restore(&clock, data);
-    // First: a full disk must not keep anything from being opened.
+    // Do this first, so that a full disk cannot prevent the other files from being opened.
     let disk = Disk::open(data, settings.disk.reserve());
     let tasks = Tasks::new(shutdown);
     let (listener, served) = listener(settings, &identity_directory).await?;
@@ -143,12 +144,12 @@ pub async fn start(
     })
 }
 
-/// The link judges certificates by the coordinator's time.
+/// Returns the time source with which the link validates certificates: the coordinator's time, not the machine's.
 fn time_source(clock: CentreClock) -> TimeSource {
     TimeSource::by(move || vec![authority::system_time(Instant(clock.wall_ms()))])
 }
 
-/// A port that cannot be had keeps nobody from starting: most nodes come by UDP.
+/// Starts the link's TCP fallback. Failing to bind its port is only a warning, because most nodes connect over UDP.
 fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAddr, tasks: &Tasks) {
     let Some(address) = settings.link.limits().tcp_address(udp) else {
         return;
@@ -161,8 +162,8 @@ fn answer_tcp(settings: &CoordinatorSettings, endpoint: &Endpoint, udp: SocketAd
     }
 }
 
-/// Keeps the disk's room measured, the ballast in place, and what the next start needs there, until shutdown. Nobody waits for
-/// room then.
+/// Periodically measures the free disk space, maintains the ballast file, and rewrites deleted files that the next
+/// startup needs. At shutdown it releases any writer that is waiting for space.
 fn tend(disk: Disk, protected: Arc<ProtectedFiles>, tasks: &Tasks) {
     tasks.spawn_periodic("disk-space", TEND_EVERY, move |is_last| {
         disk.tend();
@@ -175,7 +176,7 @@ fn tend(disk: Disk, protected: Arc<ProtectedFiles>, tasks: &Tasks) {
     });
 }
 
-/// What the parts around Raft are built of.
+/// The shared dependencies of the components that are built on top of Raft.
 struct Core {
     centre: Centre,
     cluster_key: ClusterKey,
@@ -185,7 +186,7 @@ struct Core {
     certificates: OwnCertificates,
 }
 
-/// Returns once the state is fit to be served.
+/// Starts the maintenance and boot-time tasks. Returns once their first steps have made the state ready to serve.
 async fn start_maintenance(core: &Core, data: &Path, tasks: &Tasks) {
     let maintenance = Maintenance {
         centre: core.centre.clone(),
@@ -207,7 +208,8 @@ async fn start_maintenance(core: &Core, data: &Path, tasks: &Tasks) {
     tasks.spawn("own-duties", maintenance.run(tasks.child_token()));
 }
 
-/// Opens the doors: the link's, then the API's.
+/// Starts serving: first the link, then the ops API and the console. Also starts the backup and the remaining
+/// background tasks.
 fn serve(
     core: Core,
     settings: &CoordinatorSettings,
@@ -277,37 +279,36 @@ fn serve(
 }
 
 impl Running {
-    /// It serves the nodes, and has what they have reported here.
+    /// Returns the gateway, which serves the nodes and has their reports.
     pub fn gateway(&self) -> &Gateway {
         &self.gateway
     }
 
-    /// Where the ops API listens.
     pub fn ops_address(&self) -> SocketAddr {
         self.ops_address
     }
 
-    /// Where the link listens.
     pub fn link_address(&self) -> SocketAddr {
         self.link_address
     }
 
-    /// The centre, for tests that look inside.
+    /// Returns the handle to the state, for tests that inspect it.
     pub fn centre(&self) -> &Centre {
         &self.centre
     }
 
-    /// The files of Raft's log and of the state, which are to be put back after the end where somebody deleted them.
+    /// Returns the files of Raft's log and of the state, so that the caller can rewrite them after shutdown if somebody
+    /// deleted them.
     pub fn files(&self) -> RaftFiles {
         self.centre.files()
     }
 
-    /// Its identity and settings, which the next start needs.
+    /// Returns the identity and configuration files, which the next startup needs.
     pub fn protected_files(&self) -> Arc<ProtectedFiles> {
         self.protected.clone()
     }
 
-    /// Waits for shutdown (asked for, or caused by a task that failed), then stops in order.
+    /// Waits until shutdown is requested or a task fails, and then stops the tasks and the endpoint.
     pub async fn join(self) -> ShutdownOutcome {
         self.tasks.shutdown_token().cancelled().await;
         let outcome = self.tasks.join(GRACE).await;
@@ -334,17 +335,17 @@ async fn listener(settings: &CoordinatorSettings, identity: &Path) -> Result<(Li
     Ok((listener.await?, served))
 }
 
-/// The names that this coordinator's certificate is for, and the hosts of the addresses that others are told.
+/// Returns this coordinator's host names: those in its HTTPS certificate, and the hosts of the advertised `addresses`.
 fn hosts(data: &Path, addresses: &[&str]) -> Vec<String> {
     let path = data.join(IDENTITY_DIRECTORY).join(HTTPS_CERTIFICATE_FILE);
     let read = std::fs::read_to_string(&path).map(|pem| link::https_names(&pem));
     let mut given = match read {
         Ok(Ok(names)) => names,
-        // The listener has read it already, and said so if it could not.
+        // The listener has already read this file, and reported any error.
         Ok(Err(_)) | Err(_) => Vec::new(),
     };
     if authority::https_names(&given, addresses).len() > link::HTTPS_NAMES_MAX {
-        // Each change of address adds a name, so the latest ones make room.
+        // Each change of address adds a name. Drop the most recently added names to make room.
         given.truncate(link::HTTPS_NAMES_MAX - addresses.len());
     }
     authority::https_names(&given, addresses)
@@ -365,8 +366,8 @@ fn founding(data: &Path) -> Result<Founding> {
     Ok(Founding::First)
 }
 
-/// What others are told: the configured address, or with port 0 the one that was given. "Every address" leads nowhere: then it is that of
-/// the interface by which another coordinator is reached.
+/// Returns the link address to advertise: the configured address, or the bound address if the configured port is 0. A
+/// wildcard host is replaced by the address of the interface through which another coordinator is reached.
 async fn advertised(settings: &CoordinatorSettings, bound: SocketAddr, founding: &Founding) -> String {
     let configured = settings.link.advertised();
     let advertised = if configured.ends_with(":0") {

@@ -1,5 +1,6 @@
-//! `pariksha-coordinator`: `init` makes the cluster and its first coordinator, `join` makes the others, `run` runs one; `moved`,
-//! `renew` and `recover` help one that cannot go on. `setup`, `doctor`, `upgrade`, `backup` and `restore` are for who looks after it.
+//! The commands of `pariksha-coordinator`. `init` creates the cluster and its first coordinator, `join` adds the
+//! others, and `run` runs one. `moved`, `renew` and `recover` repair a coordinator that cannot continue. `setup`,
+//! `doctor`, `upgrade`, `backup` and `restore` are for the machine's administrator.
 
 mod backup;
 mod configuration;
@@ -114,7 +115,7 @@ struct Run {
 }
 
 impl Run {
-    /// The coordinator with this data, as its own file has it.
+    /// Selects the coordinator in `data`, with its own configuration file and no overrides.
     fn at(data: impl Into<PathBuf>) -> Self {
         Self {
             data: data.into(),
@@ -147,19 +148,19 @@ impl Run {
     }
 }
 
-/// Runs the program with these arguments (the first is its name) and says how it ended.
+/// Runs the program with `arguments`, of which the first is the program's name, and returns its exit code.
 pub fn main_from(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> ExitCode {
     ExitCode::from(exit_code(arguments, page))
 }
 
-/// The same, with the code as a number.
+/// Like [`main_from`], but returns the exit code as a number.
 pub(crate) fn exit_code(arguments: impl IntoIterator<Item = OsString>, page: PageFiles) -> u8 {
     let program = upkeep::examples::attach(Arguments::command(), EXAMPLES);
     let arguments: Arguments = match upkeep::examples::parse(program, arguments) {
         Ok(arguments) => arguments,
         Err(error) => {
             let _ = error.print();
-            // Help and version come this way too and are no failure.
+            // clap also returns `--help` and `--version` as errors, but they are not failures.
             return if error.use_stderr() { USAGE } else { 0 };
         }
     };
@@ -208,7 +209,7 @@ fn runtime() -> Result<tokio::runtime::Runtime> {
     Ok(tokio::runtime::Builder::new_multi_thread().enable_all().build()?)
 }
 
-/// What `init` does, on ports that the system chooses.
+/// Runs `init` with ports that the operating system chooses.
 #[cfg(test)]
 pub(crate) fn init_for_test(
     data: &std::path::Path,

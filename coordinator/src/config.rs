@@ -1,5 +1,5 @@
-//! The coordinator's configuration: `coordinator.toml` in the data directory (or the file that is named), environment
-//! variables `PARIKSHA_COORDINATOR_*`, flags. Made of each part's own settings.
+//! The coordinator's configuration, which combines each component's settings. Its layers are `coordinator.toml` in the
+//! data directory (or the file given with `--config`), the environment variables `PARIKSHA_COORDINATOR_*`, and flags.
 
 use std::path::{Path, PathBuf};
 
@@ -10,37 +10,35 @@ use ops_http::OpsSettings;
 use serde::{Deserialize, Serialize};
 use store::disk::Reserve;
 
-/// The file in the data directory.
+/// The name of the configuration file in the data directory.
 pub const CONFIG_FILE: &str = "coordinator.toml";
 
-/// What environment variables begin with: `PARIKSHA_COORDINATOR_OPS__ADDRESS` is `ops.address`.
+/// The prefix of environment variables. For example, `PARIKSHA_COORDINATOR_OPS__ADDRESS` sets `ops.address`.
 pub const ENVIRONMENT_PREFIX: &str = "PARIKSHA_COORDINATOR_";
 
-/// Variables with that prefix that are flags of the program and no settings.
+/// The variables with [`ENVIRONMENT_PREFIX`] that stand for command-line flags, not for settings.
 pub(crate) const FLAG_VARIABLES: [&str; 2] = ["PARIKSHA_COORDINATOR_DATA", "PARIKSHA_COORDINATOR_CONFIG"];
 
-/// Everything that can be set.
+/// All of the coordinator's settings.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CoordinatorSettings {
-    /// The file with the cluster key: the same content at every coordinator. No default.
+    /// The file with the cluster key, which must be the same at every coordinator. It has no default.
     pub cluster_key_file: PathBuf,
     /// The QUIC link to nodes and other coordinators.
     pub link: LinkSettings,
-    /// The ops API.
     pub ops: OpsSettings,
-    /// The board's pages.
+    /// The web console of the examination board.
     pub console: ConsoleSettings,
-    /// What nodes may do.
+    /// The limits for nodes' connections.
     pub gateway: GatewaySettings,
-    /// Raft's times and bounds.
     pub raft: RaftSettings,
-    /// What is kept back on the disk.
+    /// The free space reserved on the data directory's disk.
     pub disk: DiskSettings,
     /// How many full backups the continuous backup makes and keeps.
     pub backup: BackupSettings,
-    /// The log of this process. openraft is left out by default: while a peer is down it says so twice a second, as an
-    /// error; what ends it is logged by the task that runs it.
+    /// This process's logging. openraft is filtered out by default, because it logs an error twice a second while a
+    /// peer is down. A fatal Raft error is logged by the task that supervises it.
     pub log: LogSettings,
 }
 
@@ -63,15 +61,16 @@ impl Default for CoordinatorSettings {
     }
 }
 
-/// Where the link is.
+/// The addresses of the link to nodes and other coordinators.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LinkSettings {
     /// The UDP address to bind, `ip:port`.
     pub address: String,
-    /// Where others reach it when that is another address (`host:port`); empty for the same.
+    /// The address (`host:port`) at which other machines reach the link. Empty if it is the same as `address`.
     pub advertise: String,
-    /// The TCP port for nodes whose network drops UDP, on the same address; 0 for none. Default 443, which is left alone on loopback.
+    /// The TCP port, on the same IP address, for nodes whose network drops UDP. 0 disables it. The default is 443,
+    /// which is not bound on a loopback address.
     pub tcp_port: u16,
 }
 
@@ -86,17 +85,18 @@ impl Default for LinkSettings {
 }
 
 impl LinkSettings {
-    /// The bounds and times of its links.
+    /// Returns the limits and timeouts for the link's connections.
     pub fn limits(&self) -> link::Limits {
         link::Limits {
             tcp_port: self.tcp_port,
-            // One coordinator must be able to take all nodes, each with an old link that has not timed out yet.
+            // One coordinator must be able to accept all nodes, each with an additional old link that has not timed out
+            // yet.
             connections_max: 2 * state::bounds::NODES_MAX,
             ..link::Limits::default()
         }
     }
 
-    /// The address that others are told.
+    /// Returns the address that is advertised to other machines.
     pub fn advertised(&self) -> &str {
         if self.advertise.is_empty() {
             &self.address
@@ -106,14 +106,14 @@ impl LinkSettings {
     }
 }
 
-/// What is kept back on the disk that holds the data directory.
+/// The free space reserved on the disk that contains the data directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct DiskSettings {
-    /// Below this many free bytes at any coordinator uploads are refused. Default 256 MiB.
+    /// Uploads are refused while any coordinator has fewer free bytes than this. Default 256 MiB.
     pub free_bytes_min: u64,
-    /// Bytes of a file that is given back when the disk is all but full, so that releases and deliveries go on. A disk
-    /// gives at most an eighth of itself; 0 for none. Default 128 MiB.
+    /// The size of the ballast file, which is released when the disk is almost full so that releases and deliveries can
+    /// continue. It takes at most an eighth of the disk. 0 disables it. Default 128 MiB.
     pub ballast_bytes: u64,
 }
 
@@ -137,18 +137,16 @@ impl DiskSettings {
     }
 }
 
-/// Flags of `run` that set something.
+/// The flags of `run` that override settings.
 #[derive(Debug, Clone, Default)]
 pub struct Overrides {
-    /// The value of `--link-address`, if it was given.
     pub link_address: Option<String>,
-    /// The value of `--ops-address`, if it was given.
     pub ops_address: Option<String>,
-    /// The value of `--cluster-key`, if it was given.
     pub cluster_key: Option<PathBuf>,
 }
 
-/// The layers of a data directory's configuration.
+/// Builds the configuration's layers: defaults, the file, the environment and `overrides`. `file` replaces the data
+/// directory's own configuration file.
 pub fn layers(data: &Path, file: Option<&Path>, overrides: &Overrides) -> Result<Settings, SettingsError> {
     let settings =
         Settings::with_defaults(&CoordinatorSettings::default())?.except_variables(&FLAG_VARIABLES);
@@ -167,7 +165,8 @@ pub fn layers(data: &Path, file: Option<&Path>, overrides: &Overrides) -> Result
         )
 }
 
-/// What `init` and `join` write as `coordinator.toml`: only what was chosen; everything else keeps its default.
+/// Returns the initial `coordinator.toml` that `init` and `join` write. It contains only the chosen values, so
+/// everything else keeps its default.
 pub(crate) fn first_file(
     (link_address, advertise): (&str, Option<&str>),
     ops_address: &str,

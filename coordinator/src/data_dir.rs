@@ -4,5 +4,5 @@ pub(crate) mod founding_file;
 pub(crate) mod lost_file;
 pub(crate) mod members_file;
 
-/// An empty file whose time says when the last backup was made here.
+/// An empty file whose modification time is when this machine last wrote a backup file.
 pub(crate) const BACKUP_MARK: &str = "last-backup";

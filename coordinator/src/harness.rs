@@ -1,5 +1,5 @@
-//! For tests: a cluster of one coordinator made by `init` and run by `app`, operated by `parikshactl`, and a node that
-//! joins and links as real ones do. Nothing here is a stand-in.
+//! The test harness: a cluster of one coordinator that is created by `init`, run by `app` and operated by
+//! `parikshactl`, and a node that joins and connects as real nodes do. Nothing is mocked.
 
 use std::{
     ffi::OsString,
@@ -28,7 +28,7 @@ use crate::{
     config::{self, CoordinatorSettings, Overrides},
 };
 
-/// Longer than any step takes on a busy machine.
+/// A timeout that is longer than any step takes on a busy machine.
 pub(crate) const LONG: Duration = Duration::from_secs(30);
 
 pub(crate) struct Cluster {
@@ -39,22 +39,22 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// Makes a cluster and waits until it takes commands.
+    /// Starts a cluster, and waits until it accepts commands.
     pub(crate) async fn start() -> Self {
         Self::start_named(&[]).await
     }
 
-    /// The same; its ops API has these names too.
+    /// Starts a cluster whose ops API's certificate also covers `names`.
     pub(crate) async fn start_named(names: &[&str]) -> Self {
         Self::start_with(names, |_| ()).await
     }
 
-    /// The same, with the settings that `change` makes.
+    /// Like [`Self::start_named`], with the settings modified by `change`.
     pub(crate) async fn start_with(names: &[&str], change: impl FnOnce(&mut CoordinatorSettings)) -> Self {
         Self::start_on(Arc::new(SystemClock), names, change).await
     }
 
-    /// Starts a cluster whose machine has this clock.
+    /// Like [`Self::start_with`], with `clock` as the machine's clock.
     pub(crate) async fn start_on(
         clock: Arc<dyn Clock>,
         names: &[&str],
@@ -77,7 +77,7 @@ impl Cluster {
         cluster
     }
 
-    /// Waits until the state shows something.
+    /// Waits until `look` returns `Some` for the state, and returns that value. Panics after [`LONG`].
     pub(crate) async fn until<T>(&self, look: impl Fn(&state::State) -> Option<T>) -> T {
         let centre = self.running.centre();
         let mut applied = centre.applied();
@@ -109,7 +109,7 @@ impl Cluster {
         std::fs::write(self.path("context.json"), serde_json::to_vec(context).unwrap()).unwrap();
     }
 
-    /// Runs `parikshactl`; gives its exit code.
+    /// Runs `parikshactl`, and returns its exit code.
     pub(crate) async fn ctl(&self, arguments: &[&str]) -> u8 {
         let context = self.path("context.json").display().to_string();
         let line: Vec<OsString> = ["parikshactl", "--context", context.as_str()]
@@ -162,7 +162,7 @@ impl Cluster {
         answer.json().await.unwrap()
     }
 
-    /// A further coordinator, joined by its program's own command.
+    /// Adds a coordinator with `pariksha-coordinator join`, and starts it.
     pub(crate) async fn join_coordinator(&self, name: &str) -> Second {
         let answer = self
             .http()
@@ -173,7 +173,7 @@ impl Cluster {
             .unwrap();
         let made: JoinTokenMade = answer.json().await.unwrap();
         let data = self.path(name);
-        // Its address must be known before it runs: the others dial it.
+        // Pick a free port now, because the others must know the address before this coordinator runs.
         let free = std::net::UdpSocket::bind("127.0.0.1:0")
             .unwrap()
             .local_addr()
@@ -219,7 +219,7 @@ impl Cluster {
         made.token.parse().unwrap()
     }
 
-    /// The token of a node for a venue that was imported.
+    /// Creates a join token for a node at a venue, which must already be imported.
     pub(crate) async fn venue_token(&self, name: &str, district: &str, venue: &str) -> JoinToken {
         let body = serde_json::json!({ "name": name, "district": district, "venue": venue });
         let request = self
@@ -242,12 +242,12 @@ impl Cluster {
             .token
     }
 
-    /// Joins with a port of the node's own, as everything here is on one machine.
+    /// Joins a node. It claims its id as its port, so that the addresses of nodes on this one machine differ.
     pub(crate) async fn join_node(&self, token: &JoinToken) -> Result<Node, String> {
         self.join_node_as(token, |_| ()).await
     }
 
-    /// The same; the request says what `change` makes of it.
+    /// Like [`Self::join_node`], with the request modified by `change`.
     pub(crate) async fn join_node_as(
         &self,
         token: &JoinToken,
@@ -306,7 +306,7 @@ async fn run_with(
 ) -> (Running, CancellationToken) {
     let layers = config::layers(data, None, &Overrides::default()).unwrap();
     let mut settings: CoordinatorSettings = layers.load().unwrap();
-    // One voter needs no patience, and a second may join it on a busy machine.
+    // Short timeouts suit a single voter, but they must allow a second to join on a busy machine.
     settings.raft.heartbeat_ms = 50;
     settings.raft.election_min_ms = 600;
     settings.raft.election_max_ms = 900;
@@ -318,13 +318,13 @@ async fn run_with(
     (running, shutdown)
 }
 
-/// A further coordinator.
+/// An additional coordinator that has joined the test cluster.
 pub(crate) struct Second {
     pub(crate) running: Running,
     pub(crate) shutdown: CancellationToken,
 }
 
-/// A node: its identity and its log.
+/// A joined test node, with its identity and the end of its log.
 pub(crate) struct Node {
     pub(crate) joined: Joined,
     pub(crate) identity: Identity,
@@ -354,12 +354,12 @@ impl Node {
         }
     }
 
-    /// Begins the same log again, as a restored disk would.
+    /// Restarts the same log from its beginning, as a node with a restored disk would.
     pub(crate) fn rewind(&mut self) {
         (self.next, self.prev) = (Sequence(1), Hash::ZERO);
     }
 
-    /// The next frame of the node's log.
+    /// Builds the next frame of the node's log from `records`.
     pub(crate) fn frame(&mut self, records: Vec<(AttemptKey, Event)>) -> Frame {
         let mut builder = FrameBuilder::new(self.log, self.next, self.prev);
         for (attempt, event) in records {

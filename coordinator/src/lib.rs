@@ -1,7 +1,7 @@
 //! The program `pariksha-coordinator`: its command line, its settings, and the wiring of the centre's crates.
 //!
-//! [`cli`] builds [`app`], which starts the layers from the bottom up: [`cluster`] around the [`state`] machine, the [`service`] for
-//! people, and its two adapters [`ops_http`] and [`console`].
+//! [`cli`] calls [`app`], which starts the layers from the bottom up: [`cluster`] around the [`state`] machine, the
+//! [`service`] that implements the operations, and its two adapters [`ops_http`] and [`console`].
 
 pub mod app;
 pub mod cli;

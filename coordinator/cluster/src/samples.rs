@@ -15,7 +15,8 @@ pub const PAPER: PaperRef = PaperRef {
     version: PaperVersion(1),
 };
 
-/// The commands that publish the cluster's first paper, with `items` choice questions. Nobody can open it.
+/// Returns the commands that publish the cluster's first paper, with `items` choice questions. Its blob and keys are
+/// dummies, so it cannot be opened.
 pub fn paper(items: u16) -> [Command; 2] {
     let sealed = Bytes::from_static(b"sealed");
     let blob = Hash::blake3(&sealed);
@@ -44,7 +45,7 @@ pub fn paper(items: u16) -> [Command; 2] {
     [put, publish]
 }
 
-/// The command that plans a sitting of that paper in the first district. Its times may be long past.
+/// Returns the command that plans a sitting of [`PAPER`] in the first district. Its times may be long past.
 pub fn sitting(title: &str, opens: Instant, closes: Instant) -> Command {
     Command::CreateSitting(NewSitting {
         title: title.to_owned(),
@@ -58,7 +59,7 @@ pub fn sitting(title: &str, opens: Instant, closes: Instant) -> Command {
     })
 }
 
-/// Scores of a paper of ten questions for these candidates.
+/// Returns the command that records a score of 7 out of 10 for each of `candidates`.
 pub fn scores(sitting: protocol::ids::SittingId, candidates: impl Iterator<Item = u32>) -> Command {
     let row = |number: u32| state::ScoreRow {
         candidate: protocol::ids::CandidateId(number),
@@ -80,7 +81,7 @@ pub fn scores(sitting: protocol::ids::SittingId, candidates: impl Iterator<Item 
     }
 }
 
-/// Candidates of the first district.
+/// Returns candidates of the first district with these numbers.
 pub fn candidates(numbers: impl Iterator<Item = u32>, batch: &str) -> Vec<protocol::roster::Candidate> {
     let candidate = |number| protocol::roster::Candidate {
         id: protocol::ids::CandidateId(number),

@@ -1,6 +1,6 @@
-//! Who is linked to this coordinator and what each node last said of itself. What counts is in the state; this is what
-//! status pages show. Written by the ship streams, read by the ops API and, over the coordinators' own link, by the other
-//! coordinators. `coordinator::app::session_store` carries it over restarts.
+//! Tracks which nodes are connected to this coordinator, and each node's latest reports. This data is only for status
+//! pages: the authoritative data is in the state. The ship streams write it. The ops API reads it, and so do the other
+//! coordinators over their links. `coordinator::app::session_store` preserves it across restarts.
 
 pub mod visitors;
 
@@ -21,105 +21,100 @@ use protocol::{
 };
 use serde::{Deserialize, Serialize};
 
-/// What one coordinator knows of one node. Sent between coordinators.
+/// One coordinator's view of a node's connection and latest report. It is sent between coordinators.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeSession {
-    /// The node that this session is with.
     pub node: NodeId,
-    /// How many of its links to this coordinator are open now.
+    /// The number of the node's links to this coordinator that are currently open.
     pub links: u32,
-    /// The coordinator's wall clock when the node's last report came, or its link last moved data.
+    /// The coordinator's time when the node's last report arrived, or when its link last moved data.
     pub last_heard: Instant,
-    /// How far the node's own log goes, by its signed word.
+    /// The head of the node's own log, from its latest signed report.
     pub checkpoint: Option<Checkpoint>,
-    /// Milliseconds since the oldest record that the centre has not acknowledged was made.
+    /// The age of the node's oldest record that the centre has not acknowledged.
     pub lag_ms: u64,
-    /// What it has done.
+    /// The counters from the node's latest report.
     pub counts: Counts,
-    /// Its program's version.
+    /// The version of the node's program.
     pub version: String,
 }
 
-/// Why a node is not ready, in its own words; none when it is.
+/// The reasons that a node has reported for not being ready.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeReasons {
-    /// The node that gave the reasons.
     pub node: NodeId,
-    /// When it said so. A node that moved to another coordinator says it anew there, and its old link may live on here
-    /// for a while: the latest word counts.
+    /// When the report arrived. The latest report wins, because a node that has moved to another coordinator reports
+    /// there while its old link may linger here.
     pub told: Instant,
     /// Sentences for the status; empty when the node is ready.
     pub reasons: Vec<String>,
 }
 
-/// What a node last said of its health. The latest counts, as with [`NodeReasons`].
+/// A node's latest health report. If coordinators have different reports, the one with the latest `told` wins.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeHealth {
-    /// The node that said it.
     pub node: NodeId,
-    /// When it said so.
+    /// When the report arrived.
     pub told: Instant,
-    /// Its `is_replicated` has been the same since then at least.
+    /// Since when the reported `is_replicated` is known to have had its current value.
     pub since: Instant,
-    /// None where it linked with a program that does not say it.
+    /// `None` if the node's version does not report its health.
     pub health: Option<Health>,
 }
 
-/// What a node last said of how it is prepared. The latest counts, as with [`NodeReasons`].
+/// A node's latest report on how it is prepared for exams. If coordinators have different reports, the one with the
+/// latest `told` wins.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodePreparation {
-    /// The node that said it.
     pub node: NodeId,
-    /// When it said so.
+    /// When the report arrived.
     pub told: Instant,
-    /// None where it linked with a program that does not say it.
+    /// `None` if the node's version does not report its preparation.
     pub preparation: Option<Preparation>,
 }
 
-/// What a node's doctor last found. The latest counts, as with [`NodeReasons`].
+/// The result of a node's latest self-check (`doctor`). If coordinators have different reports, the one with the latest
+/// `told` wins.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeCheckup {
-    /// The node that said it.
     pub node: NodeId,
-    /// When it said so.
+    /// When the report arrived.
     pub told: Instant,
-    /// None where it linked with a program that does not say it.
+    /// `None` if the node's version does not report checkups.
     pub checkup: Option<Checkup>,
 }
 
-/// The last words of all nodes, whichever coordinator heard them.
+/// The latest reports of all nodes, whichever coordinator received them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionSnapshot {
-    /// Each node's link, as it was last seen.
     pub sessions: Vec<NodeSession>,
-    /// Each node's last report on its health.
     pub health: Vec<NodeHealth>,
-    /// Each node's last report on how it is prepared.
     #[serde(default)]
     pub preparations: Vec<NodePreparation>,
-    /// What each node's doctor last found.
     #[serde(default)]
     pub checkups: Vec<NodeCheckup>,
 }
 
-/// All sessions of this coordinator. Clones are the same book. Bounded by the number of registered nodes: only they link.
+/// The table of this coordinator's node sessions. Clones share it. Only registered nodes can connect, so their number
+/// bounds its size.
 #[derive(Debug, Clone, Default)]
 pub struct Sessions {
     book: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
-    /// What a node said last of another log than that of its session: a copy of it may be writing that one.
+    /// Each node's last session for a different log than its current one. A clone of the node may still be writing that
+    /// log.
     before: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
     not_ready: Arc<Mutex<BTreeMap<NodeId, NodeReasons>>>,
-    /// Also what other coordinators were told.
+    /// Each node's latest health, including reports that other coordinators received.
     health: Arc<Mutex<BTreeMap<NodeId, NodeHealth>>>,
-    /// Like `health`, it includes what other coordinators were told.
+    /// Each node's latest preparation, including reports that other coordinators received.
     preparations: Arc<Mutex<BTreeMap<NodeId, NodePreparation>>>,
-    /// Like `health`, it includes what other coordinators were told.
+    /// Each node's latest checkup, including reports that other coordinators received.
     checkups: Arc<Mutex<BTreeMap<NodeId, NodeCheckup>>>,
-    /// Sessions from before this coordinator's start, and of the others. They have no links.
+    /// Sessions from before this coordinator started, and from the other coordinators. Their `links` is always 0.
     remembered: Arc<Mutex<BTreeMap<NodeId, NodeSession>>>,
 }
 
-/// Counts one link of a node for as long as it lives.
+/// A guard that counts one of a node's links as open until it is dropped.
 #[derive(Debug)]
 pub struct LinkOpen {
     sessions: Sessions,
@@ -127,7 +122,7 @@ pub struct LinkOpen {
 }
 
 impl Sessions {
-    /// A link of a node was opened; it counts until the returned value is dropped.
+    /// Counts a new link of `node` as open until the returned guard is dropped.
     pub fn opened(&self, node: NodeId, now: Instant) -> LinkOpen {
         self.with(node, now, |session| session.links += 1);
         LinkOpen {
@@ -136,7 +131,7 @@ impl Sessions {
         }
     }
 
-    /// A node's report came; its checkpoint's signature was verified by the caller.
+    /// Records a node's report. The caller must have verified its checkpoint's signature.
     pub fn reported(&self, node: NodeId, report: &Report, now: Instant) {
         self.with(node, now, |session| {
             if session
@@ -157,12 +152,13 @@ impl Sessions {
         });
     }
 
-    /// A node's link moved data, so the node is there, whatever its reports wait behind.
+    /// Records that a node's link has moved data. That proves the node is alive, even if its reports are queued behind
+    /// a transfer.
     pub fn transferred(&self, node: NodeId, now: Instant) {
         self.with(node, now, |session| session.last_heard = now);
     }
 
-    /// A node said why it is not ready; bounded, whatever it sends.
+    /// Records why a node is not ready, limiting the number and length of its reasons and removing control characters.
     pub fn not_ready(&self, node: NodeId, mut reasons: Vec<String>, told: Instant) {
         reasons.truncate(REASONS_MAX);
         for reason in &mut reasons {
@@ -175,7 +171,8 @@ impl Sessions {
         locked(&self.not_ready).insert(node, said);
     }
 
-    /// What nodes that are linked here gave as reasons why they are not ready; a node that said it is ready has none.
+    /// Returns the latest reasons for not being ready of each node that is connected here. A ready node's list is
+    /// empty.
     pub fn reasons(&self) -> Vec<NodeReasons> {
         let linked: Vec<NodeId> = locked(&self.book)
             .values()
@@ -189,7 +186,8 @@ impl Sessions {
             .collect()
     }
 
-    /// A node said how it is, or linked with a program that cannot; bounded, whatever it sends.
+    /// Records a node's health report, truncated to a bounded size. Pass `None` for a node whose version does not send
+    /// one.
     pub fn set_health(&self, node: NodeId, mut health: Option<Health>, told: Instant) {
         if let Some(health) = &mut health {
             health.sittings.truncate(HEALTH_SITTINGS_MAX);
@@ -211,12 +209,13 @@ impl Sessions {
         );
     }
 
-    /// The last health of each node, linked or not.
+    /// Returns each node's latest health, whether or not it is connected.
     pub fn health(&self) -> Vec<NodeHealth> {
         locked(&self.health).values().cloned().collect()
     }
 
-    /// A node said how it is prepared, or linked with a program that cannot; bounded, whatever it sends.
+    /// Records a node's preparation report, truncated to a bounded size. Pass `None` for a node whose version does not
+    /// send one.
     pub fn set_preparation(&self, node: NodeId, mut preparation: Option<Preparation>, told: Instant) {
         if let Some(said) = &mut preparation {
             said.rosters.truncate(HEALTH_SITTINGS_MAX);
@@ -232,24 +231,24 @@ impl Sessions {
         );
     }
 
-    /// The last preparation of each node, linked or not.
+    /// Returns each node's latest preparation, whether or not it is connected.
     pub fn preparations(&self) -> Vec<NodePreparation> {
         locked(&self.preparations).values().cloned().collect()
     }
 
-    /// A node said what its doctor finds, or linked with a program that cannot; bounded, whatever it sends.
+    /// Records a node's checkup, truncated to a bounded size. Pass `None` for a node whose version does not send one.
     pub fn set_checkup(&self, node: NodeId, checkup: Option<Checkup>, told: Instant) {
         let checkup = checkup.map(Checkup::bounded);
         locked(&self.checkups).insert(node, NodeCheckup { node, told, checkup });
     }
 
-    /// The last checkup of each node, linked or not.
+    /// Returns each node's latest checkup, whether or not it is connected.
     pub fn checkups(&self) -> Vec<NodeCheckup> {
         locked(&self.checkups).values().cloned().collect()
     }
 
-    /// All sessions, by node; before them those that are remembered, and what nodes said last of other logs. [`freshest`] makes
-    /// one of each node's.
+    /// Returns the remembered sessions, then those for nodes' previous logs, then the current sessions. A node may
+    /// appear several times. Use [`freshest`] to get one session per node.
     pub fn list(&self) -> Vec<NodeSession> {
         let mut all: Vec<NodeSession> = locked(&self.remembered).values().cloned().collect();
         all.extend(locked(&self.before).values().cloned());
@@ -257,8 +256,8 @@ impl Sessions {
         all
     }
 
-    /// Adds what was heard earlier or elsewhere, and gives all that is known now. Keeps only what `is_valid` says of a node and the
-    /// time of its words.
+    /// Merges a snapshot from an earlier run or from other coordinators, and returns the merged result. It keeps only
+    /// the reports for which `is_valid(node, time of the report)` is true.
     pub fn remember(
         &self,
         snapshot: SessionSnapshot,
@@ -315,8 +314,8 @@ impl Drop for LinkOpen {
     }
 }
 
-/// The freshest word on each node among what all coordinators know: the one that heard from it last, with the links of
-/// all added up.
+/// Reduces sessions from all coordinators to one per node: the most recently heard, with the links of all sessions
+/// added up.
 pub fn freshest(all: impl IntoIterator<Item = NodeSession>) -> BTreeMap<NodeId, NodeSession> {
     let mut freshest: BTreeMap<NodeId, NodeSession> = BTreeMap::new();
     for session in all {
@@ -337,14 +336,14 @@ pub fn freshest(all: impl IntoIterator<Item = NodeSession>) -> BTreeMap<NodeId, 
     freshest
 }
 
-/// Of several words of a node the latest.
+/// Returns each node's latest health report.
 pub fn latest_health(said: impl IntoIterator<Item = NodeHealth>) -> BTreeMap<NodeId, NodeHealth> {
     let mut said: Vec<NodeHealth> = said.into_iter().collect();
     said.sort_by_key(|one| one.told);
     said.into_iter().map(|one| (one.node, one)).collect()
 }
 
-/// Of several preparations that a node has reported, the latest.
+/// Returns each node's latest preparation report.
 pub fn latest_preparations(
     said: impl IntoIterator<Item = NodePreparation>,
 ) -> BTreeMap<NodeId, NodePreparation> {
@@ -353,7 +352,7 @@ pub fn latest_preparations(
     said.into_iter().map(|one| (one.node, one)).collect()
 }
 
-/// Of several checkups that a node has reported, the latest.
+/// Returns each node's latest checkup.
 pub fn latest_checkups(said: impl IntoIterator<Item = NodeCheckup>) -> BTreeMap<NodeId, NodeCheckup> {
     let mut said: Vec<NodeCheckup> = said.into_iter().collect();
     said.sort_by_key(|one| one.told);

@@ -1,11 +1,11 @@
-//! Remedies and alarms in the words of the command line, which is what most callers of the ops API have.
+//! Words remedies and alarms as command-line instructions, because most callers of the ops API use `parikshactl`.
 
 use std::any::Any;
 
 use ops_api::{HostStatus, Status};
 use service::Remedy;
 
-/// Fills the field `alarms` of a result that holds a [`Status`]. The service fills only `alarm_details`.
+/// Fills the field `alarms` if `output` is or contains a [`Status`]. The service fills only `alarm_details`.
 pub(crate) fn add_alarm_sentences(output: &mut dyn Any) {
     if let Some(status) = output.downcast_mut::<Status>() {
         status.write_command_line_alarms();
@@ -14,7 +14,7 @@ pub(crate) fn add_alarm_sentences(output: &mut dyn Any) {
     }
 }
 
-/// A clause to follow an error's message.
+/// Returns the clause that is appended to an error's message to describe `remedy`.
 pub(crate) fn advice(remedy: &Remedy) -> String {
     let list = |things: &str| format!("parikshactl {things} list shows them");
     match remedy {

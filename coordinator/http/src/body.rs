@@ -1,4 +1,4 @@
-//! Reading a request's body, within its bounds of size and silence.
+//! Reads a request's body, with a size limit and an idle timeout.
 
 use std::time::Duration;
 
@@ -9,10 +9,10 @@ use ops_api::{BodyKind, JSON_BYTES_MAX, Permission, Spec, UPLOAD_BYTES_MAX};
 use service::{ErrorKind, Service, ServiceError};
 use tokio::sync::OwnedSemaphorePermit;
 
-/// Enough for a sign-in.
+/// The maximum body size for unauthenticated callers. It is enough for a sign-in.
 const ANONYMOUS_BYTES_MAX: usize = 16 * 1024;
 
-/// An uploaded file, which holds its permit for as long as it is in memory.
+/// An uploaded file, which keeps its upload permit for as long as it is in memory.
 struct Upload {
     bytes: Vec<u8>,
     _permit: OwnedSemaphorePermit,
@@ -24,7 +24,8 @@ impl AsRef<[u8]> for Upload {
     }
 }
 
-/// The body of an operation, of the kind that it declares. Unknown callers get little room and time.
+/// Reads an operation's body, with the size limit for the kind that `spec` declares. `silence` is the idle timeout. An
+/// operation that anyone may call gets a small limit, and `silence` as its total timeout.
 pub async fn read(
     service: &Service,
     body: Body,
@@ -51,7 +52,7 @@ pub async fn read(
     })
 }
 
-/// Only one long roster is in memory at a time.
+/// Acquires more than half of the upload permits, so that only one large roster is in memory at a time.
 fn majority_of_permits(service: &Service) -> Result<OwnedSemaphorePermit, ServiceError> {
     let mut permit = service.upload_permit()?;
     for _ in 0..service.uploads_max() / 2 {
@@ -67,7 +68,7 @@ fn too_slow() -> ServiceError {
     )
 }
 
-/// A body may take any time while it keeps coming.
+/// Reads a body of at most `max` bytes. It may take any total time, as long as no pause exceeds `silence`.
 async fn read_bounded(body: Body, max: usize, silence: Duration) -> Result<Vec<u8>, ServiceError> {
     let mut bytes = Vec::new();
     let mut body = Limited::new(body, max);

@@ -1,7 +1,7 @@
-//! The ops API: the [`service`] over HTTPS and JSON, the same at every coordinator. This adapter decodes requests, encodes results
-//! and errors, and decides nothing. `docs/reference/ops-api.md` is its manual.
+//! The ops API, which serves the [`service`] over HTTPS and JSON at every coordinator. This adapter decodes requests,
+//! encodes results and errors, and decides nothing. `docs/reference/ops-api.md` is its manual.
 //!
-//! The console uses the same [`Listener`], bounds on bodies and status codes.
+//! The console uses the same [`Listener`], body limits and status codes.
 
 mod advice;
 mod body;
@@ -24,11 +24,11 @@ pub use self::{
 pub struct OpsSettings {
     /// The TCP address to bind, `ip:port`.
     pub address: String,
-    /// Where others reach it, when that is another address; empty for `https://<address>`.
+    /// The URL at which clients reach the API. Empty means `https://<address>`.
     pub url: String,
-    /// Connections served at once. Default 128.
+    /// The maximum number of concurrent connections. Default 128.
     pub connections_max: usize,
-    /// Uploads (each up to 64 MiB in memory) handled at once. Default 4.
+    /// The maximum number of concurrent uploads, each of which takes up to 64 MiB of memory. Default 4.
     pub uploads_max: usize,
     /// How long a request's header may take, and how long its body may pause. Default 60 s.
     pub read_timeout_ms: u64,
@@ -47,7 +47,7 @@ impl Default for OpsSettings {
 }
 
 impl OpsSettings {
-    /// The address that operators' tools are told.
+    /// Returns the URL that operators' tools should use.
     pub fn public_url(&self) -> String {
         if self.url.is_empty() {
             format!("https://{}", self.address)

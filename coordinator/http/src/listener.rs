@@ -1,4 +1,5 @@
-//! A socket of the API or the console: TLS, HTTP/1.1, a bounded number of connections, bounded headers, and an end in order.
+//! The HTTP/1.1 listener of the ops API and the console. It handles TLS, limits the number of connections and the size
+//! of headers, and shuts down gracefully.
 
 use std::{io, net::SocketAddr, sync::Arc, time::Duration};
 
@@ -25,43 +26,41 @@ use tokio_rustls::{TlsAcceptor, rustls::ServerConfig};
 
 /// How long a TLS handshake may take.
 const HANDSHAKE_WITHIN: Duration = Duration::from_secs(10);
-/// How long requests under way may take when the coordinator stops.
+/// How long requests in flight may take to finish when the coordinator stops.
 const DRAIN_WITHIN: Duration = Duration::from_secs(5);
-/// The longest header section.
+/// The maximum size of a request's headers.
 const HEADER_BYTES_MAX: usize = 32 * 1024;
-/// The pause after a failed accept: the system is out of file handles or the like.
+/// The pause after a failed accept, which typically means that the system is out of file descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
 /// Why the API cannot be served.
 #[derive(Debug, thiserror::Error)]
 pub enum ListenerError {
-    /// The address cannot be had.
     #[error(
         "TCP {address} cannot be bound: {source}; another process may use it, or the address is not this machine's (ops.address)"
     )]
     Bind {
-        /// The address as the settings give it.
+        /// The address as it is written in the settings.
         address: String,
-        /// What the system said.
         source: io::Error,
     },
 }
 
-/// Gives the TLS settings for the next connection, which change when a certificate is renewed.
+/// Returns the TLS settings for the next connection. They change when a certificate is renewed.
 pub type TlsSource = Box<dyn Fn() -> Arc<ServerConfig> + Send + Sync>;
 
 /// A bound socket with its TLS settings.
 pub struct Listener {
     socket: TcpListener,
     tls: Option<TlsSource>,
-    /// Answers plain HTTP at a TLS port.
+    /// The router for plain HTTP requests that arrive at a TLS port, if they are answered at all.
     plain_router: Option<Router>,
     connections: Arc<Semaphore>,
     header_within: Duration,
 }
 
 impl Listener {
-    /// Binds the address.
+    /// Binds a TLS listener to `address`. `header_within` is the timeout for reading a request's headers.
     pub async fn bind(
         address: &str,
         tls: InUse,
@@ -84,7 +83,7 @@ impl Listener {
         ))
     }
 
-    /// Without `tls` it serves plain HTTP.
+    /// Wraps a bound socket. If `tls` is `None`, it serves plain HTTP.
     pub fn new(
         socket: TcpListener,
         tls: Option<TlsSource>,
@@ -100,7 +99,8 @@ impl Listener {
         }
     }
 
-    /// Sends a browser that comes with plain HTTP on to HTTPS. An API must not do this: its client would go on sending tokens unencrypted.
+    /// Makes the listener redirect plain HTTP requests to HTTPS, for browsers. An API must not do this, because its
+    /// clients would go on sending tokens unencrypted.
     #[must_use]
     pub fn redirecting_plain_http(mut self) -> Self {
         self.plain_router = Some(Router::new().fallback(async |headers: HeaderMap, uri: Uri| {
@@ -113,12 +113,12 @@ impl Listener {
         self
     }
 
-    /// The address that was bound, with the real port.
+    /// Returns the bound address, including the port that the system chose for port 0.
     pub fn local_address(&self) -> io::Result<SocketAddr> {
         self.socket.local_addr()
     }
 
-    /// Serves until the token is cancelled, then lets requests under way finish.
+    /// Serves until `stop` is cancelled, and then gives requests in flight a few seconds to finish.
     pub async fn serve(self, router: Router, stop: CancellationToken) {
         let mut connections = JoinSet::new();
         loop {
@@ -155,19 +155,20 @@ impl Listener {
                 serve_connection(stream, peer, router, header_within, stop).await;
             });
         }
-        // Those that do not end in time are aborted with the set.
+        // Connections that do not end in time are aborted when the `JoinSet` is dropped.
         let _ = timeout(DRAIN_WITHIN, async {
             while connections.join_next().await.is_some() {}
         })
         .await;
     }
 
-    /// The next connection once there is room for it; others wait in the system's queue.
+    /// Waits for a free connection slot, and then accepts a connection. Meanwhile clients wait in the kernel's backlog.
+    /// Returns `None` if the accept fails.
     async fn accept(&self) -> Option<(tokio::net::TcpStream, tokio::sync::OwnedSemaphorePermit)> {
         let place = self.connections.clone().acquire_owned().await.ok()?;
         match self.socket.accept().await {
             Ok((socket, _)) => {
-                // Only a matter of speed.
+                // A failure here only affects latency.
                 let _ = socket.set_nodelay(true);
                 Some((socket, place))
             }

@@ -1,4 +1,4 @@
-//! Every error of the ops API as `application/problem+json` (RFC 9457).
+//! Encodes every error of the ops API as `application/problem+json` (RFC 9457).
 
 use std::collections::BTreeMap;
 
@@ -11,10 +11,10 @@ use service::{ErrorKind, Remedy, ServiceError};
 
 use crate::advice::advice;
 
-/// When to ask again while there is no leader.
+/// The retry delay suggested to clients while the centre is unavailable, for example without a leader.
 const RETRY_AFTER_MS: u64 = 2_000;
 
-/// An error on its way out.
+/// An error that is ready to be sent as a response.
 #[derive(Debug)]
 pub(crate) struct Problem {
     status: StatusCode,
@@ -38,7 +38,7 @@ impl Problem {
     }
 }
 
-/// The status of an error, and the last part of its problem's type.
+/// Returns the HTTP status for an error kind, and the last segment of its problem type's URN.
 pub fn status_of(kind: ErrorKind) -> (StatusCode, &'static str) {
     match kind {
         ErrorKind::TooSlow => (StatusCode::REQUEST_TIMEOUT, "too-slow"),

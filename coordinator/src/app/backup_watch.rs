@@ -1,4 +1,4 @@
-//! Tells the other coordinators when this one was last backed up, so that every console can show it.
+//! Records in the state when this coordinator last wrote a backup file, so that every console can show it.
 
 use std::{
     path::PathBuf,

@@ -1,7 +1,9 @@
-//! The time of a coordinator on one PC, which has no other machine to compare its clock with (`docs/decisions/0056`).
+//! Keeps the time of a coordinator on one PC, which has no other machine to compare its clock with
+//! (`docs/decisions/0056`).
 //!
-//! `time.json` keeps the last confirmed time. After a boot the coordinator goes on from there, which can only be behind, until the
-//! network or a person vouches for a time. While no sitting is planned, it takes the machine's clock without asking.
+//! `time.json` stores the last confirmed time. After a boot the coordinator resumes from that time, which can only be
+//! behind, until the network or a person confirms a time. While no sitting is planned, it adopts the machine's clock
+//! without asking.
 
 use std::{
     io,
@@ -24,16 +26,16 @@ const FILE: &str = "time.json";
 
 const EVERY: Duration = Duration::from_millis(250);
 
-/// How often the file is written, or the operating system is asked about network time.
+/// The interval between writes of the file, and between queries of the operating system about network time.
 const SLOW_STEP_MS: u64 = 10_000;
 
-/// How long a start waits for the state to be replayed.
+/// How long to wait for the state to catch up with the Raft log.
 const CURRENT_WITHIN: Duration = Duration::from_secs(10);
 
-/// Extra time lets attempts outlast their sitting, so it counts as planned for this much longer.
+/// A sitting counts as planned for this long after its end, because extra time lets attempts outlast it.
 const OVERTIME_MS: i64 = 6 * 3_600_000;
 
-/// The confirmed time at a moment of one boot.
+/// The contents of `time.json`: a confirmed time, with the boot id and the uptime at that moment.
 #[derive(Serialize, Deserialize)]
 struct Saved {
     boot: String,
@@ -41,7 +43,8 @@ struct Saved {
     at: Instant,
 }
 
-/// Sets the clock from the file, before anything else reads it. Other installations have no such file.
+/// Sets the clock from `time.json`. Call it before anything reads the clock. Only an installation on one PC has that
+/// file.
 pub(super) fn restore(clock: &CentreClock, data: &Path) {
     let Ok(bytes) = std::fs::read(data.join(FILE)) else {
         return;
@@ -59,19 +62,19 @@ pub(super) fn restore(clock: &CentreClock, data: &Path) {
     }
 }
 
-/// Decides whether a person must confirm the time, and saves a confirmed one.
+/// The task that decides whether a person must confirm the time, and saves the time once it is confirmed.
 pub(super) struct Watch {
     clock: CentreClock,
     centre: Centre,
     file: PathBuf,
     /// The time that was last saved.
     saved: Option<Instant>,
-    /// When the operating system is next asked, by the monotonic clock.
+    /// The monotonic time of the next query about network time.
     next_question_ms: u64,
 }
 
 impl Watch {
-    /// Decides once before it returns, so that nobody is asked to confirm a time without need.
+    /// Creates the task and runs its first step, so that nobody is needlessly asked to confirm the time.
     pub(super) async fn start(clock: CentreClock, centre: Centre, data: &Path) -> Self {
         let mut watch = Self {
             clock,
@@ -106,7 +109,8 @@ impl Watch {
             && self.clock.machine_ahead_ms().abs() <= WATCH_ERROR_MS
             && !self.clock.doubts().is_empty()
         {
-            // A typed time is right to a minute or so. The PC's clock was set since, and is the better one.
+            // A typed time is accurate only to a minute or so. The PC's clock has since been set to about the same
+            // time, and is more precise.
             self.clock.confirm(0);
         }
         self.save().await;
@@ -130,7 +134,8 @@ impl Watch {
         }
     }
 
-    /// `timedatectl` reads the kernel's own flag, so this works with any NTP client.
+    /// Returns whether the machine's clock is synchronised by NTP. Returns `false` without checking if it was checked
+    /// recently. `timedatectl` reads the kernel's own flag, so this works with any NTP client.
     async fn has_network_time(&mut self) -> bool {
         let now_ms = self.clock.monotonic_ms();
         if now_ms < self.next_question_ms {
@@ -172,7 +177,8 @@ impl Watch {
     }
 }
 
-/// Removes the file once there are further coordinators, which compare their clocks.
+/// Writes the file, or removes it if `saved` is `None`. It is removed once there are other coordinators to compare
+/// clocks with.
 fn write(file: &Path, saved: Option<&Saved>) -> io::Result<()> {
     match saved {
         Some(saved) => whole_file::replace(file, &serde_json::to_vec(saved)?),

@@ -1,5 +1,5 @@
-//! The watch over the coordinators' clocks: asks the others every two seconds, and says it when a clock is wrong and when
-//! it is right again.
+//! Polls the other coordinators' clocks every two seconds, and logs when a clock becomes wrong and when it is right
+//! again.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -9,10 +9,9 @@ use futures::future::join_all;
 use protocol::ids::CoordinatorId;
 use tokio::time::{MissedTickBehavior, interval};
 
-/// How often the others are asked: a jump is on the status page well within five seconds.
+/// The polling interval. It puts a clock jump on the status page well within five seconds.
 const EVERY: Duration = Duration::from_secs(2);
 
-/// Asks until the token is cancelled.
 pub(crate) async fn run(clock: CentreClock, centre: Centre, stop: CancellationToken) {
     let mut ticks = interval(EVERY);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);

@@ -1,4 +1,5 @@
-//! Makes the LAN CA of an installation that began on one PC, and keeps this coordinator's console supplied with a certificate of it.
+//! Creates the LAN CA of an installation that began on one PC, and issues and renews the certificate of this
+//! coordinator's console.
 
 use std::{fs, path::Path};
 
@@ -19,10 +20,12 @@ use protocol::time::Instant;
 use state::{Command, State, SubjectCommand, lan::LanCommand};
 use store::whole_file;
 
-/// The console's chain, in the identity's directory. It is stored so that a restart does not make browsers warn anew.
+/// The console's certificate chain, in the identity directory. It is stored so that a restart does not cause a new
+/// browser warning.
 const CONSOLE_FILE: &str = "console.crt";
 
-/// Makes what is missing or due. In any other installation it does nothing.
+/// Creates the LAN CA and the console's certificate if they are missing or due. Does nothing unless the installation
+/// began on one PC.
 pub(super) async fn tend(
     centre: &Centre,
     cluster_key: &ClusterKey,
@@ -58,7 +61,7 @@ pub(super) async fn tend(
     Ok(())
 }
 
-/// The console's settings with that certificate, unless they name one of their own.
+/// Returns the console's settings with the LAN CA's certificate filled in, unless they already name a certificate.
 pub(super) fn console_settings(configured: &ConsoleSettings, identity: &Path) -> ConsoleSettings {
     let (mut settings, file) = (configured.clone(), identity.join(CONSOLE_FILE));
     if settings.certificate_file.as_os_str().is_empty() && file.exists() {

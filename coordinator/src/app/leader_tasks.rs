@@ -1,7 +1,9 @@
-//! Does at the leader what follows from decisions and plans by itself: gives a paper's key out when its time has come or
-//! two officers have said so, makes the check values of keys and the keys of sites, keeps the gates of sittings right, and makes changes of district
-//! that waited for an exam. Started by the app at
-//! every coordinator; whoever leads acts, so a change of leader loses nothing. It decides nothing.
+//! The leader's background tasks. They release a paper's key when its time has come or two officers have approved,
+//! create keys' check values and sites' keys, keep sittings' gates up to date, and apply changes of district that were
+//! waiting for an exam to end.
+//!
+//! Every coordinator runs them but only the leader acts, so a change of leader loses nothing. They only carry out what
+//! has already been decided or planned.
 
 use std::time::Duration;
 
@@ -25,28 +27,28 @@ use state::{
     sites::{GATES_PER_COMMAND_MAX, SiteCommand},
 };
 
-/// How often it looks whether a paper's time has come: far within the two seconds in which a release must arrive.
+/// The polling interval. It is far below the two seconds within which a release must arrive.
 const EVERY: Duration = Duration::from_millis(100);
 
-/// Whether somebody's exam is over is looked at every so many looks.
+/// Deferred changes of district and hall keys are checked once in this many polls.
 const TURNS_A_MOVE: u64 = 10;
 
-/// What is long over is retired once an hour, and not in the first: a clock that is wrong at a start must not erase any photos.
+/// How often sittings that are long over are retired. The first run waits a whole interval, because a wrong clock at
+/// startup must not erase any photos.
 pub(crate) const RETIRE_EVERY: Duration = Duration::from_hours(1);
 
-/// Check values that are made in one look.
+/// The maximum number of check values created in one poll.
 const CHECKS_AT_ONCE: usize = 16;
 
-/// Gates of a sitting are kept right until so long after it closes.
+/// A sitting's gates are kept up to date for this long after it closes.
 const GATES_AFTER_MS: i64 = 24 * 3_600_000;
 
-/// Who stands in the audit for what is released by its time.
+/// The name in the audit log for a scheduled release.
 const BY: &str = "schedule";
 
-/// Who stands there for a change of district that has waited.
+/// The name in the audit log for a deferred change of district.
 const BY_ROSTER: &str = "roster";
 
-/// What it works with.
 pub(crate) struct LeaderTasks {
     pub(crate) centre: Centre,
     pub(crate) cluster_key: ClusterKey,
@@ -55,7 +57,6 @@ pub(crate) struct LeaderTasks {
 }
 
 impl LeaderTasks {
-    /// Runs until the token is cancelled.
     pub(crate) async fn run(self, stop: CancellationToken) {
         tokio::select! {
             () = stop.cancelled() => {}
@@ -116,7 +117,8 @@ impl LeaderTasks {
         }
     }
 
-    /// Changes of district whose candidates have ended their exams. What was planned meanwhile does not keep them back.
+    /// Applies the deferred changes of district whose candidates have finished their exams. Sittings planned since then
+    /// do not delay them further.
     async fn move_due(&self) {
         let now = self.now();
         let due = self.centre.read(|state| state.due_moves(now));
@@ -135,7 +137,7 @@ impl LeaderTasks {
         }
     }
 
-    /// Says whether it was applied.
+    /// Proposes `command`, and returns whether it was applied.
     async fn propose_for_sites(&self, command: SiteCommand) -> bool {
         let command = Command::Subject(SubjectCommand::Sites(command));
         let name = command.spec().name;
@@ -145,7 +147,7 @@ impl LeaderTasks {
             .is_ok()
     }
 
-    /// Says whether nothing is left to do.
+    /// Sets the secret behind the sites' keys if it is missing. Returns `false` if that must be retried.
     async fn make_site_keys(&self) -> bool {
         let is_due = self
             .centre
@@ -156,7 +158,8 @@ impl LeaderTasks {
                 .await
     }
 
-    /// Says whether nothing is left to do.
+    /// Proposes a retirement review for each district for which `is_due` is true. Returns `false` if that must be
+    /// retried.
     async fn review_retirements(&self, is_due: fn(&State, DistrictId, Instant) -> bool) -> bool {
         let now = self.now();
         let districts: Vec<_> = self
@@ -185,11 +188,11 @@ impl LeaderTasks {
         }
     }
 
-    /// Says whether nothing is left to do.
+    /// Creates missing check values for paper keys, at most [`CHECKS_AT_ONCE`]. Returns `false` if work remains.
     async fn make_checks(&self) -> bool {
         let papers = self.centre.read(State::unchecked_papers);
         for paper in papers.iter().take(CHECKS_AT_ONCE) {
-            // A key that does not open is said at the start; here it only stays without a check value.
+            // A wrong cluster key is reported at startup. Here the paper just stays without a check value.
             let Ok(key) = paper_key(&self.centre, &self.cluster_key, *paper) else {
                 continue;
             };
@@ -201,7 +204,8 @@ impl LeaderTasks {
         papers.len() <= CHECKS_AT_ONCE
     }
 
-    /// The key is derived, so a restored centre makes the one that a cut-off district still has. Says whether nothing is left to do.
+    /// Sets the district's telephone key if it is missing. The key is derived, so a restored centre arrives at the key
+    /// that a cut-off district still has. Returns `false` if this must be retried.
     async fn make_telephone_key(&self, district: DistrictId) -> bool {
         if !self
             .centre
@@ -215,7 +219,8 @@ impl LeaderTasks {
             .is_ok()
     }
 
-    /// One sitting under each lock of the state: its candidates are gone through.
+    /// Updates the gates of current sittings. Returns `false` if that must be retried. It locks the state separately
+    /// for each gate, because computing one iterates over its candidates.
     async fn make_gates(&self) -> bool {
         let now = self.now();
         let current: Vec<(SittingId, Vec<DistrictId>)> = self.centre.read(|state| {
@@ -247,7 +252,8 @@ impl LeaderTasks {
         true
     }
 
-    /// Many in one command, so that a release does not wait behind hundreds of them.
+    /// Updates the gates of a sitting's venues, many per command, so that a release does not queue behind hundreds of
+    /// commands. Returns `false` if that must be retried.
     async fn make_venues_gates(&self, sitting: SittingId) -> bool {
         let venues: Vec<_> = self.centre.read(|state| {
             let sites = state

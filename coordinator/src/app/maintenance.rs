@@ -1,5 +1,5 @@
-//! Keeps a coordinator's own affairs in order while it runs: founds the cluster from what `init` left, keeps its own
-//! address in the registry right, renews its certificates, says early when the cluster key does not fit, and keeps `ops.json` up to date.
+//! A running coordinator's housekeeping. It founds the cluster from the file that `init` left, keeps its own address in
+//! the registry correct, renews its certificates, reports a wrong cluster key early, and keeps `ops.json` up to date.
 
 use std::{path::PathBuf, time::Duration};
 
@@ -21,27 +21,28 @@ use state::{Command, LEVEL, State, bounds::HOST_NAMES_MAX};
 use super::lan_certificates;
 use crate::data_dir::{founding_file, lost_file};
 
-/// How often it looks: nothing here is urgent, and a look is cheap.
+/// The polling interval. Nothing here is urgent, and each poll is cheap.
 const EVERY: Duration = Duration::from_secs(1);
 
-/// A sole voter needs a second. A full disk must not keep the status away for ever.
+/// The timeout for [`Maintenance::bootstrap`], which takes a single voter about a second. Without it, a full disk could
+/// keep the status from ever being served.
 const BOOTSTRAP_WITHIN: Duration = Duration::from_secs(30);
 
-/// What it cares for.
 pub(crate) struct Maintenance {
     pub(crate) centre: Centre,
     pub(crate) cluster_key: ClusterKey,
     pub(crate) data: PathBuf,
     pub(crate) link_address: String,
     pub(crate) own_url: String,
-    /// By what host names and addresses it is reached.
+    /// The host names and IP addresses under which this coordinator is reached.
     pub(crate) hosts: Vec<String>,
     pub(crate) certificates: OwnCertificates,
 }
 
 impl Maintenance {
-    /// Completes `init`, `recover` or `restore` before anybody is served. Otherwise a join could meet a lost coordinator's address, and
-    /// a command an unfinished upgrade. [`Self::run`] does what is left when this fails or takes too long.
+    /// Completes `init`, `recover` or `restore` before any request is served. Otherwise a join could conflict with a
+    /// lost coordinator's address, or a command could be refused for an unfinished upgrade. If this fails or times out,
+    /// [`Self::run`] finishes the work.
     pub(crate) async fn bootstrap(&self, stop: &CancellationToken) {
         let steps = async {
             let (has_founded, has_buried) = (self.found().await?, self.bury().await?);
@@ -59,7 +60,8 @@ impl Maintenance {
         }
     }
 
-    /// Runs until the token is cancelled. Founding must succeed; the rest is tried again at the next look.
+    /// Runs until `stop` is cancelled. A failure to complete `init` or `recover` is returned. Other failures are
+    /// retried at the next poll.
     pub(crate) async fn run(self, stop: CancellationToken) -> Result<()> {
         tokio::select! {
             () = stop.cancelled() => Ok(()),
@@ -99,7 +101,7 @@ impl Maintenance {
         }
     }
 
-    /// Proposes what the state lacks of this coordinator and of the cluster's keys.
+    /// Proposes the cluster's evidence keys and this coordinator's registration, where the state lacks them.
     async fn announce(&self) {
         self.make_evidence_keys().await;
         self.register().await;
@@ -107,8 +109,9 @@ impl Maintenance {
         self.note_own().await;
     }
 
-    /// Proposes what `init` prepared, until the state has it. Nobody of an earlier version is there: all commands may be given.
-    /// `false` if there was nothing to do.
+    /// Proposes the founding command that `init` prepared, retrying until the state has it. A new cluster has no
+    /// coordinator of an earlier version, so it starts at the current level. Returns `false` if there was nothing to
+    /// do.
     async fn found(&self) -> Result<bool> {
         let Some(command) = founding_file::read(&self.data).context("founding.bin cannot be read")? else {
             return Ok(false);
@@ -125,8 +128,8 @@ impl Maintenance {
         Ok(true)
     }
 
-    /// Tells the registry which coordinators were lost when this one was made the whole centre: nobody listens to them any more.
-    /// `false` if there were none.
+    /// Removes from the registry the coordinators that `recover` or `restore` declared lost, so that their requests are
+    /// refused. Returns `false` if there were none.
     async fn bury(&self) -> Result<bool> {
         let lost = lost_file::read(&self.data).context("lost.json cannot be read")?;
         for id in lost.iter().copied() {
@@ -143,7 +146,7 @@ impl Maintenance {
         Ok(true)
     }
 
-    /// Proposes until there is an answer.
+    /// Proposes `command`, retrying until it is applied or rejected.
     async fn insist(&self, by: &str, command: Command) {
         while let Err(error) = self.centre.propose(by, command.clone()).await {
             if let ProposeError::Rejected(why) = error {
@@ -154,7 +157,8 @@ impl Maintenance {
         }
     }
 
-    /// Tells the registry this coordinator's address where it has none or another. One that was removed stays removed.
+    /// Registers this coordinator's link address if the registry has none or a different one. A removed coordinator
+    /// stays removed.
     async fn register(&self) {
         let id = self.centre.id();
         let due = self.centre.read(|state| {
@@ -181,7 +185,7 @@ impl Maintenance {
         }
     }
 
-    /// Says by what host names this coordinator is reached, so that no newcomer gets them.
+    /// Registers this coordinator's host names, so that no newcomer can claim them.
     async fn note_hosts(&self) {
         let id = self.centre.id();
         let missing = self.centre.read(|state| {
@@ -211,7 +215,7 @@ impl Maintenance {
         }
     }
 
-    /// Makes the cluster's keys for endorsements and exported logs where the cluster has none yet.
+    /// Creates the cluster's keys for endorsements and exported logs, if it has none yet.
     async fn make_evidence_keys(&self) {
         let due = self
             .centre
@@ -221,7 +225,8 @@ impl Maintenance {
         }
     }
 
-    /// Whether it could be checked; a wrong key is said at once and not when the first paper must be opened.
+    /// Logs an error if the cluster key is wrong, so that this shows before the first paper must be opened. Returns
+    /// `false` if the state has nothing to check it against yet.
     fn check_cluster_key(&self) -> bool {
         let wrapped = self
             .centre
@@ -235,7 +240,8 @@ impl Maintenance {
         true
     }
 
-    /// Says which certificates this coordinator has and where its ops API is, so that the others can warn of the one and lead to the other.
+    /// Registers this coordinator's certificates and the URL of its ops API, so that the other coordinators can warn
+    /// about the certificates and refer clients to the URL.
     async fn note_own(&self) {
         let (coordinator, url) = (self.centre.id(), self.own_url.clone());
         let is_heard = self.centre.read(|state| {
@@ -260,7 +266,7 @@ impl Maintenance {
         }
     }
 
-    /// Lists all coordinators' addresses, and whom to trust, in the context file that lies in this data directory, if one does.
+    /// Updates the coordinators' URLs and the trusted CA in this data directory's `ops.json`, if that file exists.
     fn update_context(&self) -> std::io::Result<()> {
         let Some(mut context) = ContextFile::read(&self.data)? else {
             return Ok(());

@@ -1,5 +1,6 @@
-//! Keeps what nodes said last over a restart of this coordinator, and over the loss of the one that heard it: each coordinator collects it
-//! from the others, and writes it to `nodes.json` (`docs/decisions/0032`). Only status pages need it, so no failure here stops anything.
+//! Preserves the nodes' latest reports across a restart of this coordinator, and across the loss of the coordinator
+//! that received them. Each coordinator collects the reports from the others, and writes them to `nodes.json`
+//! (`docs/decisions/0032`). Only status pages need them, so no failure here is fatal.
 
 use std::{
     fs, io,
@@ -18,13 +19,14 @@ use store::whole_file;
 
 const FILE: &str = "nodes.json";
 
-/// After a crash, a node seems to have been heard up to so much earlier than it was.
+/// The interval between writes. After a crash, a node's time of last contact may be this much too early.
 const EVERY: Duration = Duration::from_secs(10);
 
-/// Words that are dated further ahead were dated by a wrong clock, and would hide all later ones.
+/// Reports dated further in the future than this are dropped. They come from a wrong clock, and would hide all later
+/// reports.
 const AHEAD_MS_MAX: i64 = 60_000;
 
-/// The task that collects and writes.
+/// The task that collects the reports and writes them to the file.
 pub(crate) struct SessionStore {
     path: PathBuf,
     sessions: Sessions,
@@ -33,7 +35,7 @@ pub(crate) struct SessionStore {
 }
 
 impl SessionStore {
-    /// Gives `sessions` what the file has. Blocks on the disk.
+    /// Loads the file's reports into `sessions`. Blocks on the disk.
     pub(crate) fn open(data: &Path, sessions: Sessions, centre: Centre, clock: CentreClock) -> Self {
         let store = Self {
             path: data.join(FILE),
@@ -51,7 +53,7 @@ impl SessionStore {
         store
     }
 
-    /// Runs until the token is cancelled, and writes a last time then.
+    /// Runs until `stop` is cancelled, and then writes the file once more.
     pub(crate) async fn run(self, stop: CancellationToken) {
         let mut written = SessionSnapshot::default();
         while !stop.is_cancelled() {

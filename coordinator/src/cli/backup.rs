@@ -1,4 +1,5 @@
-//! `pariksha-coordinator backup` and `restore`. A backup counts only once it was restored into a folder beside it.
+//! `pariksha-coordinator backup` and `restore`. A backup file gets its final name only after a trial restore into a
+//! folder beside it has succeeded.
 
 use std::{
     fs::{self, OpenOptions},
@@ -150,7 +151,7 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
         read => read?,
     };
     if flags.check {
-        // Not /tmp, which may lie in memory.
+        // Avoid /tmp, which may be a tmpfs in memory.
         let folder = std::env::var_os("TMPDIR").map_or("/var/tmp".into(), PathBuf::from);
         let held = checked(
             &flags.file,
@@ -184,7 +185,7 @@ pub(super) fn restore(flags: &Restore) -> Result<()> {
     };
     place.refuse_existing()?;
     let held = make_centre(flags, &place, &key).inspect_err(|_| {
-        // It was empty before, and the next try wants it so.
+        // The directory was empty before, and a retry needs it empty again.
         for entry in place.entries() {
             let _ = fs::remove_dir_all(&entry).or_else(|_| fs::remove_file(&entry));
         }
@@ -263,7 +264,8 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
     place.write_config(&key_file)?;
     if let Some((context, carried)) = context.zip(flags.context.as_ref()) {
         context.write(&place.data)?;
-        // parikshactl takes the one in its folder first. On a stick that cannot be written, it stays as it is.
+        // Also update the copy that was passed in, because parikshactl prefers an ops.json in its own folder. That may
+        // fail on a read-only USB drive.
         let _ = context.write_to(carried);
     } else if key_gives_token(&held, key) {
         let context = ContextFile {
@@ -275,12 +277,12 @@ fn make_centre(flags: &Restore, place: &MachineArguments, key: &ClusterKey) -> R
     }
     recover::make_alone(held.by, &place.data, &Run::at(&place.data).settings()?)?;
     let ca = authority::opened(&held.cluster, key).map_err(anyhow::Error::msg)?;
-    // Last: its presence says that all of it is whole.
+    // Save the identity last, because its presence marks the data directory as complete.
     init::make_identity(place, &ca, held.by.0, Instant(SystemClock.wall_ms()))?.save(&directory)?;
     Ok(held)
 }
 
-/// An `ops.json`, with this place before its other addresses.
+/// Reads an `ops.json`, and puts this machine's URL first in its list.
 fn leading_to(place: &MachineArguments, file: &Path) -> Result<ContextFile> {
     let read = || anyhow::Ok(serde_json::from_slice::<ContextFile>(&fs::read(file)?)?);
     let mut context = read().with_context(|| format!("{} is not a copy of ops.json", file.display()))?;

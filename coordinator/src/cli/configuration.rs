@@ -18,7 +18,7 @@ pub(super) struct Set {
 }
 
 pub(super) fn show(run: &Run) -> Result<()> {
-    // What cannot be loaded is said first: a wrong value is why people look here.
+    // Report invalid settings first, because a wrong value is the usual reason to run this command.
     run.settings()?;
     for shown in run.layers()?.show()? {
         stdout::line(shown)?;

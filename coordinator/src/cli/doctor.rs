@@ -1,5 +1,6 @@
-//! `pariksha-coordinator doctor`: looks at this machine, asks the running coordinator, and tries the way to the others. It works without
-//! them and without the service, and changes nothing. `support-bundle` writes the same down, with more.
+//! `pariksha-coordinator doctor` checks this machine, queries the running coordinator, and tests the connections to the
+//! other coordinators. It works even if they or the service are down, and changes nothing. `support-bundle` writes the
+//! findings to a file, with the status and the settings.
 
 use std::{fs, path::Path};
 
@@ -22,10 +23,10 @@ use crate::{config::CoordinatorSettings, data_dir::BACKUP_MARK};
 
 const PACKAGE: Package = Package::COORDINATOR;
 
-/// Alarms that are shown at most.
+/// The maximum number of alarms shown.
 const ALARMS_MAX: usize = 10;
 
-/// An older backup is worth a look.
+/// A backup older than this gets a warning.
 const BACKUP_DAYS_MAX: i64 = 7;
 const FOLLOW: &str = "sudo pariksha-coordinator backup --follow FOLDER";
 
@@ -116,7 +117,7 @@ fn findings(run: &Run) -> Result<Findings> {
     Ok(findings)
 }
 
-/// Whether the ports are free that a coordinator needs.
+/// Checks that the ports which a coordinator needs are free.
 pub(super) fn ports(settings: &CoordinatorSettings) -> Vec<Finding> {
     let udp = Vec::from_iter(settings.link.address.parse().ok());
     let tunnels = udp
@@ -177,7 +178,7 @@ fn others(status: &HostStatus, identity: &Identity, settings: &CoordinatorSettin
             format!("sudo ss -ltnp 'sport = :{}'", limits.tcp_port),
         )
     }));
-    // One that has lost the others may still take itself for the leader.
+    // Count the live voters too, because a leader that has lost its majority may still consider itself the leader.
     let voters = || centre.coordinators.iter().filter(|row| row.voter);
     if centre.leader.is_none() || 2 * voters().filter(|row| row.up).count() <= voters().count() {
         let said = "Nothing can be decided: more than half of the main server's machines must run. If the others are lost for good, see \
@@ -199,8 +200,8 @@ fn others(status: &HostStatus, identity: &Identity, settings: &CoordinatorSettin
     Ok(findings)
 }
 
-/// Leaves out the alarm about too few coordinators, which has a finding of its own. It prints `alarms`, because a coordinator
-/// before 0.2.0 sends nothing else.
+/// Turns the centre's alarms into findings, except the alarm about too few coordinators, which has its own finding. The
+/// text comes from `alarms` rather than `alarm_details`, because a coordinator before 0.2.0 sends only that.
 fn alarms(centre: &Status) -> impl Iterator<Item = Finding> {
     let mut kinds = centre.alarm_details.iter().map(|alarm| &alarm.kind);
     let sentences = centre.alarms.iter();
@@ -221,7 +222,7 @@ fn continuous_backup(BackupStatus { folder, problem, .. }: &BackupStatus) -> Fin
     }
 }
 
-/// How long ago a backup was made on this machine.
+/// Checks how long ago a backup file was last written on this machine.
 fn last_backup(data: &Path, now: Instant) -> Finding {
     let made = fs::metadata(data.join(BACKUP_MARK)).and_then(|mark| mark.modified());
     match made.map(|made| days_until(now, made.into()).max(0)) {

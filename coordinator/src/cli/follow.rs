@@ -1,4 +1,5 @@
-//! `pariksha-coordinator backup --follow` and `--stop`: root names the folder of the continuous backup.
+//! `pariksha-coordinator backup --follow` and `--stop`, with which root sets or clears the folder of the continuous
+//! backup.
 
 use std::{
     fs,
@@ -18,7 +19,7 @@ use upkeep::{Package, block_on, drives, within};
 
 use super::{Run, local_client};
 
-/// The command waits this long for the first full backup. The service goes on after that.
+/// How long the command waits for the first full backup. The service continues the backup after that.
 const WAIT: Duration = Duration::from_secs(45);
 
 pub(super) fn start(run: &Run, given: &Path) -> Result<()> {
@@ -61,7 +62,8 @@ pub(super) fn stop(run: &Run) -> Result<()> {
     )?)
 }
 
-/// Returns the folder as the service reaches it.
+/// Validates the folder, mounts it for the service if the package runs one, and returns the path at which the service
+/// sees it.
 fn prepare(run: &Run, given: &Path, key: &ClusterKey) -> Result<PathBuf> {
     let check = |folder: &Path| check_folder(folder, &run.data, key);
     let (given, data) = (
@@ -80,7 +82,8 @@ fn prepare(run: &Run, given: &Path, key: &ClusterKey) -> Result<PathBuf> {
         Some(package) => drives::mount_for_service(package, given, check)?,
         None => check(given).map(|()| given.into())?,
     };
-    // FAT and many shares refuse a change of owner. The service says whether it can write.
+    // Ignore failures, because FAT and many network shares refuse a change of owner. The service reports whether it can
+    // write.
     let (root, owner) = (folder.join(ROOT), fs::metadata(data)?);
     let _ = fs::create_dir_all(&root).and_then(|()| lchown(&root, Some(owner.uid()), Some(owner.gid())));
     Ok(folder)

@@ -1,5 +1,5 @@
-//! `pariksha-coordinator init`: a new cluster. Everything secret is made here from the system's randomness; an existing
-//! data directory is never touched.
+//! `pariksha-coordinator init` creates a new cluster. All secrets are generated here from the system's randomness. An
+//! existing data directory is never touched.
 
 use std::path::PathBuf;
 
@@ -52,7 +52,7 @@ pub(super) fn run(init: &Init) -> Result<()> {
     Ok(stdout::line(place.data.join(CONTEXT_FILE).display())?)
 }
 
-/// Writes the data directory; says where the cluster key is.
+/// Writes the data directory of a new cluster, and returns the path of the cluster key.
 pub(super) fn found(init: &Init) -> Result<PathBuf> {
     let place = &init.place;
     place.refuse_existing()?;
@@ -89,8 +89,8 @@ pub(super) fn found(init: &Init) -> Result<PathBuf> {
     Ok(key_path)
 }
 
-/// Writes the ops API's certificate and gives the link's identity, which is saved last: its presence says that all of it
-/// is whole.
+/// Writes the ops API's certificate, and returns the link's identity. The caller saves that late, because its presence
+/// marks the data directory as complete.
 pub(super) fn make_identity(
     place: &MachineArguments,
     ca: &CertificateAuthority,

@@ -1,5 +1,6 @@
-//! `pariksha-coordinator join`: a one-time token becomes this machine's identity. Nothing is written before the centre
-//! has said yes; a join that failed is repeated with the same command (or a new token, if the old one was used up).
+//! `pariksha-coordinator join` exchanges a one-time token for this machine's identity. Nothing is written until the
+//! centre has accepted the token. A failed join can be retried with the same command, or with a new token if the old
+//! one was consumed.
 
 use std::{path::PathBuf, slice};
 
@@ -35,7 +36,7 @@ pub(super) async fn run(join: &Join) -> Result<()> {
     Ok(())
 }
 
-/// Spends the token, and writes the data directory.
+/// Joins with the token and writes the data directory. Returns this coordinator's new name.
 pub(super) async fn joined(join: &Join) -> Result<PeerName> {
     let place = &join.place;
     place.refuse_existing()?;
@@ -56,7 +57,7 @@ pub(super) async fn joined(join: &Join) -> Result<PeerName> {
         https_names: place.https_names(),
         link_address: link_address.unwrap_or_else(|| advertised.to_owned()),
         public_url: place.ops_url(),
-        // A coordinator signs no checkpoints; the field is the nodes'.
+        // A dummy value: only nodes sign checkpoints.
         signing_key: rand::random(),
     };
     let fingerprint = Fingerprint::from(token.ca_fingerprint.0);
@@ -71,7 +72,7 @@ pub(super) async fn joined(join: &Join) -> Result<PeerName> {
     let chain = identity.authorities().https_chain(&joined.https_certificate);
     place.write_https(&chain, &https_key)?;
     place.write_config(&key_path)?;
-    // Last: its presence says that all of it is whole.
+    // Save the identity last, because its presence marks the data directory as complete.
     identity.save(&directory)?;
     Ok(identity.name())
 }
@@ -89,7 +90,7 @@ async fn ask(from: &str, fingerprint: Fingerprint, request: &JoinRequest) -> Res
     }
 }
 
-/// Dials the coordinator, or the first that answers where the name stands for several.
+/// Dials the coordinator at `from`. If the name resolves to several addresses, uses the first that answers.
 async fn dial(from: &str, fingerprint: Fingerprint) -> Result<Joining> {
     let found = link::addresses(from)
         .await

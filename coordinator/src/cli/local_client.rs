@@ -1,4 +1,5 @@
-//! The client with which commands ask the coordinator that runs on this machine; `service::machines::host` answers.
+//! The client with which commands call the coordinator that runs on this machine. The server side is
+//! `service::machines::host`.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},
@@ -13,18 +14,18 @@ use service::host_token;
 
 use super::Run;
 
-/// How long it may be silent: the rows of years are read before a backup begins.
+/// The read timeout. It is long because the coordinator reads years of rows before a backup begins.
 const SILENCE_MAX: Duration = Duration::from_mins(2);
 
-/// How long it may take to give its status.
+/// The timeout for a status request.
 const STATUS_WITHIN: Duration = Duration::from_secs(20);
 
-/// Calls an operation that has no parameters and takes the host's token.
+/// Calls an operation without parameters, authenticated by the host's token.
 pub(super) async fn get<O: Operation>(run: &Run) -> Result<reqwest::Response> {
     call::<O>(run, None).await
 }
 
-/// With a body, the call is a POST.
+/// Calls an operation with the host's token: as a POST if there is a `body`, and otherwise as a GET.
 pub(super) async fn call<O: Operation>(
     run: &Run,
     body: Option<serde_json::Value>,
@@ -61,7 +62,7 @@ pub(super) async fn call<O: Operation>(
     Ok(answer)
 }
 
-/// The status of that coordinator and its centre.
+/// Fetches the status of the local coordinator and its centre.
 pub(super) fn status(run: &Run) -> Result<HostStatus> {
     let asked = async { Ok(get::<GetHostStatus>(run).await?.json().await?) };
     upkeep::block_on(async { tokio::time::timeout(STATUS_WITHIN, asked).await })?

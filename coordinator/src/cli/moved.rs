@@ -1,4 +1,5 @@
-//! `pariksha-coordinator moved`: all coordinators have new addresses, so none finds another. A person says where they are.
+//! `pariksha-coordinator moved` lets a person enter the peers' new addresses, when all coordinators have moved and
+//! cannot find each other.
 
 use std::{path::PathBuf, str::FromStr};
 
@@ -18,7 +19,7 @@ pub(super) struct Moved {
     coordinators: Vec<CoordinatorAddress>,
 }
 
-/// Where a coordinator is.
+/// A coordinator's id and link address, parsed from `ID=HOST:PORT`.
 #[derive(Debug, Clone)]
 struct CoordinatorAddress(CoordinatorId, String);
 
@@ -55,7 +56,7 @@ pub(super) fn run(moved: &Moved) -> Result<()> {
     let now = Instant(SystemClock.wall_ms());
     let known =
         raft::place_others(&moved.data, &places, now).with_context(|| moved.data.display().to_string())?;
-    // Not refused: the others may have been replaced while this one was off.
+    // Only warn about unknown ids, because the other coordinators may have been replaced while this one was off.
     for (id, _) in places.iter().filter(|(id, _)| !known.contains(id)) {
         let known: Vec<String> = known.iter().map(ToString::to_string).collect();
         telemetry::say(format_args!(

@@ -1,4 +1,4 @@
-//! Where a new coordinator will live: what `init` and `join` ask alike, and what both write there.
+//! The arguments that `init` and `join` share, and the files that both write into a new data directory.
 
 use std::path::{Path, PathBuf};
 
@@ -33,7 +33,7 @@ pub(super) struct MachineArguments {
 }
 
 impl MachineArguments {
-    /// An existing data directory is never touched.
+    /// Fails if the data directory is not empty, so that existing data is never overwritten.
     pub(super) fn refuse_existing(&self) -> Result<()> {
         if !self.entries().is_empty() {
             bail!(
@@ -44,7 +44,7 @@ impl MachineArguments {
         Ok(())
     }
 
-    /// What lies in the data directory. A disk of its own comes with `lost+found`.
+    /// Lists the data directory, ignoring the `lost+found` that it has if it is a mount point.
     pub(super) fn entries(&self) -> Vec<PathBuf> {
         let entries = std::fs::read_dir(&self.data).into_iter().flatten().flatten();
         entries
@@ -53,7 +53,7 @@ impl MachineArguments {
             .collect()
     }
 
-    /// Makes the data directory and the identity's in it; gives the latter.
+    /// Creates the data directory and the identity directory in it. Returns the identity directory.
     pub(super) fn make(&self) -> Result<PathBuf> {
         let identity = self.data.join(IDENTITY_DIRECTORY);
         make_directory(&self.data)?;
@@ -61,17 +61,17 @@ impl MachineArguments {
         Ok(identity)
     }
 
-    /// All names under which the ops API's certificate is to hold.
+    /// Returns all names that the ops API's certificate must cover.
     pub(super) fn https_names(&self) -> Vec<String> {
         authority::https_names(&self.names, &[&self.ops_url()])
     }
 
-    /// What others are told of the link.
+    /// Returns the link address that is advertised to other machines.
     pub(super) fn advertised(&self) -> &str {
         self.advertise_link_address.as_ref().unwrap_or(&self.link_address)
     }
 
-    /// Where operators' tools reach it.
+    /// Returns the URL at which operators' tools reach the ops API.
     pub(super) fn ops_url(&self) -> String {
         authority::reachable_url(&format!("https://{}", self.ops_address), self.advertised())
     }
@@ -84,7 +84,7 @@ impl MachineArguments {
         Ok(())
     }
 
-    /// Writes the configuration with which it runs.
+    /// Writes the initial `coordinator.toml`.
     pub(super) fn write_config(&self, cluster_key: &Path) -> Result<()> {
         let advertised = self.advertise_link_address.as_deref();
         let text = config::first_file((&self.link_address, advertised), &self.ops_address, cluster_key)?;
@@ -94,7 +94,7 @@ impl MachineArguments {
         )?)
     }
 
-    /// What is to be done next.
+    /// Returns the message that says how to start the coordinator.
     pub(super) fn how_to_start(&self) -> String {
         format!(
             "Start it with: pariksha-coordinator run --data {}",

@@ -1,4 +1,5 @@
-//! `pariksha-coordinator recover`: one coordinator is left, or a copy of one. It becomes the whole centre; further ones join it.
+//! `pariksha-coordinator recover` makes the one remaining coordinator, or a copy of one, the whole centre. New
+//! coordinators can then join it.
 
 use std::path::Path;
 
@@ -14,7 +15,7 @@ use crate::{
     data_dir::{lost_file, members_file::MembersFile},
 };
 
-/// What it costs; said before anything is done.
+/// The warning that is shown, instead of recovering, without `--yes`.
 const COST: &str = "\
 Nothing was changed. This makes one machine the whole main server. Do it only if the others are lost, or if this is a copy from a backup:
 - Changes of papers, sittings, registrations, officers and results that only the others had are lost. Look at the newest ones afterwards.
@@ -52,7 +53,7 @@ pub(super) fn run(recover: &Recover) -> Result<()> {
     Ok(())
 }
 
-/// Makes it the only voter, and notes who is lost.
+/// Makes this coordinator the only voter, and records the lost coordinators for the next `run`.
 pub(super) fn make_alone(
     id: CoordinatorId,
     data: &Path,

@@ -1,4 +1,5 @@
-//! `pariksha-coordinator renew`: new certificates for a coordinator that does not run, from its own copy of the cluster's CA.
+//! `pariksha-coordinator renew` issues new certificates for a stopped coordinator, from its own copy of the cluster's
+//! CA.
 
 use anyhow::{Error, Result, ensure};
 use cluster::{

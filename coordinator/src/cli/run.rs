@@ -1,4 +1,5 @@
-//! `pariksha-coordinator run`.
+//! `pariksha-coordinator run` runs a coordinator, and re-executes the program after its disk was full or its files were
+//! deleted.
 
 use std::{path::Path, sync::Arc, time::Duration};
 
@@ -19,13 +20,14 @@ use crate::{
     config::{self, CoordinatorSettings},
 };
 
-/// What the operating system says of a full disk, wherever the words have been since.
+/// The operating system's message for a full disk. Errors are matched by text, because they may have been converted to
+/// strings on the way.
 const DISK_FULL: &str = "No space left on device";
 
-/// With less room nothing is begun again.
+/// The free space that the coordinator waits for before it restarts.
 const ROOM_BYTES: u64 = 48 << 20;
 
-/// How often deleted files are written anew where the disk had no room.
+/// The pause between retries while the disk is full.
 const PUT_BACK_AGAIN: Duration = Duration::from_secs(2);
 
 pub(super) async fn run(run: &Run, page: PageFiles) -> Result<()> {
@@ -53,10 +55,10 @@ pub(super) async fn run(run: &Run, page: PageFiles) -> Result<()> {
     ended.map(drop)
 }
 
-/// How it ended, where nothing failed.
+/// Why the coordinator ended, if it did not fail.
 enum End {
     Stopped,
-    /// Somebody deleted its files, which are written anew.
+    /// Somebody deleted its files, and they have been rewritten.
     Deleted,
 }
 
@@ -68,12 +70,13 @@ async fn until_it_ends(
     shutdown: CancellationToken,
 ) -> Result<End> {
     let running = app::start(settings, data, page, Arc::new(SystemClock), shutdown).await?;
-    // A writer that fails ends the process by itself, and one that waits for room must go on waiting.
+    // No liveness checks are needed. A writer that fails ends the process by itself, and a writer that waits for disk
+    // space must not be killed.
     service.ready(LivenessProbe::default());
     let (files, protected) = (running.files(), running.protected_files());
     let outcome = running.join().await;
     if put_back(files).await {
-        // Whoever deleted those may have gone on to these meanwhile.
+        // Whoever deleted Raft's files may have deleted the identity and the settings since.
         if let Err(error) = protected.put_back() {
             tracing::error!(%error, "the identity or the settings were deleted, and cannot be written anew");
         }
@@ -83,8 +86,9 @@ async fn until_it_ends(
     Ok(End::Stopped)
 }
 
-/// A write found no room, faster than anybody measures it. What was not written is not confirmed; the coordinator goes on from what is
-/// on the disk as soon as there is some, from the reserve if need be, or ends when it is asked to.
+/// Waits for free space after a write hit a full disk before the periodic measurement noticed. It releases the ballast
+/// if necessary, and returns early on a stop signal. The failed write was never acknowledged, so the coordinator can
+/// restart from what is on the disk.
 async fn await_room(settings: &CoordinatorSettings, data: &Path, signals: &Signals) {
     let disk = Disk::open(data, settings.disk.reserve());
     while disk.free_bytes() < ROOM_BYTES && !signals.were_received() {
@@ -97,8 +101,8 @@ async fn await_room(settings: &CoordinatorSettings, data: &Path, signals: &Signa
     }
 }
 
-/// Writes deleted files anew, however long the disk has no room for them: this process may have the only copy. A second signal ends
-/// it.
+/// Rewrites deleted files, and returns whether there were any. It retries for as long as that fails, because this
+/// process may have the only copy. A second signal ends the process.
 async fn put_back(files: RaftFiles) -> bool {
     loop {
         let again = files.clone();

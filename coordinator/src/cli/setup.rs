@@ -1,5 +1,5 @@
-//! `pariksha-coordinator setup`: from the installed package to "Ready", on the first machine of a centre or a further one. Everything that
-//! can be looked at is looked at before anything is written or a token is spent.
+//! `pariksha-coordinator setup` takes a machine from the installed package to a running coordinator, as the first of a
+//! centre or an additional one. All possible checks run before anything is written or a token is consumed.
 
 use std::{
     fs,
@@ -35,12 +35,12 @@ use crate::config::CoordinatorSettings;
 
 const PACKAGE: Package = Package::COORDINATOR;
 
-/// Where the cluster key lies: outside the data directory, and so outside its copies.
+/// The cluster key's file. It is outside the data directory, so that copies of that directory do not contain it.
 pub(super) const KEY_FILE: &str = "/etc/pariksha/cluster.key";
 
 const OPS_ADDRESS: &str = "0.0.0.0:7500";
 
-/// How long `setup` waits for a newcomer to have everything from the others. The service goes on after that.
+/// How long `setup` waits for a new coordinator to catch up and become a voter. The service continues after that.
 const VOTES_WITHIN: Duration = Duration::from_mins(3);
 
 #[derive(Debug, clap::Args)]
@@ -124,7 +124,7 @@ pub(super) fn run(flags: &Setup) -> Result<()> {
 }
 
 impl Reached {
-    /// Where the package's coordinator will live, and what speaks against it.
+    /// Returns the directory and addresses for the package's coordinator, and the findings from checking this machine.
     pub(super) fn checked(&self) -> Result<(MachineArguments, Findings)> {
         let mut usual = CoordinatorSettings::default();
         OPS_ADDRESS.clone_into(&mut usual.ops.address);
@@ -220,7 +220,8 @@ fn further(
     ))?)
 }
 
-/// Copies the key to where the service reads it. Another key there is never written over: it may be the only copy.
+/// Copies the cluster key to where the service reads it. It never overwrites a different key, which may be the only
+/// copy.
 pub(super) fn install_key(file: &Path) -> Result<PathBuf> {
     let installed = Path::new(KEY_FILE);
     if installed.exists() {
@@ -244,18 +245,18 @@ pub(super) fn refuse_faults(findings: &Findings) -> Result<()> {
     Ok(())
 }
 
-/// Starts the service on what was written, and ends with the doctor's word.
+/// Starts the service on the prepared data directory, waits until it is a voter, and runs `doctor`.
 pub(super) fn start() -> Result<()> {
     let run = Run::at(PACKAGE.data);
     give_to_user(&run.settings()?.cluster_key_file)?;
     if let Some(context) = ContextFile::read(&run.data)? {
-        // The first machine's. A copy, because parikshactl writes to it, as root.
+        // Only the first machine has an ops.json. Install a copy, because parikshactl writes to it as root.
         fs::create_dir_all(Path::new(INSTALLED_CONTEXT).parent().unwrap_or(Path::new("/")))?;
         context.write_to(INSTALLED_CONTEXT.as_ref())?;
     }
     PACKAGE.enable()?;
     stdout::line("Waiting until it has everything from the others, three minutes at most …")?;
-    // What is still missing then, the doctor says.
+    // After the wait, `doctor` reports whatever is still missing.
     let votes = within(VOTES_WITHIN, || {
         local_client::status(&run).is_ok_and(|own| {
             let all = &own.centre.coordinators;

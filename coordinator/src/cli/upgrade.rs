@@ -1,4 +1,5 @@
-//! `pariksha-coordinator upgrade`: the coordinator says when it may be restarted, and with what; the rest is [`upkeep::upgrade`].
+//! The coordinator's part of `pariksha-coordinator upgrade`: when it may be restarted, and which versions it may switch
+//! to. The rest is in [`upkeep::upgrade`].
 
 use std::{path::Path, process::Command};
 
@@ -31,7 +32,8 @@ impl Running for Run {
         })?;
         let needed = match local_client::status(self) {
             Ok(status) => status.level,
-            // It cannot be asked; what this program knows is enough in any case.
+            // The coordinator does not answer. Assume this program's own level, which is the highest that its data can
+            // need.
             Err(_) => state::LEVEL,
         };
         ensure!(

@@ -1,5 +1,6 @@
-//! `founding.bin`: the command that initialises the cluster, as `init` made it. `run` proposes it and removes the file
-//! once the state has it. It holds the cluster's shared secrets (the CA's key only wrapped): mode 0600.
+//! `founding.bin` contains the command that initialises the cluster. `init` writes it. `run` proposes the command, and
+//! removes the file once it is applied. The file has mode 0600, because it contains the cluster's shared secrets (of
+//! which the CA's key is wrapped).
 
 use std::{io, path::Path};
 
@@ -9,7 +10,7 @@ use store::whole_file;
 
 const FOUNDING_FILE: &str = "founding.bin";
 
-/// An empty file beside it, if the cluster is founded on one PC.
+/// An empty file beside `founding.bin`, which exists if the cluster is founded on one PC.
 const ONE_PC_MARK: &str = "founding-one-pc";
 
 pub(crate) fn mark_one_pc(data: &Path) -> io::Result<()> {

@@ -1,5 +1,5 @@
-//! `lost.json`: the coordinators that were lost when `recover` made this one the whole centre. `run` tells the registry and removes the
-//! file, so that nobody listens to them if they are started again.
+//! `lost.json` lists the coordinators that were lost when `recover` made this one the whole centre. `run` removes them
+//! from the registry, so that they are ignored if they are started again, and then deletes the file.
 
 use std::{io, path::Path};
 
@@ -13,7 +13,7 @@ pub(crate) fn write(data: &Path, lost: &[CoordinatorId]) -> io::Result<()> {
     whole_file::replace(&data.join(LOST_FILE), &text)
 }
 
-/// None where nothing was lost.
+/// Returns the lost coordinators, or an empty list if the file does not exist.
 pub(crate) fn read(data: &Path) -> io::Result<Vec<CoordinatorId>> {
     match std::fs::read(data.join(LOST_FILE)) {
         Ok(bytes) => serde_json::from_slice(&bytes).map_err(io::Error::other),

@@ -1,5 +1,5 @@
-//! `members.json` of a coordinator that joined: whom it asks to be admitted. A data directory without it is the
-//! founder's.
+//! `members.json` lists the coordinators from which a joined coordinator requests admission. A data directory without
+//! this file is the founder's.
 
 use std::{io, path::Path};
 
@@ -9,10 +9,10 @@ use store::whole_file;
 
 const MEMBERS_FILE: &str = "members.json";
 
-/// The coordinators there were when this one joined.
+/// The coordinators that existed when this one joined.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct MembersFile {
-    /// Each with its link address.
+    /// Each coordinator's id and link address.
     pub(crate) coordinators: Vec<(CoordinatorId, String)>,
 }
 

@@ -1,6 +1,7 @@
-//! The state in memory and on the disk, as openraft wants it: entries are applied in order, in memory first, and
-//! answered when rows, frames and "last applied" are on the disk in one commit. Restarting reads the rows back and
-//! folds the frames in again, but for those of exams that are over ([`eviction`]).
+//! Implements openraft's state machine over the in-memory state and its store. Entries are applied in order, first in
+//! memory. They are acknowledged once their rows, their frames and the last applied entry are on the disk, in one
+//! commit. A restart reads the rows and folds the frames again, except the frames of exams that are over
+//! ([`eviction`]).
 
 mod eviction;
 mod page_source;
@@ -37,13 +38,15 @@ use super::{
 };
 use crate::raft::state_disk::{COMMIT_BYTES, Manifest, StateDisk, StateDiskError};
 
-/// Alarms that are kept in memory; the state keeps its own, this is what this coordinator saw happen.
+/// The maximum number of alarms remembered from the entries that this process applied. The state stores its own alarms
+/// separately.
 const ALARMS_MAX: usize = 256;
 
-/// Nothing is written with less room on the disk: a commit of [`COMMIT_BYTES`], and as much again as sled takes at a time.
+/// The free disk space that a write waits for: one commit of [`COMMIT_BYTES`], plus the space that sled allocates at a
+/// time.
 const ROOM_BYTES: u64 = 32 << 20;
 
-/// The state. Clones share it.
+/// The Raft state machine. Clones share it.
 #[derive(Clone)]
 pub(super) struct Machine {
     core: Arc<Core>,
@@ -51,26 +54,28 @@ pub(super) struct Machine {
 
 struct Core {
     state_disk: StateDisk,
-    /// Held over a whole change, in memory and on the disk: a snapshot never shows what is not on the disk yet.
+    /// Locked for a whole change, in memory and on the disk, so that a snapshot never includes anything that is not on
+    /// the disk yet.
     manifest: Mutex<Manifest>,
     state: RwLock<State>,
     applied: watch::Sender<u64>,
-    /// Raised only under the state's write lock.
+    /// The counter behind `Centre::version`. It is incremented only under the state's write lock.
     version: AtomicU64,
     alarms: Mutex<VecDeque<Alarm>>,
-    /// What openraft takes for the last snapshot.
+    /// The manifest of the snapshot that openraft regards as the latest.
     snapshot: Mutex<Option<Manifest>>,
     disk: OnceLock<Disk>,
     failure: Failure,
     eviction_policy: EvictionPolicy,
-    /// Sittings that somebody reads, and how many do: they are not evicted.
+    /// The pinned sittings, each with its number of readers. They are not evicted.
     wanted: Mutex<BTreeMap<SittingId, usize>>,
-    /// Held while a sitting is loaded from the disk, while others are evicted, and while the state is replaced. Taken before `manifest`.
+    /// Held while a sitting is loaded, while sittings are evicted, and while the state is replaced. Lock it before
+    /// `manifest`.
     eviction_lock: Mutex<()>,
 }
 
 impl Machine {
-    /// Opens the state in a directory and folds its frames. Blocks.
+    /// Opens the store in `dir`, and rebuilds the state from its rows and frames. Blocks.
     pub(super) fn open(
         dir: &Path,
         settings: &store::Settings,
@@ -99,19 +104,20 @@ impl Machine {
         })
     }
 
-    /// From now on it waits for room on this disk before it writes: a write that fails would end it.
+    /// Makes each later write wait for free space on `disk`, because a failed write would stop the state machine.
     pub(super) fn wait_for(&self, disk: Disk) {
-        // It is told once, by whoever opened it.
+        // This cannot fail, because it is called only once, after opening.
         let _ = self.core.disk.set(disk);
     }
 
-    /// Cancelled once something could not be applied: nothing is any more.
+    /// Returns a token that is cancelled when the state machine fails. No entries are applied after that.
     pub(super) fn failed(&self) -> CancellationToken {
         self.core.failure.token.clone()
     }
 
-    /// Why Raft has ended. After a failure here, openraft may report only what followed from it, such as a closed channel. The cause
-    /// decides whether the coordinator starts again by itself.
+    /// Returns why Raft has stopped: the state machine's own failure if there was one, and otherwise `fatal`. openraft
+    /// may report only a consequence, such as a closed channel, but the root cause decides whether the coordinator
+    /// restarts by itself.
     pub(super) fn cause_of(&self, fatal: &dyn Display) -> String {
         self.core
             .failure
@@ -130,12 +136,12 @@ impl Machine {
         }
     }
 
-    /// The last entry that is applied and on the disk.
+    /// Returns the last entry that is applied and on the disk.
     pub(super) fn last_applied(&self) -> Option<EntryId> {
         self.manifest().applied
     }
 
-    /// The index of the last applied entry, and the checksum of all rows after it.
+    /// Returns the index of the last applied entry, and the checksum of all rows at that point.
     pub(super) fn position(&self) -> Result<(u64, super::checksum::Checksum), StateDiskError> {
         let manifest = self.manifest();
         if self.failed().is_cancelled() {
@@ -164,7 +170,7 @@ impl Machine {
         &self.core.state_disk
     }
 
-    /// Frames of a log that the state counts as held.
+    /// Returns a log's frames from `from` up to its watermark, limited to about `max_bytes`.
     pub(super) fn frames(
         &self,
         log: LogId,
@@ -176,7 +182,8 @@ impl Machine {
         let mut bytes = 0;
         for frame in self.core.state_disk.frames_from(log, from)? {
             let frame = match frame {
-                // The caller may need nothing from the damaged file, as when two coordinators repair each other.
+                // Return the frames read so far. The caller may need nothing from the damaged file, as when two
+                // coordinators repair each other.
                 Err(StateDiskError::Archive(_)) if !frames.is_empty() => break,
                 frame => frame?,
             };
@@ -196,7 +203,8 @@ impl Machine {
     /// Applies entries; blocks until they are on the disk.
     pub(super) fn apply_entries(&self, entries: Vec<Entry>) -> Result<Vec<Applied>, StateDiskError> {
         let mut manifest = self.manifest();
-        // Raised before the manifest is free again: whoever takes it next must know that memory is ahead of the disk.
+        // Raise the failure before unlocking the manifest, so that the next holder knows that memory is ahead of the
+        // disk.
         self.apply_to(&mut manifest, entries)
             .inspect_err(|error| self.core.failure.raise(error))
     }

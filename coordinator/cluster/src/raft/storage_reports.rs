@@ -1,4 +1,5 @@
-//! Shares what each coordinator keeps outside Raft: its report on its backup and files, and the evidence itself.
+//! Exchanges the data that coordinators keep outside Raft: their reports on backups and files, and the evidence files
+//! themselves.
 
 use std::{
     collections::BTreeMap,
@@ -21,13 +22,13 @@ use crate::evidence_files::{EvidenceFiles, EvidenceId};
 const POLL_EVERY: Duration = Duration::from_secs(1);
 
 impl Centre {
-    /// The latest report of each member. One that does not answer keeps its last report.
+    /// Returns the latest report of each member. For a member that does not answer, that is its last report.
     #[must_use]
     pub fn storage_reports(&self) -> BTreeMap<CoordinatorId, StorageReport> {
         self.reports().clone()
     }
 
-    /// This coordinator's own report.
+    /// Returns this coordinator's own report.
     #[must_use]
     pub fn storage_report(&self) -> StorageReport {
         self.reports().get(&self.id()).cloned().unwrap_or_default()
@@ -64,7 +65,7 @@ impl Centre {
         }
     }
 
-    /// Lists the members beside this coordinator.
+    /// Returns all members except this coordinator.
     #[must_use]
     pub fn other_members(&self) -> Vec<Member> {
         self.members()
@@ -73,13 +74,14 @@ impl Centre {
             .collect()
     }
 
-    /// The evidence on this coordinator's disk.
+    /// Returns the evidence folder on this coordinator's disk.
     #[must_use]
     pub fn evidence(&self) -> &EvidenceFiles {
         &self.inner.evidence
     }
 
-    /// Fetches another coordinator's copy of a file. The caller must verify it.
+    /// Fetches another coordinator's copy of an evidence file, or returns `None` on any failure. The caller must verify
+    /// the content.
     pub async fn evidence_at(&self, member: &Member, id: &EvidenceId) -> Option<Vec<u8>> {
         let mut file = Vec::new();
         while file.len() <= SEALED_BYTES_MAX && self.speaks(member, STORAGE_SINCE).await {

@@ -1,5 +1,6 @@
-//! One other coordinator as Raft calls it, and the heartbeats that accompany a long transfer to it. openraft sends none while
-//! entries or a snapshot are in flight, so the follower would start an election in the middle of the transfer.
+//! A peer as the target of Raft's RPCs, and the heartbeats that accompany a long transfer to it. openraft sends no
+//! heartbeats while entries or a snapshot are in flight, so the follower would start an election in the middle of the
+//! transfer.
 
 use std::time::Duration;
 
@@ -15,25 +16,26 @@ use super::{
     types::{Metrics, Vote},
 };
 
-/// A transfer that moves no data for so long is given up; openraft tries again.
+/// A transfer is abandoned after this long without moving data. openraft then retries.
 pub(super) const TRANSFER_SILENCE: Duration = Duration::from_secs(10);
 
-/// Heartbeats that may wait for their answers at once: they queue behind the transfer.
+/// The timeout of a heartbeat during a transfer, in heartbeat intervals, and so the most that can be outstanding. They
+/// queue behind the transfer.
 const HEARTBEATS_WAITING_MAX: u32 = 10;
 
-/// Whom to call, and how.
+/// The peer that RPCs are sent to, and the means to reach it.
 #[derive(Debug, Clone)]
 pub(super) struct Target {
     pub(super) peers: Peers,
     pub(super) id: CoordinatorId,
     pub(super) address: String,
     pub(super) heartbeat_every: Duration,
-    /// Told whenever a transfer from this leader makes progress.
+    /// Updated whenever a transfer from this leader makes progress.
     pub(super) sending: Activity,
 }
 
 impl Target {
-    /// Sends an append and waits for as long as the link moves data.
+    /// Sends an `AppendEntries` request, and waits for the response as long as the link moves data.
     pub(super) async fn append(&self, append: Append) -> Result<AppendEntriesResponse<u64>, AskError> {
         let ask = PeerRequest::Append(append);
         let answer = self
@@ -42,7 +44,7 @@ impl Target {
         self.appended(answer.await?)
     }
 
-    /// Sends an append without entries, which must be answered within a fixed time.
+    /// Sends an `AppendEntries` request without entries, with a fixed timeout.
     pub(super) async fn heartbeat(
         &self,
         append: Append,
@@ -52,7 +54,8 @@ impl Target {
         self.appended(self.peers.ask(self.id, &self.address, &ask, within).await?)
     }
 
-    /// Sends heartbeats until it is dropped, or until the follower answers with a higher vote, which it returns.
+    /// Sends heartbeats until the future is dropped, or until the follower responds with a higher vote, which is
+    /// returned.
     pub(super) async fn keep_following(&self, vote: Vote) -> Vote {
         let every = self.heartbeat_every;
         let mut ticks = interval_at(Instant::now() + every, every);
@@ -60,7 +63,8 @@ impl Target {
         let mut waiting = FuturesUnordered::new();
         loop {
             tokio::select! {
-                // A snapshot may outlive the lead, and its heartbeats would keep the follower from voting.
+                // A snapshot transfer may outlast this leadership. Heartbeats must stop then, or they would keep the
+                // follower from voting.
                 _ = ticks.tick() => if self.own(|metrics| metrics.vote) == Some(vote) {
                     waiting.push(self.heartbeat(transfer_heartbeat(vote), every * HEARTBEATS_WAITING_MAX));
                 },
@@ -78,7 +82,7 @@ impl Target {
         Some(read(&self.peers.own().metrics.get()?.borrow()))
     }
 
-    /// What it means that the answer is not the one that was asked for.
+    /// Converts a failure or a response of the wrong kind into an error.
     pub(super) fn unexpected(&self, answer: PeerResponse) -> AskError {
         let id = self.id;
         match answer {

@@ -1,5 +1,5 @@
-//! What openraft is told of our types: an entry carries one stamped command, its answer is what the state said of it.
-//! Named by the files of `raft` only.
+//! The type configuration for openraft. An entry carries one stamped command, and its response is the state machine's
+//! outcome. Only the modules of `raft` use these types.
 
 use openraft::BasicNode;
 use serde::{Deserialize, Serialize};
@@ -8,7 +8,7 @@ use state::{Outcome, Rejection, Stamped};
 use super::snapshot::Spool;
 
 openraft::declare_raft_types!(
-    /// The types of the coordinators' Raft.
+    /// The types that openraft is instantiated with.
     pub(super) TypeConfig:
         D = Stamped,
         R = Applied,
@@ -17,7 +17,7 @@ openraft::declare_raft_types!(
         SnapshotData = Spool,
 );
 
-/// What applying an entry gave; `None` for the entries that Raft makes for itself.
+/// The result of applying an entry. `None` for Raft's own blank and membership entries.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Applied(pub(super) Option<Result<Outcome, Rejection>>);
 

@@ -1,9 +1,10 @@
-//! The Raft log's files: votes and entries in segments, written once, in order, and on the disk when a write returns.
-//! Called by `log_store` on threads that may block. It must never answer for bytes that were not synced, and never
-//! write again after a failure.
+//! The write-ahead log that stores Raft's votes and entries in append-only segment files. Data is on the disk when a
+//! write returns. `log_store` calls it on blocking threads. It must never acknowledge bytes that were not synced, and
+//! never write again after a failure.
 //!
-//! A segment `<number>.wal` begins with a mark of what all segments before it amount to apart from entries, so purging
-//! removes whole files from the front. Purging and truncating are marks too.
+//! Records other than entries are called *marks*. Each segment, `<number>.wal`, begins with a mark that repeats the
+//! current metadata, so a purge can delete whole files from the front. Purges and truncations are recorded as marks
+//! too.
 
 mod deleted;
 mod read;
@@ -26,45 +27,35 @@ use store::page_cache;
 use self::record::{HEADER_BYTES, Mark, Metadata, Payload, Read};
 use super::types::EntryId;
 
-/// The most bytes of entries that one reading gives, except that one entry is always given.
+/// The maximum size of the entries in one limited read. At least one entry is always returned.
 pub(super) const READ_BYTES_MAX: usize = 512 * 1024;
 
 /// Why the log cannot be opened or written.
 #[derive(Debug, thiserror::Error)]
 pub enum WalError {
-    /// The operating system refuses.
     #[error("{path}: {source}; check the disk, that it has room and that this user may write there")]
     Io {
-        /// The file or directory that was being accessed.
         path: PathBuf,
-        /// What it says.
         #[source]
         source: io::Error,
     },
-    /// Bytes that were on the disk have changed.
+    /// Bytes that had been synced have changed.
     #[error(
         "the Raft log {path} is damaged at byte {at}: keep the directory for an inquiry, and join this machine anew with a new token"
     )]
-    Damaged {
-        /// The segment that is damaged.
-        path: PathBuf,
-        /// The offset in the segment, in bytes.
-        at: u64,
-    },
+    Damaged { path: PathBuf, at: u64 },
     /// A segment is missing.
     #[error(
         "the Raft log in {dir} has a gap before entry {index}: keep the directory for an inquiry, and join this machine anew with a new token"
     )]
     Gap {
-        /// The directory of the log's segments.
         dir: PathBuf,
-        /// The first entry after the gap.
+        /// The index of the first entry after the gap.
         index: u64,
     },
-    /// An entry cannot be encoded.
     #[error(transparent)]
     Codec(#[from] CodecError),
-    /// A write failed before.
+    /// An earlier write failed, or this one could not be started.
     #[error("the Raft log has failed before ({0}) and takes nothing more; start the coordinator again")]
     Failed(String),
 }
@@ -74,11 +65,11 @@ struct Segment {
     file: Arc<File>,
     path: PathBuf,
     bytes: u64,
-    /// The greatest index of an entry that was ever written here; 0 if none.
+    /// The highest index ever written to this segment, or 0 if it has no entry.
     greatest: u64,
 }
 
-/// Where an entry lies.
+/// An entry's segment, its record's offset there, and its payload's length.
 #[derive(Debug, Clone)]
 struct EntryLocation {
     id: EntryId,
@@ -87,7 +78,6 @@ struct EntryLocation {
     bytes: usize,
 }
 
-/// The open log.
 #[derive(Debug)]
 pub(super) struct Wal {
     dir: PathBuf,
@@ -95,7 +85,7 @@ pub(super) struct Wal {
     segments: BTreeMap<u64, Segment>,
     places: BTreeMap<u64, EntryLocation>,
     metadata: Metadata,
-    /// Bytes of the last segment that are known to be on the disk.
+    /// The length of the last segment that is known to be synced.
     synced: u64,
     failed: Option<String>,
 }
@@ -103,8 +93,8 @@ pub(super) struct Wal {
 // === impl Wal: opening ===
 
 impl Wal {
-    /// Opens the log in a directory, or begins one there. An end that was never answered for is cut off; anything else
-    /// that does not verify is [`WalError::Damaged`].
+    /// Opens or creates the log in `dir`. A torn tail, which was never acknowledged, is truncated. Any other record
+    /// that fails verification is [`WalError::Damaged`].
     pub(super) fn open(dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
         let io = |source| WalError::Io {
             path: dir.to_owned(),
@@ -132,7 +122,7 @@ impl Wal {
         Ok(wal)
     }
 
-    /// Whether nothing was ever voted or written.
+    /// Returns whether no vote and no entry was ever stored.
     pub(super) fn is_empty(&self) -> bool {
         self.metadata.vote.is_none() && self.last().is_none()
     }
@@ -183,7 +173,7 @@ impl Wal {
                 tracing::warn!(path = %path.display(), at, cut = bytes.len() - at, "an end that was never answered for is cut off");
                 segment.file.set_len(at as u64).map_err(io)?;
             }
-            // What was read may lie in the page cache only: it counts from here on.
+            // The records just read may be only in the page cache, so sync them before relying on them.
             segment.file.sync_all().map_err(io)?;
         }
         self.synced = at as u64;

@@ -1,5 +1,6 @@
-//! Whoever comes to this coordinator and is no coordinator, and what the other coordinators may ask of them. The gateway serves
-//! them; `accept` hands them over, and `raft` tells the other coordinators.
+//! The interface to *visitors*: the nodes and guests that connect to this coordinator, as opposed to other
+//! coordinators. The gateway implements it. `accept` hands their connections to it, and `raft` uses it to answer the
+//! other coordinators' status queries.
 
 use futures::future::BoxFuture;
 use link::{Connection, Guest};
@@ -10,36 +11,36 @@ use crate::{
     sessions::{NodeCheckup, NodeHealth, NodePreparation, NodeReasons, NodeSession},
 };
 
-/// Who serves the peers that are not coordinators.
+/// Serves the peers that are not coordinators, and reports their status.
 pub trait Visitors: Send + Sync + 'static {
     /// Serves a node's link until it ends or the coordinator stops.
     fn node(&self, node: NodeId, connection: Connection) -> BoxFuture<'static, ()>;
 
-    /// Serves a machine that has no certificate yet; cut off after 30 s.
+    /// Serves a machine that has no certificate yet. The caller cancels this after 30 s.
     fn guest(&self, guest: Guest) -> BoxFuture<'static, ()>;
 
-    /// What this coordinator knows of the nodes linked to it, for the other coordinators' status pages.
+    /// Returns this coordinator's node sessions, for the other coordinators' status pages.
     fn sessions(&self) -> Vec<NodeSession>;
 
-    /// What this coordinator's clocks show, for the other coordinators.
+    /// Reads this coordinator's clocks, for the other coordinators.
     fn clock(&self) -> ClockReading;
 
-    /// Why the nodes linked to this coordinator are not ready, as they said.
+    /// Returns the reasons for not being ready that the nodes connected here have reported.
     fn not_ready(&self) -> Vec<NodeReasons> {
         Vec::new()
     }
 
-    /// What nodes last said of their health, as far as this coordinator knows.
+    /// Returns the latest health report that this coordinator has for each node.
     fn health(&self) -> Vec<NodeHealth> {
         Vec::new()
     }
 
-    /// The same of how they are prepared.
+    /// Returns the latest preparation report that this coordinator has for each node.
     fn preparations(&self) -> Vec<NodePreparation> {
         Vec::new()
     }
 
-    /// What the nodes' doctors last found, as far as this coordinator knows.
+    /// Returns the latest checkup that this coordinator has for each node.
     fn checkups(&self) -> Vec<NodeCheckup> {
         Vec::new()
     }

@@ -1,6 +1,9 @@
-//! The frames on the disk, in runs. Rows of one log have growing first and growing last sequences: no row lies within
-//! another, so the last row that begins at or before a sequence holds it if any does. Frames may come twice, cut into other
-//! runs (a snapshot's receiver fetches them, and the log may bring them too); the bytes of a sequence are the same then.
+//! Stores frames in the database, one run of frames per row.
+//!
+//! Within a log, both the first and the last sequences of the rows increase, so no row is contained in another. A
+//! sequence is therefore in the last row that begins at or before it, if it is stored at all. A frame may be written
+//! twice, in different runs: a snapshot's receiver fetches it, and the Raft log may deliver it too. Both copies have
+//! the same bytes.
 
 use std::{collections::btree_map::Entry, sync::PoisonError};
 
@@ -18,7 +21,7 @@ use super::{
 use crate::raft::state_disk::{StateDisk, StateDiskError};
 
 impl StateDisk {
-    /// How far a log's frames go here.
+    /// Returns the watermark of the last stored frame of `log`, in the database or the archive.
     pub(in crate::raft) fn frames_end(&self, log: LogId) -> Result<Watermark, StateDiskError> {
         let archived = self.archive.end(log);
         let Some(stored) = self.store.prefix(&log_key(FRAME, log)).next_back() else {
@@ -30,14 +33,14 @@ impl StateDisk {
             .unwrap_or(archived))
     }
 
-    /// Stores frames that were checked to follow.
+    /// Stores frames in one commit. The caller must have verified that they continue their log.
     pub(in crate::raft) fn put_frames(&self, frames: &[Frame]) -> Result<(), StateDiskError> {
         let mut batch = Batch::default();
         self.add_frames(&mut batch, frames)?;
         Ok(self.store.commit(batch)?)
     }
 
-    /// Puts frames into a batch.
+    /// Adds the writes for `frames` to `batch`.
     pub(super) fn add_frames(&self, batch: &mut Batch, frames: &[Frame]) -> Result<(), StateDiskError> {
         let mut bounds = self.frame_bounds.lock().unwrap_or_else(PoisonError::into_inner);
         for run in Run::of(frames) {
@@ -55,7 +58,7 @@ impl StateDisk {
         Ok(())
     }
 
-    /// The last sequence that the database has of a log, or 0.
+    /// Returns the last sequence of `log` in the database, or 0 if there is none.
     pub(super) fn last_sequence(&self, log: LogId) -> Result<Sequence, StateDiskError> {
         match self.store.prefix(&log_key(FRAME, log)).next_back() {
             Some(stored) => run::last(&stored?.1),
@@ -73,11 +76,11 @@ impl StateDisk {
         if let Some(stored) = self.store.range_to(&key).next_back() {
             let (before, value) = stored?;
             if before.starts_with(&prefix) && run::last(&value)? >= run.last() {
-                // It is all there.
+                // An existing row already covers the whole run.
                 return Ok(());
             }
         }
-        // What rows that this run takes the place of hold beyond it.
+        // The frames after the end of `run` that are in the rows it replaces. They must be stored again.
         let mut beyond: Vec<Frame> = Vec::new();
         for stored in self.store.range_from(&key) {
             let (within, value) = stored?;
@@ -85,7 +88,8 @@ impl StateDisk {
                 break;
             }
             if *within > *end {
-                // From there on all is in this row, which ends later than those before it.
+                // This row stays, and covers everything from its first sequence on, because it ends later than the rows
+                // before it.
                 beyond.retain(|frame| *frame_key(run.log(), frame.first()) < *within);
                 break;
             }
@@ -104,7 +108,7 @@ impl StateDisk {
         Ok(())
     }
 
-    /// The runs that the database has of a log, from the one that holds `from` on.
+    /// Iterates over a log's runs in the database, starting with the run that contains `from`.
     pub(super) fn runs_from(
         &self,
         log: LogId,
@@ -125,7 +129,7 @@ impl StateDisk {
     }
 }
 
-/// What the keys of all that is stored of a log begin with.
+/// Returns the key prefix for a log's values of this `kind`.
 pub(super) fn log_key(kind: u8, log: LogId) -> Vec<u8> {
     let mut key = vec![kind];
     key.extend_from_slice(&log.node.0.to_be_bytes());
@@ -158,7 +162,7 @@ mod tests {
         }
     }
 
-    /// Frames of one to three records.
+    /// Builds `count` consecutive frames of one to three records each.
     fn frames(log: LogId, count: u32) -> Vec<Frame> {
         let mut mark = Watermark::default();
         let frame = |index: u32| {
@@ -196,7 +200,7 @@ mod tests {
         frames.collect::<Result<_, _>>().unwrap()
     }
 
-    /// Every frame is found from each of its sequences, in order, once.
+    /// Asserts that reading from any sequence yields the remaining frames in order, each once.
     fn all_are_there(state_disk: &StateDisk, frames: &[Frame]) {
         let log = frames[0].log();
         for (index, frame) in frames.iter().enumerate() {

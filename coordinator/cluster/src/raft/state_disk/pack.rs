@@ -1,5 +1,5 @@
-//! How neighbouring rows lie in one piece. Pure. A store's cost is by the piece: a row for each score was most of what
-//! recording a sitting's scores cost.
+//! The encoding of a *pack*, which stores neighbouring rows as one value. The store's cost is per value: with a row for
+//! each score, that overhead was most of the cost of recording a sitting's scores.
 //!
 //! ```text
 //! the format version (1), then for each row in the order of the keys:
@@ -12,10 +12,10 @@ use crate::raft::state_disk::StateDiskError;
 
 const VERSION: u8 = 1;
 
-/// Rows of one pack by their keys, borrowed from where they come from.
+/// The rows of one pack, as borrowed keys and values.
 pub(super) type Pack<'a> = BTreeMap<&'a [u8], &'a [u8]>;
 
-/// The rows as bytes.
+/// Encodes a pack.
 pub(super) fn write(pack: &Pack<'_>) -> Vec<u8> {
     let bytes = pack.iter().map(|(key, value)| 6 + key.len() + value.len());
     let mut out = Vec::with_capacity(1 + bytes.sum::<usize>());
@@ -29,7 +29,7 @@ pub(super) fn write(pack: &Pack<'_>) -> Vec<u8> {
     out
 }
 
-/// The rows back.
+/// Decodes a pack.
 pub(super) fn read(bytes: &[u8]) -> Result<Pack<'_>, StateDiskError> {
     let damaged = |what: &str| StateDiskError::Damaged(format!("a pack of rows {what}"));
     let Some((&VERSION, mut rest)) = bytes.split_first() else {

@@ -1,5 +1,5 @@
-//! The rows on the disk: alone, or neighbours together in a pack where [`state::pack_of`] says so. What a snapshot or the
-//! sum over all rows sees is the rows, however they lie. A value lies in parts, because a store's value is bounded.
+//! Stores rows, either individually or in a pack with their neighbours, as [`state::pack_of`] decides. Snapshots and
+//! the checksum see only rows, not packs. Each value is split into parts, because the store limits a value's size.
 
 use std::collections::BTreeMap;
 
@@ -14,18 +14,17 @@ use crate::raft::{
     state_disk::{StateDisk, StateDiskError},
 };
 
-/// Bytes of a value in one part; the store takes a little more.
+/// The size of one part of a value, slightly below the store's limit.
 pub(super) const PART_BYTES: usize = 96 * 1024;
 
 /// A row's key and its new value; `None` removes the row.
 type Changed<'a> = (&'a [u8], Option<&'a [u8]>);
 
-/// How a value lies: the first byte of its keys.
+/// Whether a stored value is a single row or a pack. The discriminant is the first byte of its keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub(super) enum Kind {
     Alone = b'r',
-    /// A pack of rows.
     Packed = b'k',
 }
 
@@ -34,7 +33,7 @@ impl Kind {
 }
 
 impl StateDisk {
-    /// Shows each row of the packs whose names begin so.
+    /// Calls `visit` with each row of the packs whose names start with `beginning`.
     pub(super) fn visit_packed(
         &self,
         generation: u64,
@@ -50,7 +49,7 @@ impl StateDisk {
         read.inspect_err(|_| self.doubt_sets())
     }
 
-    /// Shows each value of a kind whose key begins so.
+    /// Calls `visit` with each value of this `kind` whose key starts with `beginning`.
     fn visit(
         &self,
         kind: Kind,
@@ -68,7 +67,7 @@ impl StateDisk {
         Ok(())
     }
 
-    /// The values of a kind from this key on, in the order of their keys.
+    /// Iterates over the values of this `kind` in key order, starting at the key `from`.
     pub(super) fn values_from(
         &self,
         kind: Kind,
@@ -94,7 +93,7 @@ impl StateDisk {
         })
     }
 
-    /// The rows that lie in no pack, from `first` to `last`.
+    /// Returns the unpacked rows from the key `first` to the key `last`, inclusive.
     pub(in crate::raft) fn rows_between(
         &self,
         generation: u64,
@@ -106,7 +105,7 @@ impl StateDisk {
             let row = row?;
             let is_last = *row.0 >= *last;
             rows.push(row);
-            // The next row is not looked at: it may be in the middle of a change.
+            // Stop before reading the next row, which may be in the middle of a change.
             if is_last {
                 break;
             }
@@ -146,7 +145,7 @@ impl StateDisk {
         Ok(value)
     }
 
-    /// Puts changed rows into a batch and brings the manifest's sum up to date.
+    /// Adds changed rows to `batch`, and updates the manifest's checksum.
     pub(super) fn add_rows(
         &self,
         batch: &mut Batch,
@@ -218,8 +217,8 @@ impl StateDisk {
         Ok(())
     }
 
-    /// Puts rows that an earlier version stored alone into their packs. Each pack in one commit with what it replaces, so
-    /// a crash leaves every row once.
+    /// Moves rows that an earlier version stored individually into their packs. Each pack is written in the same commit
+    /// that deletes its rows, so a crash neither loses nor duplicates a row.
     pub(super) fn gather_packs(&self, generation: u64) -> Result<(), StateDiskError> {
         let mut loose: BTreeMap<Vec<u8>, Vec<StoredRow>> = BTreeMap::new();
         self.visit(Kind::Alone, generation, &state::PACKED_PREFIX, |key, value| {
@@ -249,7 +248,8 @@ impl StateDisk {
         Ok(())
     }
 
-    /// Writes all rows of a new generation, in several commits, and gives their sum. The rows of a pack must follow each other.
+    /// Writes all rows of a new generation, in several commits, and returns their checksum. The rows of each pack must
+    /// be adjacent in `rows`.
     pub(super) fn write_all(
         &self,
         generation: u64,
@@ -288,7 +288,7 @@ fn change(checksum: &mut Checksum, key: &[u8], old: Option<&[u8]>, new: Option<&
     }
 }
 
-/// Puts a new value in the place of an old one: no part of the old one is left.
+/// Replaces the value `old` with `new`, and removes any of the old value's parts that are left over.
 fn exchange(
     batch: &mut Batch,
     (kind, generation, key): (Kind, u64, &[u8]),
@@ -301,8 +301,8 @@ fn exchange(
     }
 }
 
-/// Puts a value in its parts; says how many. One of more than 255 parts (24 MiB) makes the commit refuse the batch: its
-/// last part is over the store's limit.
+/// Adds a value to `batch` in parts, and returns their number. A value that needs more than 255 parts (24 MiB) makes
+/// the commit fail, because its last part exceeds the store's limit.
 pub(super) fn put(batch: &mut Batch, kind: Kind, generation: u64, key: &[u8], value: &[u8]) -> u8 {
     let parts = parts_of(value);
     for part in 0..parts {

@@ -1,6 +1,6 @@
-//! How frames lie in one row of the store: a frame alone as it is, or a run of frames of one log that follow each other.
-//! Pure. A row for each frame was half of what the centre's processors did while it caught up: at the pace of an exam a
-//! frame holds one or two answers, and sled's cost is by the row.
+//! The encoding of frames in one row of the store: either a single frame, or a *run* of consecutive frames of one log.
+//! sled's cost is per row, and during an exam a frame has only one or two answers. With a row for each frame, that
+//! overhead took half of the centre's processor time while it caught up.
 //!
 //! ```text
 //! a frame alone: its bytes, which begin with "PKF"
@@ -9,8 +9,8 @@
 //!     version 1, which is read and no longer written: for each frame its length (4) and bytes
 //! ```
 //!
-//! A chain leaves out what follows from the rest: at the pace of an exam more than half of a frame's bytes. They are made
-//! again, and proved by the last hash, when the run is read, where each frame's hash would be computed anyway.
+//! A chain omits the fields that can be derived, which during an exam are more than half of a frame's bytes. Reading a
+//! run rebuilds them and verifies them against the last hash. Each frame's hash would be computed then anyway.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use protocol::{
@@ -29,18 +29,18 @@ const WHOLE: u8 = 1;
 const CHAINED: u8 = 2;
 const LENGTH_BYTES: usize = 4;
 
-/// Bytes of a run's frames: hundreds of small ones, some 28 KiB when they are chained; and however they are, below what
-/// a row may have.
+/// The maximum size of a run's frames. That is hundreds of small frames, or about 28 KiB as a chain, and always below
+/// the store's limit for a row.
 const RUN_BYTES: usize = 64 * 1024;
 
-/// Frames of one log that follow each other and go into one row.
+/// Consecutive frames of one log that are stored in one row.
 #[derive(Debug, Clone)]
 pub(super) struct Run {
     frames: Vec<Frame>,
 }
 
 impl Run {
-    /// The runs of these frames, in order; those of one log follow each other where nothing is missing.
+    /// Splits `frames` into runs, in order. A new run begins at another log, at a gap, or at [`RUN_BYTES`].
     pub(super) fn of(frames: &[Frame]) -> Vec<Self> {
         let mut runs: Vec<Self> = Vec::new();
         let mut bytes = 0;
@@ -84,7 +84,7 @@ impl Run {
         &self.frames
     }
 
-    /// The row's value.
+    /// Encodes the run as a row's value.
     pub(super) fn value(&self) -> Result<Bytes, StateDiskError> {
         if let [alone] = self.frames.as_slice() {
             return Ok(alone.bytes().clone());
@@ -102,7 +102,7 @@ impl Run {
     }
 }
 
-/// The frames of a row.
+/// Decodes the frames in a row's value.
 pub(super) fn frames(value: Bytes) -> Result<Vec<Frame>, StateDiskError> {
     let frames = match version(&value) {
         None => return Ok(vec![parse(value)?]),
@@ -138,13 +138,13 @@ fn whole(mut rest: Bytes) -> Result<Vec<Frame>, StateDiskError> {
         if rest.remaining() < length {
             return Err(cut());
         }
-        // A copy: a frame that is kept must not hold the whole row.
+        // Copy the bytes, so that a retained frame does not keep the whole row in memory.
         frames.push(parse(Bytes::copy_from_slice(&rest.split_to(length)))?);
     }
     Ok(frames)
 }
 
-/// The last sequence of a row, without a look at its frames.
+/// Returns the last sequence in a row's value, without decoding a run's frames.
 pub(super) fn last(value: &Bytes) -> Result<Sequence, StateDiskError> {
     match version(value) {
         Some(_) => Ok(Sequence(value.slice(MAGIC.len() + 1..).get_u64())),
@@ -152,7 +152,7 @@ pub(super) fn last(value: &Bytes) -> Result<Sequence, StateDiskError> {
     }
 }
 
-/// The format of a run; `None` for a frame alone.
+/// Returns a run's format version, or `None` if the value is a single frame.
 fn version(value: &Bytes) -> Option<u8> {
     (value.len() > HEADER_BYTES && value.starts_with(&MAGIC)).then(|| value[MAGIC.len()])
 }
@@ -161,7 +161,7 @@ fn cut() -> StateDiskError {
     StateDiskError::Damaged("a run of frames is cut".to_owned())
 }
 
-/// A run as version 1 wrote it.
+/// Encodes a run in format version 1.
 #[cfg(test)]
 pub(super) fn whole_value(frames: &[Frame]) -> Bytes {
     let mut value = BytesMut::new();

@@ -1,5 +1,6 @@
-//! A sum for each set of scores, so that a start need not read them. The sums follow from the rows: where they do not add up to the
-//! manifest's, for example because an earlier version wrote here, they are computed anew.
+//! A checksum for each set of scores, so that startup need not read the scores. These checksums are derived from the
+//! rows. They are recomputed if they do not add up to the manifest's checksum, for example because an earlier version
+//! wrote to the store.
 
 use std::{
     collections::BTreeMap,
@@ -14,7 +15,8 @@ use store::durable::Batch;
 use super::{Manifest, SET, StateDisk, StateDiskError, StoredRow, rows::Kind};
 use crate::raft::checksum::Checksum;
 
-/// A start reads rows on a second thread, which hands them over in chunks of this size and stays at most so many chunks ahead.
+/// At startup, a second thread reads the rows and hands them over in chunks of this size. It reads at most
+/// `CHUNKS_AHEAD_MAX` chunks ahead.
 const CHUNK_BYTES: usize = 64 * 1024;
 const CHUNKS_AHEAD_MAX: usize = 16;
 
@@ -22,7 +24,8 @@ const CHUNKS_AHEAD_MAX: usize = 16;
 type Sums = BTreeMap<Vec<u8>, Checksum>;
 
 impl StateDisk {
-    /// What a start reads: `read` gets all rows but scores, one by one. Returns its result and the sums of the scores, if all add up.
+    /// Passes all rows except scores to `read`, for startup. Returns its result and the checksums of the sets of
+    /// scores. Fails if the total differs from the manifest's checksum.
     pub(in crate::raft) fn without_scores<T>(
         &self,
         manifest: &Manifest,
@@ -56,7 +59,7 @@ impl StateDisk {
         Ok((result, sums))
     }
 
-    /// Sends the rows that lie in no pack, in order, for as long as they are received.
+    /// Sends the unpacked rows in order, until they end or the receiver is dropped.
     fn send_rows(&self, generation: u64, chunks: &SyncSender<Vec<StoredRow>>) -> Result<(), StateDiskError> {
         let mut rows = self.values_from(Kind::Alone, generation, &[]).fuse();
         loop {
@@ -73,7 +76,7 @@ impl StateDisk {
         }
     }
 
-    /// The scores whose keys begin so, checked against their sums.
+    /// Returns the score rows whose keys start with `beginning`, verified against their sets' checksums.
     pub(in crate::raft) fn scores(
         &self,
         manifest: &Manifest,
@@ -126,7 +129,8 @@ impl StateDisk {
         )))
     }
 
-    /// Leaves a sum that belongs to no set: so the next start reads every score, and finds the damage too.
+    /// Stores a bogus checksum that belongs to no set. The next startup then reads every score, and so finds the damage
+    /// too.
     pub(super) fn doubt_sets(&self) {
         let noted = || -> Result<(), StateDiskError> {
             let mut batch = Batch::default();

@@ -1,5 +1,6 @@
-//! All rows as they were at one moment, read while applying goes on. sled has no snapshots, so each commit first saves what it overwrites
-//! into the open views. A view's memory follows what changes while it is open, and not the size of the state.
+//! A point-in-time view of all rows, which can be read while entries are being applied. sled has no snapshots, so each
+//! commit first copies the values that it overwrites into the open views. A view's memory therefore depends on how much
+//! changes while it is open, not on the size of the state.
 
 use std::{
     collections::{BTreeMap, btree_map::Entry},
@@ -10,16 +11,17 @@ use std::{
 use super::{Manifest, StateDisk, StateDiskError, StoredRow, pack, rows::Kind};
 use crate::raft::checksum::Checksum;
 
-/// Commits wait while so much is read: a few milliseconds.
+/// The amount read at once. Commits are blocked meanwhile, for a few milliseconds.
 const CHUNK_BYTES: usize = 128 * 1024;
 
-/// Rows and packs as they were before their first change; `None` for those that did not exist.
+/// The original values of the rows and packs that changed since the view was opened. `None` means that one did not
+/// exist then.
 type Overwritten = Mutex<BTreeMap<(Kind, Vec<u8>), Option<Vec<u8>>>>;
 
 /// The open views of a store. It is locked during each commit, and while a view reads.
 pub(super) type Views = Mutex<Vec<Weak<Overwritten>>>;
 
-/// Clones share it.
+/// A point-in-time view of all rows. Clones share it.
 #[derive(Debug, Clone)]
 pub(in crate::raft) struct View {
     disk: StateDisk,
@@ -29,7 +31,8 @@ pub(in crate::raft) struct View {
 }
 
 impl StateDisk {
-    /// The rows that this manifest counts. It must be the latest, and stay so during the call.
+    /// Opens a view of the rows that `manifest` describes. The manifest must be the latest, and must not change during
+    /// the call.
     pub(in crate::raft) fn view(&self, manifest: &Manifest) -> View {
         let overwritten = Arc::default();
         lock(&self.views).push(Arc::downgrade(&overwritten));
@@ -41,7 +44,8 @@ impl StateDisk {
         }
     }
 
-    /// Saves these rows into the open views. Hold the guard until their change is committed.
+    /// Copies the current values of `keys` into the open views. Hold the returned guard until the change to those keys
+    /// is committed.
     pub(super) fn preserve<'k>(
         &self,
         generation: u64,
@@ -69,7 +73,8 @@ impl StateDisk {
 }
 
 impl View {
-    /// The rows, some at a time, those in packs last. Ends with an error unless they add up to the checksum. Blocks.
+    /// Iterates over the rows in chunks, with packed rows last. Yields an error at the end if they do not match the
+    /// checksum. Blocks.
     pub(in crate::raft) fn chunks(self) -> impl Iterator<Item = Result<Vec<StoredRow>, StateDiskError>> {
         let (mut next, mut found) = (Some((Kind::Alone, Vec::new())), Checksum::default());
         iter::from_fn(move || {
@@ -98,7 +103,8 @@ impl View {
         })
     }
 
-    /// Some values from a key on, and the key at which the rest begins.
+    /// Returns one chunk of values starting at the key `from`, and the key where the next chunk begins, if there is
+    /// one.
     fn read(&self, kind: Kind, from: Vec<u8>) -> Result<(Vec<StoredRow>, Option<Vec<u8>>), StateDiskError> {
         let views = lock(&self.disk.views);
         if !views

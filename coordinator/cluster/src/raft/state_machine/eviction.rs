@@ -1,5 +1,5 @@
-//! Evicting and loading: memory holds what is open now, and an exam that ended is read back from its frames on demand. Each
-//! coordinator does this by itself; the replicated state does not depend on it.
+//! Evicts and loads sittings. Memory contains only current exams, and an exam that has ended is rebuilt from its frames
+//! on demand. Each coordinator does this independently, and the replicated state does not depend on it.
 
 use std::sync::{Arc, PoisonError, atomic::Ordering};
 
@@ -28,7 +28,7 @@ pub(in crate::raft) struct EvictionPolicy {
 /// A guard that pins a sitting's attempts and scores in memory until it is dropped.
 pub struct LoadedSitting(LoadedScores, Source);
 
-/// Where a [`LoadedSitting`] has its attempts from.
+/// Whether a [`LoadedSitting`] reads its attempts from the nodes' records or from the answer sheets.
 #[derive(Clone, Copy)]
 enum Source {
     Records,
@@ -49,19 +49,18 @@ impl EvictionPolicy {
         }
     }
 
-    /// Sittings that closed before this instant may be evicted.
+    /// Returns the cut-off time: sittings that closed before it may be evicted.
     pub(super) fn before(&self) -> Instant {
         Instant(self.clock.wall_ms()).plus_ms(-self.after_ms)
     }
 }
 
 impl LoadedSitting {
-    /// The sitting that this guard pins.
     pub fn sitting(&self) -> SittingId {
         self.0.sitting
     }
 
-    /// Reads the state and the sitting's attempts. Keep it short: applying waits meanwhile.
+    /// Calls `read` with the state and the sitting's attempts. Keep it short, because no entries are applied meanwhile.
     pub fn read<T>(&self, read: impl FnOnce(&State, SittingAttempts<'_>) -> T) -> T {
         self.0.read(|state| {
             let attempts = match self.1 {
@@ -76,7 +75,7 @@ impl LoadedSitting {
 }
 
 impl LoadedScores {
-    /// Reads the state. Keep it short: applying waits meanwhile.
+    /// Calls `read` with the state. Keep it short, because no entries are applied meanwhile.
     pub fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
         self.machine.read(read)
     }
@@ -98,7 +97,7 @@ impl Machine {
     /// Evicts the sittings that are over and not pinned. Blocks.
     pub(in crate::raft) fn evict_unused(&self) -> Result<(), StateDiskError> {
         let _one = lock(&self.core.eviction_lock);
-        // With this held, all that is in memory is on the disk too.
+        // While the manifest is locked, everything in memory is also on the disk.
         let manifest = self.manifest();
         let wanted = lock(&self.core.wanted);
         let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
@@ -123,12 +122,13 @@ impl Machine {
         Ok(())
     }
 
-    /// Evicts the pages that were not used during so many calls, those beyond their table's bound, and old frames' marks. Blocks.
+    /// Evicts table pages that were unused for `idle_ticks` calls or exceed their table's bound, and the watermarks of
+    /// old frames. Blocks.
     pub(in crate::raft) fn evict_pages(&self, idle_ticks: u32) {
         if !self.read(|state| state.tick_pages(idle_ticks) || state.has_marks_to_evict()) {
             return;
         }
-        // With this held, all that is in memory is on the disk too, unless a write has failed.
+        // While the manifest is locked, everything in memory is also on the disk, unless a write has failed.
         let manifest = self.manifest();
         if !self.failed().is_cancelled() {
             let mut state = self.core.state.write().unwrap_or_else(PoisonError::into_inner);
@@ -154,7 +154,8 @@ impl Machine {
         Ok(loaded)
     }
 
-    /// The attempts that count: a closed sitting's answer sheets, or else as [`Self::load`]. Blocks.
+    /// Pins the attempts that count for results: the answer sheets of a closed sitting, and otherwise the same as
+    /// [`Self::load`]. Blocks.
     pub(in crate::raft) fn load_counted(&self, sitting: SittingId) -> Result<LoadedSitting, StateDiskError> {
         if self.read(|state| state.is_closed(sitting)) {
             return Ok(LoadedSitting(self.load_scores(sitting)?, Source::Sheets));
@@ -162,19 +163,20 @@ impl Machine {
         self.load(sitting)
     }
 
-    /// Shows the frames of a log after one sequence and up to another, which must be held. Blocks.
+    /// Calls `visit` for each frame of `log` after the sequence `after` and up to `end`. The centre must have that
+    /// whole range. Blocks.
     pub(in crate::raft) fn visit_frames(
         &self,
         log: LogId,
         (after, end): (Sequence, Sequence),
         visit: impl FnMut(&Frame),
     ) -> Result<(), StateDiskError> {
-        // Once this is free, all that was in memory is on the disk too.
+        // Wait for any change in progress, so that every frame already applied in memory is on the disk.
         drop(self.manifest());
         read_log(&self.core.state_disk, log, (after, end), visit)
     }
 
-    /// Pins a sitting's scores alone. Blocks.
+    /// Loads and pins only a sitting's scores, without its attempts. Blocks.
     pub(in crate::raft) fn load_scores(&self, sitting: SittingId) -> Result<LoadedScores, StateDiskError> {
         *lock(&self.core.wanted).entry(sitting).or_default() += 1;
         let loaded = LoadedScores {
@@ -187,7 +189,8 @@ impl Machine {
         Ok(loaded)
     }
 
-    /// While the manifest is held, nobody else loads them or adds to them.
+    /// Loads a sitting's scores if they are evicted. The caller holds the manifest's lock, so nobody else loads them or
+    /// adds to them meanwhile.
     pub(super) fn read_evicted_scores(
         &self,
         manifest: &Manifest,
@@ -203,7 +206,7 @@ impl Machine {
             .map_err(|error| StateDiskError::Damaged(error.to_string()))
     }
 
-    /// Replaces the state. Pinned sittings are loaded in the new one too.
+    /// Replaces the state with `new`, after loading the pinned sittings into it.
     pub(super) fn exchange(&self, manifest: &Manifest, mut new: State) -> Result<(), StateDiskError> {
         let wanted = lock(&self.core.wanted);
         for sitting in wanted.keys() {
@@ -223,9 +226,9 @@ impl Machine {
         Ok(())
     }
 
-    /// Whether a log is held up to this mark and no frame of it ends as the mark says.
+    /// Returns whether the centre has `log` up to the watermark `said`, but none of its frames ends at that watermark.
     pub(in crate::raft) fn contradicts(&self, log: LogId, said: Watermark) -> Result<bool, StateDiskError> {
-        // Both are asked under one lock, because the mark can be evicted at any time.
+        // Make both calls under one lock, because the frame's watermark could be evicted between them.
         let in_memory = |state: &State| {
             (!state.is_evicted_at(&log, said.sequence)).then(|| state.contradicts(&log, said))
         };
@@ -251,7 +254,8 @@ fn reload(
     Ok(reloaded)
 }
 
-/// The next start looks for frames that are damaged in the database: then the coordinator takes everything from the others.
+/// Calls `visit` for each frame in `range`. If the database is damaged, this also deletes the eviction summaries. The
+/// next startup then finds the damage, and the coordinator replicates everything from its peers.
 fn read_log(
     state_disk: &StateDisk,
     log: LogId,

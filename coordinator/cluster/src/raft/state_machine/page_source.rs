@@ -1,4 +1,4 @@
-//! Gives the state its evicted pages back, and stops the state machine if the disk no longer has them.
+//! Reloads evicted table pages from the disk for the state, and stops the state machine if that fails.
 
 use std::{
     fmt::Display,
@@ -10,7 +10,7 @@ use state::{RowSource, StoredRow};
 
 use crate::raft::state_disk::{Manifest, StateDisk};
 
-/// The first reason why the state can no longer be used. Clones share it.
+/// Records the first error that made the state machine unusable. Clones share it.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Failure {
     /// Set before `token` is cancelled.

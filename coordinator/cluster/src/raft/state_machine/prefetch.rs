@@ -8,7 +8,7 @@ use state::Command;
 use super::Machine;
 use crate::raft::state_disk::{Manifest, StateDiskError};
 
-/// Applying waits this long for the repair of an archive file.
+/// How long applying an entry waits for a damaged archive file to be repaired.
 const REPAIR_SECONDS_MAX: u32 = 60;
 
 impl Machine {
@@ -31,12 +31,13 @@ impl Machine {
                 done => return done,
             }
         }
-        // The next start then finds the damage, and takes everything from the others.
+        // Without the summaries, the next startup finds the damage and replicates everything from the peers.
         self.core.state_disk.forget_evicted()?;
         read()
     }
 
-    /// Fails if applying the command would have to wait for a repair. Such a command is not proposed. Nearly no command costs a read here.
+    /// Fails if the command refers to frames in a damaged archive file, so that it is not proposed and cannot stall the
+    /// state machine. For almost all commands this needs no disk read.
     pub(in crate::raft) async fn check_archive_for(&self, command: &Command) -> Result<(), StateDiskError> {
         let is_archived = |(log, sequence)| self.core.state_disk.archive.holding(log, sequence).is_some();
         if !command.frame_ends().into_iter().any(is_archived) {

@@ -18,13 +18,13 @@ use crate::raft::{
 #[derive(Debug)]
 pub(in crate::raft) struct OpenSnapshot {
     pub(in crate::raft) meta: SnapshotMeta,
-    /// How far it counts each log as held.
+    /// The watermark of each log in the snapshot.
     pub(in crate::raft) logs: Vec<(LogId, Watermark)>,
     rows: View,
 }
 
 impl OpenSnapshot {
-    /// Its bytes, in pieces that fit a message. Each call gives the same. Blocks.
+    /// Iterates over the snapshot's bytes, in pieces that fit into a message. Every call yields the same bytes. Blocks.
     pub(in crate::raft) fn pieces(&self) -> impl Iterator<Item = Result<Bytes, StateDiskError>> + use<> {
         let (mut rest, mut chunks) = (snapshot::header(&self.rows.checksum), self.rows.clone().chunks());
         iter::from_fn(move || {
@@ -40,13 +40,14 @@ impl OpenSnapshot {
 }
 
 impl Machine {
-    /// Notes how far the state on the disk goes, so that openraft may shorten its log.
+    /// Records the state on the disk as the latest snapshot, without copying any rows, so that the log may be purged up
+    /// to it.
     pub(super) fn mark_snapshot(&self) -> Snapshot {
         let manifest = self.manifest();
         without_rows(lock(&self.core.snapshot).insert(manifest.clone()))
     }
 
-    /// A snapshot of all that is on the disk. Blocks while a command is applied.
+    /// Opens a snapshot of the state on the disk. Blocks while an entry is being applied.
     pub(in crate::raft) fn open_snapshot(&self) -> Result<OpenSnapshot, StateDiskError> {
         let manifest = self.manifest();
         // After a failure the manifest may be ahead of the rows.
@@ -60,7 +61,8 @@ impl Machine {
         })
     }
 
-    /// Takes over a snapshot whose frames were fetched before; blocks. A crash leaves the old state or the new.
+    /// Installs a snapshot whose frames have already been fetched. A crash leaves either the old state or the new.
+    /// Blocks.
     pub(in crate::raft) fn install(
         &self,
         meta: &SnapshotMeta,
@@ -82,7 +84,7 @@ impl Machine {
         state_disk.switch_to(&staged)?;
         *manifest = staged;
         self.exchange(&manifest, state)?;
-        // Only now: the old state read its pages from them.
+        // Remove the old generation only now, because the old state read its pages from it.
         state_disk.remove_other_generations(&manifest)?;
         *lock(&self.core.snapshot) = Some(manifest.clone());
         self.core
@@ -92,7 +94,7 @@ impl Machine {
     }
 }
 
-/// See [`Spool::without_rows`].
+/// Builds the placeholder snapshot for `manifest`. See [`Spool::without_rows`].
 pub(super) fn without_rows(manifest: &Manifest) -> Snapshot {
     Snapshot {
         meta: meta(manifest),

@@ -1,4 +1,4 @@
-//! Segments whose names were deleted while they are open.
+//! Detects and rewrites segments that were unlinked while they were open.
 
 use std::{
     fs::{self, File},
@@ -9,7 +9,7 @@ use std::{
 use super::{Segment, Wal};
 
 impl Segment {
-    /// What is written to it now is gone with this process.
+    /// Returns whether the file has been unlinked, so that its contents would be lost when this process ends.
     pub(super) fn is_deleted(&self) -> bool {
         self.file.metadata().is_ok_and(|file| file.nlink() == 0)
     }
@@ -20,7 +20,7 @@ impl Wal {
         self.segments.values().any(Segment::is_deleted)
     }
 
-    /// Writes deleted segments anew. This log takes nothing more: open it again.
+    /// Rewrites the deleted segments from their open files. The log must be reopened before it can be written again.
     pub(in crate::raft) fn put_back(&mut self) -> io::Result<()> {
         self.failed
             .get_or_insert_with(|| "its files were deleted".to_owned());

@@ -1,4 +1,4 @@
-//! Reading the Raft log: finding entries holds the log for a moment, reading them from their files does not.
+//! Reads the Raft log. Locating entries needs the log's lock for a moment, but reading them from their files does not.
 
 use std::{fs::File, os::unix::fs::FileExt as _, path::PathBuf, sync::Arc};
 
@@ -8,7 +8,7 @@ use super::{
 };
 use crate::raft::types::{Entry, EntryId, Vote};
 
-/// Entries that were found, to be read from their files without holding the log.
+/// The locations of entries, which can be read without holding the log's lock.
 #[derive(Debug)]
 pub(in crate::raft) struct Found(Vec<(Arc<File>, PathBuf, EntryLocation)>);
 
@@ -25,12 +25,12 @@ impl Wal {
         self.metadata.purged
     }
 
-    /// The size of the log, rounded up to whole segments.
+    /// Returns the size of the log, rounded up to whole segments.
     pub(in crate::raft) fn bytes(&self) -> u64 {
         self.segments.len() as u64 * self.segment_bytes
     }
 
-    /// The last entry, or what was purged last.
+    /// Returns the last entry or, if the log has none left, the last purged entry.
     pub(in crate::raft) fn last(&self) -> Option<EntryId> {
         self.places
             .last_key_value()
@@ -38,7 +38,7 @@ impl Wal {
             .or(self.metadata.purged)
     }
 
-    /// Finds entries of a range that are there; at most `bytes_max`, but one at least.
+    /// Locates the stored entries in `range`, up to `bytes_max` but at least one.
     pub(in crate::raft) fn find(&self, range: impl std::ops::RangeBounds<u64>, bytes_max: usize) -> Found {
         let mut bytes = 0;
         let places = self
@@ -62,7 +62,7 @@ impl Wal {
 }
 
 impl Found {
-    /// Reads the entries from their files and checks each again.
+    /// Reads the entries from their files, verifying each one's checksum again.
     pub(in crate::raft) fn read(self) -> Result<Vec<Entry>, WalError> {
         self.0
             .into_iter()

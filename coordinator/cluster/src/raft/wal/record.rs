@@ -1,4 +1,4 @@
-//! How a record lies in a segment of the Raft log. Pure; called by the log alone.
+//! The encoding of a record in a segment of the Raft log. It does no I/O, and only `wal` uses it.
 //!
 //! ```text
 //! 0   4  length of the payload, little-endian as all numbers here
@@ -7,8 +7,8 @@
 //! 20  n  the payload: a kind byte, then the value in the one codec
 //! ```
 //!
-//! The second field tells damage from a torn end: a record that does not verify, followed by one that was written when
-//! the first was known to be on the disk, was damaged later; a torn end is one that nobody was told of.
+//! The second field distinguishes damage from a torn tail. If a later record shows that a bad record had already been
+//! synced, that record was damaged afterwards. Otherwise it is a torn write, which was never acknowledged.
 
 use numbered::numbered;
 use protocol::codec::{self, CodecError};
@@ -16,65 +16,62 @@ use serde::{Deserialize, Serialize};
 
 use crate::raft::types::{Entry, EntryId, Vote};
 
-/// Bytes before a payload.
 pub(super) const HEADER_BYTES: usize = 20;
 
-/// No payload is longer: an entry is bounded by the codec.
+/// The maximum length of a payload: the codec's limit for an entry, plus the kind byte.
 pub(super) const PAYLOAD_BYTES_MAX: usize = protocol::limits::MESSAGE_BYTES_MAX + 1;
 
 const KIND_MARK: u8 = 1;
 const KIND_ENTRY: u8 = 2;
 
-/// Everything in the log but entries. The number behind a variant stands for it on the disk.
+/// A record other than an entry. Each variant's discriminant is its tag on the disk.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Mark {
-    /// A segment begins; what the segments before it amount to apart from their entries.
+    /// The first record of a segment, with the metadata that resulted from all earlier segments.
     Start(Metadata) = 0,
-    /// A vote was given.
+    /// A vote was saved.
     Vote(Vote) = 1,
-    /// The entries from this one on are void.
+    /// The entries from this one onwards are deleted.
     Truncate(EntryId) = 2,
-    /// The entries up to this one are in a snapshot and gone.
+    /// The entries up to and including this one are covered by a snapshot, and deleted.
     Purge(EntryId) = 3,
-    /// A majority has the entries up to this one.
+    /// The entries up to and including this one are committed.
     Committed(Option<EntryId>) = 4,
 }
 
-/// What the log holds beside its entries.
+/// Raft's persistent state apart from the entries.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Metadata {
-    /// The last vote.
     pub(super) vote: Option<Vote>,
-    /// The last entry that was purged.
     pub(super) purged: Option<EntryId>,
     /// The last entry that was known to be committed.
     pub(super) committed: Option<EntryId>,
 }
 
-/// A record's payload.
+/// A record's decoded payload.
 #[derive(Debug)]
 pub(super) enum Payload {
     Mark(Mark),
     Entry(Box<Entry>),
 }
 
-/// What stands at an offset.
+/// The result of reading at an offset in a segment.
 pub(super) enum Read<'a> {
-    /// A record's payload.
+    /// The payload of a valid record.
     Record(&'a [u8]),
     /// The segment has no further record.
     End,
-    /// Bytes that are no record.
+    /// The bytes are not a valid record.
     Bad,
 }
 
-/// A mark's payload.
+/// Encodes a mark as a payload.
 pub(super) fn mark(mark: &Mark) -> Result<Vec<u8>, CodecError> {
     payload(KIND_MARK, mark)
 }
 
-/// An entry's payload.
+/// Encodes an entry as a payload.
 pub(super) fn entry(entry: &Entry) -> Result<Vec<u8>, CodecError> {
     payload(KIND_ENTRY, entry)
 }
@@ -85,7 +82,7 @@ fn payload<T: Serialize>(kind: u8, value: &T) -> Result<Vec<u8>, CodecError> {
     Ok(bytes)
 }
 
-/// Reads a payload back; `None` for a kind or a value that this build does not know.
+/// Decodes a payload. Returns `None` for a kind or a value that this build does not know.
 pub(super) fn decode(payload: &[u8]) -> Option<Payload> {
     match payload.split_first()? {
         (&KIND_MARK, rest) => codec::decode(rest).ok().map(Payload::Mark),
@@ -96,7 +93,7 @@ pub(super) fn decode(payload: &[u8]) -> Option<Payload> {
     }
 }
 
-/// Puts a record at the end of `out`.
+/// Appends a record to `out`. `synced` is the length of the segment that is known to be synced.
 pub(super) fn write(out: &mut Vec<u8>, payload: &[u8], synced: u64) {
     let length = payload.len() as u32;
     out.extend_from_slice(&length.to_le_bytes());
@@ -105,7 +102,6 @@ pub(super) fn write(out: &mut Vec<u8>, payload: &[u8], synced: u64) {
     out.extend_from_slice(payload);
 }
 
-/// Reads the record at an offset.
 pub(super) fn read(bytes: &[u8], at: usize) -> Read<'_> {
     let rest = bytes.get(at..).unwrap_or_default();
     if rest.is_empty() {
@@ -128,10 +124,11 @@ pub(super) fn read(bytes: &[u8], at: usize) -> Read<'_> {
     }
 }
 
-/// Whether a record after the bad one at `at` was written when that place was known to be on the disk.
+/// Returns whether a later valid record proves that the bad record at `at` had already been synced.
 pub(super) fn is_damage(bytes: &[u8], at: usize) -> bool {
     (at + 1..bytes.len().saturating_sub(HEADER_BYTES)).any(|later| {
-        // Looked at first: it is wrong at nearly every place that is not a record, and hashing there would take long.
+        // Check the `synced` field first. It is implausible at nearly every offset that is not a record, and hashing at
+        // each offset would be slow.
         let field = bytes[later + 4..later + 12]
             .try_into()
             .expect("eight bytes were sliced");
@@ -154,7 +151,7 @@ fn checksum(length: u32, synced: u64, payload: &[u8]) -> [u8; 8] {
 mod tests {
     use super::*;
 
-    /// The bytes follow from the declarations of 13700c9.
+    /// The expected bytes follow from the type declarations in commit 13700c9.
     #[test]
     fn marks_are_kept_as_they_were_released() {
         let vote = Vote::new_committed(7, 2);

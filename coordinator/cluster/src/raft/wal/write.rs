@@ -1,5 +1,5 @@
-//! Writing the Raft log: votes, entries, marks, and new segments. Nothing is answered before it is synced, and nothing
-//! is written after a failure.
+//! Writes to the Raft log: votes, entries, marks and new segments. Nothing is acknowledged before it is synced, and
+//! nothing is written after a failure.
 
 use std::{
     fs::{self, File, OpenOptions},
@@ -17,7 +17,7 @@ use super::{
 use crate::raft::types::{Entry, EntryId, Vote};
 
 impl Wal {
-    /// Writes a vote; it is on the disk when this returns.
+    /// Writes a vote and syncs it.
     pub(in crate::raft) fn save_vote(&mut self, vote: Vote) -> Result<(), WalError> {
         self.write(&[(record::mark(&Mark::Vote(vote))?, None)])?;
         self.sync()?;
@@ -25,15 +25,15 @@ impl Wal {
         Ok(())
     }
 
-    /// Notes what is committed; it reaches the disk with the next write. Losing it costs nothing but time: the state
-    /// knows what it applied.
+    /// Records the commit index without syncing, so it becomes durable with the next synced write. Losing it only costs
+    /// time, because the state machine knows what it has applied.
     pub(in crate::raft) fn note_committed(&mut self, committed: Option<EntryId>) -> Result<(), WalError> {
         self.write(&[(record::mark(&Mark::Committed(committed))?, None)])?;
         self.metadata.committed = committed;
         Ok(())
     }
 
-    /// Writes entries; they are on the disk when this returns. Gives the length of each.
+    /// Writes entries and syncs them. Returns each entry's encoded length.
     pub(in crate::raft) fn append(&mut self, entries: &[Entry]) -> Result<Vec<usize>, WalError> {
         let records: Vec<_> = entries
             .iter()
@@ -44,7 +44,7 @@ impl Wal {
         Ok(records.iter().map(|(payload, _)| payload.len()).collect())
     }
 
-    /// Voids the entries from this one on.
+    /// Deletes the entries from `from` onwards.
     pub(in crate::raft) fn truncate(&mut self, from: EntryId) -> Result<(), WalError> {
         self.write(&[(record::mark(&Mark::Truncate(from))?, None)])?;
         self.sync()?;
@@ -52,7 +52,7 @@ impl Wal {
         Ok(())
     }
 
-    /// Forgets the entries up to this one and removes the files that hold nothing else.
+    /// Deletes the entries up to and including `upto`, and removes the segment files that contain no later entry.
     pub(in crate::raft) fn purge(&mut self, upto: EntryId) -> Result<(), WalError> {
         self.write(&[(record::mark(&Mark::Purge(upto))?, None)])?;
         self.sync()?;
@@ -69,7 +69,8 @@ impl Wal {
         Ok(())
     }
 
-    /// Writes records into the last segment, which a long one ends. Nothing is on the disk yet.
+    /// Appends records to the last segment without syncing them, first starting a new segment if it is full. Each
+    /// record is a payload and, for an entry, its id.
     pub(super) fn write(&mut self, records: &[(Vec<u8>, Option<EntryId>)]) -> Result<(), WalError> {
         self.check()?;
         let (mut number, mut segment) = self.last_segment();
@@ -154,7 +155,7 @@ impl Wal {
             .map_or(Ok(()), |why| Err(WalError::Failed(why)))
     }
 
-    /// Notes that a write failed: nothing more is taken, since what is on the disk is unknown now.
+    /// Records a failed write. All later writes are refused, because the contents of the disk are now unknown.
     fn fail(&mut self, path: PathBuf, source: io::Error) -> WalError {
         self.failed.get_or_insert_with(|| source.to_string());
         WalError::Io { path, source }

@@ -1,7 +1,8 @@
-//! From answers to marks: what markers give (`marks`), key corrections (`keys`), and answers that a person must decide (`review`).
+//! Turns answers into marks: manual marking (`marks`), key corrections (`keys`), and answers that a person must review
+//! (`review`).
 //!
-//! `scoring` computes one sitting's scores, and `stored_scores` exports and analyses them. An exam's result does not use stored scores:
-//! [`crate::publish`] computes it from the answer sheets.
+//! `scoring` computes one sitting's scores, and `stored_scores` exports and analyses them. An exam's result does not
+//! use stored scores: [`crate::publish`] computes it from the answer sheets.
 
 pub(crate) mod keys;
 pub(crate) mod marks;

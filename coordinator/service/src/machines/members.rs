@@ -26,7 +26,7 @@ use crate::{
     query,
 };
 
-/// How long a join token may be used: long enough to drive to the district.
+/// The lifetime of a join token. It leaves time to travel to the district.
 const TOKEN_LASTS: Duration = Duration::from_hours(7 * 24);
 
 impl Handler for ListNodes {
@@ -52,7 +52,7 @@ impl Handler for InviteCoordinator {
     }
 }
 
-/// Removes a node for good: it left, or was stolen.
+/// Removes a node permanently, for example because it was retired or stolen.
 impl Handler for RemoveNode {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let name = self.node;
@@ -104,13 +104,14 @@ impl Handler for RemoveNode {
     }
 }
 
-/// Returns the id of the request, which may have waited already.
+/// Requests an officer's approval for a node's removal. Returns the id of the request, which may already have been
+/// pending.
 async fn ask_to_remove(
     service: &Service,
     caller: &Caller,
     departure: Departure,
 ) -> Result<String, ServiceError> {
-    // The bare name, so that an engineer who is also an officer cannot approve it.
+    // Use the plain account name, so that an engineer who is also an officer cannot approve their own request.
     let asker = match caller {
         Caller::Person(profile) => profile.name.clone(),
         other => other.audit_name(),
@@ -124,8 +125,8 @@ async fn ask_to_remove(
         .await
 }
 
-/// The registry has it first: then nobody listens to it, and whoever leads takes it out of the voters. A leader cannot take itself out and
-/// tell of it, so another is elected for that.
+/// Marks the coordinator as removed in the state first. The others then ignore it, and the leader removes it from the
+/// Raft voters. A leader cannot remove itself and announce that, so another leader is elected for the purpose.
 impl Handler for RemoveCoordinator {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let id = self.id;
@@ -164,7 +165,7 @@ impl Handler for RemoveCoordinator {
     }
 }
 
-/// Refuses what would leave the centre without a majority that answers.
+/// Fails if removing coordinator `id` would leave the centre without a responding majority.
 async fn can_do_without(service: &Service, id: CoordinatorId) -> Result<(), ServiceError> {
     let own = service.centre.id();
     let others = service.centre.sessions_of_others().await;

@@ -1,4 +1,5 @@
-//! An installation on one PC: what it waits for, and its key and backup as downloads. The state refuses both once there are two officers.
+//! Operations of a one-PC installation: its outstanding setup steps, and downloads of its cluster key and backup. The
+//! state machine refuses both downloads once there are two officers.
 
 mod time;
 
@@ -14,7 +15,8 @@ use state::{Command, SubjectCommand, one_pc::OnePcCommand};
 use crate::{Caller, Handler, Service, ServiceError};
 
 impl Service {
-    /// What kind of installation this is. The console words every page by it, also before anybody has signed in.
+    /// Describes what kind of installation this is. The console chooses the wording of every page by it, even before
+    /// anybody has signed in.
     pub fn installation(&self) -> Installation {
         let reading = self.clock.reading();
         let backup = self.centre.storage_report().backup;
@@ -61,7 +63,7 @@ impl Handler for DownloadBackup {
     }
 }
 
-/// Has the state allow and audit something before it is done.
+/// Proposes `command`, so that the state machine authorises and audits an action before the caller performs it.
 pub(super) async fn record(
     service: &Service,
     caller: &Caller,

@@ -1,6 +1,7 @@
-//! The certificates of all machines as the centre knows them: how long they last, when that is an alarm, and renewal by a file.
+//! The TLS certificates of all machines as the centre knows them: their expiry, alarms about it, and offline renewal by
+//! file.
 //!
-//! Submodules: the certificates that browsers trust.
+//! The submodule `web` handles the certificates that browsers trust.
 
 pub(crate) mod web;
 
@@ -17,18 +18,18 @@ use protocol::{
 
 use crate::{Caller, Handler, Remedy, Service, ServiceError, machines::districts::place::node_place};
 
-/// Every hall's computers must be given the next CA: that takes months.
+/// How long before the CA expires an alarm is raised. Installing its successor on every hall's computers takes months.
 const CA_ALARM_DAYS: i64 = 365;
 
 /// A node or coordinator.
 pub(crate) struct Machine {
     pub(crate) id: Newcomer,
     pub(crate) name: String,
-    /// What it said last; a program of an earlier version says nothing.
+    /// The certificates that the machine last reported. Older versions report none.
     pub(crate) used: Option<CertificatesInUse>,
 }
 
-/// All that have joined and were not removed.
+/// Returns all nodes and coordinators that have joined and were not removed.
 pub(crate) fn machines(service: &Service) -> Vec<Machine> {
     let (own, own_used) = (
         Newcomer::Coordinator(service.centre.id()),
@@ -52,12 +53,12 @@ pub(crate) fn machines(service: &Service) -> Vec<Machine> {
     })
 }
 
-/// Days until the first certificate of one of them ends.
+/// Returns the days until the first certificate of machine `id` expires, if that is known.
 pub(crate) fn days_of(machines: &[Machine], id: Newcomer, now: Instant) -> Option<i64> {
     Some(machines.iter().find(|one| one.id == id)?.used?.days_left(now))
 }
 
-/// Days until the CA ends.
+/// Returns the days until the CA expires.
 pub(crate) fn ca_days(service: &Service) -> i64 {
     let ends = service
         .certificates
@@ -69,7 +70,7 @@ pub(crate) fn ca_days(service: &Service) -> i64 {
     days_until(ends.into(), service.now())
 }
 
-/// Certificates of machines that end soon, and the CA.
+/// Returns alarms for machine certificates that expire soon, and for a CA that expires soon or is being replaced.
 pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     let alarm = |machine: Machine| {
         let kind = ending(&machine.used?, service.now())?;
@@ -101,7 +102,7 @@ fn ending(used: &CertificatesInUse, now: Instant) -> Option<AlarmKind> {
     (days_left <= ALARM_DAYS).then_some(AlarmKind::CertificateEnds { days_left, cause })
 }
 
-/// Answers the request that somebody carried here from a node.
+/// Signs a node's renewal request that somebody brought to the centre as a file.
 impl Handler for RenewNode {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let renewed = service.gateway.renew_carried(&self.body);

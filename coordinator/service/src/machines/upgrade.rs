@@ -1,5 +1,5 @@
-//! The end of an upgrade: a person says that all machines run the new version and that none will go back. From then on the centre gives
-//! commands that earlier coordinators do not know.
+//! Finishes an upgrade: a person confirms that all machines run the new version and that none will be downgraded. From
+//! then on the centre proposes commands that older coordinators do not understand.
 
 use daemon::Clock;
 use futures::future::join_all;
@@ -21,7 +21,7 @@ impl Handler for GetUpgrade {
 
 impl Handler for GetVersions {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
-        // Asking for a version takes a new connection to each coordinator.
+        // Cache for half a minute, because fetching the versions opens a new connection to each coordinator.
         let half_minute = service.clock.monotonic_ms() / 30_000;
         service
             .caches

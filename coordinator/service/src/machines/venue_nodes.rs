@@ -1,5 +1,6 @@
-//! Invitations for the nodes of venues. An engineer issues them, and the district hands them out later. So a token's secret is derived
-//! from the cluster key, and can be shown again until it is used; the state has only its hash.
+//! Invitations for venues' nodes. An engineer issues them, and the district hands them out later. A token's secret is
+//! therefore derived from the cluster key, so that it can be shown again until it is used. The state stores only its
+//! hash.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -26,13 +27,14 @@ use state::{
 use super::ca;
 use crate::{Caller, Handler, Remedy, Service, ServiceError, machines::districts, query::district_name};
 
-/// Long enough for one person to visit a district's venues.
+/// The lifetime of an invitation. It is long enough for one person to visit all of a district's venues.
 const LASTS: Duration = Duration::from_hours(30 * 24);
 
-/// How many nodes a venue gets unless one is invited by name.
+/// The number of nodes that a venue gets, unless a single node is invited by name.
 const PAIR: usize = 2;
 
-/// Characters that a node's name takes from its district and from its venue. With a suffix it is still a label of a host name.
+/// The maximum lengths of the district's and the venue's parts in a node's name. With a suffix, the name still fits
+/// into one DNS label.
 const DISTRICT_CHARS_MAX: usize = 16;
 const VENUE_CHARS_MAX: usize = 32;
 
@@ -51,7 +53,7 @@ impl Handler for InviteVenueNodes {
         service
             .wait_until_applied(|state| state.has_site_keys().then_some(()))
             .await?;
-        // All are checked before the first is made.
+        // Validate all invitations before proposing any.
         let (sites, new) = service.centre.read(|state| {
             let venues = venues_meant(state, district, asked.venue.as_deref())?;
             let mut taken = state.nodes().map(|(_, row)| row.name.to_lowercase()).collect();
@@ -166,7 +168,8 @@ fn venues_meant<'a>(
     Ok(venues)
 }
 
-/// The nodes that a venue lacks, and those whose invitation must be made again. `taken` has all names of nodes, in lower case.
+/// Builds the invitation for the nodes that a venue lacks, and for those whose invitation has expired or needs another
+/// host. `taken` contains all node names in lower case, and the new names are added to it.
 fn invitation(
     service: &Service,
     state: &State,
@@ -223,8 +226,8 @@ fn invitation(
     }
 }
 
-/// What the names of a venue's nodes begin with, such as `pune-modern-college`. A name in another script, or one that another venue's
-/// nodes have too, gets some digits of the venue's key.
+/// Returns the prefix of a venue's node names, such as `pune-modern-college`. Some digits of the venue's key are
+/// appended if its name has no Latin letters, or if another venue's nodes use the same prefix.
 fn stem(state: &State, venue: &Venue, taken: &BTreeSet<String>) -> String {
     let district = label(&district_name(state, venue.district), DISTRICT_CHARS_MAX);
     let name = label(&venue.name, VENUE_CHARS_MAX);
@@ -250,7 +253,8 @@ fn stem(state: &State, venue: &Venue, taken: &BTreeSet<String>) -> String {
     ])
 }
 
-/// The Latin letters and digits of a text in lower case, with a dash for all between them.
+/// Turns `text` into a DNS label: its ASCII letters and digits in lower case, with one dash for each run of other
+/// characters.
 fn label(text: &str, chars_max: usize) -> String {
     let words = text
         .split(|sign: char| !sign.is_ascii_alphanumeric())
@@ -272,7 +276,8 @@ fn invited_host(state: &State, node: NodeId) -> Option<&String> {
     state.hosts(Newcomer::Node(node))?.first()
 }
 
-/// The invitations at these venues that are neither used nor expired, by district, venue and node.
+/// Returns the unused and unexpired invitations of the venues that satisfy `is_wanted`, sorted by district, venue and
+/// node.
 fn waiting(service: &Service, is_wanted: impl Fn(Site) -> bool) -> Result<Vec<NodeInvitation>, ServiceError> {
     let (ca_fingerprint, now) = (
         Hash(*ca::held(service)?.1.fingerprint().as_bytes()),

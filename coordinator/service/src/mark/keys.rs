@@ -1,6 +1,6 @@
-//! Corrected answer keys: the key that is held is opened here, corrected by a file, wrapped again and put as its next
-//! version. Earlier versions stay, and so do results under them. A preview says in words what would be right for the items that
-//! the file names, and whose marks that changes; of the rest of the key nothing leaves.
+//! Corrects answer keys. The stored key is decrypted, corrected from a file, encrypted again and stored as its next
+//! version. Earlier versions remain, and so do the results computed with them. A preview describes the new right
+//! answers of the items that the file names, and whose marks change. It reveals nothing about the rest of the key.
 
 mod effect;
 mod shared;
@@ -32,7 +32,7 @@ use crate::{
     prepare::papers::{answer_key, publish, unsealed, verdicts},
 };
 
-/// What a correction would do. Changes nothing, and shows nothing of the key while somebody may sit.
+/// Previews a correction. It changes nothing, and reveals nothing about the key while somebody may still sit the paper.
 impl Handler for PreviewKey {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let paper = paper_ref(&self.paper)?;
@@ -57,14 +57,14 @@ impl Handler for PreviewKey {
     }
 }
 
-/// A key as it is held, with what it must belong to.
+/// A paper's latest stored answer key, with the outline that it must match.
 struct Held {
     version: KeyVersion,
     wrapped: Vec<u8>,
     outline: Outline,
-    /// Whether the reply may depend on it.
+    /// Whether the key is unsealed for this caller, so that the reply may depend on its contents.
     is_open: bool,
-    /// The name of the paper's exam, which is closed.
+    /// The name of the paper's exam, if it has one. That exam is closed.
     exam: Option<String>,
 }
 
@@ -89,7 +89,7 @@ impl Held {
             }
             return Ok(made);
         }
-        // The next version would lose them.
+        // A plain correction would drop the existing rules by medium, `spread` or `attempted`.
         if !set.is_plain() {
             return Err(ServiceError::conflict(
                 "there are key corrections by medium, or with `spread` or `attempted`, so the key can be corrected only while its exam is closed",
@@ -147,7 +147,7 @@ impl Handler for CorrectKey {
     }
 }
 
-/// The paper's sittings that have scores, each with the board's decision on late answers.
+/// Returns the paper's sittings that already have scores and so need rescoring, each with its policy on late answers.
 fn score_again(service: &Service, paper: PaperRef) -> Vec<ScoreAgain> {
     service.centre.read(|state| {
         let sittings = state.sittings_on(paper);
@@ -160,14 +160,14 @@ fn score_again(service: &Service, paper: PaperRef) -> Vec<ScoreAgain> {
     })
 }
 
-/// As the operators' token does it, outside strict mode.
+/// Stores a corrected key without a second approval, which the operators' token may do outside strict mode.
 async fn correct_alone(
     service: &Service,
     paper: PaperRef,
     before: KeyVersion,
     wrapped_answer_key: Vec<u8>,
 ) -> Result<(), ServiceError> {
-    // Two corrections at once would each be made from the same key, and the first would be lost.
+    // Two concurrent corrections would both start from the same key, and the first would be lost.
     let now = service
         .centre
         .read(|state| state.paper(paper).map(|row| row.key_version));
@@ -194,7 +194,8 @@ async fn correct_alone(
     Ok(())
 }
 
-/// The preview of a correction that waits. The file is not stored, so this lacks the warnings about its lines.
+/// Previews a correction that awaits its second approval. The file is not stored, so the warnings about its lines are
+/// missing.
 pub(crate) async fn preview_waiting(
     service: &Service,
     caller: &Caller,
@@ -212,7 +213,7 @@ pub(crate) async fn preview_waiting(
     .await?
 }
 
-/// What both officers read of a correction. It scores the paper's attempts, so it blocks.
+/// Builds the preview of a correction that both officers read. It scores the paper's attempts, so it blocks the thread.
 fn compare(
     service: &Service,
     caller: &Caller,
@@ -227,7 +228,7 @@ fn compare(
         ..KeyPreview::default()
     };
     if preview.is_hidden {
-        // Whether a file changes anything would tell what is right.
+        // Even reporting whether the file changes anything would reveal the right answers.
         preview.changes = vec![unsealed::not_yet()];
     } else {
         preview.changes = effect::changes(texts, before, after);

@@ -1,5 +1,6 @@
-//! Manual marks: how far the marking is, scripts for markers, marks back from them. Markers see responses and items;
-//! whose a script is, and what others gave to it, leaves the centre only where a moderator must decide.
+//! Manual marking: its progress, exporting scripts to markers, and importing their marks. A script is one candidate's
+//! response to one item. Markers see responses and items, but not whose script it is. Other markers' marks are shown
+//! only to a moderator who must decide between them.
 
 mod checking;
 mod file;
@@ -37,10 +38,11 @@ use crate::{
     query::policy_of,
 };
 
-/// The command level from which all coordinators read marks and tolerances that name their worth ([`Mark`]).
+/// The command level from which all coordinators can read marks and tolerances that state what they are out of
+/// ([`Mark`]).
 const WORTH_LEVEL: u16 = 5;
 
-/// The items of a sitting that people mark, by its latest answer key.
+/// Loads a sitting's scripts for the items that are marked by hand, according to its latest answer key.
 async fn by_hand(service: &Service, sitting: SittingId) -> Result<Scripts, ServiceError> {
     let (key, _) = scorer::answer_key(&service.centre, &service.cluster_key, sitting, None)?;
     let attempts = Arc::new(service.centre.load_counted(sitting).await?);
@@ -54,8 +56,8 @@ fn not_by_hand(sitting: SittingId, item: ItemNo) -> ServiceError {
     .remedy(Remedy::ListMarkedItems(sitting))
 }
 
-/// The name by which a person has marked an item already, whatever capitals and blanks it is typed with now: under two names one
-/// person would be two markers who agree.
+/// Returns the spelling under which `marker` has already marked the item, ignoring case and spacing, or else the name
+/// with its spacing tidied. Under two spellings, one person would count as two markers who agree.
 fn known_as(service: &Service, sitting: SittingId, item: ItemNo, marker: &str) -> String {
     let names = marker_names(service, sitting, item);
     let same = || names.iter().find(|name| is_same_person(name, marker));
@@ -63,7 +65,7 @@ fn known_as(service: &Service, sitting: SittingId, item: ItemNo, marker: &str) -
     known.unwrap_or_else(|| marker.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
-/// The names under which marks for an item stand.
+/// Returns the names of everybody who has marked the item.
 fn marker_names(service: &Service, sitting: SittingId, item: ItemNo) -> BTreeSet<String> {
     service.centre.read(|state| {
         let given = state
@@ -74,7 +76,7 @@ fn marker_names(service: &Service, sitting: SittingId, item: ItemNo) -> BTreeSet
     })
 }
 
-/// How far the marking of each item is.
+/// Reports the progress of marking for each item.
 impl Handler for GetMarkingStatus {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
@@ -134,7 +136,7 @@ fn marking_row(
     row
 }
 
-/// Says how far two markers of an item may differ.
+/// Sets how far two markers' marks for an item may differ.
 impl Handler for ChangeTolerance {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let request = self.body;
@@ -172,8 +174,8 @@ impl Handler for ChangeTolerance {
     }
 }
 
-/// What the preview of a corrected key says about marks by people. Candidates see an item's worth, so this tells nothing
-/// of the key and is said while somebody may still sit.
+/// Describes how a key correction rescales manual marks. Candidates can see what an item is worth, so this reveals
+/// nothing about the key and is shown even while somebody may still sit.
 pub(crate) fn scalings(before: &AnswerKey, after: &AnswerKey) -> Vec<KeyChange> {
     let by_hand = after
         .items
@@ -198,7 +200,7 @@ pub(crate) fn scalings(before: &AnswerKey, after: &AnswerKey) -> Vec<KeyChange> 
     scalings.collect()
 }
 
-/// Whether a script waits for this person.
+/// Returns whether `marker` may give or change a mark for a script, in this `role`.
 fn is_open_to(held: Option<&ScriptMarks>, marker: &str, role: MarkerRole, rules: &ByHand) -> bool {
     match (role, held) {
         (MarkerRole::Marker, None) => true,
@@ -216,7 +218,8 @@ fn is_open_to(held: Option<&ScriptMarks>, marker: &str, role: MarkerRole, rules:
     }
 }
 
-/// The marks that a new mark of this person would follow, oldest first: a marker's own, or those of all moderators.
+/// Returns the earlier marks that a new mark by this person would supersede, oldest first: a marker's own marks, or
+/// those of all moderators.
 fn predecessors<'a>(
     given: impl IntoIterator<Item = &'a GivenMark>,
     marker: &str,
@@ -227,8 +230,8 @@ fn predecessors<'a>(
     given.into_iter().filter(is_in_line).collect()
 }
 
-/// How many such marks a script ever had. An exported file carries the number, which shows later whether the file is older
-/// than a mark; it tells a marker nothing about the other one.
+/// Counts the [`predecessors`] that a script has ever had, including withdrawn marks. An exported file carries this
+/// number, so an import can detect that the file is older than a mark. It reveals nothing about the other marker.
 fn revision(
     state: &state::State,
     (sitting, item, script): (SittingId, ItemNo, ScriptId),

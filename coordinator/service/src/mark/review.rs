@@ -1,5 +1,5 @@
-//! Answers that no rule can score, and people's decisions on them. The list never says which answer is right: the decision is about what
-//! the candidate meant.
+//! Lists answers that cannot be scored automatically, and records people's decisions on them. The list never shows the
+//! right answer, because the decision is about what the candidate meant.
 
 use cluster::raft::LoadedSitting;
 use ops_api::{
@@ -29,27 +29,29 @@ use crate::{
     prepare::papers::publish,
 };
 
-/// Hexadecimal digits of an answer's id that come from its subject. They only tell apart the answers that one item ever had.
+/// The number of hexadecimal digits of the answers' hash (`subject`) that an answer's id includes. They only have to
+/// distinguish the answers that one item ever had.
 const ID_DIGITS: usize = 6;
 
-/// The answers of one item that wait for a person, or did.
+/// One candidate's answers to one item that need, or needed, a person's decision.
 struct Case {
     attempt: AttemptKey,
     item: ItemNo,
     register: Register,
-    /// Whether these answers count only if late ones do.
+    /// Whether these answers count only when late answers are counted.
     is_late: bool,
 }
 
-/// Finds the cases of a sitting by its newest key.
+/// Finds a sitting's review cases, using its latest answer key.
 struct Reviewer {
     attempts: LoadedSitting,
     key: AnswerKey,
-    /// `None` while it is not released: a district may have opened it with shares.
+    /// The decrypted paper, or `None` if it is not released. A district may still have sat it, by opening it with
+    /// officers' shares.
     paper: Option<Paper>,
 }
 
-/// All cases of a sitting, decided ones too.
+/// Lists all review cases of a sitting, including decided ones.
 impl Handler for ListReviews {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
@@ -70,7 +72,7 @@ impl Handler for ListReviews {
     }
 }
 
-/// Decides one case, and shows it as it is then.
+/// Records a decision on one case, and returns the updated case.
 impl Handler for DecideReview {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let request = self.body;
@@ -130,7 +132,7 @@ impl Reviewer {
         })
     }
 
-    /// A candidate's cases under both policies, by item.
+    /// Returns a candidate's cases under both policies for late answers, sorted by item.
     fn cases(&self, candidate: CandidateId) -> Vec<Case> {
         let sitting = self.attempts.sitting();
         let mut cases: Vec<Case> = Vec::new();
@@ -140,7 +142,8 @@ impl Reviewer {
                 state.decided_items(AttemptKey { sitting, candidate }).next()?;
                 attempts.counting(candidate, policy)
             });
-            // A dispute is seen before its decision; an answer that the key cannot judge, after it.
+            // Check the attempt both before and after decisions. A dispute is visible only before it is decided, and
+            // the chosen answer may then be one that the key cannot judge.
             for attempt in merged.iter().chain(&decided) {
                 for (item, register) in self.unscorable(attempt, policy) {
                     if !cases
@@ -161,8 +164,11 @@ impl Reviewer {
         cases
     }
 
-    /// Disputes on dropped and bonus items change no mark, but the reconciliation lists them until they are decided.
-    /// Only the common key is used. So an answer that only one medium's QTI rules cannot judge is not listed, although it blocks the result.
+    /// Returns the attempt's items that need review. Disputes on dropped and bonus items are included: they change no
+    /// mark, but the reconciliation lists them until they are decided.
+    ///
+    /// Only the common key is used. So an answer that only one medium's QTI rules cannot judge is not listed, although
+    /// it blocks the result.
     fn unscorable(&self, attempt: &MergedAttempt, policy: LatePolicy) -> Vec<(ItemNo, Register)> {
         let counting = attempt.counting(policy);
         let unscorable = self.key.items.iter().filter_map(|(item, key)| {
@@ -265,7 +271,8 @@ impl Reviewer {
     }
 }
 
-/// The case that has the answer of this id, and its index there. An item with one answer needs no id.
+/// Returns the case that contains the answer `id`, and the answer's index in it. `id` may be `None` if the item has
+/// only one answer.
 fn chosen(mut cases: Vec<Case>, id: Option<&str>) -> Result<(Case, u8), ServiceError> {
     let answers: Vec<(String, usize, u8)> = cases
         .iter()

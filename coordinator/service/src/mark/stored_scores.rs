@@ -1,6 +1,7 @@
-//! The stored scores of one sitting, their export, and the merged attempts. An exam's result is in [`crate::publish::results`].
+//! A sitting's stored scores: scoring, exporting them, and exporting the merged attempts. An exam's result is in
+//! [`crate::publish::results`].
 //!
-//! Submodules: the item analysis, the exported tables, and what a new scoring changes.
+//! The submodules cover the item analysis, the exported tables, and what a rescoring changes.
 
 mod analysis;
 mod changes;
@@ -43,7 +44,7 @@ impl Handler for ScoreSitting {
         let policy = query::policy_of(self.body.count_late);
         reconciliation::arrived(&service).await;
         let reserves: BTreeSet<SittingId> = service.centre.read(|state| {
-            // One that a later reserve replaced may have been sat too.
+            // Include a reserve that a later reserve replaced, because it may have been sat too.
             let was_chosen = |reserve: &&Sitting| {
                 state
                     .all_terms(reserve)
@@ -125,7 +126,7 @@ async fn score(
     })
 }
 
-/// The results of a set, the standing one where none is named: candidates that were scored, by number.
+/// Exports a set's results by candidate number. If the request names no set, the sitting's current one is used.
 impl Handler for ExportResults {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
@@ -147,7 +148,7 @@ impl Handler for ExportResults {
     }
 }
 
-/// Merged attempts, one JSON object a line, read from the state in pieces while they are sent.
+/// Streams the merged attempts, one JSON object per line, reading them from the state in chunks.
 impl Handler for ExportAttempts {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;

@@ -1,7 +1,7 @@
-//! Draws of papers from a bank.
+//! Draws papers from a question bank. A *hand* is one paper's questions, and a *deal* is all the hands of one draw.
 //!
-//! `bank` opens the sources, `deals` reads what earlier draws have used, and `plan` finds a deal. `assemble` makes a paper of one hand,
-//! and the leader's `dealer` seals those. Only the dealer ever has the seed.
+//! `bank` opens the source papers, `deals` reads what earlier draws have used, and `plan` finds a deal. `assemble`
+//! turns a hand into a paper, and the leader's `dealer` seals the papers. Only the dealer ever has the random seed.
 
 mod assemble;
 mod bank;
@@ -154,7 +154,7 @@ impl Handler for TracePaper {
     }
 }
 
-/// What the second officer reads.
+/// Describes a draw for the second officer to read before approving it.
 pub(crate) async fn in_words(
     service: &Service,
     sources: &BTreeSet<PaperRef>,
@@ -181,7 +181,7 @@ pub(crate) async fn in_words(
     )))
 }
 
-/// Refuses the approval of a draw that lacks questions.
+/// Refuses the approval of a draw if the bank has too few questions for its blueprint.
 pub(crate) async fn require_enough(
     service: &Service,
     sources: &BTreeSet<PaperRef>,

@@ -43,7 +43,8 @@ impl Handler for SetBoard {
     }
 }
 
-/// Warns those who make admit cards or schedule a publication while some of the board's details are missing.
+/// Returns a warning if some of the board's details are missing. It is shown to staff who make admit cards or schedule
+/// a publication.
 pub(crate) fn warning(state: &State) -> Option<String> {
     let missing = state.board_details().missing()?;
     Some(format!(
@@ -70,7 +71,8 @@ fn changed(mut board: BoardDetails, change: BoardChange) -> BoardDetails {
     board
 }
 
-/// An exam keeps a name that was typed for it, and a closed exam keeps the name that was signed.
+/// Returns the exams that should take the board's new name. An exam keeps a name that was entered specifically for it,
+/// and a closed exam keeps the name that was signed.
 fn exams_to_rename(state: &State, former: &str, new: &str) -> Vec<Exam> {
     let follows = |exam: &&Exam| {
         let name = &exam.settings.board;

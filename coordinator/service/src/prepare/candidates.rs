@@ -1,4 +1,4 @@
-//! One candidate: finding them, reading their exams, removing them.
+//! Operations on a single candidate: searching, viewing their exams, and removing or restoring them.
 
 mod exams;
 mod export;
@@ -31,7 +31,7 @@ use crate::{
 };
 
 const FOUND_MAX: usize = 50;
-/// As long as the longest name.
+/// The maximum length of a search text, which equals that of the longest name.
 const SEARCH_CHARS_MAX: usize = 100;
 
 impl Handler for FindCandidates {
@@ -115,7 +115,8 @@ impl Handler for RestoreCandidate {
     }
 }
 
-/// The exam that is named, or else the roster (`None`) and the candidate's current exams.
+/// Returns the lists that a removal or restoration applies to: the named exam, or else the candidate's current exams
+/// and the roster (`None`).
 fn lists(
     service: &Service,
     id: CandidateId,
@@ -126,13 +127,13 @@ fn lists(
     }
     Ok(service.centre.read(|state| {
         let exams = crate::prepare::exams::current_exams(state, id, service.now());
-        // The roster refuses a number that nobody has.
+        // With no current exam, try the roster anyway, so that an unknown number is rejected there.
         let roster = (exams.is_empty() || state.roster_entry(id).is_some()).then_some(None);
         roster.into_iter().chain(exams.into_iter().map(Some)).collect()
     }))
 }
 
-/// The candidate's record, once this coordinator shows the change in all these lists.
+/// Waits until `is_changed` is true of the candidate in all `lists` on this coordinator, and returns their record.
 async fn once_all(
     service: &Service,
     id: CandidateId,
@@ -148,7 +149,8 @@ async fn once_all(
     service.wait_until_applied(changed).await
 }
 
-/// Candidates of past years are found by their number, or if nobody of the working roster matches.
+/// Searches the current candidates first. Candidates of past years are found only by their number, or if no current
+/// candidate matches.
 fn find(service: &Service, search: &Search, scope: &Scope) -> CandidatesFound {
     let mut recent = service.centre.read(|state| working_roster(state, service.now()));
     if let Some(number) = search.number
@@ -165,7 +167,8 @@ fn find(service: &Service, search: &Search, scope: &Scope) -> CandidatesFound {
     find_among(service, search, scope, &others)
 }
 
-/// Reads the state in pieces, so that applying never waits long.
+/// Searches among `ids`, and returns the best matches. It reads in chunks, so that the state's lock never delays
+/// applying Raft entries for long.
 fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[CandidateId]) -> CandidatesFound {
     let mut matches = Vec::new();
     for ids in ids.chunks(CANDIDATES_AT_ONCE) {
@@ -197,7 +200,8 @@ fn find_among(service: &Service, search: &Search, scope: &Scope, ids: &[Candidat
     }
 }
 
-/// As the first list has them from which they were not removed.
+/// Returns the candidate's entry in the first visible list (exam or roster) that has not removed them, or else in the
+/// first that has.
 fn shown<'a>(state: &'a State, id: CandidateId, scope: &Scope) -> Option<Entrant<'a>> {
     state
         .entrants(id)

@@ -1,4 +1,4 @@
-//! A person says what time it is, where one PC has nobody else to ask.
+//! Lets a person confirm the time on a one-PC installation, which has no other machine to compare clocks with.
 
 use cluster::clock::{Confidence, WATCH_ERROR_MS};
 use ops_api::{
@@ -20,7 +20,7 @@ impl Handler for ConfirmTime {
         let before = service.clock.reading();
         let typed = self.body.at.map(|at| Instant(at).since_ms(before.wall));
         let offset_ms = typed.filter(|ms| ms.abs() > WATCH_ERROR_MS).unwrap_or_default();
-        // Whoever can put the time forward can release a scheduled paper.
+        // Only a sole officer may set the time freely, because moving it forward can release a scheduled paper.
         if !(service.centre.read(State::approves_alone) && caller.has(Permission::Officers)) {
             if service.clock.confidence() == Confidence::Confirmed {
                 return Err(ServiceError::conflict(

@@ -1,4 +1,5 @@
-//! Certificates that browsers trust: which nodes need one, and handing one to its node by the feed. `parikshactl web` obtains them.
+//! The nodes' certificates for browsers: lists which nodes need one, and sends a new one to its node through the feed.
+//! `parikshactl web` obtains the certificates.
 
 use std::sync::PoisonError;
 
@@ -62,7 +63,7 @@ impl Handler for SetWebCertificate {
     }
 }
 
-/// Certificates for browsers that end soon.
+/// Returns alarms for browser certificates that expire soon.
 pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     let alarm = |(id, row): (NodeId, WebRow)| {
         let days_left = row.days_left.filter(|days| *days <= URGENT_DAYS)?;
@@ -72,12 +73,13 @@ pub(crate) fn alarms(service: &Service) -> Vec<Alarm> {
     rows(service).into_iter().filter_map(alarm).collect()
 }
 
-/// Of all nodes that have joined.
+/// Returns the browser certificate status of every node that has joined.
 pub(crate) fn rows(service: &Service) -> Vec<(NodeId, WebRow)> {
     rows_named(service, |_| true)
 }
 
-/// Requests and chains are read outside the state's lock.
+/// Returns the browser certificate status of the joined nodes whose names satisfy `is_wanted`. Requests and chains are
+/// parsed outside the state's lock.
 fn rows_named(service: &Service, is_wanted: impl Fn(&str) -> bool) -> Vec<(NodeId, WebRow)> {
     let nodes: Vec<_> = service.centre.read(|state| {
         let nodes = state
@@ -96,7 +98,7 @@ fn rows_named(service: &Service, is_wanted: impl Fn(&str) -> bool) -> Vec<(NodeI
     });
     let now = service.now();
     let rows = nodes.into_iter().map(|(id, node, host, held)| {
-        // Each status asks this of all nodes, and checking their signatures takes long.
+        // Cache the result, because every status request needs it for all nodes, and verifying signatures is slow.
         let of = Hash::blake3(
             [host.as_deref().unwrap_or_default(), &held.request, &held.chain]
                 .join("\0")

@@ -1,5 +1,6 @@
-//! What a corrected key would change: the right answers in the question's words, and whose marks, by the answers that the centre
-//! has now. Nothing is stored. For an exam, `publish::results::key_effects` counts the changed marks.
+//! Describes what a corrected key would change: the right answers, in the question's own words, and whose marks change,
+//! given the answers that the centre has now. Nothing is stored. For an exam, `publish::results::key_effects` counts
+//! the changed marks.
 
 use std::sync::Arc;
 
@@ -18,7 +19,7 @@ use crate::{
     query::CANDIDATES_AT_ONCE,
 };
 
-/// The right answers that differ: first for everybody, and then for the mediums that do not just follow.
+/// Describes the differences between two keys: the changes for everybody, and those that apply only to some mediums.
 pub(super) fn changes(paper: &Paper, before: &KeySet, after: &KeySet) -> Vec<KeyChange> {
     let mut all = Vec::new();
     for results::keys::KeyChange { place, mediums } in results::keys::changes(before, after) {
@@ -31,11 +32,11 @@ pub(super) fn changes(paper: &Paper, before: &KeySet, after: &KeySet) -> Vec<Key
             all.extend(common.map(|common| limited(common, "except", own)));
             continue;
         }
-        // Mediums that read the same share an entry.
+        // Mediums whose change has the same description share one entry.
         let mut groups: Vec<(KeyChange, Vec<&String>)> = Vec::new();
         for medium in &mediums {
             let (old, new) = (before.rules_of(medium), after.rules_of(medium));
-            // A medium that is left out of a correction is named in the common entry.
+            // Skip a medium that the correction leaves unchanged. The common entry names it as an exception.
             let Some(own) = change(paper, &place, old, new).filter(|_| differs(&place, old, new)) else {
                 continue;
             };
@@ -56,7 +57,7 @@ pub(super) fn changes(paper: &Paper, before: &KeySet, after: &KeySet) -> Vec<Key
     all
 }
 
-/// Adds to whom a change is limited, if to anybody: `item 7, only in Urdu`.
+/// Appends any `mediums` to a change's heading, as in `question 7, only in Urdu`. `how` is "only" or "except".
 fn limited<'a>(mut change: KeyChange, how: &str, mediums: impl Iterator<Item = &'a String>) -> KeyChange {
     let names = medium_names(mediums);
     if !names.is_empty() {
@@ -80,7 +81,7 @@ fn minimum(rules: KeyRules<'_>, section: &str) -> String {
     }
 }
 
-/// What two keys say in one place.
+/// Describes one item, or one section's minimum, before and after a correction.
 fn change(paper: &Paper, place: &KeyPart, before: KeyRules<'_>, after: KeyRules<'_>) -> Option<KeyChange> {
     let no = match place {
         KeyPart::Item(no) => no,
@@ -114,7 +115,7 @@ fn change(paper: &Paper, place: &KeyPart, before: KeyRules<'_>, after: KeyRules<
     })
 }
 
-/// Warnings for keys that accepted several answers or gave part of the marks, and no longer do in some medium.
+/// Warns about items whose key accepted several answers or gave partial marks, and no longer does in some medium.
 pub(super) fn replaced_whole(before: &KeySet, after: &KeySet) -> Vec<InputError> {
     let mut all = replaced_in(&before.common, &after.common);
     for medium in before.mediums.keys().chain(after.mediums.keys()) {
@@ -156,7 +157,8 @@ fn replaced_in(before: &AnswerKey, after: &AnswerKey) -> Vec<InputError> {
     warnings.collect()
 }
 
-/// Whose marks differ, in each sitting of the paper that somebody has begun. Takes a while where many sat.
+/// Counts the candidates whose marks change, in each sitting of the paper that somebody has begun. This is slow for
+/// large sittings.
 pub(super) fn effects(
     service: &Service,
     paper: PaperRef,

@@ -1,4 +1,4 @@
-//! Gives a test the key correction that its make-up has got, or the other way round.
+//! Copies a key correction from a class test's paper to its make-up's paper, or the other way round.
 
 use cluster::keys::cluster_key::Secret;
 use ops_api::publish::class_marks::{PreviewSharedKey, ShareKey};

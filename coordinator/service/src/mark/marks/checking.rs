@@ -1,5 +1,5 @@
-//! What the lines of a marker's file mean for one item: which are refused, which replace a mark, and what a person should
-//! be warned of. Nothing is changed here.
+//! Validates the lines of a marker's file for one item: which are refused, which replace a mark, and what deserves a
+//! warning. Nothing is changed here.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,8 @@ use super::{
 };
 use crate::{Remedy, mark::scoring::scripts::ByHand};
 
-/// From so many marks on, two people who agree on every one are suspicious even if each file names its marker.
+/// The number of marks from which complete agreement between two markers is suspicious, even if each file names its
+/// marker.
 const COPIED_FROM: usize = 10;
 
 /// One person's marks for one item, about to be imported.
@@ -28,15 +29,15 @@ pub(super) struct Import {
     pub(super) sitting: SittingId,
     pub(super) item: ItemNo,
     pub(super) rules: ByHand,
-    /// The item's scripts, with and without late answers.
+    /// The ids of the item's scripts, under both policies for late answers.
     pub(super) known: BTreeSet<ScriptId>,
     pub(super) marker: String,
     pub(super) role: MarkerRole,
-    /// Whether an older file may bring back marks that were corrected since.
+    /// Whether an outdated file may restore marks that were corrected after its export.
     pub(super) may_overwrite: bool,
 }
 
-/// The result of the check.
+/// The outcome of [`Import::check`].
 #[derive(Default)]
 pub(super) struct Checked {
     /// The marks as they are to be stored.
@@ -46,14 +47,14 @@ pub(super) struct Checked {
     /// Whether every mark is the same as another marker's.
     pub(super) is_suspected_copy: bool,
     pub(super) errors: Vec<InputError>,
-    /// What would make the errors go away, besides mending the file.
+    /// A way to resolve the errors, other than correcting the file.
     pub(super) remedy: Option<Remedy>,
 }
 
 impl Import {
     pub(super) fn check(&self, centre: &Centre, lines: &[Line]) -> Checked {
         let mut checked = Checked::default();
-        // One error says it all; the lines of another person's file would only add confusing ones.
+        // If the file is another marker's, report only that. Errors about its lines would be confusing.
         if let Some((error, remedy)) = lines.iter().find_map(|line| self.other_marker(line)) {
             checked.remedy = Some(remedy);
             checked.errors.push(error);
@@ -81,7 +82,7 @@ impl Import {
 
     fn other_marker(&self, line: &Line) -> Option<(InputError, Remedy)> {
         let named = line.marker.as_ref()?;
-        // A spreadsheet saves the name 007 as 7.
+        // Ignore leading zeros, because a spreadsheet saves the name 007 as 7.
         let is_same = is_same_person(named.trim_start_matches('0'), self.marker.trim_start_matches('0'));
         (!is_same).then(|| {
             let named: String = named.chars().take(NAME_BYTES_MAX).collect();
@@ -94,7 +95,8 @@ impl Import {
         })
     }
 
-    /// The line's mark, if the item can have it.
+    /// Returns the line's mark if its script exists, has not appeared before in the file, and the mark is within the
+    /// item's range.
     fn mark(&self, line: &Line, seen: &mut BTreeSet<ScriptId>) -> Result<Mark, InputError> {
         let (sitting, item, script) = (self.sitting, self.item, line.script);
         let mark = line.mark(&self.rules);
@@ -138,7 +140,8 @@ impl Import {
             .is_some_and(|held| held.is_repeated_by(mark))
     }
 
-    /// The text to store, and the mark that it replaces.
+    /// Checks a new mark against the script's stored marks. Returns the text to store, and the change if it replaces a
+    /// different mark.
     fn against_held(
         &self,
         state: &State,
@@ -196,8 +199,8 @@ impl Import {
         Ok((stored, Some(changed)))
     }
 
-    /// Warns if every mark of the file is one that the same other marker has given. A file that names nobody can be caught
-    /// in no other way; it is not refused, because two people may well agree.
+    /// Warns if every mark in the file equals the mark of one other marker. This is the only way to detect a copied
+    /// file that names no marker. The file is not refused, because two people may well agree.
     fn copy_warning(&self, centre: &Centre, lines: &[Line]) -> Option<String> {
         let is_named = lines.iter().all(|line| line.marker.is_some());
         if self.role == MarkerRole::Moderator || (is_named && lines.len() < COPIED_FROM) {
@@ -227,7 +230,8 @@ impl Import {
         ))
     }
 
-    /// Says out of which worth the marks were read, wherever that is not plain.
+    /// Warns about lines whose maximum is not simply the item's current worth, and says how their marks were
+    /// interpreted.
     fn worth_warnings(&self, lines: &[Line]) -> Vec<String> {
         let (item, max) = (self.item, self.rules.max);
         let mut scaled: BTreeMap<Marks, usize> = BTreeMap::new();
@@ -258,13 +262,14 @@ impl Import {
     }
 }
 
-/// The text that the state stores for a new mark; `held` is the text of the mark that it replaces.
+/// Returns the text that the state stores for a new mark. `held` is the text of the mark that it replaces.
 fn stored(mark: Mark, max: Marks, level: u16, held: Option<&str>) -> String {
     if level >= WORTH_LEVEL {
         return mark.to_string();
     }
     let plain = mark.shown(max).unwrap_or_default().to_string();
-    // The state takes the same text for the same mark, but 3 out of 5 is not the earlier 3 out of 10.
+    // The state treats identical text as an unchanged mark, but 3 out of 5 differs from an earlier 3 out of 10. A
+    // leading zero makes the text differ.
     if held == Some(&plain) {
         format!("0{plain}")
     } else {

@@ -1,4 +1,4 @@
-//! A file of marks as the API gets it: CSV with a line for each script. Reading it needs no state.
+//! Parses an uploaded file of marks, which is CSV with one line for each script. Parsing needs no state.
 
 use std::collections::BTreeMap;
 
@@ -15,12 +15,12 @@ use state::ScriptId;
 
 use crate::{Remedy, ServiceError, mark::scoring::scripts::ByHand};
 
-/// Lines of one file.
+/// The maximum number of lines in one file.
 const LINES_MAX: usize = 500_000;
-/// Errors that are listed; the rest is counted.
+/// The maximum number of errors that are listed. Further errors are only counted.
 const ERRORS_MAX: usize = 1000;
 
-/// A line as it is written. Files of earlier versions and files made by hand have only the first four columns.
+/// One raw CSV record. Files from older versions and hand-made files have only the first four columns.
 #[derive(Debug, Deserialize)]
 struct Record {
     sitting: SittingId,
@@ -34,33 +34,33 @@ struct Record {
     marker: String,
     #[serde(default)]
     revision: String,
-    /// Where it stood in the marker's own file, when that was another.
+    /// The line's number in the marker's original file, if the upload was converted from another file.
     #[serde(default)]
     line: Option<u64>,
 }
 
-/// A line that has a mark.
+/// A parsed line that contains a mark.
 #[derive(Debug)]
 pub(super) struct Line {
-    /// Its number in the marker's own file.
+    /// The line's number in the marker's original file.
     pub(super) number: u64,
     pub(super) script: ScriptId,
     pub(super) marks: Marks,
-    /// What the item was worth at the export.
+    /// What the item was worth when the file was exported.
     pub(super) max: Option<Marks>,
-    /// For whom it was exported.
+    /// The marker for whom the file was exported.
     pub(super) marker: Option<String>,
-    /// The script's [`super::revision`] at the export.
+    /// The script's [`super::revision`] when the file was exported.
     pub(super) revision: Option<usize>,
 }
 
-/// All that a file says.
+/// A parsed file of marks.
 #[derive(Debug, Default)]
 pub(super) struct MarksFile {
     pub(super) lines: BTreeMap<SittingId, BTreeMap<ItemNo, Vec<Line>>>,
-    /// How many lines have no mark.
+    /// The number of lines without a mark.
     pub(super) empty: u64,
-    /// The lines that cannot be read.
+    /// The errors of the lines that cannot be parsed.
     pub(super) errors: Vec<InputError>,
 }
 
@@ -129,7 +129,7 @@ pub(super) fn fault(line: u64, column: &str, problem: String) -> InputError {
     }
 }
 
-/// Refuses a file that has any error, and lists the first ones.
+/// Fails if there are any `errors`, and lists at most `ERRORS_MAX` of them.
 pub(super) fn refuse(mut errors: Vec<InputError>) -> Result<(), ServiceError> {
     if errors.is_empty() {
         return Ok(());
@@ -148,7 +148,8 @@ pub(super) fn refuse(mut errors: Vec<InputError>) -> Result<(), ServiceError> {
 }
 
 impl Line {
-    /// The line's mark. It is out of the worth that the file names, if the item ever had that worth.
+    /// Returns the line's mark. It is out of the file's `max` if the item has ever had that worth, and otherwise out of
+    /// its current worth.
     pub(super) fn mark(&self, rules: &ByHand) -> Mark {
         let named = self.max.filter(|max| rules.worths.contains(*max));
         Mark {

@@ -21,7 +21,7 @@ pub(crate) enum Withdrawn {
     LeftOut,
 }
 
-/// The table as CSV, by item, script and time.
+/// Streams the table as CSV, ordered by item, script and time.
 pub(crate) fn history(service: Service, sitting: SittingId, withdrawn: Withdrawn) -> Download {
     let versions = service.centre.read(|state| KeyVersions::of(state, sitting));
     let worths = versions.worths(&service.cluster_key);

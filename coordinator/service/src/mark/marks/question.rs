@@ -1,4 +1,5 @@
-//! The question that markers read beside the responses. It is part of the paper, so nobody gets it before the release.
+//! Serves the question that markers read beside the responses. It is part of the paper, so nobody gets it before the
+//! paper's release.
 
 use import::sanitise::plain_of;
 use ops_api::{MarkedQuestion, mark::marks::GetMarkedQuestion};
@@ -14,7 +15,7 @@ use crate::{
 impl Handler for GetMarkedQuestion {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (sitting, no) = (known_sitting(&service, self.sitting)?, self.item);
-        // A marker needs no question before there are answers to mark.
+        // Markers do not need the question until the exam is over and there are answers to mark.
         if !caller.has(ops_api::Permission::Content) {
             crate::prepare::papers::verdicts::require_exam_over(&service, [sitting].into()).await?;
         }

@@ -1,5 +1,5 @@
-//! Scripts of an item for one marker, as CSV to be filled in: in the order of their names, which says nothing of the
-//! candidates.
+//! Exports an item's scripts as a CSV file for one marker to fill in. They are ordered by script id, which reveals
+//! nothing about the candidates.
 
 use ops_api::mark::marks::ExportScripts;
 use protocol::{ids::CandidateId, response::Response};
@@ -14,16 +14,16 @@ use crate::{
     query::policy_of,
 };
 
-/// Scripts of one page: each text may have tens of kilobytes.
+/// The number of scripts that are read at once. Each response may have tens of kilobytes.
 const SCRIPTS_AT_ONCE: usize = 50;
 
-/// The columns; those of a moderator go on with what the two markers gave.
+/// The first columns of the file. A moderator's file continues with the two markers' marks.
 const HEADER: &str = "sitting,item,max,script,marks,response";
 const MODERATOR: &str = ",first,second";
-/// The last columns say for whom the file was made and how old it is.
+/// The last columns, which record for whom the file was exported and at which revision.
 const ORIGIN: &str = ",marker,revision";
 
-/// What every page needs.
+/// The context for producing each page of an export.
 struct ScriptPages {
     service: Service,
     scripts: Scripts,
@@ -31,7 +31,7 @@ struct ScriptPages {
     request: ExportScripts,
 }
 
-/// The scripts that wait for this marker, with the marks that they gave themselves.
+/// Exports the scripts that this marker may mark, with any marks that they have already given.
 impl Handler for ExportScripts {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let sitting = known_sitting(&service, self.sitting)?;
@@ -45,7 +45,7 @@ impl Handler for ExportScripts {
             .ok_or_else(|| not_by_hand(sitting, item))?
             .clone();
         let marker = known_as(&service, sitting, item, &self.marker);
-        // The file would name a marker whose marks no import takes.
+        // Refuse now, because the import would reject marks under so long a name.
         if marker.len() > NAME_BYTES_MAX {
             return Err(ServiceError::bad_request(format!(
                 "the marker's name has {} bytes, at most {NAME_BYTES_MAX} are taken; use a shorter form of it",
@@ -74,7 +74,7 @@ impl ScriptPages {
         scripts::role(self.request.moderate)
     }
 
-    /// The scripts that wait for this marker.
+    /// Returns the scripts that this marker may mark.
     fn open(&self) -> Vec<Script> {
         let mut scripts = self
             .scripts
@@ -92,7 +92,7 @@ impl ScriptPages {
         let candidates: Vec<CandidateId> = some.iter().map(|script| script.candidate).collect();
         let policy = policy_of(self.request.count_late);
         let read = self.scripts.read(&candidates, self.request.item, policy);
-        // One whose response changed meanwhile is another script now, and not in this list.
+        // Skip responses that have changed since the list was made. A changed response is a different script.
         let still = read.iter().filter(|(script, _)| some.contains(script));
         still
             .map(|(script, response)| self.row(script, response))
@@ -132,7 +132,7 @@ impl ScriptPages {
     }
 }
 
-/// A response as a marker reads it.
+/// Formats a response for a marker to read.
 pub(super) fn shown(response: &Response) -> String {
     match response {
         Response::Text(text) => text.clone(),

@@ -1,7 +1,7 @@
-//! Marking on a screen: one script at a time, without reading the sitting's other attempts.
+//! On-screen marking: one script at a time, without reading the sitting's other attempts.
 //!
-//! A ticket is a script's id and its candidate's number, masked by a MAC of that id. So the centre finds the script at once, and the
-//! marker learns nothing of whose it is.
+//! A ticket consists of a script's id and its candidate's number, masked with a MAC of that id. So the centre can find
+//! the script directly, and the marker cannot tell whose it is.
 
 use import::{digits, spreadsheet};
 use ops_api::{
@@ -28,7 +28,7 @@ const READ_AT_ONCE: usize = 50;
 impl Handler for GetScript {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let (sitting, item) = (known_sitting(&service, self.sitting)?, self.item);
-        // A mark for a draft would be lost with its next word.
+        // Wait until the exam is over. A mark for an unfinished response would be lost as soon as the response changed.
         verdicts::require_exam_over(&service, [sitting].into()).await?;
         let scripts = by_hand(&service, sitting).await?;
         let rules = scripts
@@ -44,7 +44,8 @@ impl Handler for GetScript {
     }
 }
 
-/// `wanted` is the script and the candidate of a ticket.
+/// Returns the script to mark, or the marker's most recently marked scripts if `request.marked` is set. `wanted` is the
+/// script id and candidate from a ticket. Without it, a new script is picked at random.
 fn find(
     service: &Service,
     request: &GetScript,
@@ -71,7 +72,7 @@ fn find(
         || service.centre.read(|state| state.candidates_of([sitting])),
         |(_, candidate)| vec![*candidate],
     );
-    // Markers who work at the same time then rarely get the same script.
+    // Shuffle, so that markers who work at the same time rarely get the same script.
     candidates.shuffle(&mut rand::rng());
     let all = candidates
         .chunks(READ_AT_ONCE)
@@ -124,7 +125,7 @@ impl Handler for GiveMark {
     async fn run(self, service: Service, caller: Caller) -> Result<Self::Output, ServiceError> {
         let (mark, (marker, moderate)) = (self.body, (self.marker, self.moderate));
         let (script, candidate) = parse_ticket(&service, &mark.ticket)?;
-        // A Marathi keyboard types Devanagari digits.
+        // Convert to ASCII digits, because a Marathi keyboard types Devanagari digits.
         let marks = digits::plain(&mark.marks);
         if !matches!((marks.parse::<Marks>(), mark.max.parse::<Marks>()), (Ok(marks), Ok(max)) if marks <= max)
         {

@@ -1,4 +1,4 @@
-//! Marks that come back from a marker: the whole file is checked first, and with one line at fault nothing is taken.
+//! Imports a marker's file of marks. The whole file is validated first, and nothing is imported if any line is invalid.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +27,8 @@ impl Handler for ImportMarks {
     }
 }
 
-/// `only` says whose script the file marks, which spares reading all others.
+/// Validates and stores the marks in `request`. If `only` names a candidate, the file may mark only that candidate's
+/// script, which avoids reading all the others.
 pub(super) async fn take(
     service: &Service,
     caller: &Caller,
@@ -121,7 +122,7 @@ async fn check(
     blocking::run(move || lines.into_iter().map(of_item).collect()).await?
 }
 
-/// Whether a moderator of an exam goes beyond deciding between the markers.
+/// Returns whether a moderator in an exam gives any mark outside the range of the markers' marks.
 fn overrules(state: &State, import: &Import, marks: &[NewMark]) -> bool {
     let (sitting, rules) = (import.sitting, &import.rules);
     let is_between = |new: &NewMark| {
@@ -161,7 +162,7 @@ async fn propose(
         sitting, item, role, ..
     } = *import;
     let command = command(import, marks);
-    // The shared token names nobody, so the audit log then has the name that was typed.
+    // The operators' token identifies nobody, so the audit log records the marker's name as it was typed.
     let by = if *caller == Caller::Operator {
         format!("marker {}", import.marker)
     } else {
@@ -170,7 +171,7 @@ async fn propose(
     let Outcome::Marks { taken, unchanged } = service.centre.propose(&by, command).await? else {
         return Err(ServiceError::fault("taking marks gave an unexpected answer"));
     };
-    // The caller's next question to this coordinator must see it.
+    // Wait, so that the caller's next request to this coordinator sees the marks.
     if let Some(last) = marks.last() {
         service
             .wait_until_applied(|state| {

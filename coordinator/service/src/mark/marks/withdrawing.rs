@@ -1,5 +1,5 @@
-//! Withdrawing an import: marks that stand under a name count no more, and the place is free for another marker. The
-//! marks stay in the history with the reason.
+//! Withdraws an import of marks. The marker's marks no longer count, and another marker can take their place. They
+//! remain in the history, with the reason.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::{
     mark::scoring::scripts::ByHand,
 };
 
-/// The marks of the file whose import is withdrawn; `None` stands for every mark under the name.
+/// The marks to withdraw, as read from the imported file. `None` selects all of the marker's marks.
 type Selection = Option<BTreeMap<ScriptId, Mark>>;
 
 impl Handler for WithdrawMarks {
@@ -92,7 +92,7 @@ fn marks_of_file(
     Ok(lines.map(|line| (line.script, line.mark(rules))).collect())
 }
 
-/// The marks of one script that are to be withdrawn.
+/// Returns the marks of one script that are to be withdrawn.
 fn select<'a>(
     selection: &Selection,
     rules: &ByHand,
@@ -110,7 +110,7 @@ fn select<'a>(
     own.rfind(is_of_file).into_iter().collect()
 }
 
-/// The earlier mark that counts again once these are withdrawn.
+/// Returns the change to an earlier mark, if one counts again once `selected` is withdrawn.
 fn restored(
     rules: &ByHand,
     (item, script): (ItemNo, ScriptId),
@@ -145,7 +145,7 @@ async fn propose(
     else {
         return Err(ServiceError::fault("withdrawing marks gave an unexpected answer"));
     };
-    // The caller's next question to this coordinator must see it.
+    // Wait, so that the caller's next request to this coordinator sees the withdrawal.
     if let Some((script, at)) = marks.last() {
         let is_it = |given: &GivenMark| given.marker == marker && given.at == *at;
         service

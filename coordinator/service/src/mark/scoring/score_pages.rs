@@ -1,5 +1,5 @@
-//! The scored candidates of a set, by number, page by page: the state is read in short turns, so that applying never waits
-//! long.
+//! Reads a set's score rows in pages, by candidate number, so that the state's lock never delays applying Raft entries
+//! for long.
 
 use std::iter;
 
@@ -7,7 +7,8 @@ use cluster::raft::{Centre, StateDiskError};
 use protocol::ids::CandidateId;
 use state::{ScoreRow, ScoreSetKey};
 
-/// `at_once` candidates a page. All scores of the sitting stay loaded while the iterator lives; loading them blocks.
+/// Iterates over a set's rows, `at_once` candidates per page. The sitting's scores stay loaded while the iterator
+/// lives, and loading them blocks the thread.
 pub(crate) fn pages(
     centre: &Centre,
     set: ScoreSetKey,

@@ -1,5 +1,6 @@
-//! Scores a sitting: outside `apply`, on whichever coordinator was asked; the results re-enter through Raft as values, so
-//! that replicas of mixed versions never diverge. The same attempts and the same key give the same rows.
+//! Scores a sitting. This runs outside the state machine's `apply`, on whichever coordinator got the request. The
+//! results are then proposed through Raft as plain values, so that replicas of different versions never diverge. The
+//! same attempts and key always produce the same rows.
 
 use std::sync::Arc;
 
@@ -18,32 +19,34 @@ use state::{Command, ScoreRecord, ScoreRow, ScoreSetKey, State, bounds::SCORES_B
 
 use crate::{mark::scoring::scripts::Scripts, query::CANDIDATES_AT_ONCE};
 
-/// Who proposes the parts of a set. Only the last part is audited, under the name of whoever asked.
+/// The actor that proposes the parts of a set. Only the last part is audited, under the name of the person who
+/// requested the scoring.
 const BY: &str = "scorer";
 
-/// Pieces that are scored at once, or are scored and wait to be recorded.
+/// The maximum number of batches that are being scored, or are scored and waiting to be proposed.
 const SCORED_AHEAD: usize = 2;
 
-/// Pieces that are under way to Raft at once: while one is applied the next is replicated, and the one behind it encoded.
+/// The maximum number of batches in flight to Raft. While one is applied, the next is replicated and a third is
+/// encoded.
 const RECORDED_AT_ONCE: usize = 3;
 
-/// Attempts that are copied out of the state at once.
+/// The number of attempts that are copied out of the state while holding its lock.
 const READ_AT_ONCE: usize = 64;
 
-/// Why a sitting was not scored. What was recorded of it before stays, as a set that is not finished and does not count.
+/// The reasons why scoring a sitting can fail. Rows that were already recorded remain as an unfinished set, which does
+/// not count.
 #[derive(Debug, thiserror::Error)]
 #[expect(missing_docs, reason = "the messages explain the fields")]
 pub enum ScoreError {
-    /// No such sitting.
     #[error("there is no sitting {0}")]
     UnknownSitting(SittingId),
-    /// Its paper or key is missing.
+    /// The sitting's paper or its answer key is missing.
     #[error("the answer key of sitting {0} is not held")]
     NoKey(SittingId),
-    /// Its exam is not closed.
+    /// The answer key is still sealed, because its exam is not closed or its drawn paper is not released.
     #[error("{0}")]
     Sealed(String),
-    /// A set of scores has one plain key for everybody.
+    /// The key has corrections that only an exam's results apply. A set of scores uses one plain key for everybody.
     #[error(
         "sitting {sitting} cannot be scored by itself, because it has {corrections}; the results of \
          exam {exam} have them, and need no scoring"
@@ -51,23 +54,18 @@ pub enum ScoreError {
     OnlyInExam {
         sitting: SittingId,
         exam: String,
-        /// The key corrections that only an exam follows, in words.
+        /// A description of those corrections.
         corrections: String,
     },
-    /// The key does not open or is damaged.
+    /// The answer key cannot be decrypted or decoded.
     #[error("the answer key of sitting {sitting} cannot be used: {reason}")]
-    Key {
-        sitting: SittingId,
-        /// Why the key does not open or decode.
-        reason: String,
-    },
-    /// Raft did not take the scores.
+    Key { sitting: SittingId, reason: String },
+    /// Proposing the scores to Raft failed.
     #[error(transparent)]
     Propose(#[from] ProposeError),
-    /// The answers cannot be read.
+    /// The attempts cannot be read from disk.
     #[error(transparent)]
     Disk(#[from] StateDiskError),
-    /// The scoring itself failed.
     #[error("scoring failed: {0}")]
     Failed(String),
 }
@@ -75,16 +73,17 @@ pub enum ScoreError {
 /// The counts of one run of scoring.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Tally {
-    /// By which version of the answer key.
+    /// The version of the answer key that was used.
     pub(crate) key_version: KeyVersion,
-    /// Attempts that got a score.
+    /// The number of attempts that got a score.
     pub(crate) scored: u64,
-    /// Of these, with items that a person must decide.
+    /// The number of scored attempts with items that a person must still decide.
     pub(crate) under_review: u64,
 }
 
-/// Scores every started attempt of a sitting by the latest answer key and records the results, with what they were computed from. Some
-/// pieces are scored ahead and several are under way to Raft at once; the set is finished only when all of them are recorded.
+/// Scores every started attempt of a sitting with the latest answer key, and records the rows and the inputs that they
+/// were computed from. Scoring and proposing are pipelined. The set is marked as finished only when all rows are
+/// recorded.
 pub(crate) async fn score_sitting(
     centre: &Centre,
     cluster_key: &ClusterKey,
@@ -92,7 +91,8 @@ pub(crate) async fn score_sitting(
     policy: LatePolicy,
     by: &str,
 ) -> Result<Tally, ScoreError> {
-    // Read first: whatever changes from here on makes the record differ, and the set is then compared row by row.
+    // Read the inputs first. Any later change then makes the record differ from the state, so that the set is compared
+    // row by row.
     let inputs = centre.read(|state| state.score_inputs(sitting));
     let (key, key_version) = key_for_everybody(centre, cluster_key, sitting)?;
     let scorer = Arc::new(Scorer::new(
@@ -138,7 +138,7 @@ pub(crate) async fn score_sitting(
     Ok(tally)
 }
 
-/// Scores the attempts of one sitting in memory, by one key and policy.
+/// Scores a sitting's attempts in memory, with one answer key and one policy for late answers.
 pub(crate) struct Scorer {
     key: AnswerKey,
     policy: LatePolicy,
@@ -146,15 +146,15 @@ pub(crate) struct Scorer {
     attempts: Arc<LoadedSitting>,
 }
 
-/// The scores of some candidates.
+/// The scores of one batch of candidates.
 #[derive(Debug, Default)]
 pub(crate) struct Batch {
     pub(crate) rows: Vec<ScoreRow>,
-    /// How many of these attempts are not handed in.
+    /// The number of attempts that are not handed in.
     pub(crate) open: u32,
-    /// Those of them that were handed in once, and opened again.
+    /// The candidates whose attempt was reopened after a hand-in and is still open.
     pub(crate) reopened: Vec<CandidateId>,
-    /// Numbers that began the exam and that the roster lacks. They get no score.
+    /// Candidate numbers that began the exam but are not registered. They get no score.
     pub(crate) unregistered: Vec<CandidateId>,
 }
 
@@ -162,13 +162,14 @@ pub(crate) struct Batch {
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct RowsChecksum([u8; 32]);
 
-/// What the recorded batches add up to.
+/// The totals over all recorded batches.
 #[derive(Debug, Default)]
 struct Sums {
     tally: Tally,
     checksum: RowsChecksum,
     open: u32,
-    /// Whether the set has warnings that a record could not give: of unregistered numbers, or of reopened attempts.
+    /// Whether the set has warnings that a `ScoreRecord` cannot express, about unregistered numbers or reopened
+    /// attempts. No record is then stored, so the set is always compared in full.
     needs_comparison: bool,
 }
 
@@ -198,17 +199,18 @@ impl Scorer {
         &self.key
     }
 
-    /// Reads the state, in which the sitting's scores are loaded.
+    /// Reads the state, with the sitting's scores loaded.
     pub(crate) fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
         self.attempts.read(|state, _| read(state))
     }
 
-    /// Everybody who has an attempt, by number.
+    /// Returns all candidates who have an attempt, in ascending order.
     pub(crate) fn candidates(&self) -> Vec<CandidateId> {
         self.attempts.read(|_, attempts| attempts.candidates())
     }
 
-    /// Scores those of these candidates who began. Blocks. The state is read in small pieces, so that applying hardly waits.
+    /// Scores those of `candidates` who began. Blocks the thread. The state is read in small chunks, so that applying
+    /// Raft entries is hardly delayed.
     pub(crate) fn score(&self, candidates: &[CandidateId]) -> Result<Batch, ScoreError> {
         let mut batch = Batch::default();
         for some in candidates.chunks(READ_AT_ONCE) {
@@ -243,7 +245,7 @@ impl Scorer {
 impl RowsChecksum {
     pub(crate) fn add(&mut self, row: &ScoreRow) {
         let mut hasher = blake3::Hasher::new();
-        // The other fields follow from these.
+        // The row's other fields are derived from these three.
         hasher
             .update(&row.candidate.0.to_be_bytes())
             .update(row.digest.as_bytes())
@@ -277,7 +279,7 @@ async fn score_piece(scorer: Arc<Scorer>, candidates: Vec<CandidateId>) -> Resul
         .unwrap_or_else(|error| Err(ScoreError::Failed(error.to_string())))
 }
 
-/// The rows of a long paper take several commands.
+/// Proposes a batch's rows. With a long paper they are split over several commands.
 async fn record_batch(centre: &Centre, set: ScoreSetKey, batch: Batch) -> Result<Batch, ScoreError> {
     let row_bytes_max = batch
         .rows
@@ -309,7 +311,7 @@ async fn record(
     centre.propose(by, command).await.map(drop)
 }
 
-/// The latest answer key of a sitting, unless it has corrections that only an exam's results follow.
+/// Returns a sitting's latest answer key. Fails if it has corrections that only an exam's results apply.
 pub(super) fn key_for_everybody(
     centre: &Centre,
     cluster_key: &ClusterKey,
@@ -340,7 +342,8 @@ pub(super) fn key_for_everybody(
     })
 }
 
-/// The common key of [`key_set`]. It is the whole key of any version that has scores, and tells which items people mark in any other.
+/// Returns the common key of a sitting's key set, in `version` or else the latest. For any version that has scores,
+/// this is the whole key. For other versions it still shows which items are marked by hand.
 pub fn answer_key(
     centre: &Centre,
     cluster_key: &ClusterKey,
@@ -350,7 +353,8 @@ pub fn answer_key(
     key_set(centre, cluster_key, sitting, version).map(|(set, version)| (set.common, version))
 }
 
-/// A version of a sitting's answer key; the latest where none is asked for. Refused while an exam or a draw keeps it sealed.
+/// Decrypts `version` of a sitting's answer key, or the latest if it is `None`. Fails while an exam or a draw keeps the
+/// key sealed.
 fn key_set(
     centre: &Centre,
     cluster_key: &ClusterKey,

@@ -1,9 +1,9 @@
-//! Scripts: responses that people mark, under names that do not say whose they are. The scorer takes the decided marks
-//! from here; the ops API lists scripts for markers.
+//! Scripts: responses that people mark by hand, under anonymous ids. The scorer reads the decided marks from here, and
+//! the ops API lists scripts for markers.
 //!
-//! A script's name is a keyed hash of sitting, candidate, item and the very response, under a key that only coordinators
-//! can make. So nobody who marks can tell whose it is, and a mark never counts for another response than the one that was
-//! read: when more of an attempt arrives, its script is a new one.
+//! A script's id is a keyed hash of the sitting, candidate, item and the response itself, under a key that only
+//! coordinators can derive. So markers cannot tell whose script it is, and a mark never applies to a response other
+//! than the one that was read: if a changed response arrives, it is a new script.
 
 mod rules;
 
@@ -22,21 +22,21 @@ use state::{MarkerRole, Ruling, ScriptId, SittingAttempts, State};
 pub(crate) use self::rules::{ByHand, KeyVersions};
 use crate::query::CANDIDATES_AT_ONCE;
 
-/// What the key of the names is derived for.
+/// The key derivation context for script ids.
 const CONTEXT: &str = "pariksha 2026-11 names of scripts";
 
-/// The items of a sitting that people mark.
+/// A sitting's hand-marked items, with access to their scripts and marks.
 pub struct Scripts {
     naming: [u8; 32],
     sitting: SittingId,
     attempts: Arc<LoadedSitting>,
-    /// What each brings at most, and how far markers may differ.
+    /// The marking rules of each hand-marked item: its maximum, and how far markers may differ.
     items: BTreeMap<ItemNo, ByHand>,
-    /// What every item of the key is worth, for the marks that a review gave.
+    /// What every item of the key is worth, for scaling the marks that were given in a review.
     worths: BTreeMap<ItemNo, Marks>,
 }
 
-/// A script and whose it is: for coordinators alone.
+/// A script's id and its candidate. This pairing must never leave the coordinator.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Script {
     pub(crate) id: ScriptId,
@@ -44,7 +44,7 @@ pub(crate) struct Script {
 }
 
 impl Scripts {
-    /// The items that this key leaves to people.
+    /// Collects the items that `key` leaves to be marked by hand.
     pub fn new(attempts: &Arc<LoadedSitting>, cluster_key: &ClusterKey, key: &AnswerKey) -> Self {
         let sitting = attempts.sitting();
         let is_by_hand = |item: &papers::ItemKey| matches!(item.key, Key::ByHand);
@@ -67,17 +67,17 @@ impl Scripts {
         }
     }
 
-    /// The items, by number.
+    /// Iterates over the hand-marked items in ascending order.
     pub(crate) fn items(&self) -> impl Iterator<Item = (ItemNo, &ByHand)> {
         self.items.iter().map(|(no, rules)| (*no, rules))
     }
 
-    /// The rules of an item; `None` when nobody marks it by hand.
+    /// Returns an item's marking rules, or `None` if it is not marked by hand.
     pub(crate) fn item(&self, item: ItemNo) -> Option<&ByHand> {
         self.items.get(&item)
     }
 
-    /// What a response is called.
+    /// Returns the id of the script for this candidate, item and response.
     pub fn name(&self, candidate: CandidateId, item: ItemNo, response: &Response) -> ScriptId {
         let mut hasher = blake3::Hasher::new_keyed(&self.naming);
         hasher
@@ -90,8 +90,8 @@ impl Scripts {
         ScriptId(u64::from_be_bytes(name))
     }
 
-    /// The marks that people gave to a candidate: the decided ones of scripts, and those for answers that the key cannot judge.
-    /// All are scaled to what the items are worth under this key.
+    /// Returns the marks that people gave to a candidate: the decided marks of scripts, and review marks for answers
+    /// that the key cannot judge. All are scaled to what the items are worth under this key.
     pub(crate) fn marks(
         &self,
         state: &State,
@@ -121,7 +121,7 @@ impl Scripts {
         decided.chain(reviewed).collect()
     }
 
-    /// What one script brings, once markers agree or a moderator has decided.
+    /// Returns a script's final mark, or `None` until the markers agree or a moderator has decided.
     pub(crate) fn mark_of(
         &self,
         state: &State,
@@ -134,8 +134,8 @@ impl Scripts {
         rules.marking(held).marks()
     }
 
-    /// The scripts of an item in the order of their names, which says nothing of the candidates. Reads all attempts of the
-    /// sitting, piece by piece; call it where that may take a while.
+    /// Returns an item's scripts sorted by id, which reveals nothing about the candidates. It reads all the sitting's
+    /// attempts, so call it on a thread that may block.
     pub(crate) fn of(&self, item: ItemNo, policy: LatePolicy) -> Vec<Script> {
         let candidates = self
             .attempts
@@ -150,7 +150,7 @@ impl Scripts {
         scripts
     }
 
-    /// These candidates' scripts of an item, with what was given.
+    /// Returns the scripts of `candidates` for an item, each with its response. Blank responses are skipped.
     pub(crate) fn read(
         &self,
         candidates: &[CandidateId],
@@ -174,7 +174,7 @@ impl Scripts {
     }
 }
 
-/// As what a request says that somebody marks.
+/// Converts a request's `moderate` flag to a role.
 pub(crate) fn role(moderate: bool) -> MarkerRole {
     if moderate {
         MarkerRole::Moderator

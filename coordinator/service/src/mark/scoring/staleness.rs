@@ -1,8 +1,10 @@
-//! Whether a set of scores is still current: the one place that decides it. Every way out of the centre asks [`Staleness::warnings`].
+//! Decides whether a set of scores is still current. Everything that exports or shows scores calls
+//! [`Staleness::warnings`].
 //!
-//! **A set is current if scoring again would give the same rows.** Its [`ScoreRecord`] makes that cheap to know: while the inputs are as
-//! recorded, nothing is read or scored. Otherwise the attempts are scored again in memory and compared, so that a change which alters no
-//! result raises no alarm. A set from before the records is always compared, and the missing record alone never makes it out of date.
+//! **A set is current if scoring again would produce the same rows.** Its [`ScoreRecord`] makes that cheap to check:
+//! while the inputs are as recorded, no attempt is read or scored. Otherwise the attempts are scored again in memory
+//! and compared, so that a change which alters no result raises no warning. A set that predates these records is always
+//! compared, and the missing record alone never makes it stale.
 
 mod affected;
 mod compare;
@@ -23,12 +25,12 @@ pub(crate) use self::notices::of_board;
 use self::{compare::Findings, notices::Stored};
 use crate::mark::scoring::scorer::{self, ScoreError, Scorer};
 
-/// Checks sets of scores. Clones share the cache.
+/// Checks whether sets of scores are stale. Clones share the cache.
 #[derive(Clone)]
 pub(crate) struct Staleness {
     centre: Centre,
     cluster_key: ClusterKey,
-    /// The last comparison of each sitting, so that one export of four tables scores once.
+    /// The last comparison for each sitting, so that an export of four tables rescores only once.
     cache: Arc<Mutex<BTreeMap<SittingId, (Compared, Findings)>>>,
 }
 
@@ -49,7 +51,8 @@ impl Staleness {
         }
     }
 
-    /// All that a reader of this set must know, what makes it out of date first. Blocks, for seconds if the sitting must be read back.
+    /// Returns all warnings about a set, starting with those that make it stale. Blocks the thread, for seconds if the
+    /// sitting must be reloaded from disk.
     pub(crate) fn warnings(&self, set: ScoreSetKey) -> Result<Vec<ScoreWarning>, ScoreError> {
         let (mut warnings, is_superseded) = self.centre.read(|state| {
             let key = newer_key(state, set);
@@ -65,13 +68,13 @@ impl Staleness {
             )
         });
         let by_medium = self.by_medium(set)?;
-        // Such a set is history: it is out of date whatever else changed.
+        // A superseded set is stale whatever else has changed, so it needs no comparison.
         if !is_superseded {
             let _scores = self.centre.load_scores(set.sitting)?;
             let stored = Stored::read(&self.centre, set)?;
             warnings.extend(stored.warnings());
             if by_medium.is_some() {
-                // Scoring again is refused, so no warning may ask for it or wait for it.
+                // Rescoring would be refused, so drop the warnings that ask for it.
                 warnings.retain(|one| !matches!(one.kind, WarningKind::Key | WarningKind::Review));
             } else {
                 warnings.extend(self.findings(set, &stored)?.warnings());
@@ -82,7 +85,8 @@ impl Staleness {
         Ok(warnings)
     }
 
-    /// A warning if the latest key has corrections by medium, or cancellations. No set is ever scored by such a key.
+    /// Returns a warning if the latest key has corrections by medium, or cancellations. No set is ever scored with such
+    /// a key.
     fn by_medium(&self, set: ScoreSetKey) -> Result<Option<ScoreWarning>, ScoreError> {
         let may_have = |state: &State| state.is_closed(set.sitting) && newer_key(state, set).is_some();
         if !self.centre.read(may_have) {
@@ -141,7 +145,7 @@ impl Staleness {
         );
         let findings = compare::findings(&scorer, set, recorded, now.inputs)?;
         drop(scorer);
-        // A merit list of many old sittings must not keep the attempts of them all.
+        // Evict again, so that a merit list over many old sittings does not keep all their attempts in memory.
         if was_evicted {
             centre.evict_unused();
         }

@@ -1,5 +1,6 @@
-//! The item analysis of a set of scores: two turns over its candidates, in pieces. The first finds the upper and the
-//! lower group, the second sums up. A closed exam is analysed from its sheets instead.
+//! The item analysis of a set of scores. It makes two passes over the candidates, in chunks: the first finds the upper
+//! and lower groups, and the second accumulates the statistics. A closed exam is analysed from its answer sheets
+//! instead.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +31,7 @@ use crate::{
     query::policy_name,
 };
 
-/// Candidates that are looked at in one turn of the state.
+/// The number of candidates that are read while holding the state's lock.
 const CANDIDATES: usize = 100;
 
 impl Handler for AnalyseItems {
@@ -44,7 +45,7 @@ impl Handler for AnalyseItems {
             let one = state.sitting(sitting).filter(|_| state.is_closed(sitting))?;
             Some((one.exam()?, state.paper(one.paper)?.key_version))
         });
-        // A closed exam's sheets need no scores.
+        // A closed exam is analysed from its sheets, so it needs no stored set of scores.
         let set = match closed {
             Some((_, newest)) => ScoreSetKey {
                 sitting,
@@ -124,7 +125,7 @@ fn summed(service: &Service, set: ScoreSetKey, key: &AnswerKey) -> Result<Sums, 
     Ok((analysis, distribution))
 }
 
-/// The sums in the words that this caller may read.
+/// Builds the report from the sums. Question texts and right answers are included only if the caller may read them.
 fn report(
     service: &Service,
     caller: &Caller,
@@ -210,7 +211,7 @@ fn add(
     Ok(())
 }
 
-/// The sitting's paper, opened, and the order in which candidates met its items.
+/// Returns the sitting's decrypted paper, and the order in which each candidate was shown its items.
 fn paper_and_order(service: &Service, sitting: SittingId) -> Result<(Paper, ItemOrder), ServiceError> {
     let found = service.centre.read(|state| state.sitting(sitting).cloned());
     let sitting = found.ok_or_else(|| unknown_sitting(sitting))?;

@@ -1,4 +1,4 @@
-//! What scoring anew changes: whose total is another than in the results that stood before, and what that comes from.
+//! Reports what a rescoring changed: whose total differs from the previous scores, and why.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,8 @@ use crate::{
     query::CANDIDATES_AT_ONCE,
 };
 
-/// The results that stood when the scoring began. The same set may be written over by it, so its rows are kept here.
+/// The scores that were current when the rescoring began. Their rows are copied, because the rescoring may overwrite
+/// the same set.
 pub(super) struct Before {
     sitting: SittingId,
     set: Option<ScoreSetKey>,
@@ -35,14 +36,15 @@ impl Before {
         Ok(Self { sitting, set, rows })
     }
 
-    /// A warning if those results counted late answers and this policy does not.
+    /// Returns a warning if the previous scores counted late answers and `policy` does not.
     pub(super) fn late_answers_dropped(&self, policy: LatePolicy) -> Option<ScoreWarning> {
         let text = "the scores that stood until now counted late answers, and these do not";
         (self.set?.policy == LatePolicy::CountLate && policy == LatePolicy::InTimeOnly)
             .then(|| ScoreWarning::new(WarningKind::Policy, text))
     }
 
-    /// How many totals differ now, and the first of them. Nothing differs where nothing stood.
+    /// Returns the number of totals that have changed, and details of the first few. If there were no previous scores,
+    /// nothing counts as changed.
     pub(super) fn compared(self, service: &Service) -> Result<(u64, Vec<MarksChange>), ServiceError> {
         let now = service.centre.read(|state| state.current_scores(self.sitting));
         let (Some(before), Some(now)) = (self.set, now) else {
@@ -108,7 +110,7 @@ fn change(
     }
 }
 
-/// What the marks come from, by what both results were scored with.
+/// Explains changed marks, from the keys and policies of the old and the new scores.
 struct Reasons {
     before: ScoreSetKey,
     now: ScoreSetKey,
@@ -116,7 +118,7 @@ struct Reasons {
     new: BTreeMap<ItemNo, ItemKey>,
 }
 
-/// Why an item brings other marks than before.
+/// The cause of a change in an item's marks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Reason {
     Key,
@@ -127,7 +129,7 @@ enum Reason {
 }
 
 impl Reasons {
-    /// Every reason why a total is another.
+    /// Lists all the reasons why a candidate's total changed.
     fn of(&self, held: Option<&ScoreRow>, row: &ScoreRow, decided: &[ItemNo]) -> String {
         let Some(held) = held else {
             return "not scored before".to_owned();

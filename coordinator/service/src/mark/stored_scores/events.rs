@@ -1,4 +1,4 @@
-//! Every record of a sitting in the nodes' logs, log by log in its order: the event log.
+//! Exports the event log: every record of a sitting, log by log and in sequence order.
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
@@ -15,15 +15,17 @@ use protocol::{
 use super::response_cell;
 use crate::{Service, ServiceError, blocking, exam_day::halls::sheets, query::halls::describe};
 
-/// Bytes of frames that are read at once. Each read verifies the stored run of 64 KiB again in which the last one ended.
+/// The number of bytes of frames that are read at once. It is large because each read verifies again the stored 64 KiB
+/// run in which the previous read ended.
 const FRAMES_BYTES: usize = 1024 * 1024;
 
 static ANSWERED: LazyLock<EscapedCell> = LazyLock::new(|| EscapedCell::new("answered"));
 
-/// By the present roster.
+/// The halls' names, according to the current roster.
 type HallNames = BTreeMap<HallId, String>;
 
-/// As CSV. A record that cannot be read here names no sitting; it stands in each sitting's table.
+/// Streams the event log as CSV. A record that cannot be decoded names no sitting, so it appears in the table of each
+/// of its log's sittings.
 pub(super) fn csv(service: &Service, sitting: SittingId) -> Result<Download, ServiceError> {
     let centre = service.centre.clone();
     let logs: Vec<LogId> = centre.read(|state| state.logs_of_sitting(sitting).collect());
@@ -43,7 +45,7 @@ pub(super) fn csv(service: &Service, sitting: SittingId) -> Result<Download, Ser
     Ok(blocking::csv(EVENTS.header(), chunks))
 }
 
-/// The frames must be of one log.
+/// Encodes the sitting's records in `frames` as CSV. All frames must belong to one log.
 fn rows(frames: &[Frame], sitting: SittingId, halls: &HallNames) -> Result<Vec<u8>, ChunkError> {
     let Some(first) = frames.first() else {
         return Ok(Vec::new());
@@ -63,7 +65,7 @@ fn rows(frames: &[Frame], sitting: SittingId, halls: &HallNames) -> Result<Vec<u
     Ok(csv.finish()?)
 }
 
-/// The rest of a row after its log and sequence. `None` is a record that cannot be read.
+/// Writes the rest of a row, after its log and sequence number. `None` stands for a record that cannot be decoded.
 fn write_record(csv: &mut Writer, record: Option<&Record>, halls: &HallNames) -> Result<(), ChunkError> {
     if let Some(Record { when, attempt, event }) = record {
         csv.number(when.at.0)
@@ -77,7 +79,7 @@ fn write_record(csv: &mut Writer, record: Option<&Record>, halls: &HallNames) ->
     Ok(csv.end_row()?)
 }
 
-/// The cells of any event but an answer.
+/// The CSV cells of any event other than an answer.
 struct Summary {
     event: &'static str,
     epoch: String,
@@ -115,7 +117,7 @@ impl Summary {
     }
 }
 
-/// The cells of a record after its time and candidate, in the order of [`EVENTS`].
+/// Writes the cells that follow a record's time and candidate, in the order of [`EVENTS`].
 fn write_event(csv: &mut Writer, event: &Event, halls: &HallNames) -> Result<(), ChunkError> {
     let named = Summary::new;
     let summary = match event {
@@ -168,7 +170,8 @@ fn write_event(csv: &mut Writer, event: &Event, halls: &HallNames) -> Result<(),
     Ok(())
 }
 
-/// A hall's entry in words. Any other note, and each part of a long entry, stands as it is.
+/// Describes a hall's entry in words. Any other note, and each part of an entry that spans several records, is returned
+/// unchanged.
 fn worded(id: GrantId, note: &str, halls: &HallNames) -> String {
     let read = |entry_id| {
         Some((

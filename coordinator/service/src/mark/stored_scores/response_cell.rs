@@ -1,11 +1,11 @@
-//! A response as a cell of an exported table: its JSON, or nothing.
+//! Writes a response into a cell of an exported table, as JSON. A missing response leaves the cell empty.
 
 use std::sync::LazyLock;
 
 use import::spreadsheet::{EscapedCell, Writer};
 use protocol::{ids::OptionId, response::Response};
 
-/// Nearly every response is one of these, by its option.
+/// The pre-encoded cells of single-choice responses, indexed by option. Nearly every response is of this kind.
 static CHOICES: LazyLock<Vec<EscapedCell>> = LazyLock::new(|| {
     let json = |option| serde_json::json!(Response::Choice(OptionId(option))).to_string();
     (0..=u8::MAX)

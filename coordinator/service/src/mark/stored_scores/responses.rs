@@ -1,4 +1,4 @@
-//! What every scored candidate gave for every item, and what it brought.
+//! Exports every scored candidate's response to every item, with its verdict and marks.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -18,10 +18,10 @@ use crate::{
     mark::scoring::{score_pages, scorer, scripts::Scripts},
 };
 
-/// Candidates of one page: 1,000 items each are a few megabytes.
+/// The number of candidates per page. With 1,000 items each, a page has a few megabytes.
 const CANDIDATES: usize = 50;
 
-/// The cells of the verdicts and marks in one page. A paper has only a few different ones.
+/// A cache of the encoded verdict and marks cells within one page. A paper has only a few distinct combinations.
 #[derive(Default)]
 struct ScoreCells(BTreeMap<(u8, u128), [EscapedCell; 2]>);
 
@@ -33,7 +33,7 @@ impl ScoreCells {
     }
 }
 
-/// As CSV: a row for each candidate and item, whether it has a response or not.
+/// Streams the table as CSV, with a row for each candidate and item, whether or not it was answered.
 pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download, ServiceError> {
     let (key, _) = scorer::answer_key(
         &service.centre,
@@ -76,7 +76,7 @@ pub(super) async fn csv(service: &Service, set: ScoreSetKey) -> Result<Download,
     Ok(blocking::csv(RESPONSES.header(), chunks).with_warnings(set.sitting, &warnings))
 }
 
-/// The cells of [`RESPONSES`] from `response` to `script`.
+/// Writes the cells of [`RESPONSES`] from `response` to `script`.
 fn write_answer(
     csv: &mut Writer,
     scripts: &Scripts,
@@ -85,7 +85,7 @@ fn write_answer(
 ) -> Result<(), ChunkError> {
     let response = version.and_then(|version| version.content.response.as_ref());
     response_cell::write(csv, response)?;
-    // An answer sheet has neither.
+    // Answers that come from an answer sheet have neither a time nor the `marked` flag.
     match version.filter(|version| version.at.0 != 0) {
         Some(version) => csv.number(version.at.0).number(u8::from(version.content.marked)),
         None => csv.empty().empty(),

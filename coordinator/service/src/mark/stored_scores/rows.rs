@@ -28,12 +28,12 @@ pub(super) enum Format {
 pub(crate) struct Results {
     service: Service,
     set: ScoreSetKey,
-    /// The key that the set was scored by: it knows the sections.
+    /// The answer key that the set was scored with, which defines the sections.
     key: AnswerKey,
     cells: WarningCells,
 }
 
-/// The results of a set, with its warnings.
+/// Streams a set's results in `format`, with its warnings.
 pub(super) async fn respond(
     service: Service,
     set: ScoreSetKey,
@@ -54,7 +54,7 @@ fn csv(results: Results) -> Result<Download, ServiceError> {
     Ok(blocking::table(RESULTS.header(), rows))
 }
 
-/// The cells in the order of [`RESULTS`].
+/// Returns a row's cells in the order of [`RESULTS`].
 fn cells(row: ResultRow) -> Vec<String> {
     vec![
         row.candidate.to_string(),
@@ -81,7 +81,7 @@ fn cells(row: ResultRow) -> Vec<String> {
     ]
 }
 
-/// One JSON array, with a row on each line.
+/// Streams the results as one JSON array, with one row per line.
 fn json(results: Results) -> Result<Download, ServiceError> {
     let mut before = "\n";
     let pages = score_pages::pages(&results.service.centre, results.set, CANDIDATES_AT_ONCE)?;
@@ -114,7 +114,7 @@ impl Results {
         })
     }
 
-    /// The row of a candidate who has a score in the set. The scores must be loaded.
+    /// Returns a candidate's row, or `None` if they have no score in the set. The scores must be loaded.
     pub(crate) fn row_of(&self, candidate: CandidateId) -> Result<Option<ResultRow>, ChunkError> {
         let score = self
             .service
@@ -160,7 +160,7 @@ impl Results {
     }
 }
 
-/// A JSON object; empty text for a paper without sections.
+/// Encodes the totals by section as a JSON object. Returns an empty string for a paper without sections.
 fn section_totals(sections: &[SectionScore]) -> String {
     let totals: serde_json::Map<String, serde_json::Value> = sections
         .iter()

@@ -1,20 +1,19 @@
-//! Which set of scores a request is about.
+//! Selects the set of scores that a request refers to.
 
 use protocol::ids::{KeyVersion, SittingId};
 use state::{ScoreSet, ScoreSetKey, State};
 
 use crate::{Remedy, Service, ServiceError, query::policy_of};
 
-/// Chooses a set of scores. What is left out matches any set.
+/// A filter on a sitting's sets of scores. A field that is `None` matches any set.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct SetQuery {
-    /// By this version of the answer key.
     pub(crate) key_version: Option<u16>,
-    /// With or without late answers.
+    /// Whether the set counts late answers.
     pub(crate) count_late: Option<bool>,
 }
 
-/// The finished set that is meant: of several the one finished last.
+/// Returns the most recently finished set that matches `query`.
 pub(crate) fn chosen(
     service: &Service,
     sitting: SittingId,

@@ -9,24 +9,24 @@ use ops_api::{
 use super::{events, responses, rows, set};
 use crate::{Caller, Handler, Service, ServiceError, blocking, lookup::known_sitting, mark::marks};
 
-/// How many columns these tables had in the versions whose client refuses a table with any further column.
+/// The original number of columns of each table. Older clients refuse a table with more, so the added columns are sent
+/// only on request.
 const FIRST_COLUMNS: [(&str, usize); 3] = [(RESULTS.name, 19), (RESPONSES.name, 8), (MARKS.name, 6)];
 
-/// Drops the later cells of every row from CSV that comes in pieces.
+/// A streaming filter that keeps only the first `columns` cells of each CSV row.
 #[derive(Default)]
 struct Narrowing {
     columns: usize,
-    /// The cell that the next byte belongs to, from 0.
+    /// The zero-based index of the cell that the next byte belongs to.
     cell: usize,
     is_quoted: bool,
 }
 
-/// One table by its name.
 impl Handler for ExportTable {
     async fn run(self, service: Service, _: Caller) -> Result<Self::Output, ServiceError> {
         let (table, all_columns) = (self.table, self.all_columns);
         let sitting = known_sitting(&service, self.sitting)?;
-        // Without its last columns, a withdrawn mark would look like one that counts.
+        // Omit withdrawn marks if the last columns are dropped, because they would then look like marks that count.
         let withdrawn = if all_columns {
             marks::Withdrawn::Listed
         } else {
@@ -66,7 +66,7 @@ impl Narrowing {
     fn take(&mut self, piece: &[u8]) -> Vec<u8> {
         let is_kept = |byte: &u8| {
             match byte {
-                // Two quotes within quotes leave the state as it was.
+                // An escaped quote (`""`) toggles twice, and so leaves the state unchanged.
                 b'"' => self.is_quoted = !self.is_quoted,
                 b',' if !self.is_quoted => self.cell += 1,
                 b'\n' if !self.is_quoted => self.cell = 0,

@@ -1,4 +1,4 @@
-//! What [`crate::mark::scoring::staleness`] found about a set of scores, also as two columns of every table of totals.
+//! Turns the warnings from [`crate::mark::scoring::staleness`] into two columns of every table of totals.
 
 use ops_api::{ScoreWarning, WarningKind};
 
@@ -10,8 +10,9 @@ pub(crate) struct WarningCells {
 }
 
 impl WarningCells {
-    /// A file is passed on without the terminal's output, so it says what makes all of it doubtful. What concerns single rows stands in
-    /// these rows.
+    /// Builds the cells from the warnings that concern the whole set. They are written into the file because it is
+    /// passed on without the terminal's output. Warnings about single candidates are left out, because their rows show
+    /// them.
     pub(crate) fn of(warnings: &[ScoreWarning]) -> Self {
         let kinds = warnings.iter().filter(|warning| {
             !warning.outdated

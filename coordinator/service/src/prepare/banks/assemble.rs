@@ -1,4 +1,4 @@
-//! Makes an ordinary paper and its answer key of one hand of questions.
+//! Assembles one hand of questions into an ordinary paper and its answer key.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -27,7 +27,7 @@ use crate::ServiceError;
 
 type Pictures = BTreeMap<String, Picture>;
 
-/// The places of the blueprint's rows, with those of one section together.
+/// Returns the indices of the blueprint's rows, reordered so that the rows of each section are adjacent.
 pub(super) fn row_order(blueprint: &Blueprint) -> Vec<usize> {
     let (rows, mut order) = (&blueprint.rows, (0..blueprint.rows.len()).collect::<Vec<_>>());
     order.sort_by_cached_key(|place| {
@@ -46,12 +46,12 @@ pub(super) fn parsed<T: FromStr<Err: Display>>(cell: Option<&str>) -> Result<Opt
     .transpose()
 }
 
-/// A question that a person or its own program marks has no penalty.
+/// Returns whether negative marks apply. They do not for a question that is marked by hand or by its own QTI program.
 pub(super) fn takes_penalty(key: &ItemKey) -> bool {
     !matches!(key.key, Key::ByHand | Key::Program(_))
 }
 
-/// Both have the first source's number until they are sealed.
+/// Builds the paper and the answer key for `hand`. Both carry the first source's paper number until they are sealed.
 pub(super) fn paper(
     bank: &Bank,
     history: &History,
@@ -126,7 +126,7 @@ pub(super) fn paper(
     Ok((paper, key))
 }
 
-/// An upper bound of what one question, or a passage with its questions, adds to a paper.
+/// Returns an upper bound on the bytes that one question, or a passage with its questions, adds to a paper.
 pub(super) fn bytes_of(bank: &Bank, questions: &[Question]) -> usize {
     let items: Vec<_> = questions.iter().map(|one| &one.item).collect();
     let json = serde_json::to_string(&(items, passage(bank, &questions[0]))).unwrap_or_default();
@@ -166,7 +166,8 @@ fn passage<'a>(bank: &'a Bank, question: &Question) -> Option<&'a Flow> {
         .get(usize::from(question.item.stimulus?))
 }
 
-/// Lists the sections for the key. One that is named as in a source gets that source's translations.
+/// Returns the sections for the answer key. A section with the same name as in a source gets that source's translations
+/// in `paper`.
 fn name_sections(bank: &Bank, paper: &mut Paper) -> Vec<Section> {
     let runs = paper
         .items
@@ -191,7 +192,8 @@ fn name_sections(bank: &Bank, paper: &mut Paper) -> Vec<Section> {
     sections
 }
 
-/// Copies a question or a passage with its pictures. They are named after their content, because two sources may use one name.
+/// Copies a question or a passage, and adds its pictures to `pictures`. They are renamed to the hash of their content,
+/// because two sources may use the same name.
 fn with_pictures<T: Serialize + DeserializeOwned + Clone>(
     part: &T,
     source: &Paper,
@@ -200,7 +202,8 @@ fn with_pictures<T: Serialize + DeserializeOwned + Clone>(
     if source.pictures.is_empty() {
         return Ok(part.clone());
     }
-    // A picture can stand in a dozen places of a question, and is called `image` in each.
+    // Walk the JSON form, because a picture can appear in a dozen places within a question, always in a field called
+    // `image`.
     let mut json = serde_json::to_value(part).map_err(ServiceError::fault)?;
     let mut pending = vec![&mut json];
     while let Some(value) = pending.pop() {

@@ -1,4 +1,4 @@
-//! The questions of a draw's sources, in memory and without duplicates. Opening them blocks.
+//! Loads the questions of a draw's source papers into memory, without duplicates. Loading blocks the thread.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
@@ -22,14 +22,14 @@ use crate::{
 const QUESTIONS_MAX: usize = 50_000;
 const SEALED_BYTES_MAX: usize = 512 << 20;
 
-/// A question's place among its draw's sources, and its number there.
+/// The index of a question's source paper within the draw, and the question's number in that paper.
 pub(super) type Origin = (u8, ItemNo);
 
 #[derive(Default)]
 pub(super) struct Bank {
-    /// The sources in their order. Their questions have moved into `groups`.
+    /// The source papers, in order. Their questions have been moved into `groups`.
     pub(super) sources: Vec<Paper>,
-    /// Each is one question, or all questions of one passage.
+    /// The units that are dealt: a single question, or all the questions of one passage.
     pub(super) groups: Vec<Vec<Question>>,
     /// The fingerprints of every question, duplicates included.
     pub(super) prints: HashMap<(PaperRef, ItemNo), Fingerprints>,

@@ -1,7 +1,8 @@
-//! Stored deals, and what they mean for a later draw.
+//! Stored deals, and the history that a later draw must take into account.
 //!
-//! A count of unused questions with a rare tag would tell its setter whether one was drawn. So each draw is also rehearsed with a fixed
-//! seed. Previews count by the rehearsal until all its papers are released, and only an approved draw reads the real hands.
+//! A count of the unused questions with a rare tag would tell their setter whether one was drawn. So each draw is also
+//! rehearsed with a fixed seed. Previews count by the rehearsal until all the draw's papers are released, and only an
+//! approved draw reads the real hands.
 
 use std::collections::{HashMap, HashSet, hash_map::Entry};
 
@@ -17,22 +18,23 @@ use crate::{
     prepare::papers::{answer_key, fingerprints, publish, repeats},
 };
 
-/// Which questions a draw has given to which paper.
+/// The questions that a draw has assigned to each paper.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Deal {
-    /// Each paper's questions, in its order.
+    /// Each paper's questions, in the paper's order.
     pub(super) hands: Vec<Vec<Origin>>,
-    /// The same by the fixed seed. Nothing is ever sealed from these.
+    /// The hands that the fixed seed produced. No paper is ever sealed from these.
     pub(super) rehearsed: Vec<Vec<Origin>>,
-    /// The size to which all papers are padded. It follows from the rehearsal, and so says nothing about the hands.
+    /// The size to which all papers are padded. It is derived from the rehearsal, and so reveals nothing about the real
+    /// hands.
     pub(super) gzip_bytes: usize,
 }
 
-/// What is known of a bank's questions from earlier draws and sittings. The sets have fingerprints.
+/// What earlier draws and sittings imply for a bank's questions. The sets contain question fingerprints.
 #[derive(Default)]
 pub(super) struct History {
     pub(super) used: HashSet<u64>,
-    /// What a preview takes to be used.
+    /// The questions that a preview treats as used. For draws that are still secret, these come from the rehearsal.
     pub(super) seems_used: HashSet<u64>,
     pub(super) faulty: HashSet<u64>,
     pub(super) corrected: HashMap<(PaperRef, ItemNo), ItemKey>,
@@ -59,7 +61,7 @@ impl Deal {
     }
 }
 
-/// The source and the number there of each question in a hand.
+/// Returns the source paper and question number of each question in a hand.
 pub(super) fn origins(draw: &Draw, hand: &[Origin]) -> Vec<(PaperRef, ItemNo)> {
     let sources: Vec<_> = draw.sources.iter().collect();
     hand.iter()
@@ -68,7 +70,8 @@ pub(super) fn origins(draw: &Draw, hand: &[Origin]) -> Vec<(PaperRef, ItemNo)> {
 }
 
 impl History {
-    /// Reads the earlier draws that share a source with this bank, and all other papers whose keys are open. Blocks.
+    /// Builds the history from the earlier draws that share a source with `bank`, and from all other papers whose keys
+    /// are unsealed. Blocks the thread.
     pub(super) fn read(service: &Service, bank: &Bank) -> Result<Self, ServiceError> {
         let (draws, mut open): (Vec<_>, _) = service.centre.read(|state| {
             let related = state
@@ -132,12 +135,12 @@ impl History {
                 set.extend(repeats::questions(service, paper).iter().flatten());
             }
         }
-        // Only the real deal avoids these, because a preview must not depend on a sealed key.
+        // Only the real deal avoids disputed questions, because a preview must not depend on a sealed key.
         history.used.extend(&bank.disputed);
         Ok(history)
     }
 
-    /// Keeps the corrected keys of a paper that was sat, and returns the questions that must not be asked again.
+    /// Records the key corrections of a paper that was sat, and returns the questions that must not be asked again.
     fn note_corrections(
         &mut self,
         service: &Service,

@@ -1,4 +1,5 @@
-//! Matches a bank against a blueprint, and finds a deal whose papers all fit one size. Everything here is pure, and slow.
+//! Matches a bank against a blueprint, and finds a deal whose papers can all be padded to one size. Everything here is
+//! pure, and slow.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -17,9 +18,10 @@ use super::{
 };
 use crate::ServiceError;
 
-/// This leaves room for the seal's header and tags.
+/// The maximum compressed size of a paper. It leaves room for the seal's header and tags.
 const GZIP_BYTES_MAX: usize = BLOB_BYTES_MAX - (64 << 10);
-/// A paper's number is not known yet when it is measured, and changes its size a little.
+/// The margin that is added to a measured size, because the paper's final number is not known yet and changes the size
+/// slightly.
 const SPARE_BYTES: usize = 256;
 const TRIES: u8 = 8;
 
@@ -31,7 +33,8 @@ struct Plan<'a> {
     preview: DrawPreview,
 }
 
-/// Deals with a fixed seed. The deal has no real hands yet, and is empty if the preview has a shortage.
+/// Rehearses a draw with a fixed seed. The returned deal has no real hands yet, and no rehearsed ones either if the
+/// preview reports a shortage.
 pub(super) fn rehearse(
     bank: &Bank,
     history: &History,
@@ -63,7 +66,7 @@ pub(super) fn rehearse(
     ))
 }
 
-/// Makes the real deal. A shuffle in which too many large pictures meet is thrown away.
+/// Makes the real deal. A shuffle that puts too many large pictures into one paper is discarded and retried.
 pub(super) fn deal(
     bank: &Bank,
     history: &History,
@@ -101,7 +104,7 @@ fn largest_paper(
 ) -> Result<usize, ServiceError> {
     hands.iter().try_fold(0, |largest: usize, hand| {
         let (paper, key) = assemble::paper(bank, history, blueprint, hand)?;
-        // The cause would name a question.
+        // The underlying error is not passed on, because it would name a question.
         let is_sound = key.check(&paper.outline()).is_ok()
             && key
                 .to_bytes()
@@ -172,7 +175,8 @@ impl<'a> Plan<'a> {
         })
     }
 
-    /// Each paper's questions in its order. If there are too few, the preview says where.
+    /// Deals each paper's questions, in order. Returns `None` if there are too few, and records in the preview which
+    /// rows lack how many.
     fn hands(&mut self, seed: &[u8]) -> Option<Vec<Vec<Origin>>> {
         let counts: Vec<_> = self
             .blueprint
@@ -196,7 +200,8 @@ impl<'a> Plan<'a> {
     }
 }
 
-/// The row with its marks, and how many questions of each group fit it. They must all be worth the same, or the papers would differ.
+/// Returns the row with its marks filled in, and how many questions of each group match it. All matching questions must
+/// be worth the same, or the papers' totals would differ.
 fn match_row(
     bank: &Bank,
     blueprint: &Blueprint,

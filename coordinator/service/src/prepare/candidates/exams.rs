@@ -1,4 +1,5 @@
-//! A candidate's exams, from their merged attempts. Nothing here reads an answer key, so it may be shown while people sit.
+//! Describes a candidate's exams, from their merged attempts. Nothing here reads an answer key, so it may be shown
+//! while people sit.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +16,8 @@ use state::{Group, State, Terms};
 
 use crate::query::halls;
 
-/// This long after a sitting's end its candidates have left the hall, and only a resit helps them.
+/// How long after a sitting closes an attempt is still offered for reopening. After that the candidates have left the
+/// hall, and only a resit can help them.
 const REOPEN_WITHIN_MS: i64 = 12 * 3_600_000;
 
 pub(super) fn of(
@@ -41,7 +43,8 @@ pub(super) fn latest_opened(state: &State, id: CandidateId, now: Instant) -> Opt
     )
 }
 
-/// Those that are or were for the candidate, and those that they began or could begin before a change of the roster.
+/// Returns the sittings that are or were assigned to the candidate, and those that they began, or may have begun,
+/// before the roster changed.
 fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
     let begun: Vec<SittingId> = state.begun(id).map(|(sitting, _)| sitting.id).collect();
     let may_have_begun = |sitting: &Sitting| {
@@ -55,7 +58,8 @@ fn sittings(state: &State, id: CandidateId) -> Vec<&Sitting> {
     };
     let is_meant = |sitting: &Sitting| {
         let terms = terms(state, id, sitting);
-        // A district without a line may have sat the paper that was replaced. Only the attempts tell, and they may be evicted.
+        // An offline district may have sat the paper that was replaced. Only the attempts can show that, so an evicted
+        // sitting is kept as possible.
         let is_possible = terms.is_selected() || state.attempts_of(sitting.id).is_none();
         let selected = state.selected(sitting, terms.site).planned;
         is_possible
@@ -98,7 +102,7 @@ fn exam(state: &State, id: CandidateId, sitting: &Sitting, now: Instant) -> Cand
         .keys()
         .filter(|item| in_time.response(**item) != with_late.response(**item));
     let devices: BTreeSet<_> = attempt.epochs.iter().map(|epoch| epoch.device).collect();
-    // A note that has a time begins with it.
+    // Sort the notes as text. A note that has a time begins with it.
     let notes: BTreeSet<String> = attempt
         .incidents
         .iter()
@@ -167,7 +171,8 @@ fn status(
     }
 }
 
-/// Whether their hall takes attendance is a walk over the sitting, so a missing mark is left to the sitting's list.
+/// Compares the hall's attendance mark with the candidate's progress. A missing mark is not reported here but in the
+/// sitting's attendance list, because finding out whether the hall takes attendance needs a scan of the sitting.
 fn door(state: &State, sitting: SittingId, candidate: CandidateId, status: ExamStatus) -> Option<DoorCase> {
     let progress = match status {
         ExamStatus::Open | ExamStatus::HandedIn => Progress::Begun,

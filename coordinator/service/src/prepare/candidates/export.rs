@@ -1,4 +1,5 @@
-//! Gathers all that the centre holds about one person. It asks the operations that show each part, and never gives what they keep sealed.
+//! Exports all the data that the centre stores about one person. It calls the operations that show each part, so it
+//! never reveals what they keep sealed.
 
 mod exam;
 mod sitting;
@@ -16,7 +17,7 @@ const ALWAYS_LEFT_OUT: [&str; 4] = [
     "Answers that the candidate changed again are kept only in the exam servers' logs, of which the main server has copies.",
 ];
 
-/// An export while it is gathered.
+/// The state of an export that is being assembled.
 struct CandidateExport {
     service: Service,
     caller: Caller,
@@ -73,7 +74,8 @@ impl CandidateExport {
         request.run(self.service.clone(), self.caller.clone()).await
     }
 
-    /// Turns the refusal of one part into a line of `left_out`. Any other error fails the export, which must not pass for whole.
+    /// Records a refusal of one part as a line in `left_out`. Any other error fails the whole export, so that an
+    /// incomplete export never looks complete.
     fn unless_refused<T>(
         &mut self,
         part: &str,

@@ -1,5 +1,5 @@
-//! The rules of an item that people mark: its worth, now and under earlier versions of the key, and its tolerance. Every
-//! stored mark is read through them, so that all readers scale it alike.
+//! The rules of a hand-marked item: its worth (maximum marks), now and under earlier versions of the key, and its
+//! tolerance. Every stored mark is read through these rules, so that all readers scale it in the same way.
 
 use std::collections::BTreeMap;
 
@@ -14,16 +14,17 @@ use state::{AnswerKeyRow, GivenMark, ScriptMarks, State};
 /// The rules of one item under one version of the key.
 #[derive(Debug, Clone)]
 pub(crate) struct ByHand {
-    /// What the item is worth.
+    /// The item's maximum marks.
     pub(crate) max: Marks,
-    /// How far two markers may differ, out of the worth for which that was said.
+    /// How far two markers may differ, with the worth that the item had when this was set.
     pub(crate) tolerance: Mark,
     pub(crate) worths: WorthHistory,
-    /// Whether the first marker's mark decides a script.
+    /// Whether a single marker's mark is final.
     pub(crate) one_marker: bool,
 }
 
-/// All versions of a sitting's answer key, copied out of the state so that they are opened without holding it.
+/// All versions of a sitting's encrypted answer key, copied out of the state so that they can be decrypted without
+/// holding its lock.
 pub(crate) struct KeyVersions(Vec<(PaperRef, AnswerKeyRow)>);
 
 impl ByHand {
@@ -50,8 +51,9 @@ impl ByHand {
         rules
     }
 
-    /// What the item was worth when its marking began. A tolerance stored below command level 5 has neither a worth nor a
-    /// time; it is out of this worth, so that markers who agreed before a correction still do.
+    /// Returns what the item was worth when its marking began. A tolerance stored below command level 5 records neither
+    /// a worth nor a time. It is taken to be out of this worth, so that markers who agreed before a key correction
+    /// still agree.
     pub(crate) fn first_worth(&self, state: &State, sitting: SittingId, item: ItemNo) -> Marks {
         if !self.worths.has_changed() {
             return self.max;
@@ -66,18 +68,19 @@ impl ByHand {
             .map_or(self.max, |mark| mark.out_of)
     }
 
-    /// A stored mark with the worth that it was given out of.
+    /// Parses a stored mark, together with the worth that it was given out of.
     pub(crate) fn mark(&self, given: &GivenMark) -> Option<Mark> {
         self.worths.mark(&given.marks, given.at)
     }
 
-    /// A mark as people are shown it, out of the present worth; empty if it says nothing about that worth.
+    /// Formats a mark for display, scaled to the item's current worth. Returns an empty string if it cannot be scaled.
     pub(crate) fn shown(&self, mark: Option<Mark>) -> String {
         let shown = mark.and_then(|mark| mark.shown(self.max));
         shown.map(|marks| marks.to_string()).unwrap_or_default()
     }
 
-    /// Where a script stands. Only marks come into the state; if one cannot be read, a moderator must look.
+    /// Returns a script's marking status. Stored marks should always parse. If one does not, the script counts as
+    /// `Differs`, so that a moderator looks at it.
     pub(crate) fn marking(&self, held: &ScriptMarks) -> Marking {
         let markers: Option<Vec<Mark>> = held.markers().into_iter().map(|given| self.mark(given)).collect();
         let moderator = held.moderation().and_then(|given| self.mark(given));
@@ -95,8 +98,9 @@ impl ByHand {
         }
     }
 
-    /// Whether another person's mark has decided a script that takes one marker. A second mark would unsettle its result.
-    /// The state does not check this, so two marks that are given at the same moment are both kept, and compared as usual.
+    /// Returns whether the script needs only one marker and somebody else has already marked it. A second mark would
+    /// reopen its result. The state machine does not check this, so two marks given at the same moment are both kept
+    /// and compared as usual.
     pub(crate) fn is_decided_by_another(&self, held: &ScriptMarks, marker: &str) -> bool {
         self.one_marker && matches!(held.markers().as_slice(), [only] if only.marker != marker)
     }
@@ -109,7 +113,8 @@ impl KeyVersions {
         Self((1..=u16::MAX).map_while(version).collect())
     }
 
-    /// What each item was worth, and since when. Nothing if a version does not open: no mark is scaled by a guess.
+    /// Returns the history of each item's worth. The result is empty if any version cannot be decrypted, so that no
+    /// mark is scaled by guesswork.
     pub(crate) fn worths(&self, cluster_key: &ClusterKey) -> BTreeMap<ItemNo, WorthHistory> {
         let mut worths: BTreeMap<ItemNo, WorthHistory> = BTreeMap::new();
         for (paper, row) in &self.0 {

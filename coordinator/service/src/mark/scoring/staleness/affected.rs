@@ -1,13 +1,13 @@
-//! The candidates whom a warning is about: how many, and the first few by number.
+//! Summarises the candidates that a warning is about, as a count and the first few numbers.
 
 use std::fmt;
 
 use protocol::ids::CandidateId;
 
-/// Numbers that a warning names.
+/// The maximum number of candidates that a warning names.
 const NAMED_MAX: usize = 5;
 
-/// Shown as `2 candidates (201, 202)`.
+/// A count of candidates with the first few numbers, displayed as `2 candidates (201, 202)`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Affected {
     count: usize,
@@ -22,7 +22,7 @@ impl Affected {
         }
     }
 
-    /// `None` if it is nobody.
+    /// Returns `None` if no candidate was added.
     pub(super) fn any(&self) -> Option<&Self> {
         (self.count > 0).then_some(self)
     }

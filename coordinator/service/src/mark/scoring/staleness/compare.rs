@@ -1,4 +1,4 @@
-//! Scores a sitting again in memory, and says whose stored row differs and why.
+//! Rescores a sitting in memory, and reports whose stored row differs and why.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,11 +13,11 @@ use crate::{
     query::CANDIDATES_AT_ONCE,
 };
 
-/// What a fresh scoring shows of a stored set.
+/// The outcome of comparing a stored set with a fresh scoring.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Findings {
     differing: BTreeMap<Cause, Affected>,
-    /// Attempts that are not handed in.
+    /// The number of attempts that are not handed in.
     open: u32,
     unregistered: Affected,
 }
@@ -30,14 +30,14 @@ enum Cause {
     Tolerance,
     Decisions,
     Rules,
-    /// The row may be the same yet, but the hand-in that it was made of is undone.
+    /// The attempt was reopened after its hand-in, although its row may not have changed yet.
     Reopened,
 }
 
-/// Tells the causes of a difference from what is known to have changed.
+/// Infers the causes of a difference from the inputs that are known to have changed.
 struct Diagnosis<'a> {
     key: &'a AnswerKey,
-    /// `None` for a set without a record.
+    /// The inputs when the set was scored, or `None` if the set has no record.
     recorded: Option<ScoreInputs>,
     now: ScoreInputs,
 }
@@ -76,7 +76,8 @@ pub(super) fn findings(
     Ok(findings)
 }
 
-/// Unless the stored row is the fresh one: that row, and whether a person decided anything in the attempt.
+/// Returns `None` if the stored row equals `fresh`. Otherwise returns the stored row, if any, and whether the attempt
+/// has review decisions.
 fn differing(state: &State, set: ScoreSetKey, fresh: &ScoreRow) -> Option<(Option<ScoreRow>, bool)> {
     let attempt = AttemptKey {
         sitting: set.sitting,
@@ -87,7 +88,7 @@ fn differing(state: &State, set: ScoreSetKey, fresh: &ScoreRow) -> Option<(Optio
 }
 
 impl Diagnosis<'_> {
-    /// Empty if the rows differ only in how exactly they are stored.
+    /// Returns why the rows differ. The set is empty if they differ only in their stored precision.
     fn causes(&self, stored: Option<&ScoreRow>, fresh: &ScoreRow, has_decisions: bool) -> BTreeSet<Cause> {
         let Some(stored) = stored else {
             return [Cause::Answers].into();
@@ -138,7 +139,7 @@ impl Diagnosis<'_> {
 }
 
 impl Findings {
-    /// Of a set whose inputs are as recorded.
+    /// Returns the findings for a set whose inputs have not changed. `open` is the recorded number of open attempts.
     pub(super) fn unchanged(open: u32) -> Self {
         Self {
             open,
@@ -146,7 +147,8 @@ impl Findings {
         }
     }
 
-    /// Not while a roster could add a score: the roster is none of the [`ScoreInputs`].
+    /// Returns `false` while there are unregistered candidates. A roster import could give them a score, and the roster
+    /// is not part of the [`ScoreInputs`].
     pub(super) fn is_cacheable(&self) -> bool {
         self.unregistered.any().is_none()
     }

@@ -18,7 +18,7 @@ use crate::{
 
 const MAXIMA_NAMED_MAX: usize = 5;
 
-/// What the stored rows of a set say by themselves.
+/// The facts that can be read from a set's stored rows without rescoring.
 #[derive(Debug, Default)]
 pub(super) struct Stored {
     pub(super) checksum: RowsChecksum,
@@ -89,7 +89,7 @@ ScoreWarning::new(WarningKind::Maximum, text)
     }
 }
 
-/// What the board did to a sitting that a reader of its results must know.
+/// Returns warnings about the board's decisions on a sitting: a withdrawn paper, cancellations, reserves and resits.
 pub(crate) fn of_board(state: &State, id: SittingId) -> Vec<ScoreWarning> {
     let Some(sitting) = state.sitting(id) else {
         return Vec::new();
@@ -164,7 +164,7 @@ fn withdrawal(state: &State, sitting: SittingId) -> Option<ScoreWarning> {
     Some(ScoreWarning::new(WarningKind::Withdrawn, text))
 }
 
-/// Whether the set that stands treats late answers otherwise than this one.
+/// Returns a warning if `set` treats late answers differently from the sitting's current set.
 pub(super) fn policy(state: &State, set: ScoreSetKey) -> Option<ScoreWarning> {
     let current = state.current_scores(set.sitting)?.policy;
     let text = match current {
@@ -174,7 +174,8 @@ pub(super) fn policy(state: &State, set: ScoreSetKey) -> Option<ScoreWarning> {
     (current != set.policy).then(|| ScoreWarning::new(WarningKind::Policy, text))
 }
 
-/// What may have bent these scores. In an exam the closing has settled all that came before it, and an exception what came before that.
+/// Returns warnings about irregularities that may have affected these scores. In an exam, irregularities from before
+/// the latest edition (closing or exception) count as settled.
 pub(super) fn irregular(state: &State, set: ScoreSetKey) -> Vec<ScoreWarning> {
     let exam = state.sitting(set.sitting).and_then(Sitting::exam);
     let settled = exam.and_then(|exam| Some(state.editions(exam).next_back()?.edition.at));

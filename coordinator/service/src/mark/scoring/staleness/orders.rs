@@ -1,4 +1,4 @@
-//! The candidates of a set of scores whom their exam's results treat otherwise. The warning counts them and names nobody, because more
+//! Counts the scored candidates whom their exam's results treat differently. The warning names nobody, because more
 //! people may read it than may read the orders.
 
 use std::collections::BTreeSet;
@@ -8,7 +8,7 @@ use ops_api::{ScoreWarning, WarningKind};
 use protocol::ids::{CandidateId, SittingId};
 use state::{Entrant, State};
 
-/// Counts the scored candidates of one closed sitting whom an order names, or who were removed.
+/// Counts the scored candidates of a closed sitting who are named in an order or were removed.
 #[derive(Debug)]
 pub(super) struct Orders {
     exam: String,
@@ -22,7 +22,7 @@ pub(super) struct Orders {
 }
 
 impl Orders {
-    /// `None` unless an exam has closed the sitting.
+    /// Returns `None` unless the sitting belongs to an exam and is closed.
     pub(super) fn of(state: &State, id: SittingId) -> Option<Self> {
         let sitting = state.sitting(id).filter(|_| state.is_closed(id))?;
         let mut standing = StandingOrders::default();
@@ -43,7 +43,7 @@ impl Orders {
         })
     }
 
-    /// Takes note of somebody who has a score.
+    /// Counts a candidate who has a score.
     pub(super) fn add(&mut self, scored: &Entrant<'_>) {
         self.adjusted += u32::from(self.named.contains(&scored.id));
         match self.standing.kind(scored.id) {

@@ -87,7 +87,8 @@ impl CandidateExport {
     }
 }
 
-/// Reads all that needs no computing. A signed sheet has only the attempts of closed sittings, so none of its answers is sealed.
+/// Reads the parts of the export that need no computation. A signed sheet contains only attempts of closed sittings, so
+/// none of its answers is sealed.
 fn stored(
     state: &State,
     exam: ExamId,

@@ -1,4 +1,4 @@
-//! One row of a paper's file as a draft. All faults of the row are collected before it is given up.
+//! Converts one row of a paper's table to a draft. All faults of the row are collected before it is refused.
 
 mod answer;
 mod elective;
@@ -24,7 +24,7 @@ use crate::{
     text::numbering,
 };
 
-/// Places of a number that candidates can be asked to type.
+/// The maximum number of decimal places in a numeric key before a warning is given. Candidates must type them all.
 const PLACES_MAX: usize = 6;
 
 /// How the row's item is answered.
@@ -39,7 +39,8 @@ enum Kind {
     Long,
 }
 
-/// What people call them; a question whose kind is left out is the first. Where several options are right, the key says so.
+/// The names of each kind in the column `kind`. An empty cell means [`Kind::Choice`]. Whether several options are right
+/// is stated in the key.
 const KINDS: [(Kind, &[&str]); 7] = [
     (
         Kind::Choice,
@@ -69,31 +70,31 @@ const KINDS: [(Kind, &[&str]); 7] = [
 ];
 
 impl Kind {
-    /// The kind that a cell names.
+    /// Parses a cell of the column `kind`.
     fn named(cell: &str) -> Option<Self> {
         let name = compared(cell);
         let known = KINDS.iter().find(|(_, names)| names.contains(&name.as_str()));
         known.map(|(kind, _)| *kind)
     }
 
-    /// Whether the key names options.
+    /// Returns whether the key of this kind refers to options.
     fn has_options_in_key(self) -> bool {
         matches!(self, Self::Choice | Self::Choices | Self::Order)
     }
 
-    /// Whether the columns from `a` on hold what is chosen, ordered or matched.
+    /// Returns whether this kind uses the columns from `a` on, for the things to be chosen, ordered or matched.
     fn has_options(self) -> bool {
         !matches!(self, Self::Number | Self::Text | Self::Long)
     }
 }
 
-/// What is wrong with rows, and what a person should look at.
+/// Where the errors and warnings of rows are collected.
 pub(crate) struct Diagnostics<'a> {
     pub(crate) errors: &'a mut ImportErrors,
     pub(crate) warnings: &'a mut ImportErrors,
 }
 
-/// A row being read: where it stands and what is wrong with it so far.
+/// A row that is being read, with the layout of its table and the faults found so far.
 struct Reading<'a> {
     row: &'a Row,
     columns: &'a Columns,
@@ -102,17 +103,18 @@ struct Reading<'a> {
     diagnostics: Diagnostics<'a>,
 }
 
-/// What a row says.
+/// The result of reading one row.
 pub(crate) struct ItemRow {
     pub(crate) no: ItemNo,
     pub(crate) draft: Draft,
-    /// The translations of its section's name that stand in this row.
+    /// The translations of the section's name that this row contains.
     pub(crate) section_names: Text,
-    /// What its sheet and the classifying columns say.
+    /// The tags from the sheet's name and from the classifying columns.
     pub(crate) tags: Tags,
 }
 
-/// Reads one row; `place` is its place in the file, from 1. `None` when something was wrong, which is then told.
+/// Reads one row. `place` is its position among the questions, from 1. Returns `None` if the row has a fault, which is
+/// added to `diagnostics`.
 pub(crate) fn read(
     row: &Row,
     place: usize,
@@ -183,8 +185,8 @@ pub(crate) fn read(
     })
 }
 
-/// Whether most rows have letters before their options, as papers print them: then these are no part of a text. One row alone may
-/// have people's initials there.
+/// Returns whether most rows have letters before their options, as in printed papers. If so, the letters are labels
+/// rather than text. A single row is not enough, because its letters may be people's initials.
 pub(crate) fn are_options_lettered(rows: &[Row], columns: &Columns) -> bool {
     let Some(main) = columns.texts.get(&columns.main) else {
         return false;
@@ -200,7 +202,7 @@ pub(crate) fn are_options_lettered(rows: &[Row], columns: &Columns) -> bool {
     lettered.count() * 2 > options.len()
 }
 
-/// Takes `Ans:` or a stray colon off a key such as `: c`, unless the cell may be the text of an option.
+/// Strips `Ans:` or a stray colon from a key such as `: c`, unless the cell may be the text of an option.
 pub(crate) fn strip_key_caption(row: &mut Row, columns: &Columns) {
     let Some(place) = columns.place(Plain::Key) else {
         return;
@@ -233,7 +235,7 @@ pub(crate) fn strip_key_caption(row: &mut Row, columns: &Columns) {
     }
 }
 
-/// Whether every question begins with a number, and the numbers rise: `1. Which river …`, `2. Which town …`.
+/// Returns whether every stem begins with a number and the numbers ascend, as in `1. Which river …`, `2. Which town …`.
 pub(crate) fn are_stems_numbered(rows: &[Row], columns: &Columns) -> bool {
     let stem = columns.texts.get(&columns.main).and_then(|main| main.stem);
     stem.is_some_and(|stem| numbering::are_numbered(rows.iter().map(|row| row.cell(stem))))
@@ -244,7 +246,7 @@ impl Reading<'_> {
         self.diagnostics.errors.add(self.row.line, column, problem);
     }
 
-    /// Something that may be meant so.
+    /// Records a warning.
     fn doubt(&mut self, column: &str, problem: &Problem) {
         self.diagnostics.warnings.add(self.row.line, column, problem);
     }
@@ -253,12 +255,13 @@ impl Reading<'_> {
         column.map_or("", |column| self.row.cell(column))
     }
 
-    /// A cell of a column that holds numbers.
+    /// Returns the text of a cell in a numeric column, in ASCII digits and without a workbook's formatting.
     fn number_cell(&self, column: Option<usize>) -> String {
         column.map_or_else(String::new, |column| self.row.number(column))
     }
 
-    /// Whether the row as a whole can be read. A cell that could not counts where its column is read.
+    /// Returns whether the row as a whole can be read, and records why not. An unreadable cell counts only if its
+    /// column is read.
     fn check(&mut self) -> bool {
         let (row, columns) = (self.row, self.columns);
         if !row.check(self.diagnostics.errors, |place| columns.name_at(place)) {
@@ -276,7 +279,7 @@ impl Reading<'_> {
         self.diagnostics.errors.count() == before
     }
 
-    /// The pictures that lie on the row.
+    /// Returns the pictures that are anchored to the row.
     fn files(&self) -> Vec<AttachedFile> {
         let file = |laid: &crate::tables::table::AnchoredPicture| AttachedFile {
             name: laid.name.clone(),
@@ -297,7 +300,7 @@ impl Reading<'_> {
             return u16::try_from(place).ok().map(ItemNo);
         };
         let text = self.row.number(column);
-        // As papers number: `1.`, `Q1`, `(1)`.
+        // Accept the numbering of printed papers: `1.`, `Q1`, `(1)`.
         let bare = text.trim_matches(|letter: char| !letter.is_ascii_digit() && letter != '-');
         match bare.parse::<u16>() {
             Ok(number) if number > 0 => Some(ItemNo(number)),
@@ -322,7 +325,7 @@ impl Reading<'_> {
 
     fn marks(&mut self, name: &str, column: Plain, default: Marks) -> Marks {
         let text = self.number_cell(self.columns.place(column));
-        // What is taken away is often written so: -0.5.
+        // A penalty is often written with a minus sign, as in -0.5.
         let text = match column {
             Plain::Penalty => text.trim_start_matches(['-', '−', '–', ' ']),
             _ => &text,
@@ -366,7 +369,8 @@ impl Reading<'_> {
         read.map_err(|problem| self.fault("minimum", &problem)).ok()
     }
 
-    /// Whether a cell says yes; `None` for an empty one and for one that says something else, which is a fault.
+    /// Parses a cell as `yes` or `no`. Returns `None` if it is empty, or has another value, which is recorded as a
+    /// fault.
     fn says(&mut self, name: &str, column: Plain, expected: &'static str) -> Option<bool> {
         let text = self.cell(self.columns.place(column)).to_ascii_lowercase();
         match text.as_str() {
@@ -380,7 +384,8 @@ impl Reading<'_> {
         }
     }
 
-    /// The options that keep their place when the others are shuffled; `None` where all do.
+    /// Returns the indices of the options that keep their position when the others are shuffled. `None` if all of them
+    /// do.
     fn fixed(&mut self, options: usize) -> Option<Vec<usize>> {
         let cell = self.cell(self.columns.place(Plain::Fixed)).to_uppercase();
         let letters = cell.split([';', ',', ' ']).filter(|letter| !letter.is_empty());
@@ -400,7 +405,7 @@ impl Reading<'_> {
         }
     }
 
-    /// A cell that says what is right, as [`crate::question_table::key_text`] reads it.
+    /// Returns the cell `key` or `also` in the syntax that [`crate::question_table::key_text`] parses.
     fn key_cell(&mut self, name: &str, column: Plain, kind: Kind) -> Option<String> {
         let place = self.columns.place(column);
         if kind == Kind::Number {
@@ -417,7 +422,7 @@ impl Reading<'_> {
         Some(text)
     }
 
-    /// How the item is answered, and what is right.
+    /// Builds the item's interaction from its options and its key cells.
     fn interaction(&mut self, kind: Kind, options: Vec<Passages>) -> Option<Interaction> {
         let expected = "yes or no; write yes where capitals must be as in the key";
         let is_case_sensitive = self.says("case", Plain::Case, expected).unwrap_or(false);

@@ -1,19 +1,20 @@
-//! A corrected answer key from a spreadsheet: the ops API calls it with the key that is held. It gives a whole new key and
-//! says how much was changed. Its errors and warnings never tell what was right before, nor quote a question.
+//! Applies a spreadsheet of corrections to an answer key. The operators' API calls it with the stored key. It returns a
+//! complete new key, and counts of the changes. Its errors and warnings never reveal what was right before, and never
+//! quote a question.
 //!
 //! **An empty or absent cell changes nothing**, and neither does a dash.
 //!
-//! | column | what |
+//! | column | meaning |
 //! |---|---|
-//! | `item` | the item's number; required, but for a row that only sets a section's minimum |
-//! | `section` | the section that the item stands in; where the paper's file numbered each section anew, `item` is that number |
-//! | `key` | what is right, as [`super::key_text`] has it, or options by their numbers or words; for an essay only `none`, which takes a key away |
-//! | `also` | another key that is accepted as well, or what brings a share of the marks, `Delhi=50%`; `none` removes those that were |
-//! | `dropped`, `bonus` | `yes` or `no`; [`correct_set`] also takes `spread` in the first and `attempted` in the second |
-//! | `marks`, `penalty` | marks for a right response; taken for a wrong one |
-//! | `case` | whether capitals matter in the row's texts; in a row without any, in all texts of the item |
-//! | `minimum` | the least that the row's section asks for; `none` for nothing |
-//! | `mediums` | the only mediums that the row is for, `Urdu, kn`; [`correct_set`] takes it, and the other functions refuse it |
+//! | `item` | the item's number; required, except in a row that only sets a section's minimum |
+//! | `section` | the item's section; if the paper's file numbered each section separately, `item` is the number within it |
+//! | `key` | the right answer in the syntax of [`super::key_text`], or options by their numbers or texts; for an essay only `none`, which removes a key |
+//! | `also` | another key that is accepted as well, or an answer that earns a share of the marks, `Delhi=50%`; `none` removes the earlier ones |
+//! | `dropped`, `bonus` | `yes` or `no`; [`correct_set`] also accepts `spread` for `dropped` and `attempted` for `bonus` |
+//! | `marks`, `penalty` | the marks for a right response; the marks deducted for a wrong one |
+//! | `case` | whether case matters in the row's texts; in a row without texts, in all texts of the item |
+//! | `minimum` | the minimum marks of the row's section; `none` removes the minimum |
+//! | `mediums` | the only mediums that the row applies to, `Urdu, kn`; [`correct_set`] accepts it, and the other functions refuse it |
 
 mod cancellations;
 mod cells;
@@ -68,7 +69,7 @@ static VOCABULARY: LazyLock<Vocabulary> =
 
 const BEYOND: &str = "the row has more cells than the header; put quotes around a cell with commas, as in \"Marathi, Kannada\", or empty the cells beyond the last column";
 
-/// What people call the columns.
+/// The columns, each with the other headers that people use for it.
 const USUAL: [Usual; 11] = [
     (
         "item",
@@ -97,42 +98,43 @@ const USUAL: [Usual; 11] = [
     ("mediums", &["medium", "माध्यम"]),
 ];
 
-/// The columns that say something of one item.
+/// The columns that apply to a single item.
 const ITEM_COLUMNS: [&str; 7] = ["key", "also", "dropped", "bonus", "marks", "penalty", "case"];
 
-/// A corrected key, and how much is new in it.
+/// A corrected key, with counts of the changes.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Corrected {
-    /// The whole key.
+    /// The complete key after the correction.
     pub key: AnswerKey,
-    /// Rows that changed something.
+    /// The number of rows that changed something.
     pub changed: usize,
-    /// Items that are dropped now, whenever that was said.
+    /// The number of items that are now dropped, including those dropped earlier.
     pub dropped: usize,
-    /// Items that are a bonus now.
+    /// The number of items that are now a bonus.
     pub bonus: usize,
-    /// What was taken but looks like a slip.
+    /// Warnings about rows that were accepted but look like mistakes.
     pub warnings: Vec<RowError>,
 }
 
-/// Corrected keys of all mediums, and how much is new in them.
+/// The corrected keys of all mediums, with counts of the changes.
 #[derive(Debug, PartialEq, Eq)]
 pub struct CorrectedSet {
-    /// Only mediums that differ from the common key have one of their own.
+    /// The keys after the correction. A medium has its own key only if it differs from the common key.
     pub set: KeySet,
-    /// Rows that changed something for anybody.
+    /// The number of rows that changed at least one key.
     pub changed: usize,
-    /// Items that are dropped now, in any medium.
+    /// The number of items that are now dropped in any medium.
     pub dropped: usize,
-    /// Items that are a bonus now, in any medium.
+    /// The number of items that are now a bonus in any medium.
     pub bonus: usize,
-    /// What was taken but looks like a slip.
+    /// Warnings about rows that were accepted but look like mistakes.
     pub warnings: Vec<RowError>,
 }
 
-/// Applies a file to the keys of a closed exam's paper. Taken whole or not at all.
+/// Applies a correction file to the keys of a closed exam's paper. The file is accepted whole or not at all.
 ///
-/// A row without mediums corrects the common key and each medium's. The rows with mediums follow, wherever they stand in the file.
+/// A row without mediums corrects the common key and each medium's key. Rows with mediums are applied afterwards,
+/// wherever they are in the file.
 pub fn correct_set(held: &KeySet, paper: &Paper, bytes: &[u8]) -> Result<CorrectedSet, ImportErrors> {
     apply(
         held,
@@ -144,37 +146,38 @@ pub fn correct_set(held: &KeySet, paper: &Paper, bytes: &[u8]) -> Result<Correct
     )
 }
 
-/// Applies a file to a paper's key. Taken whole or not at all.
+/// Applies a correction file to a paper's key. The file is accepted whole or not at all.
 pub fn correct_paper(held: &AnswerKey, paper: &Paper, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
     apply_to_common(held, &paper.outline(), Some(paper), bytes, Scope::Open)
 }
 
-/// The same for a caller who lacks the paper's texts. Pairs cannot be named by their words then, and an essay that has a key is
-/// not known as one.
+/// Like [`correct_paper`], but for a caller that lacks the paper's texts. Options and pairs then cannot be named by
+/// their words, and an essay that has a key is not recognised as an essay.
 pub fn correct(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
     apply_to_common(held, outline, None, bytes, Scope::Open)
 }
 
-/// The same while the key is sealed. Nothing that comes back, but the key itself, depends on what is right or on a question's words: every
-/// row counts as a change, there are no warnings, and the column `also`, whose effect depends on the key, is refused.
+/// Like [`correct`], but while the key is sealed. Apart from the returned key, nothing in the result depends on the
+/// right answers or on a question's words. Every row counts as a change, there are no warnings, and the column `also`
+/// is refused, because its effect depends on the key.
 pub fn correct_sealed(held: &AnswerKey, outline: &Outline, bytes: &[u8]) -> Result<Corrected, ImportErrors> {
     apply_to_common(held, outline, None, bytes, Scope::Sealed)
 }
 
-/// What the caller may know of the key, and change.
+/// How much of the key the caller may learn, and what a correction may change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Scope {
     /// The reply must not depend on the key; see [`correct_sealed`].
     Sealed,
-    /// The key may be shown, and all rows are for everybody.
+    /// The key may be revealed, and all rows apply to everybody.
     Open,
-    /// Open, and rows may name mediums and cancellations.
+    /// Like [`Self::Open`], but rows may also name mediums and cancellations.
     ByMedium,
 }
 
 impl Scope {
-    /// Each item and each section can have a row in each key, and one row names the columns.
+    /// Returns the maximum number of rows: one for each item and each section in each key, and the header.
     fn rows_max(self) -> usize {
         let keys = if self == Self::ByMedium {
             1 + mediums::MEDIUMS_MAX
@@ -184,7 +187,8 @@ impl Scope {
         2 * ITEMS_MAX * keys + 1
     }
 
-    /// The mediums that a row is for, none if it is for everybody. Refuses a row that is beyond this scope.
+    /// Returns the mediums that a row applies to, or an empty set if it applies to everybody. Refuses a row that this
+    /// scope does not allow.
     fn admit(self, row: &Cells<'_>) -> Result<BTreeSet<String>, Fault> {
         let refused = |column, why: &str| Err((column, Problem::Message(why.to_owned())));
         if self != Self::ByMedium && !row.text("mediums").is_empty() {
@@ -228,7 +232,8 @@ fn apply_to_common(
     })
 }
 
-/// Applies a file within a scope, with what the person says its columns are. A sealed key is corrected without the paper's texts.
+/// Applies a correction file within `scope`, with the user's column `mapping`. With [`Scope::Sealed`], `paper` is
+/// ignored.
 pub fn apply(
     held: &KeySet,
     outline: &Outline,
@@ -259,7 +264,7 @@ pub fn apply(
     };
     let mut keys = Corrections::new(common, &held.mediums, warnings);
     let mut admitted: Vec<_> = rows.iter().map(|row| (row, scope.admit(row))).collect();
-    // Stable: the rows for everybody come first, and each kind keeps the file's order.
+    // The sort is stable: the rows for everybody come first, and each group keeps the file's order.
     admitted.sort_by_key(|(_, mediums)| mediums.as_ref().is_ok_and(|mediums| !mediums.is_empty()));
     let mut changed = 0;
     for (row, mediums) in admitted {
@@ -302,7 +307,8 @@ pub fn apply(
     })
 }
 
-/// What of the file would be lost. Files without mediums may have notes beside their rows.
+/// Returns the table's errors, plus one for each row with cells beyond the header, where a medium could be lost. Files
+/// without a `mediums` column may have notes there.
 fn unread(table: &Table, columns: &Layout) -> ImportErrors {
     let mut errors = table.errors.clone();
     for row in &table.rows {
@@ -313,7 +319,7 @@ fn unread(table: &Table, columns: &Layout) -> ImportErrors {
     errors
 }
 
-/// How many items have this status in any medium.
+/// Returns the number of items that have `status` in any medium.
 fn count(set: &KeySet, status: ItemStatus) -> usize {
     let items = set
         .mediums
@@ -324,7 +330,7 @@ fn count(set: &KeySet, status: ItemStatus) -> usize {
     found.map(|(no, _)| no).collect::<BTreeSet<_>>().len()
 }
 
-/// What looks like a slip in the keys as they are now.
+/// Returns warnings about likely mistakes in the corrected keys.
 fn findings(set: &KeySet, paper: Option<&Paper>) -> Vec<RowError> {
     let essays = paper.map(|paper| rules::essays_with_keys(paper, &set.common));
     let common = essays.into_iter().flatten().chain(rules::minimums(&set.common));
@@ -340,7 +346,7 @@ fn findings(set: &KeySet, paper: Option<&Paper>) -> Vec<RowError> {
     all
 }
 
-/// The file's rows, and where its columns stand.
+/// Reads the file's rows and the layout of its columns.
 fn read(
     bytes: &[u8],
     mapping: &ColumnMapping,
@@ -362,21 +368,21 @@ fn read(
     errors.or((table, layout))
 }
 
-/// A key while a file's rows are applied to it.
+/// The state of one key while a file's rows are applied to it.
 struct Correction<'a> {
     numbering: &'a Numbering<'a>,
     outline: &'a Outline,
     paper: Option<&'a Paper>,
     key: AnswerKey,
     cancellations: Cancellations,
-    /// The line that named each item.
+    /// The line that named each item, to detect duplicates.
     item_lines: BTreeMap<ItemNo, u64>,
-    /// The line that first set each section's minimum, by the section's place in the key.
+    /// The line that first set each section's minimum, by the section's index in the key.
     minimum_lines: BTreeMap<usize, u64>,
 }
 
 impl Correction<'_> {
-    /// The correction of another key of the paper, to which no row was applied yet.
+    /// Starts a correction of another key of the same paper, with no rows applied yet.
     fn of_key(&self, key: AnswerKey) -> Self {
         Self {
             key,
@@ -387,7 +393,7 @@ impl Correction<'_> {
         }
     }
 
-    /// Whether the row changed anything.
+    /// Applies one row, and returns whether it changed anything.
     fn apply(&mut self, row: &Cells<'_>, warnings: &mut ImportErrors) -> Result<bool, Fault> {
         let section = self.numbering.section(row)?;
         if row.text("item").is_empty() {

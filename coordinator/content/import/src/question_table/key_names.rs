@@ -1,5 +1,6 @@
-//! A corrected key speaks of the choices as the board's own file has them: by identifier, or by their place in it (`B` is the
-//! second). Candidates see them in another order, by which [`super::key_text`] reads a cell; here the one becomes the other.
+//! Translates the choices that a key correction names to the paper's order, which [`super::key_text`] expects. A
+//! correction refers to choices as the board's own file has them: by identifier, or by position (`B` is the second).
+//! The paper may store them in a different order.
 
 use papers::answer_key::{FileName, FileNames};
 use protocol::ids::OptionId;
@@ -7,10 +8,10 @@ use protocol::ids::OptionId;
 use super::columns::letter;
 use crate::fault::{Problem, excerpt};
 
-/// Choices that an error names.
+/// The maximum number of choices that an error lists.
 const NAMED_MAX: usize = 12;
 
-/// A cell that names options, as an item without names would have it.
+/// Rewrites a cell that names choices by their identifiers or file positions, using the letters of the paper's order.
 pub(crate) fn renamed(names: &FileNames, cell: &str) -> Result<String, Problem> {
     let piece = |piece: &str| -> Result<String, Problem> {
         let share = piece.ends_with('%').then(|| piece.rfind('=')).flatten();
@@ -21,7 +22,7 @@ pub(crate) fn renamed(names: &FileNames, cell: &str) -> Result<String, Problem> 
     Ok(pieces?.join(";"))
 }
 
-/// `A B` by the identifiers, as QTI writes a pair, or `1-2` by the places.
+/// Parses a pair given by identifiers, as in QTI's `A B`, or by positions, as in `1-2`.
 pub(crate) fn pair(names: &FileNames, pair: &str) -> Result<(OptionId, OptionId), Problem> {
     let (first, second) = pair
         .split_once(" - ")
@@ -34,13 +35,14 @@ pub(crate) fn pair(names: &FileNames, pair: &str) -> Result<(OptionId, OptionId)
     ))
 }
 
-/// The id in the paper of the choice that has this identifier or place in the file.
+/// Returns the paper's id of the choice that has this identifier or position in the file.
 pub(crate) fn id_of(names: &[FileName], given: &str) -> Result<OptionId, Problem> {
-    // No item has that many choices, and a key that names one does not fit it.
+    // No item has 255 choices, so a saturated id is refused later as not fitting the item.
     find(names, given).map(|index| OptionId(u8::try_from(index + 1).unwrap_or(u8::MAX)))
 }
 
-/// Which choice is meant, from 0: by its identifier, else by its place in the file, as a letter or a number.
+/// Returns the index of the choice that `given` names: by its identifier, or else by its position in the file as a
+/// letter or a number.
 fn find(names: &[FileName], given: &str) -> Result<usize, Problem> {
     let by_name = names.iter().position(|name| name.identifier == given);
     let like_it = || {

@@ -15,10 +15,10 @@ use crate::{
     tables::table::Row,
 };
 
-/// Lines that one warning lists; more are only counted.
+/// The maximum number of lines that one warning lists. Further lines are only counted.
 const LINES_LISTED_MAX: usize = 20;
 
-/// Warns of a paper that calls itself English though nobody wrote a Latin letter into it.
+/// Warns if the paper is labelled as English, but its stems are in an Indian script without any Latin letter.
 pub(super) fn check_english(
     rows: &BTreeMap<ItemNo, ItemRow>,
     columns: &Columns,
@@ -36,8 +36,8 @@ pub(super) fn check_english(
     }
 }
 
-/// Warns once for each language with its own script of texts that have only Latin words. A short text in a font such as Kruti Dev
-/// looks so, and a text file does not say its font.
+/// Warns about cells with only Latin words in a language that has its own script, once for each language. A short text
+/// in a font such as Kruti Dev looks like that, and a text file does not record its font.
 pub(super) fn check_scripts(rows: &[&Row], columns: &Columns, warnings: &mut ImportErrors) {
     let only = columns.place(Plain::Only);
     let is_translated = |row: &&Row| only.is_none_or(|only| row.cell(only).is_empty());
@@ -57,7 +57,7 @@ pub(super) fn check_scripts(rows: &[&Row], columns: &Columns, warnings: &mut Imp
             }
             let mut originals = latin_columns(columns).map(|other| row.cell(other)).peekable();
             match originals.peek() {
-                // `DNA` and `goes` stay as they are in a translation.
+                // A text identical to the original is not suspect: `DNA` and `goes` stay unchanged in a translation.
                 Some(_) => originals.all(|original| !original.eq_ignore_ascii_case(row.cell(column))),
                 None => !are_options_translated,
             }
@@ -80,13 +80,13 @@ pub(super) fn check_scripts(rows: &[&Row], columns: &Columns, warnings: &mut Imp
     }
 }
 
-/// The English name of a language that has a script of its own.
+/// Returns the English name of the language `code`, if it is not written in Latin letters.
 fn non_latin_name(code: &str) -> Option<&'static str> {
     let language = Language::named(code).filter(|language| !language.own_name.is_ascii())?;
     Some(language.english_name)
 }
 
-/// The columns of the other languages.
+/// Returns the text columns of all languages that have no script of their own.
 fn latin_columns(columns: &Columns) -> impl Iterator<Item = usize> {
     let is_other = |language: &str| non_latin_name(language).is_none();
     let others = columns
@@ -104,7 +104,8 @@ fn other_lines(found: &[(&Row, usize)]) -> String {
     format!(" (also in line {lines})")
 }
 
-/// Symbols, units and formulas are no words: `NaCl`, `5 km`, `sin x`.
+/// Returns whether `text` has Latin words and no Indian letters. Symbols, units and formulas (`NaCl`, `5 km`, `sin x`)
+/// do not count as words.
 fn has_only_latin_words(text: &str) -> bool {
     let is_word = |word: &str| {
         let has_small_letters = word
@@ -119,7 +120,7 @@ fn has_only_latin_words(text: &str) -> bool {
         && crate::markup::tex::spans(text).is_empty()
 }
 
-/// Arabic with its presentation forms, and the scripts from Devanagari to Malayalam.
+/// Returns whether `letter` is Arabic, including its presentation forms, or in a script from Devanagari to Malayalam.
 fn is_indian_script(letter: char) -> bool {
     matches!(letter, '\u{600}'..='\u{6ff}' | '\u{900}'..='\u{d7f}' | '\u{fb50}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}')
 }

@@ -1,4 +1,5 @@
-//! What a sheet's name and title say of all its questions: their marks and their unit. A total is never taken for a question's marks.
+//! Reads the default marks and the unit of a sheet's questions from its name and title rows. A total is never taken for
+//! the marks of one question.
 
 use qti::marks::Marks;
 use rust_decimal::Decimal;
@@ -13,12 +14,12 @@ use crate::{
 
 const MARKS: &str = "mark marks marker markers m point points गुण गुणांचे अंक";
 const NUMBERS: [&str; 6] = ["one", "two", "three", "four", "five", "six"];
-/// Words which show that an amount is not what one right answer brings.
+/// Words which show that an amount is not the marks for one right answer.
 const TOTALS: &str = "total max maximum out negative wrong test quiz एकूण कुल";
 /// Words which show that an amount is meant for every question.
 const EACH: &str = "each per प्रत्येकी प्रत्येक";
 const QUESTIONS: &str = "question questions mcq mc mcqs प्रश्न";
-/// Without a word such as `each`, a greater amount may be the sheet's total.
+/// The greatest amount that is accepted without a word such as `each`. A greater one may be the sheet's total.
 const LIKELY_MARKS_MAX: u8 = 8;
 
 fn mentions(text: &str, list: &str) -> bool {
@@ -27,7 +28,8 @@ fn mentions(text: &str, list: &str) -> bool {
         .any(|word| list.split(' ').any(|own| own == word))
 }
 
-/// The one amount in a text such as `2 marks`, `Two-mark questions`, `Unit 1 (0.5M)` or `Marks 2`.
+/// Extracts the marks for one question from a text such as `2 marks`, `Two-mark questions`, `Unit 1 (0.5M)` or
+/// `Marks 2`. `None` if they are not clear.
 fn amount(text: &str) -> Option<Marks> {
     let (all, plain) = (words(text), digits::plain(text));
     // `5 questions, 5 marks` is a total.
@@ -43,7 +45,7 @@ fn amount(text: &str) -> Option<Marks> {
         .filter(|_| places.next().is_none() && !mentions(text, TOTALS) && !text.contains('/'))?;
     let number = match (&all[..place], &all[place + 1..]) {
         ([.., whole, part], _) if plain.contains(&format!("{whole}.{part}")) => format!("{whole}.{part}"),
-        // In `Unit 2 marks` the number is the unit's.
+        // In `Unit 2 marks` the number belongs to the unit.
         ([.., word, number], _) if unit_in(&format!("{word} {number}")).is_some() => return None,
         ([.., number], _) => number.clone(),
         ([], [number]) if all[place] != "m" => number.clone(),
@@ -58,7 +60,7 @@ fn amount(text: &str) -> Option<Marks> {
         .then_some(marks)
 }
 
-/// The sheet's name, and the titles that speak of its questions.
+/// Returns the sheet's name, and those title rows that mention its questions.
 fn captions(table: &Table) -> impl Iterator<Item = &String> {
     table.sheet.iter().chain(
         table
@@ -68,7 +70,7 @@ fn captions(table: &Table) -> impl Iterator<Item = &String> {
     )
 }
 
-/// What each question brings, if name and titles agree on it.
+/// Returns the marks for each question, if the sheet's name and titles agree on them.
 pub(super) fn marks(table: &Table) -> Option<Marks> {
     let mut amounts = captions(table).filter_map(|text| amount(text));
     amounts
@@ -76,7 +78,8 @@ pub(super) fn marks(table: &Table) -> Option<Marks> {
         .filter(|first| amounts.all(|other| other == *first))
 }
 
-/// Says what became of marks in a name or title, unless the name is as plain as `2 marks`.
+/// Returns a warning that says how marks in the sheet's name or title were interpreted. `None` if that is obvious, as
+/// for the name `2 marks`.
 pub(super) fn marks_warning(table: &Table) -> Option<String> {
     let text = captions(table).find(|text| amount(text).is_some() || mentions(text, "mark marks गुण अंक"))?;
     let quoted = excerpt(text);
@@ -91,14 +94,15 @@ pub(super) fn marks_warning(table: &Table) -> Option<String> {
     }
 }
 
-/// Whether a sheet's name makes it one part of a bank, and no draft or copy of another sheet.
+/// Returns whether a sheet's name gives marks or a unit. That makes it one part of a bank, rather than a draft or a
+/// copy of another sheet.
 pub(super) fn names_part(name: &str) -> bool {
     amount(name).is_some()
         || mentions(name, "mark marks") && name.starts_with(char::is_numeric)
         || unit_in(name).is_some()
 }
 
-/// Whether there are several sheets, and each is for its own marks or unit.
+/// Returns whether there are several sheets, and each has its own marks or unit.
 pub(super) fn are_parts(tables: &[Table]) -> bool {
     let is_named = |table: &Table| table.sheet.as_deref().is_some_and(names_part);
     let has_own_marks = |table: &Table| {
@@ -107,7 +111,7 @@ pub(super) fn are_parts(tables: &[Table]) -> bool {
     tables.len() > 1 && tables.iter().all(|table| is_named(table) || has_own_marks(table))
 }
 
-/// Adds the sheet's name to a question's tags, and the sheet's unit unless the row has its own.
+/// Adds the sheet's name to a question's tags, and also the sheet's unit unless the row has its own.
 pub(super) fn add_tags(table: &Table, own: &mut Tags) {
     if own.iter().all(|(kind, _)| kind != "unit") {
         own.extend(tags::of_kind("unit", table.sheet.as_deref().and_then(unit_in)));

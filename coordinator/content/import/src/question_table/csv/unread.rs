@@ -1,4 +1,5 @@
-//! Warns once for each sheet of marks and units that a person would read there, but the importer does not.
+//! Warns about marks and units that a person would see in a sheet but the importer does not apply. Each warning is
+//! given once for each sheet.
 
 use crate::{
     fault::{ImportErrors, Problem},
@@ -30,7 +31,7 @@ pub(super) fn warn(rows: &[Row], columns: &Columns, warnings: &mut ImportErrors)
     }
 }
 
-/// Recognises `[2 marks]` and `(2 गुण)`.
+/// Returns whether `cell` ends with marks such as `[2 marks]` or `(2 गुण)`.
 fn ends_with_marks(cell: &str) -> bool {
     let inner = cell
         .strip_suffix([']', ')'])

@@ -1,4 +1,4 @@
-//! How a row's item is answered: its kind, its options and the cells of its key as a draft has them.
+//! Builds a draft's interaction from a row's kind, options and key cells.
 
 use papers::answer_key::{NumberShare, TextShare};
 use protocol::ids::OptionId;
@@ -13,16 +13,16 @@ use crate::{
     question_table::key_text::{self, Named},
 };
 
-/// A fault and the column that it stands in.
+/// The name of a column, and the fault in it.
 type Misplaced = (&'static str, Problem);
 
-/// The columns of the options.
+/// The names of the option columns.
 const OPTIONS: [&str; 26] = [
     "a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", "n", "o", "p", "q", "r", "s", "t", "u",
     "v", "w", "x", "y", "z",
 ];
 
-/// Reads the key, and what is accepted besides. The options are those of the columns from `a` on, in every language.
+/// Parses the cells `key` and `also`. `options` are the contents of the columns from `a` on, in every language.
 pub(super) fn read(
     kind: Kind,
     key: &str,

@@ -1,4 +1,4 @@
-//! The column `elective`, which people also fill in for the questions that everybody gets.
+//! Parses the column `elective`, which people also fill in for the questions that everybody gets.
 
 use protocol::choices::Elective;
 
@@ -27,7 +27,7 @@ const EVERYBODY: [&str; 18] = [
 
 const UNNAMED: [&str; 5] = ["yes", "true", "होय", "हाँ", "हां"];
 
-/// The elective that a cell names; `None` for a question that everybody gets.
+/// Returns the elective that `cell` names, or `None` for a question that everybody gets.
 pub(super) fn of_cell(cell: &str) -> Result<Option<String>, Problem> {
     let words = compared(cell.trim_matches(['–', '—']));
     if EVERYBODY.contains(&words.as_str()) {

@@ -1,5 +1,6 @@
-//! Whether the keys of a table name options by their positions (`B`, `2`) or by their texts (`Godavari`). With the options 3, 4, 5
-//! and 6 the key `3` can be either, so the whole file decides. Where it does not, the row is refused: a key is never guessed.
+//! Decides whether the keys of a table identify options by position (`B`, `2`) or by text (`Godavari`). With the
+//! options 3, 4, 5 and 6 the key `3` could be either, so the other keys of the file decide. If they do not, the row is
+//! refused: a key is never guessed.
 
 pub(crate) mod readings;
 
@@ -48,16 +49,18 @@ pub(crate) enum KeyFault {
     NotFromZero(String),
 }
 
-/// What the keys of one file say about how they are meant. Only a key that can be read in one way counts.
+/// The evidence on how a file's keys are meant. Only keys that have a single possible reading count.
 #[derive(Default)]
 pub(crate) struct KeyEvidence {
-    /// How many keys can only be texts.
+    /// The number of keys that can only be texts.
     texts: usize,
     /// The lines of the keys that can only be positions.
     position_lines: Vec<u64>,
-    /// How those are written. A letter in one row does not prove that a number in another is a position.
+    /// The notations of the keys that can only be positions. A letter in one row does not prove that a number in
+    /// another is a position.
     notations: BTreeSet<Notation>,
-    /// The line of a key `0` that is no option's text, unless another key shows that the file counts from 1.
+    /// The line of the first key `0` that matches no option's text. `None` if there is none, or if another key shows
+    /// that the file counts from 1.
     zero_line: Option<u64>,
 }
 
@@ -96,7 +99,7 @@ impl KeyEvidence {
                 }
             }
         }
-        // One mistyped option must not make positions of a whole file of small numbers.
+        // One mistyped option must not turn a whole file of small numeric answers into positions.
         if doubtful.len() > fit_both {
             evidence.notations.extend(doubtful);
         }
@@ -104,8 +107,8 @@ impl KeyEvidence {
         evidence
     }
 
-    /// A cell of the column `key` or `also`, with Latin letters for the options that it names. What names none is passed on for
-    /// [`crate::question_table::key_text`] to refuse.
+    /// Returns the cell `key` or `also`, with the options that it names replaced by Latin letters. A cell that names no
+    /// option is passed on, for [`crate::question_table::key_text`] to refuse.
     pub(super) fn letters(
         &self,
         row: &Row,
@@ -167,7 +170,7 @@ impl KeyEvidence {
         }
     }
 
-    /// How a key in this notation is meant, where no key of the file speaks against it.
+    /// Returns how a key in this notation is meant, provided that no key in the file contradicts it.
     fn style_of(&self, notation: Notation) -> Option<KeyStyle> {
         if self.texts == 0 {
             self.notations.contains(&notation).then_some(KeyStyle::Positions)

@@ -1,4 +1,5 @@
-//! Options as people type them: with the letters of a printed paper, by numbers, or as dates that Excel made of fractions.
+//! Handles options as people type them: with the labels of a printed paper, identified by numbers, or turned from
+//! fractions into dates by Excel.
 
 use crate::{
     digits,
@@ -6,7 +7,7 @@ use crate::{
     tables::table::{date_instead, short_date_instead},
 };
 
-/// The letters of printed papers, in the order of the options.
+/// The sequences with which printed papers label options.
 const LETTERS: [&str; 5] = [
     "abcdefghijklmnopqrstuvwxyz",
     "123456789",
@@ -15,10 +16,10 @@ const LETTERS: [&str; 5] = [
     DEVANAGARI[2],
 ];
 
-/// What LibreOffice and Word make of `(c)` and `(r)` while one types.
+/// The symbols that the autocorrection of LibreOffice and Word makes of `(c)` and `(r)`.
 const SIGNS: [(char, &str); 2] = [('©', "(c)"), ('®', "(r)")];
 
-/// The options without their letters, where each begins with its own: `(a) Tapi`, `b) Mula`, `C.Godavari`.
+/// Returns the options without their labels, if each begins with the right one: `(a) Tapi`, `b) Mula`, `C.Godavari`.
 pub(super) fn without_letters<'a>(options: &[impl AsRef<str> + 'a]) -> Option<Vec<String>> {
     let all = |letters: &&str| -> Option<Vec<String>> {
         let pairs = options.iter().zip(letters.chars());
@@ -30,7 +31,7 @@ pub(super) fn without_letters<'a>(options: &[impl AsRef<str> + 'a]) -> Option<Ve
     LETTERS.iter().find_map(all)
 }
 
-/// Whether some of the options begin with their own letters.
+/// Returns whether at least one option begins with its own label.
 pub(super) fn has_some_letters(options: &[String]) -> bool {
     let mut pairs = LETTERS
         .iter()
@@ -47,31 +48,32 @@ fn after_letter(text: &str, letter: char) -> Option<String> {
         return Some(rest.trim().to_owned()).filter(|rest| !rest.is_empty());
     }
     let lower = text.to_lowercase();
-    // A letter whose small form has another length is none of these.
+    // Labels have the same byte length in lower case, so offsets in `lower` also apply to `text`.
     let rest = lower
         .strip_prefix(['(', '['])
         .unwrap_or(&lower)
         .strip_prefix(|first| digits::digit(first).unwrap_or(first) == letter)?
         .strip_prefix([')', ']', '.'])?;
     let rest = text.get(text.len().checked_sub(rest.len())?..)?;
-    // `1.5` is a number, not an option with a number before it.
+    // `1.5` is a number, not the label `1.` followed by `5`.
     let is_decimal = letter.is_ascii_digit()
         && text[..text.len() - rest.len()].ends_with('.')
         && rest.starts_with(char::is_numeric);
     let rest = rest.trim();
-    // `A. P. J. Abdul Kalam` is a person.
+    // In `A. P. J. Abdul Kalam`, `A.` is an initial.
     let is_initial = matches!(rest.as_bytes(), [b'A'..=b'Z', b'.', ..]);
     (!is_decimal && !is_initial && !rest.is_empty()).then(|| rest.to_owned())
 }
 
-/// A key that names options by numbers or by the letters of a paper in Hindi or Marathi, with Latin letters: `2` is `B`.
+/// Converts option numbers and Devanagari letters in a key to Latin letters, so that `2` becomes `B`. Bare numbers are
+/// converted only if `has_numbers` is set.
 pub(super) fn lettered(key: &str, has_numbers: bool, letters: Option<&str>) -> String {
     let piece = |piece: &str| {
         let (name, share) = piece.split_at(piece.find('=').unwrap_or(piece.len()));
         let sign = SIGNS.iter().find(|(sign, _)| name.trim() == sign.to_string());
         let name = sign.map_or(name, |(_, typed)| typed);
         let bare = bare_option(name);
-        // `Option 2` says itself that it is a number of one.
+        // `Option 2` is always an option's number.
         let has_numbers = has_numbers || bare.len() < name.trim().len();
         let name = bare;
         let bare = name.trim_matches(['(', ')', '.', ' ']);
@@ -86,7 +88,8 @@ pub(super) fn lettered(key: &str, has_numbers: bool, letters: Option<&str>) -> S
     key.split(';').map(piece).collect::<Vec<_>>().join(";")
 }
 
-/// Options that were fractions before Excel made dates of them: `01-Feb`. Where one is a date for sure, all are.
+/// Returns the indices of the options that look like fractions which Excel turned into dates, such as `01-Feb`. Returns
+/// none if any day is above 12, because then they are all real dates.
 pub(super) fn dates_instead(options: &[String]) -> Vec<usize> {
     let dates = options
         .iter()

@@ -1,4 +1,4 @@
-//! The cells of a match: what is asked, an arrow, what belongs to it.
+//! Parses the cells of a matching question, each of the form `prompt -> answer`.
 
 use std::collections::BTreeMap;
 
@@ -7,11 +7,10 @@ use crate::{
     fault::{Problem, excerpt},
 };
 
-/// The arrow as it is typed, as word processors make it while one types, and as HTML has it.
+/// The arrows as they are typed, as autocorrection rewrites them, and as HTML escapes them.
 const ARROWS: [&str; 8] = ["-->", "->", "=>", "→", "⇒", "--&gt;", "-&gt;", "=&gt;"];
 
-/// What is matched, by the cells from `a` on, each in every language.
-/// A fault comes with its cell's place.
+/// Builds the interaction from the cells from `a` on, each in every language. An error includes the index of its cell.
 pub(super) fn matched(cells: &[Passages]) -> Result<Interaction, (usize, Problem)> {
     let line = |(place, cell)| halves(cell).map_err(|problem| (place, problem));
     let lines: Vec<(Option<Passages>, Passages)> =
@@ -25,8 +24,8 @@ pub(super) fn matched(cells: &[Passages]) -> Result<Interaction, (usize, Problem
     Ok(Interaction::MatchingRows(lines))
 }
 
-/// What is the same in one language is the same in all: else a candidate who reads that one has two equal answers, one of which is
-/// wrong.
+/// Checks that answers which are equal in one language are equal in all. Otherwise some candidates would see two
+/// identical answers, of which one is wrong.
 fn check_same(answers: &[&Passages]) -> Result<(), Problem> {
     let mut first_with: BTreeMap<(&str, String), &Passages> = BTreeMap::new();
     for answer in answers {
@@ -47,7 +46,8 @@ fn check_same(answers: &[&Passages]) -> Result<(), Problem> {
     Ok(())
 }
 
-/// What stands before and after the arrow, in every language; before it nothing in all, or something in all.
+/// Splits a cell at its arrow into prompt and answer, in every language. The prompt must be empty in all languages or
+/// in none.
 fn halves(cell: &Passages) -> Result<(Option<Passages>, Passages), Problem> {
     let (mut prompt, mut answer) = (Passages::new(), Passages::new());
     for (language, text) in cell {
@@ -68,15 +68,15 @@ fn halves(cell: &Passages) -> Result<(Option<Passages>, Passages), Problem> {
     Ok((Some(prompt).filter(|prompt| !prompt.is_empty()), answer))
 }
 
-/// The texts around the first arrow.
+/// Returns the texts before and after the first arrow.
 fn at_arrow(text: &str) -> Option<(&str, &str)> {
     let places = ARROWS.iter().filter_map(|arrow| Some((text.find(arrow)?, arrow)));
-    // Of two that begin at the same place the longer one stands first in the list.
+    // If two arrows begin at the same offset, the first in [`ARROWS`] wins.
     let (place, arrow) = places.min_by_key(|(place, _)| *place)?;
     Some((text[..place].trim(), text[place + arrow.len()..].trim()))
 }
 
-/// A part of a text in the same markup.
+/// Creates a passage from `written`, with the same markup as the passage `of`.
 fn part(of: &Passage, written: &str) -> Result<Passage, Problem> {
     match of.markup() {
         Markup::Plain => Ok(Passage::of_cell(written.to_owned())),

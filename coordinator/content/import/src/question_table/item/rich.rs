@@ -1,9 +1,9 @@
-//! What a cell shows beside its text: pictures, which it names as `[map.png: the rivers of Pune]` or which lie on it, and tables,
-//! whose lines begin and end with `|`.
+//! Converts the pictures and tables in a cell to HTML. A picture is named as `[map.png: the rivers of Pune]` or
+//! anchored to the cell. A table's lines begin and end with `|`.
 
 use crate::{beside::is_picture, tables::table::AnchoredPicture};
 
-/// The cell as HTML; `None` where it is plain text.
+/// Converts a cell to HTML. Returns `None` if it is plain text.
 pub(super) fn html(text: &str, formatted: Option<&str>, laid: &[&AnchoredPicture]) -> Option<String> {
     if formatted.is_none() && laid.is_empty() && !text.contains(['|', '[']) {
         return None;
@@ -21,13 +21,13 @@ pub(super) fn html(text: &str, formatted: Option<&str>, laid: &[&AnchoredPicture
     (!is_plain).then_some(html)
 }
 
-/// Whether a text names a picture in another way than the one that shows it.
+/// Returns whether `text` mentions a picture's file name without the brackets that would show it.
 pub(super) fn only_names_a_picture(text: &str) -> bool {
     let signs = |letter: char| letter.is_whitespace() || matches!(letter, '(' | ')' | ',' | ';' | '"' | ':');
     !text.contains('[') && text.split(signs).any(is_picture)
 }
 
-/// Whether lines were meant as a table, of which some do not end as its lines do.
+/// Returns whether `text` seems to contain a table in which some lines lack the closing `|`.
 pub(super) fn has_open_table(text: &str) -> bool {
     let lines: Vec<&str> = text.lines().map(str::trim).collect();
     let is_row = |line: &str| line.starts_with('|') && line.matches('|').count() > 1;
@@ -44,7 +44,7 @@ fn image(name: &str, words: &str) -> String {
     format!("<img src=\"{name}\" alt=\"{words}\">")
 }
 
-/// A line with its pictures in place of their names.
+/// Replaces each `[name: description]` in `line` with an `img` element.
 fn with_pictures(line: &str) -> String {
     let mut shown = String::with_capacity(line.len());
     let mut rest = line;
@@ -66,7 +66,8 @@ fn with_pictures(line: &str) -> String {
     shown + rest
 }
 
-/// Lines as HTML, those of tables in rows. One line alone is none: `|x|` is a number without its sign.
+/// Joins `lines` as HTML, turning runs of `|` lines into tables. A single such line is not a table, because `|x|` is an
+/// absolute value.
 fn with_tables(lines: &[String]) -> String {
     let is_row = |line: &String| {
         let line = line.trim();
@@ -90,12 +91,12 @@ fn with_tables(lines: &[String]) -> String {
     html
 }
 
-/// A line of dashes below the first makes that the names of the columns.
+/// Builds an HTML table. If the second row is a line of dashes, the first row is the header.
 fn table(rows: &[String]) -> String {
     let cells = |row: &String| -> Vec<String> {
         let inner = row.trim().trim_start_matches('|');
         let inner = inner.strip_suffix('|').unwrap_or(inner);
-        // `\|` is the sign itself.
+        // `\|` is a literal bar.
         let inner = inner.replace("\\|", "&#124;");
         inner.split('|').map(|cell| cell.trim().to_owned()).collect()
     };

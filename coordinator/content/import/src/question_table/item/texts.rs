@@ -1,4 +1,4 @@
-//! The texts of a row in every language: the question, what it is about, its options, with their formatting and pictures.
+//! Reads the stem, passage and options of a row in every language, with their formatting and pictures.
 
 use super::{Kind, Reading, option, rich};
 use crate::{
@@ -10,11 +10,12 @@ use crate::{
     text::numbering,
 };
 
-/// A text's column in one language.
+/// Selects one text's column from the columns of a language.
 type ColumnOf = fn(&TextColumns) -> Option<usize>;
 
 impl<'a> Reading<'a> {
-    /// The language that everybody reads this question in, where the row names one; `Err` where it names none of the file.
+    /// Returns the language in which everybody reads this question, if the column `only` names one. Fails if that is
+    /// not a language of the file.
     pub(super) fn only(&mut self) -> Result<Option<String>, ()> {
         let cell = self.cell(self.columns.place(Plain::Only)).to_lowercase();
         let only = language_code(&cell).map_or(cell, str::to_owned);
@@ -40,7 +41,7 @@ impl<'a> Reading<'a> {
         stem
     }
 
-    /// What the question is about; nothing where no language has it.
+    /// Reads the question's passage. Empty if no language has one.
     pub(super) fn about(&mut self, only: Option<&str>) -> Passages {
         let is_empty = |texts: &TextColumns| self.cell(texts.passage).is_empty();
         if self.columns.texts.values().all(is_empty) {
@@ -56,13 +57,14 @@ impl<'a> Reading<'a> {
         about
     }
 
-    /// Whether only one cell of the row is filled.
+    /// Returns whether the row looks like a heading, because only one of its cells is filled.
     pub(super) fn is_heading(&self) -> bool {
         let filled = self.row.cells.iter().filter(|cell| !cell.is_empty());
         filled.count() == 1 && self.columns.count > 2 && self.row.laid.is_empty()
     }
 
-    /// A long text. One that a language lacks is a fault, but for the main one, of which the caller knows more.
+    /// Reads the stem or the passage in every language. A missing translation is recorded as a fault. A missing main
+    /// language is left to the caller, which can give better advice.
     fn in_each_language(&mut self, base: &str, column_of: ColumnOf, only: Option<&str>) -> Passages {
         let columns = self.columns;
         let main = only.unwrap_or(&columns.main);
@@ -90,7 +92,7 @@ impl<'a> Reading<'a> {
         self.copied(passages, only)
     }
 
-    /// What everybody reads in one language stands in each.
+    /// If `only` is set, copies that language's text to all languages.
     fn copied(&self, passages: Passages, only: Option<&str>) -> Passages {
         let Some(text) = only.and_then(|only| passages.get(only)) else {
             return passages;
@@ -101,7 +103,7 @@ impl<'a> Reading<'a> {
             .collect()
     }
 
-    /// The options, in every language.
+    /// Reads the options in every language.
     pub(super) fn options(&mut self, kind: Kind, only: Option<&str>) -> Vec<Passages> {
         let columns = self.columns;
         let main = only.unwrap_or(&columns.main);
@@ -119,7 +121,8 @@ impl<'a> Reading<'a> {
         copied.collect()
     }
 
-    /// How many options the main language has, without gaps.
+    /// Returns the number of options in the main language. Records a fault for a gap, or for a number that does not
+    /// suit `kind`.
     fn option_count(&mut self, main: &TextColumns, kind: Kind) -> usize {
         let filled =
             |column: &usize| !self.row.cell(*column).is_empty() || self.row.laid_on(*column).next().is_some();
@@ -203,8 +206,8 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// The pictures that lie on a text. One that lies on the main language's shows in the others too, and one that lies on no
-    /// text at all belongs to the question.
+    /// Returns the pictures anchored to a text's cell. Pictures on the main language's cell also apply to the other
+    /// languages. Pictures that are on no text cell belong to the stem.
     fn laid(&self, language: &str, base: &str, column_of: ColumnOf) -> Vec<&'a AnchoredPicture> {
         let (row, columns) = (self.row, self.columns);
         let of = |language: &str| columns.texts.get(language).and_then(column_of);
@@ -216,7 +219,7 @@ impl<'a> Reading<'a> {
         laid
     }
 
-    /// A cell's text with its formatting and its pictures.
+    /// Converts a cell's text to a passage, with its formatting and pictures.
     fn passage(
         &mut self,
         name: &str,
@@ -225,7 +228,7 @@ impl<'a> Reading<'a> {
         laid: &[&AnchoredPicture],
     ) -> Passage {
         let formatted = column.and_then(|column| self.row.formatted.get(&column));
-        // The letter of an option, which was taken off its text.
+        // The option's label was stripped from `text`, so strip it from the formatted version too.
         let letter = self.cell(column).strip_suffix(&text).unwrap_or_default();
         let formatted = formatted.map(|html| html.strip_prefix(letter).unwrap_or(html));
         if rich::only_names_a_picture(&text) {
@@ -246,14 +249,14 @@ impl<'a> Reading<'a> {
         })
     }
 
-    /// A cell of at most so many characters.
+    /// Returns a cell's text. Records a fault if it has more than `max` characters, or contains raw markup.
     pub(super) fn bounded(&mut self, name: &str, column: Option<usize>, max: usize) -> String {
         let text = self.limited(name, column, max);
         self.check_raw(name, &text);
         text
     }
 
-    /// The same where formulas are shown; they are checked when they are typeset.
+    /// Like [`Self::bounded`], but for a text that may contain formulas. Those are checked when they are typeset.
     fn with_formulas(&mut self, name: &str, column: Option<usize>, max: usize) -> String {
         let text = self.limited(name, column, max);
         if text.chars().count() <= max {
@@ -271,7 +274,7 @@ impl<'a> Reading<'a> {
         text
     }
 
-    /// Refuses a cell with something that candidates would see raw, or would have to type so.
+    /// Records a fault if `text` has markup that candidates would see raw or would have to type.
     pub(super) fn check_raw(&mut self, name: &str, text: &str) {
         if let Err(raw) = self.topic.check(text).and_then(|()| self.topic.check_html(text)) {
             self.fault(name, &Problem::Message(raw.to_string()));

@@ -1,4 +1,5 @@
-//! Corrections as boards write them after an exam, each beside its ordinary case. The key is read back in the question's words.
+//! Tests of corrections as boards write them after an exam, each next to its ordinary case. The resulting key is
+//! compared in the question's own words.
 
 mod places;
 mod sections;
@@ -11,7 +12,7 @@ use crate::{
     paper::{Source, read},
 };
 
-/// A paper and its key, as the centre holds them.
+/// A paper and its key, as the centre stores them.
 #[derive(Clone)]
 struct Exam(Imported);
 
@@ -40,13 +41,14 @@ impl Exam {
         Self::of("item.xml", &item)
     }
 
-    /// As a version that kept nothing of the file's numbering stored it.
+    /// Simulates a key stored by an earlier version, which did not record the file's numbering.
     fn sealed_earlier(mut self) -> Self {
         self.0.key.layout = None;
         self
     }
 
-    /// The exam after a correction, with the correction's warnings. The key goes through its stored form.
+    /// Returns the exam after a correction, with the correction's warnings. The key is round-tripped through its stored
+    /// form.
     fn corrected(&self, csv: &str) -> Self {
         let corrected = correct_paper(&self.0.key, &self.0.paper, csv.as_bytes());
         let Corrected { key, warnings, .. } = corrected.unwrap_or_else(|errors| panic!("{csv}\n{errors}"));
@@ -65,7 +67,7 @@ impl Exam {
         assert!(errors.contains(part), "{csv}\ngave `{errors}`");
     }
 
-    /// Asserts that there is one warning for each part, and no other.
+    /// Asserts that there is exactly one warning for each of `parts`, and that it contains that part.
     #[track_caller]
     fn assert_warns(&self, parts: &[&str]) {
         let warnings: Vec<String> = self.0.warnings.iter().map(ToString::to_string).collect();
@@ -76,7 +78,7 @@ impl Exam {
         assert!(fit && warnings.len() == parts.len(), "{warnings:#?}");
     }
 
-    /// What is right for each question, without its marks.
+    /// Returns each question's right answer in words, without its marks.
     fn right(&self) -> Vec<String> {
         let Imported { paper, key, .. } = &self.0;
         let all = paper

@@ -1,5 +1,5 @@
-//! Checks the cells `spread` and `attempted` once all rows are applied. Each key is corrected with its own list of cancellations, but a
-//! paper stores only one.
+//! Checks the values `spread` and `attempted` after all rows are applied. Each medium's key is corrected with its own
+//! list of cancellations, but a paper stores only one list.
 
 use papers::{AnswerKey, Cancellation, Cancellations, KeyRules, answer_key::ItemStatus};
 use protocol::ids::ItemNo;
@@ -7,7 +7,8 @@ use protocol::ids::ItemNo;
 use super::Correction;
 use crate::fault::{ImportErrors, Problem};
 
-/// Joins the cancellations of a paper's keys. Adds an error for each question on which they disagree, or that cannot be spread.
+/// Merges the cancellations of a paper's keys. Adds an error for each question on which they disagree, or that cannot
+/// be spread.
 pub(super) fn merged(all: &[&Correction<'_>], errors: &mut ImportErrors) -> Cancellations {
     let mut merged = Cancellations::default();
     for (no, rule) in all.iter().flat_map(|one| rules(one).items()) {
@@ -18,7 +19,7 @@ pub(super) fn merged(all: &[&Correction<'_>], errors: &mut ImportErrors) -> Canc
     for no in merged.spread.union(&merged.attempted) {
         if let Some((column, why)) = all.iter().find_map(|one| fault(rules(one), &merged, *no)) {
             let own = all.iter().filter_map(|one| one.item_lines.get(no)).max();
-            // An earlier file may have spread the question, and this one dropped the rest of its section.
+            // No row may name the question, if an earlier file spread it and this one dropped the rest of its section.
             let line = own.or_else(|| all.iter().flat_map(|one| one.item_lines.values()).max());
             let problem = Problem::Message(format!("question {no} {why}"));
             errors.add(line.copied().unwrap_or_default(), column, &problem);
@@ -34,7 +35,7 @@ fn rules<'a>(one: &'a Correction<'_>) -> KeyRules<'a> {
     }
 }
 
-/// The column and the words of what is wrong with a question in one key.
+/// Returns the column and the message if the cancellation of question `no` is invalid in the key `own`.
 fn fault(own: KeyRules<'_>, merged: &Cancellations, no: ItemNo) -> Option<(&'static str, &'static str)> {
     let rule = own.item(no)?;
     if rule != merged.rule(no, rule.key) {

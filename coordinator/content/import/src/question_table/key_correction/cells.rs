@@ -1,5 +1,5 @@
-//! The cells of one row of a correction, by their columns' names. Printed tables have a dash where there is nothing to say, so a
-//! dash reads as an empty cell.
+//! Reads the cells of one row of a correction by column name. Printed tables use a dash for "no change", so a dash is
+//! read as an empty cell.
 
 use papers::Cancellation;
 use qti::marks::Marks;
@@ -9,7 +9,7 @@ use crate::{
     tables::{kind::Layout, table::Row},
 };
 
-/// What is wrong, and the column that it stands in.
+/// The name of a column, and the fault in it.
 pub(super) type Fault = (&'static str, Problem);
 
 pub(super) struct Cells<'a> {
@@ -31,7 +31,7 @@ impl<'a> Cells<'a> {
         self.row.line
     }
 
-    /// The cell's place, unless the file lacks the column or the cell is a dash.
+    /// Returns the column's index, unless the file lacks the column or the cell is a dash.
     fn place(&self, column: &str) -> Option<usize> {
         self.columns.place_of(column).filter(|_| !self.has_dash(column))
     }
@@ -44,7 +44,7 @@ impl<'a> Cells<'a> {
         self.place(column).map_or("", |place| self.row.cell(place))
     }
 
-    /// A cell that holds a number, in ASCII digits and without a workbook's formatting.
+    /// Returns a numeric cell in ASCII digits, without a workbook's formatting.
     pub(super) fn number(&self, column: &str) -> String {
         self.place(column)
             .map_or_else(String::new, |place| self.row.number(place))
@@ -54,7 +54,7 @@ impl<'a> Cells<'a> {
         self.text(column).eq_ignore_ascii_case("none")
     }
 
-    /// The cancellation that the row asks for, and the column that says so.
+    /// Returns the cancellation that the row requests, with the name of its column.
     pub(super) fn cancellation(&self) -> Option<(&'static str, Cancellation)> {
         ["dropped", "bonus"]
             .into_iter()
@@ -69,7 +69,8 @@ impl<'a> Cells<'a> {
         }
     }
 
-    /// The word for a cancellation counts as yes in its column.
+    /// Parses a cell as yes or no, with `None` for an empty one. `spread` and `attempted` count as yes in their
+    /// columns.
     pub(super) fn yes_or_no(&self, column: &'static str) -> Result<Option<bool>, Fault> {
         match self.text(column).to_ascii_lowercase().as_str() {
             "" => Ok(None),

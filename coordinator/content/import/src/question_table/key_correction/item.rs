@@ -1,4 +1,4 @@
-//! What one row of a correction does to one item's key. Every attribute that the row does not name stays as it is.
+//! Applies one row of a correction to one item's key. Every attribute that the row does not mention is left unchanged.
 
 use std::collections::BTreeSet;
 
@@ -28,7 +28,7 @@ use crate::{
     tables::names::compared,
 };
 
-/// How final keys say that a question has none, as [`compared`] writes it.
+/// The phrases with which boards' final keys say that a question has no key, as normalised by [`compared`].
 const NO_KEY: [&str; 10] = [
     "none",
     "nil",
@@ -42,7 +42,7 @@ const NO_KEY: [&str; 10] = [
     "marked by people",
 ];
 
-/// How they say that a question is dropped or a bonus.
+/// The phrases with which final keys say that a question is dropped or a bonus.
 const CANCELLED: [&str; 11] = [
     "cancelled",
     "canceled",
@@ -57,7 +57,7 @@ const CANCELLED: [&str; 11] = [
     "निरस्त",
 ];
 
-/// What they write beside an essay instead.
+/// The phrases that final keys have instead of a key for an essay.
 const ESSAY: [&str; 7] = [
     "essay",
     "long",
@@ -69,7 +69,7 @@ const ESSAY: [&str; 7] = [
 ];
 
 impl Question<'_> {
-    /// The item's key after this row.
+    /// Returns the item's key with `row` applied.
     pub(super) fn corrected(&self, row: &Cells<'_>, warnings: &mut ImportErrors) -> Result<ItemKey, Fault> {
         let mut item = self.held.clone();
         item.marks = row.marks("marks")?.unwrap_or(item.marks);
@@ -105,7 +105,7 @@ impl Question<'_> {
         Ok(item)
     }
 
-    /// The key that a cell writes.
+    /// Parses the key in the cell `column`.
     fn read(
         &self,
         row: &Cells<'_>,
@@ -186,7 +186,8 @@ impl Question<'_> {
         Ok(())
     }
 
-    /// Blood group `B` among the options `O`, `A`, `B`; or `3` among the options 3, 4, 5 of a QTI item.
+    /// Returns whether `cell` was read as a position but is also another option's text. Examples are blood group `B`
+    /// among the options `O`, `A`, `B`, and `3` among the options 3, 4, 5 of a QTI item.
     fn is_text_of_another_option(&self, cell: &str, key: &Key) -> bool {
         let (Some(item), Key::Choice(chosen)) = (self.item, key.itself()) else {
             return false;
@@ -196,7 +197,7 @@ impl Question<'_> {
         is_position && others.any(|option| option.text.values().any(|text| text.trim() == cell))
     }
 
-    /// What may be meant otherwise in the row's cell `key`, of which `key` was made.
+    /// Returns a warning if the row's cell `key`, which was parsed as `key`, may have been meant differently.
     fn doubt(&self, row: &Cells<'_>, key: &Key) -> Option<String> {
         let cell = row.text("key");
         let is_text = matches!(self.outline.kind, KindOf::Text { .. });
@@ -245,7 +246,8 @@ impl Question<'_> {
                 excerpt(cell)
             ));
         }
-        // In a QTI item, whose key is a named one, a line may rightly have no pair or several.
+        // QTI items have a `Key::Named` and are skipped here, because a line in them may rightly have no pair or
+        // several.
         let (Key::Pairs(right), &KindOf::Pairs { from, .. }) = (key, &self.outline.kind) else {
             return None;
         };
@@ -259,7 +261,7 @@ impl Question<'_> {
     }
 }
 
-/// In a row without texts of its own, `case` holds for all that the item accepts.
+/// If the row gives no texts of its own, applies `case` to all texts that the item accepts.
 fn set_case(row: &Cells<'_>, is_case_sensitive: bool, item: &mut ItemKey) {
     if !row.text("key").is_empty() || !matches!(row.text("also"), "" | "none") {
         return;
@@ -271,8 +273,8 @@ fn set_case(row: &Cells<'_>, is_case_sensitive: bool, item: &mut ItemKey) {
     }
 }
 
-/// What a QTI item's rules take for a wrong option, where one is chosen and all wrong ones cost the same. A corrected key replaces
-/// the rules, so it has to carry this as its penalty.
+/// Returns the penalty that a single-choice QTI item's rules deduct, if it is the same for all wrong options. A
+/// corrected key replaces the rules, so it must carry this penalty itself.
 fn penalty_of(rules: &ProgramKey, item: &ItemOutline) -> Option<Marks> {
     let KindOf::Choice { options } = item.kind else {
         return None;
@@ -283,7 +285,8 @@ fn penalty_of(rules: &ProgramKey, item: &ItemOutline) -> Option<Marks> {
     rounded(only.abs()).normalize().to_string().parse().ok()
 }
 
-/// An essay takes no key. Saying that it has none takes away one that an earlier version let it have.
+/// Applies a row to an essay, which accepts no key. A cell that says that it has none removes any key that an earlier
+/// version allowed.
 fn essay(row: &Cells<'_>, mut item: ItemKey) -> Result<ItemKey, Fault> {
     for column in ["key", "also"] {
         let cell = row.text(column);

@@ -1,5 +1,5 @@
-//! The column `mediums`: which keys of a set a row corrects. A medium's key never gets another worth than the common one, nor another
-//! way of marking, because people's marks are the same in all of them.
+//! Handles the column `mediums`, which selects the keys of a set that a row corrects. A medium's key never differs from
+//! the common key in an item's marks or in whether people mark it, because markers' marks are shared by all mediums.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,22 +15,22 @@ use crate::{
     tables::names::compared,
 };
 
-/// Mediums that may have a key of their own.
+/// The maximum number of mediums that have a key of their own.
 pub(super) const MEDIUMS_MAX: usize = 32;
 
-/// Words of a list that name no language.
+/// Words in a list of mediums that are ignored.
 const FILLERS: [&str; 4] = ["", "and", "medium", "माध्यम"];
 
-/// All keys of a set while a file's rows are applied to them. The rows for everybody must come first.
+/// The state of all keys of a set while a file's rows are applied. The rows for everybody must be applied first.
 pub(super) struct Corrections<'a> {
     common: Correction<'a>,
     mediums: BTreeMap<String, Correction<'a>>,
-    /// The mediums that a row has named so far.
+    /// The mediums that rows have named so far.
     named: BTreeSet<String>,
     warnings: ImportErrors,
 }
 
-/// The codes of the mediums that a row names; none if it is for everybody.
+/// Returns the codes of the mediums that a row names, or an empty set if it applies to everybody.
 pub(super) fn of_row(row: &Cells<'_>) -> Result<BTreeSet<String>, Fault> {
     let cell = row.text("mediums");
     if cell.is_empty() {
@@ -43,7 +43,8 @@ pub(super) fn of_row(row: &Cells<'_>) -> Result<BTreeSet<String>, Fault> {
     };
     let words = cell.split(|sign: char| sign.is_whitespace() || matches!(sign, ',' | ';' | '،'));
     let words = words.filter(|word| !FILLERS.contains(&compared(word).as_str()));
-    // A roster reads `none` as no medium, and would take `all` for a code.
+    // `medium` is the roster's parser. It reads `none` as no medium and would take `all` for a language code, so refuse
+    // both.
     let code = |word| {
         let code = medium(word).filter(|code| !code.is_empty() && code != "all");
         code.ok_or_else(|| unknown(word))
@@ -95,7 +96,8 @@ impl<'a> Corrections<'a> {
         }
     }
 
-    /// Whether the row changed any key. Only the first key that it corrects gives warnings, because the others would repeat them.
+    /// Applies a row to the keys in `codes`, or to all keys if that is empty. Returns whether any key changed. Only the
+    /// first key's warnings are kept, because the others would repeat them.
     pub(super) fn apply(&mut self, row: &Cells<'_>, codes: &BTreeSet<String>) -> Result<bool, Fault> {
         for code in codes {
             self.name(row, code)?;
@@ -115,7 +117,7 @@ impl<'a> Corrections<'a> {
         Ok(is_changed)
     }
 
-    /// Begins a medium's own rows, which may name an item again that a row for everybody has named.
+    /// Prepares a medium's key for its own rows, which may name an item that a row for everybody has already named.
     fn name(&mut self, row: &Cells<'_>, code: &str) -> Result<(), Fault> {
         if self.named.contains(code) {
             return Ok(());
@@ -141,7 +143,7 @@ impl<'a> Corrections<'a> {
         Ok(())
     }
 
-    /// The corrected keys, and the rows' warnings.
+    /// Returns the corrected keys and the rows' warnings.
     pub(super) fn finish(self, errors: &mut ImportErrors) -> (KeySet, ImportErrors) {
         let all: Vec<_> = self.mediums.values().chain([&self.common]).collect();
         let cancellations = cancellations::merged(&all, errors);

@@ -1,5 +1,6 @@
-//! Which item a row of a correction means. The paper counts its items through; the file that it came from may have begun again in
-//! each section. One correction uses one of the two numberings throughout, and the section in a row always has to fit.
+//! Resolves which item a row of a correction refers to. The paper numbers its items continuously, but its source file
+//! may have restarted the numbers in each section. A correction must use one of the two numberings throughout, and a
+//! section named in a row must always contain the item.
 
 use papers::answer_key::{AnswerKey, Section};
 use protocol::{ids::ItemNo, paper::Paper};
@@ -11,17 +12,18 @@ use crate::{
     question_table::section_numbers::bare,
 };
 
-/// Sections that an error lists.
+/// The maximum number of sections that an error lists.
 const SECTIONS_LISTED_MAX: usize = 12;
 
 pub(super) struct Numbering<'a> {
     key: &'a AnswerKey,
     paper: Option<&'a Paper>,
-    /// Whether the correction has the numbers of the paper's file, which begin again in each section.
+    /// Whether the correction uses the numbers of the paper's source file, which restart in each section.
     is_by_section: bool,
 }
 
-/// The two items that a row with a section and a number could mean.
+/// The two items that a row with a section and a number could mean: counted `through` the whole paper, or `within` the
+/// section.
 struct Readings<'a> {
     line: u64,
     section: &'a Section,
@@ -39,7 +41,7 @@ fn number(row: &Cells<'_>) -> String {
 }
 
 impl<'a> Numbering<'a> {
-    /// Decides by all rows which numbering they use. Where both fit and name different items, it warns.
+    /// Determines from all rows which numbering they use. Warns if both numberings fit and identify different items.
     pub(super) fn of_file(
         key: &'a AnswerKey,
         paper: Option<&'a Paper>,
@@ -87,14 +89,14 @@ impl<'a> Numbering<'a> {
         })
     }
 
-    /// The item that has the row's number in the whole paper.
+    /// Returns the item that has the row's number in the whole paper.
     fn through(&self, row: &Cells<'_>) -> Option<ItemNo> {
         let no = number(row).parse().map(ItemNo).ok()?;
         self.key.items.contains_key(&no).then_some(no)
     }
 
-    /// The item that has the row's number within a section. For a key without the file's numbers this is a guess by counting,
-    /// which is only ever offered in a message.
+    /// Returns the item that has the row's number within `section`. If the key does not record the file's numbers, this
+    /// is a guess by counting, which is only ever used in a message.
     fn within(&self, row: &Cells<'_>, section: &Section) -> Option<ItemNo> {
         let number = number(row);
         let mut items = section.items.iter().copied();
@@ -105,7 +107,8 @@ impl<'a> Numbering<'a> {
         found.next().filter(|_| found.next().is_none())
     }
 
-    /// The place in the key of the section that a row names: as it is written, else in other capitals or another language.
+    /// Returns the index in the key of the section that a row names, or `None` if the cell is empty. If no name matches
+    /// exactly, it ignores case and tries the translations.
     pub(super) fn section(&self, row: &Cells<'_>) -> Result<Option<usize>, Fault> {
         let (name, sections) = (row.text("section"), &self.key.sections);
         if name.is_empty() {
@@ -139,13 +142,13 @@ impl<'a> Numbering<'a> {
         ("section", Problem::Message(problem))
     }
 
-    /// The place in the key of the section that an item stands in.
+    /// Returns the index in the key of the section that contains the item `no`.
     pub(super) fn section_of(&self, no: ItemNo) -> Option<usize> {
         let mut sections = self.key.sections.iter();
         sections.position(|section| section.items.contains(&no))
     }
 
-    /// The item that a row names, given the place of the row's section.
+    /// Returns the item that a row refers to. `section` is the index of the row's section, if it names one.
     pub(super) fn item(&self, row: &Cells<'_>, section: Option<usize>) -> Result<ItemNo, Fault> {
         let Some(section) = section.map(|place| &self.key.sections[place]) else {
             let no = self.through(row).ok_or_else(|| no_such_item(row))?;

@@ -1,5 +1,5 @@
-//! Options as a final key names them: `C`, `3`, `(3)`, `Option 3`, or by their words. A number that is one option's position and another
-//! one's text is refused.
+//! Resolves options as a board's final key names them: `C`, `3`, `(3)`, `Option 3`, or by their text. A number that is
+//! one option's position and another option's text is refused.
 
 use protocol::paper::Choice;
 
@@ -12,7 +12,8 @@ use crate::{
     },
 };
 
-/// The cell with letters, as [`crate::question_table::key_text`] reads it. What names no option stays, and is refused there.
+/// Rewrites `cell` with option letters, as [`crate::question_table::key_text`] expects. A piece that names no option is
+/// left unchanged, and refused there.
 pub(super) fn by_letters(options: &[Choice], cell: &str) -> Result<String, Problem> {
     let texts: Vec<Vec<String>> = options
         .iter()
@@ -44,7 +45,7 @@ fn place(name: &str, texts: &[Vec<String>]) -> Result<Option<usize>, Problem> {
         .ok()
         .and_then(|number| number.checked_sub(1));
     let position = by_letter.or(by_number).filter(|place| *place < texts.len());
-    // A letter is always a position, and so is what says that it is one.
+    // A letter is always a position, and so is a number after a word such as `Option`.
     if by_letter.is_some() || (position.is_some() && bare_option(name) != name) {
         return Ok(position);
     }

@@ -1,5 +1,6 @@
-//! Pairs as a correction names them: by their words, `Pune -> Mutha`, or by their places in the board's file, `1-2`. The paper
-//! numbers them in another order, so that it does not give the answer away; here the one becomes the other.
+//! Translates the pairs in a correction to the paper's ids. A correction names them by their words, `Pune -> Mutha`, or
+//! by their positions in the board's file, `1-2`. The paper numbers them in a different order, so as not to give the
+//! answer away.
 
 use papers::answer_key::{FileName, PairLine};
 use protocol::{
@@ -15,16 +16,16 @@ use crate::{
     question_table::key_names,
 };
 
-/// The arrow as it is typed and as word processors make it; the longer one first.
+/// The arrows as they are typed and as autocorrection rewrites them. `-->` must come before `->`.
 const ARROWS: [&str; 5] = ["-->", "->", "=>", "→", "⇒"];
 
-/// The cell with the paper's own ids, as [`crate::question_table::key_text`] reads it.
+/// Rewrites `cell` with the paper's own ids, as [`crate::question_table::key_text`] expects.
 pub(super) fn by_ids(question: &Question<'_>, cell: &str) -> Result<String, Problem> {
     let pieces = cell.split([';', '\n']).map(str::trim);
     let mut pairs = Vec::new();
     for piece in pieces.filter(|piece| !piece.is_empty()) {
         let (mut first, mut second) = pair(question, piece)?;
-        // Within one list a pair has no direction, and responses have the smaller id first.
+        // A pair within a single list has no direction, and responses have the smaller id first.
         let is_one_list = question
             .names
             .as_ref()
@@ -57,7 +58,7 @@ fn pair(question: &Question<'_>, piece: &str) -> Result<(OptionId, OptionId), Pr
     }
 }
 
-/// `1-2` is the left half of the file's first line with the right half of its second.
+/// Resolves a pair by positions: `1-2` is the prompt of the file's first line with the answer of its second line.
 fn by_places(lines: &[PairLine], piece: &str) -> Result<(OptionId, OptionId), Problem> {
     let line = |place: &str| {
         let place: usize = digits::plain(place.trim()).parse().ok()?;
@@ -87,7 +88,8 @@ fn by_words(question: &Question<'_>, left: &str, right: &str) -> Result<(OptionI
     ))
 }
 
-/// The choice that has these words in any language. What has no words, as a gap, is named by its identifier or its place.
+/// Returns the choice that has the text `words` in any language. A choice without text, such as a gap, is named by its
+/// identifier or position.
 fn half(
     words: &str,
     side: &str,
@@ -97,7 +99,7 @@ fn half(
     if let Some(names) = names.filter(|_| choices.is_empty()) {
         return key_names::id_of(names, words);
     }
-    // Capitals may be all that tells two answers apart, as in CO and Co.
+    // Try an exact match first, because case may be all that distinguishes two answers, as with CO and Co.
     let writings: [fn(&str) -> String; 3] =
         [str::to_owned, comparable, |text| comparable(text).to_lowercase()];
     for written in writings {

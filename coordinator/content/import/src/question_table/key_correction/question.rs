@@ -7,10 +7,11 @@ use protocol::{outline::ItemOutline, paper::Item};
 pub(super) struct Question<'a> {
     pub(super) outline: &'a ItemOutline,
     pub(super) held: &'a ItemKey,
-    /// Its texts, where the caller has the paper.
+    /// The item with its texts, if the caller has the paper.
     pub(super) item: Option<&'a Item>,
-    /// The identifiers and places of a QTI item's choices.
+    /// For a QTI item, the identifiers and file positions of its choices.
     pub(super) names: Option<FileNames>,
-    /// The lines of another format's matching item, unless an earlier version imported it.
+    /// For a matching item from another format, its pairs in the file's order. `None` if an earlier version imported
+    /// it.
     pub(super) pair_lines: Option<&'a [PairLine]>,
 }

@@ -1,4 +1,4 @@
-//! The two ways to read one key: as positions of options, and as their texts.
+//! The two ways to read one key: as the positions of options, or as their texts.
 
 use qti::typed::comparable;
 use rust_decimal::Decimal;
@@ -16,26 +16,29 @@ const ROMAN: [&str; 12] = [
     "i", "ii", "iii", "iv", "v", "vi", "vii", "viii", "ix", "x", "xi", "xii",
 ];
 
-/// What a key names in each reading; `None` where that reading does not fit the row.
+/// The options that a key selects in each reading. `None` where that reading does not fit the row.
 pub(super) struct Readings {
     pub(super) position: Option<(Selection, Notation)>,
     pub(super) text: Option<Selection>,
-    /// What a key such as `B. Godavari` names, where position and text agree. It needs no other reading.
+    /// The selection of a key such as `B. Godavari`, whose position and text agree. It takes precedence over the other
+    /// readings.
     pub(super) both: Option<Selection>,
-    /// Whether every option has a digit. A number that is the text of none of them may then be a typing mistake.
+    /// Whether every option contains a digit. A numeric key that matches none of their texts may then be a typing
+    /// mistake.
     pub(super) are_options_numeric: bool,
-    /// Whether the position is the last option's, which no number that counts from 0 reaches.
+    /// Whether the position is that of the last option, which a number counted from 0 could not reach.
     pub(super) is_last: bool,
 }
 
-/// Options by their place from 0, each with its share as written (`=50%`) or an empty one. Sorted, unless the order is the answer.
+/// The indices of the selected options, each with its share as written (`=50%`) or an empty string. Sorted, except for
+/// ordering questions.
 #[derive(PartialEq, Eq)]
 pub(super) struct Selection(Vec<(usize, String)>);
 
 /// How a position is written.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Notation {
-    /// `Option 2` says by itself that it is a position.
+    /// With a word, as in `Option 2`, which is always a position.
     Labelled,
     /// A letter or number alone, such as `B` or `2`.
     Bare(Numerals),
@@ -43,7 +46,7 @@ pub(super) enum Notation {
     Punctuated(Numerals),
 }
 
-/// What positions are counted in.
+/// The numerals in which a position is written.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Numerals {
     Latin,
@@ -52,16 +55,16 @@ pub(super) enum Numerals {
     Devanagari,
 }
 
-/// The name of one option in a key, and its share.
+/// The text that identifies one option in a key, and its share.
 type Piece<'a> = (&'a str, &'a str);
 
 impl Selection {
-    /// As the column `key` writes it: `A;C=50%`.
+    /// Formats the selection in the syntax of the column `key`, such as `A;C=50%`.
     pub(super) fn letters(&self) -> String {
         self.joined("")
     }
 
-    /// In the form that is a position in every file: `Option A;Option C=50%`.
+    /// Formats the selection in a way that means positions in any file, such as `Option A;Option C=50%`.
     pub(super) fn labelled(&self) -> String {
         self.joined("Option ")
     }
@@ -71,7 +74,7 @@ impl Selection {
         self.0.iter().map(piece).collect::<Vec<_>>().join(";")
     }
 
-    /// The options that all pieces name, each once; an order names all `count` of them.
+    /// Resolves every piece to a different option, or returns `None`. An ordering must name all `count` options.
     fn of(
         pieces: &[Piece<'_>],
         kind: Kind,
@@ -110,7 +113,7 @@ impl Readings {
                 .iter()
                 .find_map(|pieces| Selection::of(pieces, kind, count, place_of))
         };
-        // The letter `A` is no other spelling of the option `a`, unless the file says that it has no letters.
+        // The key `A` is a letter and does not match the option text `a`, unless the header says that keys are texts.
         let ignores_capitals = position.is_none() || columns.key_style == Some(KeyStyle::Texts);
         let text = text_by(|key, text| key == text)
             .or_else(|| text_by(is_same_number))
@@ -121,7 +124,7 @@ impl Readings {
         let both = splits
             .iter()
             .find_map(|pieces| Selection::of(pieces, kind, count, place_of));
-        // `A. Kalam` may be the whole text of another option.
+        // A key such as `A. Kalam` may instead be the whole text of another option.
         let both = both.filter(|both| position.is_none() && text.as_ref().is_none_or(|text| text == both));
         let has_digit = |text: &String| text.contains(|sign: char| sign.is_ascii_digit());
         Self {
@@ -136,7 +139,8 @@ impl Readings {
     }
 }
 
-/// The ways to cut a key into names, the likeliest first: an option's own text may have commas and spaces.
+/// Returns the possible ways to split a key into pieces, the most likely first. An option's own text may contain commas
+/// and spaces.
 fn splits(cell: &str, is_list: bool) -> Vec<Vec<Piece<'_>>> {
     let mut splits = vec![vec![(cell, "")]];
     if is_list || cell.contains('%') {
@@ -171,7 +175,7 @@ fn without_shares<'a>(names: impl Iterator<Item = &'a str>) -> Vec<Piece<'a>> {
         .collect()
 }
 
-/// For each option of a row, its texts in all languages, with and without the letter of a printed paper.
+/// Returns each option's texts in all languages, with and without a leading label.
 fn option_texts(row: &Row, columns: &Columns) -> Vec<Vec<String>> {
     let mut options: Vec<Vec<String>> = Vec::new();
     for texts in columns.texts.values() {
@@ -189,15 +193,15 @@ fn option_texts(row: &Row, columns: &Columns) -> Vec<Vec<String>> {
     options
 }
 
-/// The place that a name stands for as a position. It is wider than what a file may use without saying so, because a key that
-/// may be a position must not be taken for a text.
+/// Interprets `name` as a position, and returns its index and notation. This accepts more than a file may use as a key,
+/// because a key that may be a position must not be taken for a text.
 fn position_of(name: &str, columns: &Columns, count: usize) -> Option<(usize, Notation)> {
     let name = name.trim();
     let bare = bare_option(name).trim_matches(['(', ')', '.', ' ']);
     if columns.key_style == Some(KeyStyle::FromZero)
         && let Ok(place) = digits::plain(bare).parse::<usize>()
     {
-        // `Option 2` names a column, which may be counted either way.
+        // `Option 2` refers to a column, which could be counted from 0 or from 1.
         return (place < count && bare_option(name) == name)
             .then_some((place, Notation::Bare(Numerals::Digits)));
     }
@@ -232,7 +236,8 @@ fn position_of(name: &str, columns: &Columns, count: usize) -> Option<(usize, No
     Some((place, notation))
 }
 
-/// The option that a name gives by its position and then by its text: `B. Godavari`, `(2) Godavari`, `Option B: Godavari`.
+/// Returns the option that `name` identifies by both position and text, as in `B. Godavari`, `(2) Godavari` and
+/// `Option B: Godavari`.
 fn place_of_both(name: &str, columns: &Columns, options: &[Vec<String>]) -> Option<usize> {
     let (label, text) = name.split_once([')', '.', ':'])?;
     let (place, notation) = position_of(label, columns, options.len())?;
@@ -249,7 +254,7 @@ fn looks_the_same(key: &str, text: &str) -> bool {
     comparable(key) == comparable(text)
 }
 
-/// The one option that has this text.
+/// Returns the index of the only option that has the text `name`, compared by `is_same`.
 pub(crate) fn place_of_text(
     name: &str,
     options: &[Vec<String>],
@@ -265,13 +270,15 @@ pub(crate) fn normalised(text: &str) -> String {
     digits::plain(&text.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
-/// A workbook may show the option as `2.50` and the key as `2.5`. The key `2.` is a position as papers print it.
+/// Compares numerically, because a workbook may show the option as `2.50` and the key as `2.5`. A key such as `2.` is a
+/// position, not a number.
 fn is_same_number(key: &str, text: &str) -> bool {
     let number = |text: &str| text.parse::<Decimal>().ok().filter(|_| !text.ends_with('.'));
     key == text || number(key).is_some_and(|key| Some(key) == number(text))
 }
 
-/// `4` for the option `4 cm` or `₹4`. An option such as `(4) Mula` has its label there, and no quantity.
+/// Returns whether the key is the option's number without its unit, such as `4` for `4 cm` or `₹4`. The number in
+/// `(4) Mula` is a label, and does not match.
 pub(crate) fn is_same_but_for_unit(key: &str, text: &str) -> bool {
     let quantity = text.trim_matches(|sign: char| !sign.is_ascii_digit());
     let (before, after) = text.split_once(quantity).unwrap_or_default();

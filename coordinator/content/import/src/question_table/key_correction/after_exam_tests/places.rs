@@ -1,4 +1,4 @@
-//! Pairs and orders, whose ids in the paper are not their places in the board's file.
+//! Tests of pairs and orders, whose ids in the paper differ from their positions in the board's file.
 
 use papers::{
     Key,
@@ -62,7 +62,7 @@ fn other_marks_reach_the_pairs_that_are_accepted_besides() {
     assert!(matches!(&item.also[..], [Key::Pairs(pairs)] if pairs.each.to_string() == "2"));
 }
 
-/// A shuffled QTI interaction over the numbers one to four.
+/// Builds an exam with a shuffled QTI interaction over the numbers one to four.
 fn four_numbers(interaction: &str, choice: &str, declared: &str, right: &str) -> Exam {
     let choices = ["one", "two", "three", "four"]
         .map(|word| format!("<{choice} identifier='{word}'>{word}</{choice}>"));

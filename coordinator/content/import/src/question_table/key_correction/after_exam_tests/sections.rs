@@ -1,9 +1,9 @@
-//! Sections in a correction: the numbers within them, and their minimums.
+//! Tests of sections in a correction: the numbering within them, and their minimums.
 
 use super::{ESSAY, Exam};
 use crate::{format::Format, report::report};
 
-/// Two questions in Marathi and four in Maths, all with the key `old`.
+/// Builds an exam with two questions in Marathi and four in Maths, all with the key `old`.
 fn sections(numbers: [&str; 6]) -> Exam {
     let names = ["Marathi", "Marathi", "Maths", "Maths", "Maths", "Maths"];
     let rows = (1..).zip(names).zip(numbers);
@@ -13,7 +13,7 @@ fn sections(numbers: [&str; 6]) -> Exam {
     Exam::of_table(&format!("section,item,key,stem,a,b\n{}", rows.concat()))
 }
 
-/// The numbers of the questions that these rows give the key `new`.
+/// Applies `rows`, and returns the numbers of the questions whose key is then `new`.
 fn named(exam: &Exam, rows: &str) -> Vec<usize> {
     let right = exam.corrected(&format!("section,item,key\n{rows}\n")).right();
     (1..)

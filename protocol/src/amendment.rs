@@ -1,7 +1,8 @@
-//! What the board has changed of a sitting in one district. The [`Sitting`] itself always stays as it was planned.
+//! The board's changes to a sitting in one district. The [`Sitting`] itself always stays as it was planned.
 //!
-//! An [`Amendment`] only grows: [`Amendment::join`] is commutative, associative and idempotent. So a change may reach a node by the line,
-//! in a bundle and by telephone, in any order, and a centre that was restored from a backup cannot take it away. Decision 35 explains.
+//! An [`Amendment`] only grows: [`Amendment::join`] is commutative, associative and idempotent. So changes may reach a
+//! node over the link, in a bundle or by telephone, in any order, and a centre that was restored from a backup cannot
+//! undo them. See decision 35.
 
 #[cfg(test)]
 mod tests;
@@ -22,10 +23,11 @@ use crate::{
     time::Instant,
 };
 
-/// The longest delay of a start, and the most time that the board can add. A later exam is a resit.
+/// The limit on how long the board can delay a start, and on how much time it can add. An exam that starts later than
+/// this is a resit.
 pub const BOARD_TIME_MS_MAX: u32 = 12 * 3_600_000;
 
-/// The high bits of the id of a [`Notice::receipt`]. It stands in logs: never change it.
+/// The high bits of the id of a [`Notice::receipt`]. They are stored in logs, so never change them.
 const NOTICE_RECEIPTS: u64 = 0x4e4f << 48;
 
 /// The sum of all changes to one sitting in one district.
@@ -33,90 +35,93 @@ const NOTICE_RECEIPTS: u64 = 0x4e4f << 48;
 pub struct Amendment {
     /// When the latest move was decided, and by how many milliseconds it shifts the planned window.
     pub moved: Option<(Instant, i64)>,
-    /// How much later it opens. A late start that is decided after the opening leaves this alone, so that nobody is locked out.
+    /// The delay of the opening. A late start that is decided after the sitting has opened does not change it, so that
+    /// nobody is locked out.
     pub opens_late_ms: u32,
-    /// What the board adds to deadlines.
+    /// The time that the board adds to deadlines.
     pub time: BoardTime,
-    /// The sitting of the reserve paper, which everybody who has not begun sits instead.
+    /// The reserve sitting, once it is activated. Candidates who have not begun sit it instead of the original.
     pub reserve: Option<SittingId>,
-    /// Why it is cancelled. A telephone code carries no reason, so the text may be empty.
+    /// The reason for cancelling, or `None` if the sitting is not cancelled. The text may be empty, because a telephone
+    /// code carries no reason.
     pub cancelled: Option<String>,
-    /// The latest reason that was given for another change, and when.
+    /// The time and text of the latest reason given for a change other than a cancellation.
     pub reason: Option<(Instant, String)>,
-    /// The oldest comes first.
+    /// The board's notices to candidates, oldest first.
     pub notices: BTreeSet<Notice>,
 }
 
-/// The board's part in a deadline. Each is a total: the greatest that was ever decided counts.
+/// The time that the board adds to deadlines. Each field is a total, not an increment: the greatest value ever decided
+/// applies.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BoardTime {
-    /// How much later the window closes.
+    /// The delay of the window's close, after a late start.
     pub late_ms: u32,
-    /// How much longer every attempt lasts.
+    /// The extra time for every attempt.
     pub more_ms: u32,
 }
 
-/// A message from the board to those who sit.
+/// A message from the board to the candidates of a sitting.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Notice {
-    /// When it was decided. No two notices of a sitting share this, so it is also the notice's id.
+    /// When the notice was decided. This is unique within a sitting, so it also serves as the notice's id.
     pub at: Instant,
-    /// What it says, and where it is shown.
+    /// The notice's text, and the question that it is about.
     pub message: Message,
 }
 
 /// The content of a [`Notice`].
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Message {
-    /// The question that it is about. Those who sit another paper do not get it.
+    /// The question that the notice is about, if any. Candidates who sit another paper do not get the notice.
     pub question: Option<(PaperRef, ItemNo)>,
-    /// Plain text, for pages whose language has no translation.
+    /// The plain text, shown if there is no translation for the page's language.
     pub text: String,
-    /// The same by language tag.
+    /// Translations of `text`, by language tag.
     pub translations: BTreeMap<String, String>,
 }
 
 /// An amendment as it travels between the centre and a district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SittingAmendment {
-    /// Never a reserve, which shares the amendment of its original.
+    /// The amended sitting. It is never a reserve, because a reserve shares the amendment of its original.
     pub sitting: SittingId,
-    /// The sitting's [`Sitting::order_secret`]. A restored centre may give the same number to another sitting.
+    /// The sitting's [`Sitting::order_secret`]. It identifies the sitting even if a restored centre reuses its number.
     pub order_secret: Hash,
-    /// Everything that was changed so far.
+    /// All changes to the sitting so far.
     pub amendment: Amendment,
 }
 
-/// How one sitting takes the place of another.
+/// How one sitting replaces another.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Replacement {
     /// The same exam on another paper. Nobody sits it until [`Amendment::reserve`] names it.
     Reserve {
-        /// It has this sitting's times, candidates and amendments.
+        /// The sitting whose times, candidates and amendments the reserve shares.
         original: SittingId,
     } = 0,
-    /// Another exam for some candidates, which counts instead of their first.
+    /// A second sitting for some candidates, whose result replaces that of their first.
     Resit {
-        /// They are ranked within this sitting.
+        /// The sitting within which the resit's candidates are ranked.
         original: SittingId,
-        /// Nobody else may begin it.
+        /// The only candidates who may begin the resit.
         candidates: BTreeSet<CandidateId>,
     } = 1,
 }
 
-/// What a node holds and a restored centre lacks.
+/// A change that a node has, but that the centre lost when it was restored from a backup.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LostChange {
-    /// Of a sitting in the node's district.
+    /// The amendment of a sitting in the node's district.
     Amendment(SittingAmendment) = 0,
     /// A reserve or a resit.
     Replacement(Sitting, Replacement) = 1,
 }
 
 impl Amendment {
-    /// That of a sitting which nobody has changed.
+    /// The amendment of a sitting that was never changed.
     pub const NONE: &'static Self = &Self {
         moved: None,
         opens_late_ms: 0,
@@ -130,7 +135,7 @@ impl Amendment {
         notices: BTreeSet::new(),
     };
 
-    /// The changes of both.
+    /// Merges two amendments. Each field takes the greater value, and the notices are united.
     #[must_use]
     pub fn join(&self, other: &Self) -> Self {
         Self {
@@ -147,17 +152,17 @@ impl Amendment {
         }
     }
 
-    /// Whether joining `other` would change nothing.
+    /// Returns whether joining `other` would change nothing.
     pub fn includes(&self, other: &Self) -> bool {
         self.join(other) == *self
     }
 
-    /// By how much the window was moved; negative if it is earlier than planned.
+    /// Returns how far the window was moved, which is negative if it is earlier than planned.
     pub fn moved_ms(&self) -> i64 {
         self.moved.map_or(0, |(_, by_ms)| by_ms)
     }
 
-    /// From when an attempt may begin.
+    /// Returns the earliest time at which an attempt may begin.
     pub fn opens(&self, planned: &Sitting) -> Instant {
         planned
             .opens
@@ -165,7 +170,7 @@ impl Amendment {
             .plus_ms(self.opens_late_ms.into())
     }
 
-    /// Until when an attempt may begin.
+    /// Returns the time until which an attempt may begin.
     pub fn closes(&self, planned: &Sitting) -> Instant {
         planned
             .closes
@@ -173,7 +178,7 @@ impl Amendment {
             .plus_ms(self.time.late_ms.into())
     }
 
-    /// The sitting with the window that it has now.
+    /// Returns the sitting with its amended window.
     pub fn apply(&self, planned: &Sitting) -> Sitting {
         Sitting {
             opens: self.opens(planned),
@@ -182,21 +187,23 @@ impl Amendment {
         }
     }
 
-    /// When an attempt ends that began at `started`, unless the hall gives more. It does not matter whether a change came before the
-    /// start or after it.
+    /// Returns the deadline of an attempt that began at `started`, not counting time granted in the hall. The result is
+    /// the same whether a change was made before the start or after it.
     pub fn deadline(&self, planned: &Sitting, started: Instant, extra_permille: u16) -> Instant {
         deadline::at_start(&self.apply(planned), started, extra_permille).plus_ms(self.time.more_ms.into())
     }
 
-    /// Whether `sitting` is the one that candidates begin, among `original` and its reserves.
+    /// Returns whether `sitting` is the one that candidates now begin: the activated reserve if there is one, and
+    /// otherwise `original`.
     pub fn selects(&self, original: SittingId, sitting: SittingId) -> bool {
         self.reserve.unwrap_or(original) == sitting
     }
 }
 
 impl BoardTime {
-    /// An [amended](Amendment::apply) sitting with the close that it had before its late start. The deadline in an attempt's first record
-    /// is always computed from this, so it tells how much extra time the attempt began with.
+    /// Returns an [amended](Amendment::apply) sitting with the close that it had before its late start. The deadline in
+    /// an attempt's first record is always computed from this sitting, so that deadline shows how much extra time the
+    /// attempt began with.
     pub fn without_late_start(self, amended: &Sitting) -> Sitting {
         Sitting {
             closes: amended.closes.plus_ms(-i64::from(self.late_ms)),
@@ -204,7 +211,8 @@ impl BoardTime {
         }
     }
 
-    /// The part of the duration that the earlier close would have cut off an attempt: its [`GrantId::LATE_START`].
+    /// Returns the time that an attempt begun at `started` would have lost to the close before the late start. This is
+    /// the amount of its [`GrantId::LATE_START`] grant.
     pub fn restored_ms(self, amended: &Sitting, started: Instant) -> u32 {
         let earlier_close = amended.closes.plus_ms(-i64::from(self.late_ms));
         let cut_ms = started
@@ -213,10 +221,12 @@ impl BoardTime {
         cut_ms.clamp(0, self.late_ms.into()) as u32
     }
 
-    /// The grants that a begun attempt still lacks, and its deadline with them. `None` if a person has handed it in, or if it is over even
-    /// with them. Nodes write these grants, and the centre's preview shows this deadline.
+    /// Returns the grants that a begun attempt still lacks, and its deadline once it has them. Returns `None` if a
+    /// person has handed the attempt in, or if it is over even with those grants. Nodes write these grants, and the
+    /// centre's preview shows this deadline.
     ///
-    /// `first` is `None` at a node that took the attempt over without knowing when it began. The first node then gives the late start.
+    /// `first` is the attempt's first start. It is `None` at a node that took the attempt over without knowing when it
+    /// began. In that case the late-start grant is left to the first node.
     pub fn due(
         self,
         amended: &Sitting,
@@ -232,7 +242,8 @@ impl BoardTime {
             return None;
         }
         let restored_ms = first.map_or(0, |start| {
-            // Never beyond the full time: it may have begun at a node that had not heard of a move.
+            // Never grant more than the full duration: the attempt may have begun at a node that did not know that the
+            // window had moved.
             let room_ms = deadline::at_start(amended, start.at, extra_permille).since_ms(start.deadline);
             room_ms.clamp(0, self.restored_ms(amended, start.at).into()) as u32
         });
@@ -251,19 +262,20 @@ impl BoardTime {
 }
 
 impl Notice {
-    /// Whether those who sit this paper get it.
+    /// Returns whether candidates who sit `paper` get this notice.
     pub fn is_for(&self, paper: PaperRef) -> bool {
         self.message.question.is_none_or(|(about, _)| about == paper)
     }
 
-    /// Whether an attempt has begun, and has the question that this is about. `electives` are those of its paper.
+    /// Returns whether `attempt` has begun and, if the notice is about a question, includes that question. `electives`
+    /// are the electives of the attempt's paper.
     pub fn concerns(&self, attempt: &MergedAttempt, electives: Option<&ElectiveItems>) -> bool {
         let mut question = self.message.question.zip(electives).into_iter();
         attempt.started.is_some_and(|start| self.is_for(start.paper))
             && question.all(|((_, item), electives)| electives.includes(&choices::fixed(attempt), item))
     }
 
-    /// The record that says that a candidate's page has shown it.
+    /// Returns the event which records that a candidate's page has shown this notice.
     pub fn receipt(&self) -> Event {
         let note = format!("the page showed the board's notice: {}", self.message.text);
         Event::Incident {
@@ -272,14 +284,14 @@ impl Notice {
         }
     }
 
-    /// The id of that record, the same at every node.
+    /// Returns the id of the [`Self::receipt`] event, which is the same at every node.
     pub fn receipt_id(&self) -> GrantId {
         GrantId(NOTICE_RECEIPTS ^ self.at.0.unsigned_abs())
     }
 }
 
 impl Replacement {
-    /// The sitting that this is the reserve of.
+    /// Returns the original sitting if this is a reserve, and `None` for a resit.
     pub fn reserve_of(&self) -> Option<SittingId> {
         match self {
             Self::Reserve { original } => Some(*original),
@@ -287,14 +299,14 @@ impl Replacement {
         }
     }
 
-    /// The sitting whose place it takes.
+    /// Returns the sitting that this one replaces.
     pub fn original(&self) -> SittingId {
         match self {
             Self::Reserve { original } | Self::Resit { original, .. } => *original,
         }
     }
 
-    /// Those whom a resit is for.
+    /// Returns the candidates of a resit, or `None` for a reserve.
     pub fn candidates(&self) -> Option<&BTreeSet<CandidateId>> {
         match self {
             Self::Reserve { .. } => None,

@@ -1,5 +1,6 @@
-//! The answers file: what a candidate's device holds of an attempt, sealed, for the day when no node can be reached from
-//! it. The page makes one (`node/web/js/device/answers_file.js`), an invigilator carries it, a node opens and applies it.
+//! The answers file: an encrypted copy of an attempt as a candidate's device has it, for when the device cannot reach
+//! any node. The page creates the file (`node/web/js/device/answers_file.js`), an invigilator carries it, and a node
+//! decrypts and applies it.
 //!
 //! ```text
 //! 0  4  magic "PKA" and the format version "1"
@@ -7,9 +8,10 @@
 //! 12 12 nonce: random
 //! 24 n  AES-256-GCM: ciphertext, then the 16-byte tag; its plain text is gzip of the JSON of [`AnswersFile`]
 //! ```
-//! The first 24 bytes are associated data. The key ([`key`]) is of one attempt; every node can derive it from the key that
-//! seals tokens, and the device is given it with the start. So whoever finds a file reads nothing, and nobody makes a file
-//! for another's attempt. What is in a file is believed as far as a save from that device would be, and no further.
+//! The first 24 bytes are associated data. Each attempt has its own [`key`]. Nodes derive it from the key that seals
+//! tokens, and the device receives it when the attempt starts. So somebody who finds a file cannot read it, and nobody
+//! can create a file for another candidate's attempt. A file's contents are trusted exactly as far as a save from that
+//! device would be.
 
 #[cfg(test)]
 mod tests;
@@ -32,16 +34,16 @@ use crate::{
     time::Instant,
 };
 
-/// A file at most; one of an ordinary paper has some kilobytes.
+/// The maximum size of a file. The file for an ordinary paper has a few kilobytes.
 pub const FILE_BYTES_MAX: usize = 1024 * 1024;
 
-/// Its JSON at most.
+/// The maximum size of the decompressed JSON.
 pub const PLAIN_BYTES_MAX: usize = 4 * 1024 * 1024;
 
-/// Responses in one file: one for each item of the largest paper, several times over.
+/// The maximum number of responses in one file, which is several times the number of items in the largest paper.
 pub const RESPONSES_MAX: usize = 2_000;
 
-/// Stays of which a file may carry tokens.
+/// The maximum number of tokens in one file. There is one token for each stay (epoch).
 pub const TOKENS_MAX: usize = 64;
 
 const MAGIC: [u8; 4] = *b"PKA1";
@@ -49,61 +51,63 @@ const NONCE_BYTES: usize = 12;
 const HEADER_BYTES: usize = 24;
 const VERSION: u8 = 1;
 
-/// Binds the key to its use; never changes for this format.
+/// The key derivation context, which binds the key to this use. It must never change for this format.
 const KEY_CONTEXT: &str = "pariksha 2026-11 answers file v1";
 
-/// What a device holds of an attempt.
+/// The contents of an answers file: a device's copy of an attempt.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnswersFile {
-    /// Of this text.
+    /// The version of this JSON format.
     pub version: u8,
-    /// The attempt's token of each stay, by the epoch's number.
+    /// The attempt's token for each stay, by epoch number.
     pub tokens: BTreeMap<u16, String>,
-    /// Everything that was given at this device, delivered or not.
+    /// All responses given at this device, whether or not a node has confirmed them.
     pub responses: Vec<LocalResponse>,
-    /// What a node had told the device that other stays gave, each under the stay that gave it. (Files of older pages have
-    /// none of it, and older nodes pass it over.)
+    /// The responses of other stays that a node had sent to this device, each with its own epoch. Older pages omit this
+    /// field, and older nodes ignore it.
     #[serde(default)]
     pub told: Vec<RemoteResponse>,
-    /// The submission that the candidate confirmed.
+    /// The id of the submission, if the candidate has confirmed the hand-in.
     #[serde(default, with = "submission_text")]
     pub submission: Option<SubmissionId>,
-    /// The digest of what was handed in.
+    /// The digest of the responses that were handed in.
     #[serde(default)]
     pub digest: Option<Hash>,
-    /// When the device made the file, by what it knew of district time. To be shown, never to be judged by.
+    /// When the device created the file, by its estimate of district time. For display only: no decision may depend on
+    /// it.
     #[serde(default, deserialize_with = "any_milliseconds")]
     pub made_at: Option<Instant>,
 }
 
-/// A response as the device holds it.
+/// A response that was given at the device which created the file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LocalResponse {
-    /// The number of the stay in which it was given.
+    /// The epoch number of the stay in which the response was given.
     pub epoch: u16,
-    /// To which item.
+    /// The item that was answered.
     pub item: ItemNo,
-    /// Its place among the device's responses.
+    /// The response's sequence number among this device's responses.
     pub seq: ResponseSeq,
-    /// What was given; `None` clears.
+    /// The response, or `None` if the candidate cleared the answer.
     pub response: Option<Response>,
-    /// Whether it is marked for review.
+    /// Whether the item is marked for review.
     #[serde(default)]
     pub marked: bool,
 }
 
-/// A response of another stay, as a node had told it to the device.
+/// A response from another stay, which a node had sent to this device.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoteResponse {
-    /// The stay that gave it: not later than the last one of which the file has a token.
+    /// The stay in which the response was given. It must not be later than the last stay for which the file has a
+    /// token.
     pub epoch: Epoch,
-    /// To which item.
+    /// The item that was answered.
     pub item: ItemNo,
-    /// Its place among the responses of that stay's device.
+    /// The response's sequence number at the device of that stay.
     pub seq: ResponseSeq,
-    /// What was given; `None` clears.
+    /// The response, or `None` if the candidate cleared the answer.
     pub response: Option<Response>,
-    /// Whether it is marked for review.
+    /// Whether the item is marked for review.
     #[serde(default)]
     pub marked: bool,
 }
@@ -116,26 +120,26 @@ pub type KeptResponse = LocalResponse;
 #[deprecated(since = "0.2.0", note = "renamed to `RemoteResponse`")]
 pub type ToldResponse = RemoteResponse;
 
-/// Why bytes are no answers file that can be used.
+/// Why an answers file cannot be opened or sealed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AnswersFileError {
-    /// The bytes do not begin as an answers file does.
+    /// The bytes do not begin with the header of an answers file.
     #[error("this is not a file of answers: it does not begin as one")]
     NotOne,
-    /// More than there can be.
+    /// The file exceeds one of the format's limits.
     #[error("this is too long for a file of answers: {0}")]
     TooLong(&'static str),
-    /// Altered, cut off, or sealed under another key.
+    /// Decryption failed: the file was altered, truncated or sealed under another key.
     #[error(
         "the file does not open: it was altered or is not whole, or it is of another main server; save it at the candidate's device again"
     )]
     DoesNotOpen,
-    /// It opens, but this build does not understand it.
+    /// The file decrypts, but this version cannot parse its contents.
     #[error("the file cannot be understood: {0}; was it made by a page of another version?")]
     NotUnderstood(String),
 }
 
-/// The key of an attempt's files, from the key that seals tokens.
+/// Derives the key for an attempt's answers files from the key that seals tokens.
 pub fn key(token_key: &Hash, attempt: AttemptKey) -> [u8; 32] {
     let mut hasher = blake3::Hasher::new_derive_key(KEY_CONTEXT);
     hasher.update(token_key.as_bytes());
@@ -144,12 +148,13 @@ pub fn key(token_key: &Hash, attempt: AttemptKey) -> [u8; 32] {
     *hasher.finalize().as_bytes()
 }
 
-/// The name that the page gives a file.
+/// Returns the file name that the page uses for an attempt.
 pub fn name(attempt: AttemptKey) -> String {
     format!("pariksha-{}-{}.answers", attempt.candidate, attempt.sitting)
 }
 
-/// Opens a file under the key that seals tokens. The attempt is the one that the file was sealed for.
+/// Decrypts and parses a file, using the key derived from `token_key`. Also returns the attempt that the file was
+/// sealed for.
 pub fn open(token_key: &Hash, bytes: &[u8]) -> Result<(AttemptKey, AnswersFile), AnswersFileError> {
     if bytes.len() > FILE_BYTES_MAX {
         return Err(AnswersFileError::TooLong("it has more than 1 MiB"));
@@ -170,7 +175,7 @@ pub fn open(token_key: &Hash, bytes: &[u8]) -> Result<(AttemptKey, AnswersFile),
     Ok((attempt, file))
 }
 
-/// Seals a file under an attempt's key. The nonce is random, from the caller.
+/// Encrypts `file` under an attempt's key. The caller must supply a random `nonce`.
 pub fn seal(
     key: &[u8; 32],
     attempt: AttemptKey,
@@ -260,13 +265,13 @@ fn not_understood(error: impl ToString) -> AnswersFileError {
     AnswersFileError::NotUnderstood(error.to_string())
 }
 
-/// A page's clock counts in fractions of milliseconds.
+/// Accepts fractional milliseconds, which a page's clock produces.
 fn any_milliseconds<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Instant>, D::Error> {
     let ms = Option::<f64>::deserialize(deserializer)?;
     Ok(ms.map(|ms| Instant(ms as i64)))
 }
 
-/// 32 hexadecimal digits, or nothing.
+/// Serialises an optional submission id as 32 hexadecimal digits, or as null.
 mod submission_text {
     use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
 

@@ -10,39 +10,39 @@ use crate::{hash::Hash, time::Instant};
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AuditEntry {
-    /// Its place in the log, from 1.
+    /// The entry's position in the log, counted from 1.
     pub number: u64,
-    /// By the centre's clock.
+    /// When it happened, by the centre's clock.
     pub at: Instant,
-    /// `officer NAME`, `user NAME`, `token NAME`, `ops` for the operators' token, or a part of the system.
+    /// Who acted: `officer NAME`, `user NAME`, `token NAME`, `ops` for the operators' token, or a part of the system.
     pub by: String,
     /// The kind of thing that was done, such as `change sitting`.
     pub operation: String,
-    /// What it was done to, in words.
+    /// What the operation was applied to, in words.
     pub subject: String,
-    /// What came of it.
+    /// The outcome of the operation.
     pub outcome: AuditOutcome,
     /// The reason that the person gave, or why they were refused.
     pub reason: String,
-    /// The values that it changed. Secrets are never among them.
+    /// The values that the operation changed. Secrets are never among them.
     pub changes: Vec<ValueChange>,
-    /// Covers this entry and all before it.
+    /// A hash that covers this entry and all entries before it.
     pub hash: Hash,
 }
 
-/// What came of an audited operation.
+/// The outcome of an audited operation.
 #[numbered]
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum AuditOutcome {
-    /// It was carried out.
+    /// The operation was carried out.
     #[default]
     Done = 0,
-    /// It waited for a second officer.
+    /// The operation was requested, and needed a second officer's approval.
     Requested = 1,
     /// An officer turned the request down.
     Rejected = 2,
-    /// The centre did not allow it.
+    /// The centre did not allow the operation.
     Refused = 3,
 }
 
@@ -50,18 +50,18 @@ pub enum AuditOutcome {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ValueChange {
-    /// What the value is, such as `Latur: closes`.
+    /// The name of the value, such as `Latur: closes`.
     pub field: String,
-    /// Empty if there was none.
+    /// The value before. Empty if there was none.
     pub old: String,
-    /// Empty if there is none any more.
+    /// The value after. Empty if it was removed.
     pub new: String,
 }
 
 /// The end of a chain of entries. The default is the empty chain.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct AuditHead {
-    /// How many entries it has.
+    /// The number of entries in the chain.
     pub entries: u64,
     /// The last entry's hash.
     pub hash: Hash,
@@ -73,13 +73,13 @@ pub enum BrokenChain {
     /// The entry with this number should have come next.
     #[error("entry {0} is missing or out of place")]
     Missing(u64),
-    /// Its hash is not that of its content.
+    /// The hash of the entry with this number does not match its content.
     #[error("entry {0} was altered")]
     Altered(u64),
 }
 
 impl AuditOutcome {
-    /// As JSON writes it.
+    /// Returns the outcome's name as it appears in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Self::Done => "done",
@@ -91,7 +91,7 @@ impl AuditOutcome {
 }
 
 impl AuditEntry {
-    /// The chain that ends with this entry.
+    /// Returns the head of the chain that ends with this entry.
     pub fn head(&self) -> AuditHead {
         AuditHead {
             entries: self.number,
@@ -99,7 +99,8 @@ impl AuditEntry {
         }
     }
 
-    /// SHA-256 over the previous hash and the fields, each as a netstring. `docs/reference/ops-api.md` tells auditors the same.
+    /// Computes SHA-256 over the previous hash and the fields, each as a netstring. `docs/reference/ops-api.md`
+    /// describes this computation for auditors.
     fn hash_after(&self, previous: Hash) -> Hash {
         let (previous, number, at) = (
             previous.to_string(),
@@ -130,14 +131,14 @@ impl AuditEntry {
 }
 
 impl AuditHead {
-    /// Gives an entry the number and the hash with which it continues this chain.
+    /// Sets the number and hash of `entry` so that it continues this chain.
     pub fn link(self, mut entry: AuditEntry) -> AuditEntry {
         entry.number = self.entries + 1;
         entry.hash = entry.hash_after(self.hash);
         entry
     }
 
-    /// The chain with one more entry, if that continues it.
+    /// Checks that `entry` continues this chain, and returns the new head.
     pub fn verify(self, entry: &AuditEntry) -> Result<Self, BrokenChain> {
         if entry.number != self.entries + 1 {
             Err(BrokenChain::Missing(self.entries + 1))

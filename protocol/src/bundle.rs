@@ -1,5 +1,6 @@
-//! Bundles: a district's whole feed in one file, for a district without a line. The centre signs it, and only the nodes that the
-//! district had then can decrypt it. Anyone with the cluster's public key can check that it is whole.
+//! Bundles: a district's whole feed in one file, for a district without a connection to the centre. The centre signs
+//! it, and only the nodes that the district had when it was made can decrypt it. Anyone with the cluster's public key
+//! can verify its integrity.
 //!
 //! ```text
 //! head:    0  4  magic "PKB" and the format version
@@ -10,8 +11,9 @@
 //!          4  n  AES-256-GCM under the file's key: ciphertext, then the 16-byte tag
 //!          .. 64 Ed25519 by the cluster over: context, BLAKE3 of the head, the piece's index (4), BLAKE3 of its n bytes
 //! ```
-//! The documents come first, in the order of their revisions: each is the link version that introduced it (2 bytes) and a
-//! [`FeedEntry`]. The sealed papers follow. Every recipient knows the file's key, so each piece needs its signature.
+//! The documents come first, in the order of their revisions. Each is the link version that introduced its kind (2
+//! bytes), followed by a [`FeedEntry`]. The sealed papers follow. Every recipient knows the file's key and could forge
+//! a ciphertext, so each piece is also signed.
 
 mod cipher;
 mod reader;
@@ -35,7 +37,7 @@ pub use cipher::FileKey;
 pub use reader::{BundleReader, Head, Piece};
 pub use writer::{Secrets, Snapshot, write};
 
-/// How every bundle begins, whatever its version.
+/// The first bytes of every bundle, in every format version.
 pub const MAGIC: &str = "PKB";
 const VERSION: u8 = 1;
 const HEAD_CONTEXT: &[u8] = b"pariksha bundle head v1\0";
@@ -44,58 +46,58 @@ const SIGNATURE_BYTES: usize = 64;
 const TAG_BYTES: usize = 16;
 const LENGTH_BYTES: usize = 4;
 
-/// The longest head: it has room for all the nodes that a cluster may have.
+/// The maximum size of the head. It has room for all the nodes that a cluster may have.
 pub const HEAD_BYTES_MAX: usize = 256 * 1024;
 
-/// The longest file: twice the sealed papers that a cluster may hold.
+/// The maximum size of a bundle: twice the total size of the sealed papers that a cluster may store.
 pub const FILE_BYTES_MAX: u64 = 1024 * 1024 * 1024;
 
-/// What a bundle says of itself. It is not encrypted.
+/// A bundle's header, which is signed but not encrypted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BundleHeader {
-    /// The cluster that signed it: [`crate::cluster::ClusterKeys::id`].
+    /// The id of the cluster that signed the bundle ([`crate::cluster::ClusterKeys::id`]).
     pub cluster: Hash,
-    /// The district whose feed it holds.
+    /// The district whose feed the bundle contains.
     pub district: DistrictId,
-    /// That district's name, for people.
+    /// The district's name, for display.
     pub district_name: String,
     /// The centre's time when the feed was read.
     pub made: Instant,
-    /// The centre's revision then. The bundle has every change up to it.
+    /// The centre's revision when the feed was read. The bundle has every change up to that revision.
     pub revision: Revision,
-    /// What is in it, in figures.
+    /// Counts of the bundle's contents.
     pub contents: Contents,
-    /// How many pieces are documents. [`Contents::papers`] more pieces follow them.
+    /// The number of pieces that are documents. [`Contents::papers`] more pieces follow them.
     pub documents: u32,
-    /// The length of all that follows the head.
+    /// The total length of everything after the head.
     pub body_bytes: u64,
-    /// The file's own X25519 public key.
+    /// The ephemeral X25519 public key of this file.
     pub ephemeral: [u8; 32],
-    /// The nodes that can decrypt it.
+    /// The nodes that can decrypt the bundle.
     pub recipients: Vec<Recipient>,
 }
 
 /// Counts by which people tell one bundle from another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Contents {
-    /// Candidates on the district's roster.
+    /// The number of distinct candidates in the district's roster and registrations.
     pub candidates: u32,
-    /// The district's sittings, past ones too.
+    /// The number of the district's sittings, including past sittings, reserves and resits.
     pub sittings: u32,
-    /// How many sealed papers the bundle holds.
+    /// The number of sealed papers in the bundle.
     pub papers: u32,
-    /// Papers whose key is in the bundle, withdrawn ones aside.
+    /// The number of papers whose key is in the bundle, excluding withdrawn papers.
     pub released: u32,
-    /// Papers that must not be sat any more.
+    /// The number of withdrawn papers, which must not be sat any more.
     pub withdrawn: u32,
 }
 
 /// A node that can decrypt a bundle.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Recipient {
-    /// Its number in the directory.
+    /// The node's id.
     pub node: NodeId,
-    /// Its name, for people.
+    /// The node's name, for display.
     pub name: String,
     /// The file's key, encrypted to the node's key.
     pub wrapped_key: Vec<u8>,
@@ -106,7 +108,8 @@ pub struct Recipient {
 pub enum Part {
     /// A document of the feed.
     Document(Box<FeedEntry>),
-    /// A document of a later version. It is left out, as it would be on a link.
+    /// A document of a kind that a later version added. It is skipped, just as a link would not send it to this
+    /// version.
     Unknown,
     /// A sealed paper.
     Paper(Bytes),
@@ -115,59 +118,59 @@ pub enum Part {
 /// Why a bundle cannot be made or used.
 #[derive(Debug, thiserror::Error)]
 pub enum BundleError {
-    /// It does not begin as one.
+    /// The file does not begin with [`MAGIC`].
     #[error(
         "this is not a bundle; the board makes one with `parikshactl district bundle DISTRICT --out FILE`"
     )]
     NotABundle,
-    /// A later format.
+    /// The bundle has this unknown format version.
     #[error(
         "this bundle has format version {0}, which this program does not know; install the main server's version here"
     )]
     Version(u8),
-    /// Signed by somebody else.
+    /// The bundle names another cluster as its signer.
     #[error(
         "this bundle is from another main server than the one that this machine belongs to; ask your board for one"
     )]
     OtherCluster,
-    /// Made for the nodes of another district.
+    /// The bundle was made for the district with this name, which is not the node's.
     #[error(
         "this bundle is for the district {0}, not for this one; ask the board for this district's bundle"
     )]
     OtherDistrict(String),
-    /// It is not encrypted to this node's key.
+    /// The bundle is not encrypted to this node's key. The text lists its recipients.
     #[error(
         "this bundle was made before this exam server joined, or after it was removed: only {0} can read it. Ask the board for a new bundle"
     )]
     NotARecipient(String),
-    /// A signature or a length does not fit.
+    /// A signature, length or encoding is invalid in the part that starts at this offset.
     #[error(
         "the file is damaged or was altered, from byte {0} on; copy it again, or ask the board for a new bundle"
     )]
     Damaged(u64),
-    /// It ends too early.
+    /// The file ends too early, after this many bytes.
     #[error(
         "the file is cut off after {0} bytes; copy it again, and eject the USB drive before you pull it out"
     )]
     CutOff(u64),
-    /// Its medium failed.
+    /// Reading the file failed.
     #[error("the file cannot be read: {0}; copy it again")]
     Unreadable(io::Error),
-    /// Nobody could read it.
+    /// The district has no node to encrypt the bundle to.
     #[error(
         "no exam server of this district has joined yet, so nobody could read a bundle; set its exam servers up first"
     )]
     NoRecipients,
-    /// It would exceed [`FILE_BYTES_MAX`] or [`HEAD_BYTES_MAX`].
+    /// The bundle would exceed [`FILE_BYTES_MAX`] or [`HEAD_BYTES_MAX`].
     #[error("the bundle would be larger than the {FILE_BYTES_MAX} bytes that an exam server takes")]
     TooLarge,
-    /// A node's key in the directory is no key.
+    /// The directory has an invalid public key for the node with this name.
     #[error("nothing can be encrypted to the key of exam server {0}; replace that exam server")]
     BadKey(String),
 }
 
 impl BundleHeader {
-    /// The names of the nodes that can decrypt it.
+    /// Returns the names of the nodes that can decrypt the bundle.
     pub fn recipient_names(&self) -> Vec<&str> {
         self.recipients.iter().map(|one| one.name.as_str()).collect()
     }
@@ -189,7 +192,7 @@ impl fmt::Display for Contents {
     }
 }
 
-/// What a piece's signature is over.
+/// Returns the bytes that a piece's signature covers.
 fn signed_text(head: Hash, index: u32, encrypted: &[u8]) -> Vec<u8> {
     let hash = Hash::blake3(encrypted);
     [&head.as_bytes()[..], &index.to_be_bytes(), hash.as_bytes()].concat()

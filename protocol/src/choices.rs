@@ -1,4 +1,5 @@
-//! What a candidate chose at registration: the medium, and the electives whose sections they get.
+//! What a candidate chose at registration: the medium (the language of the questions), and the electives whose sections
+//! they get.
 
 mod items;
 
@@ -15,24 +16,25 @@ use crate::{
     time::Instant,
 };
 
-/// The identity of the note that fixes an attempt's electives. It stands in logs: never change it.
+/// The id of the incident note that fixes an attempt's electives. It is stored in logs, so never change it.
 pub const NOTE_ID: GrantId = GrantId(0x454c_4543_0000);
 
-/// Electives of one candidate.
+/// The maximum number of electives of one candidate.
 pub const ELECTIVES_MAX: usize = 8;
 
-/// Bytes of an elective's name.
+/// The maximum length of an elective's name in bytes.
 const NAME_BYTES_MAX: usize = 100;
 
-/// Its characters, so that all names of one candidate fit into a note.
+/// The maximum length of an elective's name in characters, chosen so that all names of one candidate fit into a note.
 const NAME_CHARS_MAX: usize = 50;
 
-/// The name under which a paper offers sections and a roster chooses them, in lower case with single spaces.
+/// An elective's name, in lower case with single spaces. A paper labels its optional sections with it, and a candidate
+/// list chooses them by it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(try_from = "String")]
 pub struct Elective(String);
 
-/// A text that cannot name an elective.
+/// The error for text that is not a valid name of an elective.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("an elective needs one short name without commas or semicolons, such as `science` or `lang1-urdu`")]
 pub struct InvalidElective;
@@ -43,23 +45,24 @@ pub type Electives = BTreeSet<Elective>;
 /// The roster's columns `medium` and `electives`. The default is to have chosen nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Choices {
-    /// The code of the language that questions open in; may be empty.
+    /// The code of the language in which questions are first shown. May be empty.
     pub medium: String,
-    /// At most [`ELECTIVES_MAX`].
+    /// The chosen electives, at most [`ELECTIVES_MAX`].
     pub electives: Electives,
 }
 
-/// What stands beside a [`crate::feed::RosterPage`], so that older nodes go on reading that.
+/// The choices of the candidates on one [`crate::feed::RosterPage`]. They are a separate document, so that older nodes
+/// can still decode the roster page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChoicesPage {
-    /// Which page of the roster.
+    /// The number of the roster page.
     pub page: u32,
-    /// Those of its candidates who chose something.
+    /// The candidates on that page who chose something, with their choices.
     pub candidates: Vec<(CandidateId, Choices)>,
 }
 
 impl Choices {
-    /// Of a candidate who chose nothing.
+    /// The choices of a candidate who chose nothing.
     pub const NONE: &Self = &Self {
         medium: String::new(),
         electives: Electives::new(),
@@ -67,7 +70,7 @@ impl Choices {
 }
 
 impl Elective {
-    /// The normalised name.
+    /// Returns the normalised name.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -104,7 +107,7 @@ impl fmt::Display for Elective {
     }
 }
 
-/// As a roster's cell has them: `lang1-urdu, science`.
+/// Formats electives as in a roster's cell: `lang1-urdu, science`.
 pub fn listed(electives: &Electives) -> String {
     electives
         .iter()
@@ -113,7 +116,8 @@ pub fn listed(electives: &Electives) -> String {
         .join(", ")
 }
 
-/// The record that fixes the electives of an attempt. Of two notes the lesser text wins a merge, and so the earlier start.
+/// Returns the event that fixes the electives of an attempt. The text begins with the start time, and a merge keeps the
+/// lesser of two texts, so the earlier start wins.
 pub fn note(electives: &Electives, started: Instant) -> Event {
     Event::Incident {
         id: NOTE_ID,
@@ -121,7 +125,7 @@ pub fn note(electives: &Electives, started: Instant) -> Event {
     }
 }
 
-/// The electives that an attempt began with.
+/// Returns the electives that an attempt began with, parsed from its [`note`].
 pub fn fixed(attempt: &MergedAttempt) -> Electives {
     let names = attempt
         .incidents

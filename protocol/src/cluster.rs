@@ -1,8 +1,8 @@
-//! Who a cluster is to those who only have its public keys, and its word for a node: the endorsement with which anyone
-//! can check a node's receipts and exported logs offline.
+//! A cluster's public keys, and its endorsements of nodes. With these, anyone can verify a node's receipts and exported
+//! logs offline.
 //!
-//! The private halves are made once, by the first coordinator that finds none in the state, and lie there wrapped under
-//! the cluster key. Nodes get the public halves and their endorsement when they join.
+//! The private keys are generated once, by the first coordinator that finds none in the state. They are stored there,
+//! wrapped under the cluster key. Nodes receive the public keys and their endorsement when they join.
 
 use std::{fmt, str::FromStr};
 
@@ -20,23 +20,23 @@ const CONTEXT: &[u8] = b"pariksha endorsement v1\0";
 const ID_CONTEXT: &[u8] = b"pariksha cluster v1\0";
 const PREFIX: &str = "pkc1";
 
-/// A cluster's public keys, as a text `pkc1-<signing>-<sealing>` in hexadecimal.
+/// A cluster's public keys. Their text form is `pkc1-<signing>-<sealing>`, in hexadecimal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterKeys {
-    /// Ed25519: what the cluster endorses nodes with.
+    /// The Ed25519 key that verifies the cluster's signatures, such as endorsements.
     pub signing: PublicKey,
-    /// X25519: what exported logs are sealed to.
+    /// The X25519 key to which exported logs are encrypted.
     pub sealing: [u8; 32],
 }
 
-/// The cluster's word for one node.
+/// The cluster's statement that a node and its signing key belong to it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Endorsement {
-    /// Whose word: [`ClusterKeys::id`].
+    /// The id of the endorsing cluster ([`ClusterKeys::id`]).
     pub cluster: Hash,
-    /// For which node.
+    /// The endorsed node.
     pub node: NodeId,
-    /// In which district.
+    /// The node's district.
     pub district: DistrictId,
     /// The key that the node signs checkpoints, receipts and exported logs with.
     pub signing_key: PublicKey,
@@ -45,44 +45,44 @@ pub struct Endorsement {
 /// An endorsement with the cluster's signature.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignedEndorsement {
-    /// What is signed.
+    /// The signed content.
     pub endorsement: Endorsement,
-    /// Ed25519, 64 bytes.
+    /// The Ed25519 signature, 64 bytes.
     pub signature: Vec<u8>,
 }
 
-/// What a node keeps of its cluster.
+/// The cluster's public keys and the node's endorsement, as a node stores them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Credentials {
     /// The cluster's public keys.
     pub cluster: ClusterKeys,
-    /// Its word for the node.
+    /// The cluster's endorsement of this node.
     pub endorsement: SignedEndorsement,
 }
 
-/// Why an endorsement does not speak for a node.
+/// Why an endorsement is not valid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum EndorsementFault {
-    /// It is another cluster's.
+    /// The endorsement names another cluster.
     #[error("it is of another cluster ({found}), not of {expected}; use that cluster's public key")]
     OtherCluster {
-        /// The cluster that it names.
+        /// The id of the cluster that the endorsement names.
         found: Hash,
-        /// The cluster that was asked for.
+        /// The id of the cluster that it was checked against.
         expected: Hash,
     },
-    /// The cluster did not sign it.
+    /// The signature is not the cluster's.
     #[error("the cluster never endorsed this node and key: it is forged or was altered")]
     NotSigned,
 }
 
-/// A text that is not a cluster's public key.
+/// The error for text that cannot be parsed as [`ClusterKeys`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("this is not a cluster's public key; it begins with pkc1- and `parikshactl cluster show` prints it")]
 pub struct NotAClusterKey;
 
 impl ClusterKeys {
-    /// The cluster's identity: nobody can make other keys with the same one.
+    /// Returns the cluster's id. It is a hash of both keys, so no other keys can have the same id.
     pub fn id(&self) -> Hash {
         Hash::blake3(&[ID_CONTEXT, &self.signing, &self.sealing].concat())
     }
@@ -117,7 +117,7 @@ impl FromStr for ClusterKeys {
 }
 
 impl Endorsement {
-    /// Signs it with the cluster's key.
+    /// Signs the endorsement with the cluster's key.
     pub fn sign(self, key: &SigningKey) -> SignedEndorsement {
         let bytes = codec::encode(&self).expect("an endorsement has a fixed small size");
         SignedEndorsement {
@@ -128,7 +128,7 @@ impl Endorsement {
 }
 
 impl SignedEndorsement {
-    /// Checks that it is this cluster's word.
+    /// Checks that the endorsement names `cluster` and has its signature.
     pub fn check(&self, cluster: &ClusterKeys) -> Result<(), EndorsementFault> {
         let expected = cluster.id();
         if self.endorsement.cluster != expected {

@@ -1,5 +1,5 @@
-//! The one encoding of everything that is stored or sent: bincode 2, varint, with a limit, all bytes consumed.
-//! Nothing else in the workspace configures bincode.
+//! The single encoding for everything that is stored or sent: bincode 2 with varints and a size limit. Decoding must
+//! consume all bytes. Nothing else in the workspace configures bincode.
 
 pub mod golden;
 
@@ -10,10 +10,10 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use crate::limits::MESSAGE_BYTES_MAX;
 
-/// A limit for what is read from our own disk or from Raft (snapshots, registry): still bounded, but larger.
+/// The larger size limit for data from our own disk or from Raft, such as snapshots and the registry.
 pub const LARGE_BYTES_MAX: usize = 256 * 1024 * 1024;
 
-/// Numbers up to this are one byte; the greater ones stand after a mark that says how wide they are.
+/// The greatest number that a varint encodes in one byte. Greater numbers follow a marker byte that gives their width.
 const ONE_BYTE_MAX: u8 = 250;
 const TWO_BYTES: u8 = 251;
 const FOUR_BYTES: u8 = 252;
@@ -22,13 +22,13 @@ const EIGHT_BYTES: u8 = 253;
 /// Why a value could not be encoded or decoded.
 #[derive(Debug, thiserror::Error)]
 pub enum CodecError {
-    /// The value does not fit its limit or cannot be expressed.
+    /// The value cannot be encoded.
     #[error("cannot encode the value: {0}")]
     Encode(#[from] bincode::error::EncodeError),
-    /// The bytes are not such a value.
+    /// The bytes are not a valid value of the expected type, or exceed the size limit.
     #[error("the bytes are not a valid value ({0}); the sender's version or the data is wrong")]
     Decode(#[from] bincode::error::DecodeError),
-    /// Bytes are left over after the value.
+    /// This many bytes are left over after the value.
     #[error("{0} bytes follow the value; the sender's version or the data is wrong")]
     Trailing(usize),
 }
@@ -53,13 +53,13 @@ pub(crate) fn encode_with_capacity<T: Serialize>(value: &T, capacity: usize) -> 
     Ok(bytes)
 }
 
-/// Decodes a message or record; at most [`MESSAGE_BYTES_MAX`], all bytes consumed.
+/// Decodes a message or record. Fails if it exceeds [`MESSAGE_BYTES_MAX`] or if bytes are left over.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
     let (value, used) = bincode::serde::decode_from_slice(bytes, config())?;
     consumed(value, bytes.len() - used)
 }
 
-/// Decodes one value from the front of the bytes; returns it and the bytes it took.
+/// Decodes one value from the start of `bytes`, and returns it with the number of bytes consumed.
 pub fn decode_prefix<T: DeserializeOwned>(bytes: &[u8]) -> Result<(T, usize), CodecError> {
     Ok(bincode::serde::decode_from_slice(bytes, config())?)
 }
@@ -72,7 +72,7 @@ pub fn encode_large<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CodecEr
     )?)
 }
 
-/// Decodes something large; at most [`LARGE_BYTES_MAX`], all bytes consumed.
+/// Like [`decode`], but with the limit [`LARGE_BYTES_MAX`].
 pub fn decode_large<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> {
     let (value, used) = bincode::serde::decode_from_slice(
         bytes,
@@ -81,7 +81,7 @@ pub fn decode_large<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CodecError> 
     consumed(value, bytes.len() - used)
 }
 
-/// Writes an unsigned number of any width as [`encode`] does, for who writes many small values.
+/// Appends `number` as the same varint that [`encode`] writes. For code that writes many small values by hand.
 pub(crate) fn push_number(bytes: &mut Vec<u8>, number: u64) {
     if let Ok(small) = u8::try_from(number)
         && small <= ONE_BYTE_MAX
@@ -99,7 +99,8 @@ pub(crate) fn push_number(bytes: &mut Vec<u8>, number: u64) {
     }
 }
 
-/// Reads what [`push_number`] wrote from the front of the bytes. The caller judges whether it fits.
+/// Removes a varint that [`push_number`] wrote from the start of `bytes`. The caller must check that it fits the target
+/// type.
 pub(crate) fn take_number(bytes: &mut &[u8]) -> Option<u64> {
     let (first, rest) = bytes.split_first()?;
     let (number, rest) = match *first {

@@ -1,5 +1,5 @@
-//! The computer at which somebody sits, and how it says that it is locked. A node has only the computer's word, so this finds mistakes and
-//! proves nothing. Decision 49 explains.
+//! The computer at which a candidate sits, and the lock that it reports. A node cannot verify the report, so this
+//! catches mistakes but proves nothing. See decision 49.
 
 use std::{fmt, net::IpAddr};
 
@@ -7,43 +7,43 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::DeviceTag;
 
-/// Stands before a stick's number in its browser's `User-Agent`.
+/// The prefix of an exam stick's number in its browser's `User-Agent`.
 const STICK_PRODUCT: &str = "ParikshaStick/";
 const STICK_CHARS_MAX: usize = 32;
 
-/// How a computer says that it is locked. The names in its JSON are a stored format.
+/// The lock that a computer reports. Its JSON names are a stored format.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(tag = "lock", rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Lock {
     /// An ordinary browser.
     None,
-    /// Safe Exam Browser with other settings than those of this exam and site.
+    /// Safe Exam Browser, but not with the settings of this exam and site.
     OtherSeb,
-    /// Safe Exam Browser with the exam's file.
+    /// Safe Exam Browser with the exam's settings file.
     Seb,
     /// The exam stick.
     Stick {
-        /// Drawn at its first boot.
+        /// The stick's number, chosen at random when it first boots.
         stick: String,
     },
 }
 
-/// Where a start or a move came from. The names in its JSON are a stored format.
+/// The computer at which an attempt was started, or to which it was moved. Its JSON names are a stored format.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Computer {
-    /// Its tag within this attempt.
+    /// The device's tag within this attempt.
     pub device: DeviceTag,
-    /// As the node saw it: behind a router, a whole school has one.
+    /// The address that the node saw. Behind a router, a whole school shares one address.
     pub address: IpAddr,
-    /// Its fields stand beside the others.
+    /// The reported lock, whose fields are flattened into this object in JSON.
     #[serde(flatten)]
     pub lock: Lock,
 }
 
 impl Lock {
-    /// The stick that a `User-Agent` names, if any.
+    /// Returns the exam stick that a `User-Agent` header names, if any.
     pub fn of_user_agent(agent: &str) -> Option<Self> {
         let number = agent
             .split(' ')
@@ -53,7 +53,7 @@ impl Lock {
         is_number.then(|| Self::Stick { stick: number.into() })
     }
 
-    /// Whether an exam that needs a lock takes it.
+    /// Returns whether this satisfies an exam that requires a lock.
     pub fn is_locked(&self) -> bool {
         match self {
             Self::None | Self::OtherSeb => false,
@@ -61,7 +61,7 @@ impl Lock {
         }
     }
 
-    /// The stick's number, if it is one.
+    /// Returns the stick's number, or `None` if the lock is not an exam stick.
     pub fn stick(&self) -> Option<&str> {
         match self {
             Self::Stick { stick } => Some(stick),
@@ -71,7 +71,7 @@ impl Lock {
 }
 
 impl Computer {
-    /// The struct is non-exhaustive, so other crates build it here.
+    /// Creates a value. Other crates need this because the struct is non-exhaustive.
     pub fn new(device: DeviceTag, address: IpAddr, lock: Lock) -> Self {
         Self {
             device,
@@ -81,7 +81,7 @@ impl Computer {
     }
 }
 
-/// Such as `10.0.0.7, exam stick 0A1B2C3D4E5F`.
+/// Formats the computer as, for example, `10.0.0.7, exam stick 0A1B2C3D4E5F`.
 impl fmt::Display for Computer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}, ", self.address)?;

@@ -1,27 +1,28 @@
-//! When an attempt ends: fixed at its start from the sitting and the candidate's extra time, moved only by grants.
+//! An attempt's deadline. It is fixed at the start, from the sitting and the candidate's extra time, and only grants
+//! can move it.
 
 use crate::{sitting::Sitting, time::Instant};
 
-/// How long after the deadline a response that was given in time may still arrive, and the node waits before it submits
-/// an attempt itself: the page's queue needs a moment to flush.
+/// The grace period after the deadline, in which the page can flush its queue. A response that arrives within it is not
+/// late, and the node waits for its end before it submits the attempt itself.
 pub const GRACE_MS: i64 = 10_000;
 
-/// The deadline of an attempt that starts at `started`: its duration with extra time, but never past the window's close
-/// plus that extra time.
+/// Returns the deadline of an attempt that starts at `started`. The attempt lasts for the sitting's duration plus extra
+/// time, but never past the window's close plus that extra time.
 ///
-/// `extra_permille` is the roster's extra time in thousandths of the duration (334 is 20 minutes an hour).
+/// `extra_permille` is the candidate's extra time in thousandths of the duration (334 is 20 minutes an hour).
 pub fn at_start(sitting: &Sitting, started: Instant, extra_permille: u16) -> Instant {
     let extra = i64::from(sitting.duration_ms) * i64::from(extra_permille) / 1000;
     let by_duration = started.plus_ms(i64::from(sitting.duration_ms) + extra);
     by_duration.min(sitting.closes.plus_ms(extra))
 }
 
-/// Whether a response that arrives at `at` is late for an attempt whose deadline is `deadline`.
+/// Returns whether a response that arrives at `at` is past `deadline` and its grace period.
 pub fn is_late(at: Instant, deadline: Instant) -> bool {
     at > deadline.plus_ms(GRACE_MS)
 }
 
-/// Whether the node should now submit an open attempt on its own.
+/// Returns whether the node should now submit an open attempt by itself.
 pub fn is_expired(now: Instant, deadline: Instant) -> bool {
     now > deadline.plus_ms(GRACE_MS)
 }

@@ -1,14 +1,15 @@
-//! The digest of an attempt's responses: what the candidate's page computes, the receipt binds and the centre checks.
+//! The digest of an attempt's responses. The candidate's page computes it, the receipt contains it, and the centre
+//! checks it.
 //!
-//! SHA-256 over one line per answered item in the order of item numbers: `<item>:<canonical response>\n`
-//! ([`Response::canonical`]); items without a response leave no line; an attempt without responses is the digest of
-//! nothing. Marks for review are no part of it.
+//! It is SHA-256 over one line per answered item, in the order of item numbers: `<item>:<canonical response>\n`
+//! ([`Response::canonical`]). Unanswered items have no line, so an attempt without responses has the hash of the empty
+//! string. Marks for review are not included.
 
 use std::fmt::Write;
 
 use crate::{hash::Hash, ids::ItemNo, response::Response};
 
-/// The digest of responses that come in the order of their item numbers.
+/// Computes the digest of `responses`, which must be sorted by item number.
 pub fn of_responses<'a>(responses: impl IntoIterator<Item = (ItemNo, &'a Response)>) -> Hash {
     let mut text = String::new();
     for (item, response) in responses {

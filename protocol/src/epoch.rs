@@ -1,34 +1,35 @@
-//! Which device holds an attempt. An epoch's number grows by one with each move; its random device tag tells two moves
-//! of a split district apart.
+//! Epochs, which record the device that may write an attempt. The period at one device is called a *stay*. An epoch's
+//! number grows by one with each move. Its random device tag distinguishes two moves that got the same number while the
+//! district's nodes could not reach each other.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::DeviceTag;
 
-/// One stay of an attempt at one device.
+/// One stay: a period in which an attempt is at one device.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 pub struct Epoch {
-    /// From 1; grows by one with each move.
+    /// The stay's number. It starts at 1 and grows by one with each move.
     pub number: u16,
-    /// Whose it is.
+    /// The tag of the device.
     pub device: DeviceTag,
 }
 
 impl Epoch {
-    /// Under which an answer stands that a device says another stay gave, though no node has said so: it comes before all
-    /// others, and so counts only where an item has no other.
+    /// The epoch for an answer that a device attributes to another stay without any node's confirmation. It sorts
+    /// before all other epochs, so such an answer counts only if its item has no other answer.
     pub const UNPROVED: Self = Self {
         number: 0,
         device: DeviceTag(0),
     };
 
-    /// The epoch of a first start.
+    /// Returns the epoch of an attempt's first start.
     pub fn first(device: DeviceTag) -> Self {
         Self { number: 1, device }
     }
 
-    /// The epoch after a move to `device`.
+    /// Returns the epoch after a move to `device`.
     #[must_use]
     pub fn moved_to(self, device: DeviceTag) -> Self {
         Self {
@@ -38,15 +39,16 @@ impl Epoch {
     }
 }
 
-/// Runs of stays that are kept: an attempt has one for each change of device.
+/// The maximum number of runs that [`Stays`] keeps. An attempt has one run for each change of device.
 const RUNS_MAX: usize = 16;
 
-/// Stays of one attempt, small: a device that goes from node to node has a stay at each, and their numbers follow each other.
+/// A compact set of one attempt's epochs. A device that moves from node to node has a stay at each, with consecutive
+/// numbers, so these are stored as one run.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Stays(Vec<Run>);
 
-/// Stays of one device: from which number, to which, whose.
+/// Consecutive stays of one device: the first epoch number, the last epoch number, and the device.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 struct Run(u16, u16, DeviceTag);
 
@@ -59,7 +61,7 @@ impl Stays {
         Self::joined(runs.collect())
     }
 
-    /// These and others; the latest where there are too many.
+    /// Returns the union with `others`. If there are too many runs, only the latest are kept.
     #[must_use]
     pub fn with(mut self, others: &Self) -> Self {
         self.0.extend_from_slice(&others.0);
@@ -80,7 +82,7 @@ impl Stays {
         Self(runs.split_off(needless))
     }
 
-    /// Whether a stay is among them.
+    /// Returns whether `epoch` is in the set.
     pub fn contains(&self, epoch: Epoch) -> bool {
         let mut runs = self.0.iter();
         runs.any(|Run(first, last, device)| {

@@ -1,5 +1,5 @@
-//! What nodes know of an exam: which sittings are its own, and who is registered for it in their district. Category, date of birth and
-//! the like are no part of this: they stay at the centre. Decision 43 explains.
+//! What nodes know of an exam: its sittings, and who is registered for it in their district. Category, date of birth
+//! and similar details are not included, and stay at the centre. See decision 43.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,14 +8,15 @@ use crate::{
     sitting::Sitting,
 };
 
-/// Begins the batch of an exam's sittings. No version accepts a control character in a candidate's batch, so a program that knows no
-/// exams admits nobody to them.
+/// The prefix of the `batch` field in an exam's sittings. No version accepts a control character in a candidate's
+/// batch, so a version that predates exams admits nobody to these sittings.
 const BATCH_PREFIX: char = '\u{1f}';
 
-/// Entrants in one document. So many of the longest fill two thirds of a message.
+/// The maximum number of entrants in one document. That many entrants of the maximum size fill two thirds of a message.
 pub const ENTRANTS_PAGE_MAX: usize = 250;
 
-/// Stands for an exam in keys. It is derived from the name, so a restored centre cannot give it to another exam.
+/// An exam's id in storage keys. It is derived from the exam's name, so a restored centre cannot reuse it for another
+/// exam.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ExamId(pub u64);
@@ -24,40 +25,40 @@ pub struct ExamId(pub u64);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Entrant {
-    /// Its batch is empty.
+    /// The candidate, with an empty `batch`.
     pub candidate: Candidate,
-    /// `None` stands for the [`default_sitting`].
+    /// The assigned sitting. `None` means the [`default_sitting`].
     pub sitting: Option<SittingId>,
-    /// The default, while they have none.
+    /// The allotted seat, or the default value until one is allotted.
     pub seat: Seat,
-    /// For this exam alone.
+    /// The medium and electives, which apply to this exam only.
     pub choices: Choices,
-    /// The accommodations that they get, such as a scribe. Extra time is in `candidate`.
+    /// The candidate's accommodations, such as a scribe. Extra time is in `candidate`.
     pub needs: Needs,
 }
 
-/// Some of an exam's entrants in one district.
+/// One page of an exam's entrants in one district.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct EntrantsPage {
-    /// The exam that they are registered for.
+    /// The exam that the entrants are registered for.
     pub exam: ExamId,
-    /// Which page, from 0.
+    /// The page's number, counted from 0.
     pub page: u32,
     /// The page's registrations, at most [`ENTRANTS_PAGE_MAX`].
     pub entrants: Vec<Entrant>,
 }
 
-/// Names a signed edition of an exam's answer sheets. It is the key of an [`EditionNotice`], so a node shows it at each connection, and a
-/// restored centre learns from it what it has signed.
+/// Identifies a signed edition of an exam's answer sheets. It is the feed key of an [`EditionNotice`], so a node lists
+/// it at each connection, and a restored centre learns from it which editions it had signed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SignedEdition {
     /// The exam whose answer sheets were signed.
     pub exam: ExamId,
-    /// From 1 within its exam.
+    /// The edition's number within its exam, counted from 1.
     pub number: u32,
-    /// Covers the other two under a key that only the centre has, so a node cannot invent an edition.
+    /// A MAC over `exam` and `number` under a key that only the centre has, so a node cannot invent an edition.
     pub mac: Hash,
 }
 
@@ -67,20 +68,20 @@ pub struct SignedEdition {
 pub struct EditionNotice {
     /// The edition that the centre has signed.
     pub edition: SignedEdition,
-    /// The district's sittings that it closes; none for an exception. Each comes with its [`Sitting::order_secret`], because a restored
-    /// centre can give the number to another sitting.
+    /// The district's sittings that the edition closes, or none for an exception. Each comes with its
+    /// [`Sitting::order_secret`], because a restored centre may reuse a sitting's number.
     pub sittings: Vec<(SittingId, Hash)>,
 }
 
 impl SignedEdition {
-    /// Takes the MAC as it is: only the centre can check it.
+    /// Creates a value without checking `mac`, which only the centre can do.
     pub fn new(exam: ExamId, number: u32, mac: Hash) -> Self {
         Self { exam, number, mac }
     }
 }
 
 impl EditionNotice {
-    /// The caller passes only the sittings of the district that gets it.
+    /// Creates a notice. `sittings` must contain only sittings of the district that receives it.
     pub fn new<'a>(edition: SignedEdition, sittings: impl IntoIterator<Item = &'a Sitting>) -> Self {
         let sittings = sittings.into_iter().map(|one| (one.id, one.order_secret));
         Self {
@@ -91,7 +92,7 @@ impl EditionNotice {
 }
 
 impl ExamId {
-    /// The id of the exam with this name. It stands in stored keys: never change it.
+    /// Derives the id from the exam's name. Ids appear in stored keys, so never change the derivation.
     pub fn of(name: &str) -> Self {
         let mut first = [0; 8];
         first.copy_from_slice(&Hash::blake3(name.as_bytes()).as_bytes()[..8]);
@@ -100,7 +101,7 @@ impl ExamId {
 }
 
 impl Entrant {
-    /// The struct is non-exhaustive, so other crates build it here.
+    /// Creates a value. Other crates need this because the struct is non-exhaustive.
     pub fn new(
         candidate: Candidate,
         sitting: Option<SittingId>,
@@ -119,37 +120,39 @@ impl Entrant {
 }
 
 impl EntrantsPage {
-    /// The caller keeps `entrants` within [`ENTRANTS_PAGE_MAX`].
+    /// Creates a page. The caller must keep `entrants` within [`ENTRANTS_PAGE_MAX`].
     pub fn new(exam: ExamId, page: u32, entrants: Vec<Entrant>) -> Self {
         Self { exam, page, entrants }
     }
 }
 
 impl Sitting {
-    /// The name of the exam that this is a sitting, reserve or resit of; `None` for a sitting by batch.
+    /// Returns the name of the exam that this sitting, reserve or resit belongs to, or `None` for a sitting by batch.
     pub fn exam_name(&self) -> Option<&str> {
         name_in(&self.batch)
     }
 
-    /// The id of that exam.
+    /// Returns the id of the exam that this sitting belongs to, or `None` for a sitting by batch.
     pub fn exam(&self) -> Option<ExamId> {
         self.exam_name().map(ExamId::of)
     }
 }
 
-/// The [`Sitting::batch`] of this exam's sittings.
+/// Returns the [`Sitting::batch`] for the sittings of the exam called `name`.
 pub fn batch_of(name: &str) -> String {
     format!("{BATCH_PREFIX}{name}")
 }
 
-/// The inverse of [`batch_of`].
+/// Returns the exam's name in `batch`, or `None` for an ordinary batch. This is the inverse of [`batch_of`].
 pub fn name_in(batch: &str) -> Option<&str> {
     batch.strip_prefix(BATCH_PREFIX)
 }
 
-/// The sitting of those who were given none: the exam's only one in their district. A stopped one counts only if all are stopped.
+/// Returns the sitting for entrants who were assigned none: the exam's only live sitting in their district. Returns
+/// `None` if several are live, and the sitting with the highest id if all are stopped.
 ///
-/// `sittings` are the exam's there, without reserves and resits. Each comes with whether it is cancelled or its paper withdrawn.
+/// `sittings` are the exam's sittings in that district, without reserves and resits. Each comes with whether it is
+/// stopped, that is, cancelled or with its paper withdrawn.
 pub fn default_sitting(sittings: impl IntoIterator<Item = (SittingId, bool)>) -> Option<SittingId> {
     let (mut live, mut latest) = (None, None);
     for (id, is_stopped) in sittings {

@@ -1,5 +1,6 @@
-//! The feed: everything a node learns from the centre, as documents with a revision. A document replaces the one with
-//! the same [`Document::key`]; a node asks for what is newer than the revision it has.
+//! The feed: everything that a node learns from the centre, as documents with revisions. A document replaces the
+//! earlier document with the same [`Document::key`]. A node requests the documents that it lacks or has in an older
+//! revision.
 
 mod retired;
 
@@ -28,63 +29,66 @@ use crate::{
     time::Instant,
 };
 
-/// The version of the protocol between members since which a node reads [`Document::Gate`] and what follows it, and a coordinator takes
-/// [`crate::wire::centre::Up::NotReady`].
+/// The first link version in which a node reads [`Document::Gate`], [`Document::Check`] and [`Document::Withdrawal`],
+/// and a coordinator accepts [`crate::wire::centre::Up::NotReady`].
 pub const GATES_SINCE: u16 = 3;
 
-/// The version of the protocol between members since which a node reads [`Document::FormerKeys`], and a coordinator takes
+/// The first link version in which a node reads [`Document::FormerKeys`], and a coordinator accepts
 /// [`crate::wire::centre::Open::Move`].
 pub const FORMER_KEYS_SINCE: u16 = 5;
 
-/// The version of the protocol between members since which a node reads [`Document::Authorities`] and what follows it, and a coordinator
-/// takes [`crate::wire::centre::Open::Certificates`].
+/// The first link version in which a node reads [`Document::Authorities`], [`Document::Reopenings`] and
+/// [`Document::Needs`], and a coordinator accepts [`crate::wire::centre::Open::Certificates`].
 pub const AUTHORITIES_SINCE: u16 = 6;
 
-/// The version of the protocol between members since which a node reads [`Document::WebCertificates`] and answers
-/// [`crate::wire::peer::Open::Look`] and what follows it, and a coordinator takes [`crate::wire::centre::Open::WebRequest`].
+/// The first link version in which a node reads [`Document::WebCertificates`] and answers
+/// [`crate::wire::peer::Open::Look`] and [`crate::wire::peer::Open::Drill`], and a coordinator accepts
+/// [`crate::wire::centre::Open::WebRequest`].
 pub const WEB_SINCE: u16 = 7;
 
-/// The version of the protocol between members since which a node reads [`crate::wire::centre::FeedMessage::AsOf`] and answers
+/// The first link version in which a node reads [`crate::wire::centre::FeedMessage::AsOf`] and answers
 /// [`crate::wire::peer::Open::Bundle`].
 pub const BUNDLES_SINCE: u16 = 8;
 
-/// The version of the protocol between members since which a node reads [`Document::Amendment`] and what follows it, and a coordinator
-/// takes [`crate::wire::centre::Open::LostChange`].
+/// The first link version in which a node reads [`Document::Amendment`], [`Document::Replacement`] and
+/// [`Document::TelephoneKey`], and a coordinator accepts [`crate::wire::centre::Open::LostChange`].
 pub const AMENDMENTS_SINCE: u16 = 11;
 
-/// The version of the protocol between members since which a node reads [`Document::Seats`] and what follows it, and serves the hall page.
+/// The first link version in which a node reads [`Document::Seats`], [`Document::Choices`] and
+/// [`Document::ElectivePaper`], and serves the hall page.
 pub const HALLS_SINCE: u16 = 12;
 
-/// The version of the protocol between members since which a node reads [`Document::Entrants`] and what follows it.
+/// The first link version in which a node reads the documents from [`Document::Entrants`] to [`Document::Lock`].
 pub const EXAMS_SINCE: u16 = 13;
 
-/// The version of the protocol between members since which a node reads [`Document::Languages`].
+/// The first link version in which a node reads [`Document::Languages`].
 pub const LANGUAGES_SINCE: u16 = 14;
 
-/// A document with its place in the feed.
+/// A document with its revision in the feed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FeedEntry {
-    /// When it was last changed, in the feed's own count.
+    /// The feed's revision at which the document was last changed.
     pub revision: Revision,
-    /// What it says.
+    /// The document's content.
     pub document: Document,
 }
 
-/// A document that a node holds, in a few bytes.
+/// A short summary of a document that a node has stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldDocument {
     /// The key that identifies the document in the feed.
     pub key: DocumentKey,
-    /// The revision that the node holds.
+    /// The revision that the node has.
     pub revision: Revision,
-    /// The first bytes of its BLAKE3: after the centre was put back from a copy, a revision may say something else.
+    /// The first bytes of the document's BLAKE3 hash. The revision alone is not enough, because a centre restored from
+    /// a backup may reuse it for other content.
     pub hash: [u8; 8],
 }
 
 impl HeldDocument {
-    /// That of an entry.
+    /// Summarises a feed entry.
     pub fn of(entry: &FeedEntry) -> Self {
-        // What cannot be encoded was never sent.
+        // A document that cannot be encoded was never sent, so its hash does not matter.
         let bytes = codec::encode(&entry.document).unwrap_or_default();
         let mut hash = [0; 8];
         hash.copy_from_slice(&Hash::blake3(&bytes).as_bytes()[..8]);
@@ -96,7 +100,8 @@ impl HeldDocument {
     }
 }
 
-/// One document. Stored and sent under the number of the variant.
+/// A document of the feed. The variant's number is its tag on disk and on the wire. [`Self::since`] returns the first
+/// link version on which each kind is sent.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
@@ -112,37 +117,41 @@ pub enum Document {
     Sitting(Sitting) = 3,
     /// A sealed paper that this district will need.
     Paper(PaperNotice) = 4,
-    /// A paper's key.
+    /// The key of a released paper.
     Release(Release) = 5,
-    /// What a node must hold for a sitting. This and what follows only on links since [`GATES_SINCE`].
+    /// What a node must have before it may serve a sitting. Sent since link version [`GATES_SINCE`].
     Gate(SittingGate) = 6,
-    /// A paper's check value.
+    /// The check value by which a node recognises a paper's key.
     Check(KeyCheck) = 7,
     /// A paper that must not be sat any more.
     Withdrawal(Withdrawal) = 8,
-    /// The keys under which candidates' tokens were sealed before. Only on links since [`FORMER_KEYS_SINCE`].
+    /// The previous keys for sealing candidates' tokens. Sent since link version [`FORMER_KEYS_SINCE`].
     FormerKeys(FormerTokenKeys) = 9,
-    /// Whom members trust since the cluster's CA was replaced, PEM. This and what follows only on links since [`AUTHORITIES_SINCE`].
+    /// The CA certificates, in PEM, that members must trust after the cluster's CA was replaced. Sent since link
+    /// version [`AUTHORITIES_SINCE`].
     Authorities(String) = 10,
-    /// Exams in this district that the centre wants opened again.
+    /// The attempts in this district that the centre has ordered to be reopened.
     Reopenings(Vec<Reopening>) = 11,
-    /// The needs of those on a page of the roster.
+    /// The accommodations of the candidates on one page of the roster.
     Needs(NeedsPage) = 12,
-    /// For the district's nodes, chains of certificates that browsers trust, PEM. Only on links since [`WEB_SINCE`].
+    /// The browser-trusted certificate chain of each of the district's nodes, in PEM. Sent since link version
+    /// [`WEB_SINCE`].
     WebCertificates(Vec<(NodeId, String)>) = 13,
-    /// What the board has changed of a sitting in this district. This and what follows only on links since [`AMENDMENTS_SINCE`].
+    /// The board's changes to a sitting in this district. Sent since link version [`AMENDMENTS_SINCE`].
     Amendment(SittingAmendment) = 14,
-    /// A reserve or a resit. It is no [`Document::Sitting`], because an older node would offer that to everybody.
+    /// A reserve or a resit. It is not sent as a [`Document::Sitting`], because an older node would offer that to
+    /// everybody.
     Replacement(Sitting, Replacement) = 15,
-    /// The secret by which this district checks [telephone codes](crate::telephone).
+    /// The secret with which this district checks [telephone codes](crate::telephone).
     TelephoneKey(Hash) = 16,
-    /// The halls and seats of those on a page of the roster. This and what follows only on links since [`HALLS_SINCE`].
+    /// The halls and seats of the candidates on one page of the roster. Sent since link version [`HALLS_SINCE`].
     Seats(SeatsPage) = 17,
-    /// The mediums and electives of those on a page of the roster.
+    /// The mediums and electives of the candidates on one page of the roster.
     Choices(ChoicesPage) = 18,
-    /// A sealed paper with electives. It is no [`Document::Paper`], because an older node would give every candidate all of it.
+    /// A sealed paper with electives. It is not sent as a [`Document::Paper`], because an older node would give every
+    /// candidate all its items.
     ElectivePaper(PaperNotice, ElectiveItems) = 19,
-    /// A page of an exam's candidates in this district. This and what follows only on links since [`EXAMS_SINCE`].
+    /// A page of an exam's candidates in this district. Sent since link version [`EXAMS_SINCE`].
     Entrants(EntrantsPage) = 20,
     /// An exam's title.
     ExamTitle(ExamId, String) = 21,
@@ -152,15 +161,15 @@ pub enum Document {
     HallCodes(HallCodes) = 23,
     /// The site that the node serves.
     Site(SiteInfo) = 24,
-    /// What the nodes need no more.
+    /// The sittings and papers that the nodes no longer need.
     Retired(Retired) = 25,
     /// Whether an exam needs locked computers.
     Lock(ExamLock) = 26,
-    /// The codes of the languages that a sealed paper is complete in. Only on links since [`LANGUAGES_SINCE`].
+    /// The codes of the languages in which a sealed paper is complete. Sent since link version [`LANGUAGES_SINCE`].
     Languages(PaperRef, Vec<String>) = 27,
 }
 
-/// What tells documents apart: a newer one with the same key replaces the older.
+/// The identity of a document. A newer document replaces an older one with the same key.
 ///
 /// Part of the wire protocol: any release may add variants.
 #[numbered]
@@ -178,29 +187,29 @@ pub enum DocumentKey {
     Paper(PaperRef) = 4,
     /// A paper's key.
     Release(PaperRef) = 5,
-    /// What a node must hold for a sitting.
+    /// A sitting's gate.
     Gate(SittingId) = 6,
     /// A paper's check value.
     Check(PaperRef) = 7,
     /// A paper that must not be sat any more.
     Withdrawal(PaperRef) = 8,
-    /// The tokens' keys of before.
+    /// The previous keys for candidates' tokens.
     FormerKeys = 9,
     /// The cluster's CAs.
     Authorities = 10,
-    /// Exams to be opened again.
+    /// The attempts to be reopened.
     Reopenings = 11,
-    /// The needs of those on a page of the roster.
+    /// The accommodations of the candidates on this page of the roster.
     Needs(u32) = 12,
     /// The certificates that browsers trust.
     WebCertificates = 13,
     /// The changes to one sitting.
     Amendment(SittingId) = 14,
-    /// The key of telephone codes.
+    /// The key for telephone codes.
     TelephoneKey = 15,
-    /// The halls and seats of those on a page of the roster.
+    /// The halls and seats of the candidates on this page of the roster.
     Seats(u32) = 16,
-    /// The mediums and electives of those on a page of the roster.
+    /// The mediums and electives of the candidates on this page of the roster.
     Choices(u32) = 17,
     /// A page of an exam's candidates.
     Entrants(ExamId, u32) = 18,
@@ -221,7 +230,7 @@ pub enum DocumentKey {
 }
 
 impl Document {
-    /// The key under which a newer document replaces an older one.
+    /// Returns the key under which a newer document replaces an older one.
     pub fn key(&self) -> DocumentKey {
         match self {
             Self::District(_) => DocumentKey::District,
@@ -253,12 +262,12 @@ impl Document {
         }
     }
 
-    /// Whether nodes of before [`GATES_SINCE`] can read it.
+    /// Returns whether nodes with a link version below [`GATES_SINCE`] can read this document.
     pub fn is_old(&self) -> bool {
         self.since() < GATES_SINCE
     }
 
-    /// The version of the protocol between members since which nodes can read it.
+    /// Returns the first link version in which nodes can read this kind of document.
     pub fn since(&self) -> u16 {
         match self {
             Self::District(_)
@@ -285,10 +294,11 @@ impl Document {
     }
 }
 
-/// A district and what its nodes must share. Secrets: kept on the node's disk readable by its user alone.
+/// A district and the keys that its nodes share. The keys are secret, so a node stores this where only its own user can
+/// read it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct District {
-    /// The number by which all other documents name the district.
+    /// The id by which all other documents refer to the district.
     pub id: DistrictId,
     /// The name that rosters and commands use for the district.
     pub name: String,
@@ -298,19 +308,19 @@ pub struct District {
     pub code_key: Hash,
 }
 
-/// The keys under which candidates' tokens were sealed before the present one.
+/// The keys under which candidates' tokens were sealed before the current key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FormerTokenKeys {
-    /// The oldest first.
+    /// The keys, oldest first.
     pub keys: Vec<FormerTokenKey>,
 }
 
-/// Such a key: whoever had a token under it is not signed out by its end.
+/// A previous token key. It stays valid for a while, so that changing the key does not sign anybody out.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FormerTokenKey {
-    /// A secret under which earlier tokens were sealed.
+    /// The secret under which earlier tokens were sealed.
     pub key: Hash,
-    /// Until when tokens under it are good.
+    /// The time until which tokens under this key are accepted.
     pub until: Instant,
 }
 
@@ -320,69 +330,70 @@ impl std::fmt::Debug for FormerTokenKey {
     }
 }
 
-/// Nodes and coordinators.
+/// The addresses and keys of nodes and coordinators.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Directory {
-    /// The nodes of the reader's site; all nodes of the state until the upgrade to 0.5 is finished.
+    /// The nodes of the receiving node's site. Until the upgrade to 0.5 is finished, it lists all nodes of the cluster.
     pub nodes: Vec<NodeEntry>,
     /// The coordinators that a node may dial.
     pub coordinators: Vec<CoordinatorEntry>,
 }
 
-/// A node as others find it.
+/// A node's entry in the directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeEntry {
-    /// The number that the node's logs are named by.
+    /// The node's id, which is also part of the ids of its logs.
     pub id: NodeId,
-    /// Its name, e.g. `mumbai-1`.
+    /// The node's name, such as `mumbai-1`.
     pub name: String,
     /// The district whose candidates the node serves.
     pub district: DistrictId,
-    /// Where peers reach it (QUIC), `host:port`.
+    /// The `host:port` at which peers reach the node over QUIC.
     pub link_address: String,
-    /// Where candidates reach it, e.g. `https://mumbai-1.example:8443`.
+    /// The URL at which candidates reach the node, such as `https://mumbai-1.example:8443`.
     pub candidate_url: String,
-    /// The key its checkpoints and receipts are signed with.
+    /// The public key that verifies the node's checkpoints and receipts.
     pub signing_key: PublicKey,
 }
 
-/// A coordinator as nodes find it.
+/// A coordinator's entry in the directory.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CoordinatorEntry {
-    /// The coordinator's number; one that left is never reused.
+    /// The coordinator's id. The id of a removed coordinator is never reused.
     pub id: CoordinatorId,
-    /// Where the coordinator takes QUIC links, as `host:port`.
+    /// The `host:port` at which the coordinator accepts QUIC links.
     pub link_address: String,
 }
 
 /// A page of the roster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RosterPage {
-    /// Which page, from 0.
+    /// The page's number, counted from 0.
     pub page: u32,
     /// At most [`crate::limits::ROSTER_PAGE_MAX`] candidates of the district.
     pub candidates: Vec<Candidate>,
 }
 
-/// What stands beside a [`RosterPage`], so that nodes that know no needs go on reading that.
+/// The accommodations of the candidates on one [`RosterPage`]. They are a separate document, so that older nodes can
+/// still decode the roster page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NeedsPage {
-    /// Which page of the roster.
+    /// The number of the roster page.
     pub page: u32,
-    /// Those of its candidates who have needs.
+    /// The candidates on that page who have accommodations.
     pub candidates: Vec<(CandidateId, Needs)>,
 }
 
-/// A sealed paper: where it is and what may be known of it.
+/// Announces a sealed paper: the blob to fetch, and what nodes may know before the release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PaperNotice {
     /// The paper and version that is announced.
     pub paper: PaperRef,
-    /// BLAKE3 of the sealed bytes: the blob to fetch.
+    /// The BLAKE3 hash of the sealed bytes, which identifies the blob to fetch.
     pub blob: Hash,
     /// The length of the sealed paper, in bytes.
     pub bytes: u32,
-    /// Enough to check responses.
+    /// The paper's outline, against which a node checks the form of responses.
     pub outline: Outline,
 }
 
@@ -395,12 +406,13 @@ pub struct Release {
     pub key: [u8; 32],
 }
 
-/// By what a paper's key is recognised when officers bring it in shares ([`crate::shares`]); gives nothing of the key away.
+/// The check value by which a node recognises a paper's key when officers bring it in shares ([`crate::shares`]). It
+/// reveals nothing about the key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyCheck {
     /// The paper whose key is to be recognised.
     pub paper: PaperRef,
-    /// [`crate::shares::commitment`] of its key.
+    /// The [`crate::shares::commitment`] of the paper's key.
     pub commitment: Hash,
 }
 
@@ -409,22 +421,24 @@ pub struct KeyCheck {
 pub struct Withdrawal {
     /// The version of the paper that is withdrawn.
     pub paper: PaperRef,
-    /// Why, as candidates are told.
+    /// The reason, which is shown to candidates.
     pub reason: String,
 }
 
-/// The centre's order to open an exam again. Each node of the district carries it out; under one `id` that counts once.
+/// The centre's order to reopen a submitted attempt. Every node of the district carries it out, but it takes effect
+/// only once, because all use the same `id`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reopening {
-    /// Tells it from others.
+    /// The id of this reopening.
     pub id: GrantId,
-    /// The attempt to open again.
+    /// The attempt to reopen.
     pub attempt: AttemptKey,
-    /// When the submission was made that is undone. A later one stands.
+    /// The time of the submission to undo. A later submission stays in force.
     pub submitted: Instant,
-    /// How long the candidate has at least from when it is carried out; 0: what is left of their time.
+    /// The minimum time that the candidate has left after the reopening. With 0, they have only what remains of their
+    /// own time.
     pub left_ms: u32,
-    /// From when on it is not carried out: the candidate may have gone home.
+    /// The time from which the order is no longer carried out, because the candidate may have gone home.
     pub lapses: Instant,
     /// The reason, for the record.
     pub why: String,

@@ -1,5 +1,6 @@
-//! A frame: one group commit, written once, travelling whole. The bytes that a node commits are the bytes its peer
-//! stores, that are shipped, that Raft replicates and an auditor verifies.
+//! A frame: the records of one group commit. It is written once and never split or changed. The bytes that a node
+//! commits are the same bytes that its peer stores, that are shipped, that Raft replicates and that an auditor
+//! verifies.
 //!
 //! ```text
 //! 0   4  magic "PKF" and the format version
@@ -28,7 +29,8 @@ const MAGIC: [u8; 4] = *b"PKF\x01";
 const HEADER_BYTES: usize = 60;
 const HASH_BYTES: usize = 32;
 
-/// Room for the record of a chosen option. A buffer that starts empty is allocated four times for it.
+/// The initial buffer size for encoding a record. It fits the record of a chosen option, for which an empty buffer
+/// would be allocated four times.
 const USUAL_RECORD_BYTES: usize = 64;
 
 /// A frame whose bytes were verified: header, length and hash. Cheap to clone.
@@ -45,28 +47,28 @@ pub struct Frame {
 /// Why bytes are not a frame, or a frame cannot be made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FrameError {
-    /// Too short, too long, or without the magic.
+    /// The bytes are too short, too long, or lack the magic. Contains their length.
     #[error(
         "these {0} bytes are not a frame (a frame is 93 to {FRAME_BYTES_MAX} bytes and begins with its magic)"
     )]
     NotAFrame(usize),
-    /// A format that this build does not know.
+    /// The frame has a format version that this build does not know.
     #[error("frame format version {0} is not known here; update this program")]
     Version(u8),
-    /// The hash does not fit the bytes: altered or damaged.
+    /// The frame's hash does not match its bytes, so it was altered or damaged.
     #[error(
         "the frame at sequence {first} of log {log} does not have the hash it carries: it was altered or damaged"
     )]
     Hash {
-        /// Which log it says it is of.
+        /// The log that the header names.
         log: LogId,
-        /// Which sequence it says it begins with.
+        /// The first sequence that the header names.
         first: Sequence,
     },
-    /// A frame without records.
+    /// The frame has no records, or its range of sequences is invalid.
     #[error("a frame without records is not valid")]
     Empty,
-    /// A record too large for any frame.
+    /// A record has this many bytes, which exceeds the limit for one record.
     #[error("a record of {0} bytes is over the limit of {RECORD_BYTES_MAX}; shorten it")]
     RecordTooLarge(usize),
 }
@@ -74,9 +76,10 @@ pub enum FrameError {
 /// A record of a frame: decoded, or kept as bytes because this build cannot read it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Entry {
-    /// A record this build knows.
+    /// A record that this build can decode.
     Known(Record),
-    /// A record of a newer (or broken) writer: kept, counted, alarmed; it blocks nothing.
+    /// A record from a newer or faulty writer. It is kept and counted and raises an alarm, but does not block other
+    /// records.
     Unreadable(Bytes),
 }
 
@@ -91,7 +94,7 @@ impl std::fmt::Debug for Frame {
 }
 
 impl Frame {
-    /// Verifies bytes that came from a disk or a wire.
+    /// Parses and verifies bytes from a disk or the network.
     pub fn parse(bytes: Bytes) -> Result<Self, FrameError> {
         if bytes.len() <= HEADER_BYTES + HASH_BYTES
             || bytes.len() > FRAME_BYTES_MAX
@@ -121,8 +124,8 @@ impl Frame {
         })
     }
 
-    /// Which log the bytes of a frame name, and with which sequence they say that it ends. Nothing is verified: this is for a quick
-    /// look at what [`Self::parse`] is given afterwards.
+    /// Returns the log and the last sequence in a frame's header, without verifying anything. Use it only to peek at
+    /// bytes that will be passed to [`Self::parse`] afterwards.
     pub fn end_of(bytes: &[u8]) -> Option<(LogId, Sequence)> {
         let header = bytes.get(..HEADER_BYTES)?;
         let (log, first, count) = place(header);
@@ -130,8 +133,8 @@ impl Frame {
         Some((log, Sequence(end)))
     }
 
-    /// The frame that these bytes begin with, whatever follows it: how frames are found in a damaged file. A frame's
-    /// length follows from its records, and its hash says whether it is whole.
+    /// Parses the frame at the start of `bytes`, ignoring what follows it. This is how frames are found in a damaged
+    /// file: the records' lengths give the frame's length, and its hash shows whether it is intact.
     pub fn parse_prefix(bytes: &[u8]) -> Option<Self> {
         if bytes.len() <= HEADER_BYTES + HASH_BYTES || bytes[..4] != MAGIC {
             return None;
@@ -145,7 +148,7 @@ impl Frame {
         Self::parse(Bytes::copy_from_slice(whole)).ok()
     }
 
-    /// The frame with these parts: the same bytes that its writer made of them.
+    /// Builds a frame from its parts. The result has exactly the bytes that the original writer produced.
     pub(crate) fn assemble(
         log: LogId,
         first: Sequence,
@@ -180,48 +183,48 @@ impl Frame {
         })
     }
 
-    /// The records' bytes, between header and hash.
+    /// Returns the encoded records, which are the bytes between the header and the hash.
     pub(crate) fn body(&self) -> Bytes {
         self.bytes.slice(HEADER_BYTES..self.bytes.len() - HASH_BYTES)
     }
 
-    /// The bytes, as they are stored and sent.
+    /// Returns the frame's bytes, as they are stored and sent.
     pub fn bytes(&self) -> &Bytes {
         &self.bytes
     }
 
-    /// Whose frame it is.
+    /// Returns the log that the frame belongs to.
     pub fn log(&self) -> LogId {
         self.log
     }
 
-    /// The sequence of its first record.
+    /// Returns the sequence of the first record.
     pub fn first(&self) -> Sequence {
         self.first
     }
 
-    /// The sequence of its last record.
+    /// Returns the sequence of the last record.
     pub fn last(&self) -> Sequence {
         Sequence(self.first.0 + u64::from(self.count) - 1)
     }
 
-    /// How many records it holds.
+    /// Returns the number of records.
     pub fn count(&self) -> u32 {
         self.count
     }
 
-    /// The hash of the frame before it.
+    /// Returns the hash of the previous frame, or zero for a log's first frame.
     pub fn prev(&self) -> Hash {
         self.prev
     }
 
-    /// Its own hash.
+    /// Returns the frame's own hash.
     pub fn hash(&self) -> Hash {
         self.hash
     }
 
-    /// Its records with their sequences. What cannot be decoded comes as [`Entry::Unreadable`]; a body whose lengths lie
-    /// gives one unreadable entry for all that is left.
+    /// Decodes the records, with their sequences. A record that cannot be decoded becomes an [`Entry::Unreadable`].
+    /// After an invalid length prefix, all remaining bytes become one unreadable entry.
     pub fn records(&self) -> Vec<(Sequence, Entry)> {
         let body = self.body();
         let mut entries = Vec::with_capacity(self.count.min(4096) as usize);
@@ -240,8 +243,8 @@ impl Frame {
         entries
     }
 
-    /// Shows its records with their sequences, in order; `None` for what cannot be decoded. The same as
-    /// [`Self::records`] for who keeps no bytes.
+    /// Calls `visit` with each sequence and record in order, passing `None` for a record that cannot be decoded. It is
+    /// like [`Self::records`], for callers that do not need the unreadable bytes.
     pub fn visit(&self, mut visit: impl FnMut(Sequence, Option<Record>)) {
         let body = &self.bytes[HEADER_BYTES..self.bytes.len() - HASH_BYTES];
         let mut at = 0;
@@ -259,7 +262,7 @@ impl Frame {
         }
     }
 
-    /// Only the records that this build knows.
+    /// Returns the records that this build can decode, and skips the rest.
     pub fn known_records(&self) -> impl Iterator<Item = (Sequence, Record)> {
         self.records()
             .into_iter()
@@ -277,12 +280,13 @@ fn next_record(body: &[u8], at: usize) -> Option<(usize, usize)> {
     (length <= RECORD_BYTES_MAX && length <= rest.len()).then_some((start, start + length))
 }
 
-/// An encoded record, ready to be put into a frame: encoding happens in the task that asks, not in the committer.
+/// An encoded record, ready to be added to a frame. The task that submits a record encodes it, so that the committer
+/// does not have to.
 #[derive(Debug, Clone)]
 pub struct EncodedRecord(Vec<u8>);
 
 impl EncodedRecord {
-    /// Encodes a record.
+    /// Encodes a record. Fails if it exceeds the size limit for one record.
     pub fn new(record: &Record) -> Result<Self, EncodeRecordError> {
         let bytes = codec::encode_with_capacity(record, USUAL_RECORD_BYTES)?;
         if bytes.len() > RECORD_BYTES_MAX {
@@ -291,7 +295,7 @@ impl EncodedRecord {
         Ok(Self(bytes))
     }
 
-    /// Bytes that it takes in a frame, at most.
+    /// Returns an upper bound on the record's size in a frame, including its length prefix.
     pub fn frame_bytes(&self) -> usize {
         self.0.len() + 3
     }
@@ -318,7 +322,7 @@ pub struct FrameBuilder {
 }
 
 impl FrameBuilder {
-    /// A frame that will follow the frame with hash `prev` and begin at `first`.
+    /// Starts a frame that begins at the sequence `first` and follows the frame with the hash `prev`.
     pub fn new(log: LogId, first: Sequence, prev: Hash) -> Self {
         Self {
             log,
@@ -329,17 +333,17 @@ impl FrameBuilder {
         }
     }
 
-    /// Whether the record still fits.
+    /// Returns whether `record` still fits into the frame.
     pub fn fits(&self, record: &EncodedRecord) -> bool {
         HEADER_BYTES + self.body.len() + record.frame_bytes() + HASH_BYTES <= FRAME_BYTES_MAX
     }
 
-    /// Whether nothing was added yet.
+    /// Returns whether no record has been added yet.
     pub fn is_empty(&self) -> bool {
         self.count == 0
     }
 
-    /// Adds a record and says its sequence. The caller asks [`Self::fits`] first.
+    /// Adds a record and returns its sequence. The caller must check [`Self::fits`] first.
     pub fn push(&mut self, record: &EncodedRecord) -> Sequence {
         debug_assert!(self.fits(record), "the caller asks fits() first");
         push_number(&mut self.body, record.0.len() as u64);
@@ -348,7 +352,7 @@ impl FrameBuilder {
         Sequence(self.first.0 + u64::from(self.count) - 1)
     }
 
-    /// The finished frame.
+    /// Builds the frame. Fails if it has no records.
     pub fn finish(self) -> Result<Frame, FrameError> {
         if self.count == 0 {
             return Err(FrameError::Empty);
@@ -357,7 +361,7 @@ impl FrameBuilder {
     }
 }
 
-/// Which log a header names, where the frame begins and how many records it has.
+/// Reads the log, the first sequence and the number of records from a frame's header.
 fn place(header: &[u8]) -> (LogId, Sequence, u32) {
     let log = LogId {
         node: NodeId(number_u32(header, 4)),

@@ -1,5 +1,6 @@
-//! The gate of a sitting: what a node must hold and which programs may serve it. Made at the centre for each district,
-//! compared at the node with what lies on its disk; both say why a node is not ready. Pure.
+//! A sitting's gate: the data that a node must have, and the program versions that may serve the sitting. The centre
+//! computes it for each district, and a node compares it with what is on its disk. Both report why a node is not ready.
+//! This code is pure.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,17 +18,17 @@ use crate::{
 pub struct SittingGate {
     /// The sitting that the gate guards.
     pub sitting: SittingId,
-    /// BLAKE3 of the sealed paper.
+    /// The BLAKE3 hash of the sealed paper.
     pub blob: Hash,
-    /// [`outline_hash`] of the paper's outline.
+    /// The [`outline_hash`] of the paper's outline.
     pub outline: Hash,
-    /// [`accommodations_hash`] of the district's candidates.
+    /// The [`accommodations_hash`] of the sitting's candidates in the district.
     pub accommodations: Hash,
-    /// Which versions of the node's program may serve it.
+    /// The versions of the node's program that may serve the sitting.
     pub versions: VersionRange,
 }
 
-/// Versions from one to another, both included; an empty text sets no bound.
+/// An inclusive range of program versions. An empty string means no bound.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct VersionRange {
     /// The oldest version that is allowed; empty for no bound.
@@ -36,11 +37,11 @@ pub struct VersionRange {
     pub max: String,
 }
 
-/// A version's three numbers; what follows a dash or plus is not compared.
+/// A version's major, minor and patch numbers. Anything after a dash or plus sign is ignored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Version(u32, u32, u32);
 
-/// A text that is no version.
+/// The error for text that is not a version.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a version; write three numbers, for example 1.4.0")]
 pub struct NotAVersion(pub String);
@@ -74,7 +75,7 @@ impl VersionRange {
             .try_for_each(|bound| bound.map(drop))
     }
 
-    /// Why this program may not serve; `None` when it may.
+    /// Returns why the version `program` is not allowed, or `None` if it is in the range.
     pub fn refuses(&self, program: &str) -> Option<String> {
         let Ok(own) = program.parse::<Version>() else {
             return Some(format!("this program's version `{program}` cannot be compared"));
@@ -96,13 +97,14 @@ impl VersionRange {
     }
 }
 
-/// What an outline hashes to.
+/// Returns the BLAKE3 hash of the encoded outline.
 pub fn outline_hash(outline: &Outline) -> Hash {
     let bytes = codec::encode_large(outline).unwrap_or_default();
     Hash::blake3(&bytes)
 }
 
-/// What the extra times of a sitting's candidates in a district hash to. `candidates` are all of the district, in any order.
+/// Hashes the extra times of the candidates who take `sitting` in `district`. `candidates` are all candidates of the
+/// district, in any order.
 pub fn accommodations_hash<'a>(
     sitting: &Sitting,
     district: DistrictId,
@@ -112,11 +114,12 @@ pub fn accommodations_hash<'a>(
     extra_times_hash(theirs.map(|one| (one.id, one.extra_permille)))
 }
 
-/// The same for candidates who were picked already, in any order.
+/// Hashes pairs of candidate and extra time, given in any order. Unlike [`accommodations_hash`], it does not filter
+/// them.
 pub fn extra_times_hash(candidates: impl Iterator<Item = (CandidateId, u16)>) -> Hash {
     let mut theirs: Vec<(u32, u16)> = candidates.map(|(id, extra)| (id.0, extra)).collect();
     theirs.sort_unstable();
-    // In one piece, BLAKE3 hashes many blocks at a time.
+    // Hash one contiguous buffer, so that BLAKE3 can process many blocks at a time.
     let mut bytes = Vec::with_capacity(theirs.len() * size_of::<(u32, u16)>());
     for (id, extra) in theirs {
         bytes.extend_from_slice(&id.to_be_bytes());

@@ -1,4 +1,5 @@
-//! Golden tests: bytes of what is stored and sent. Those above a line `// Since then` were written by the program of commit 13700c9.
+//! Golden tests for the bytes of everything that is stored and sent. Unless a comment marks them as added later, the
+//! bytes were written by the program of commit 13700c9.
 
 mod feed;
 mod links;

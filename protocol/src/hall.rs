@@ -1,5 +1,6 @@
-//! Halls, seats, and the code by which an invigilator signs in. The centre prints a code and a node checks it, each by itself, so that it
-//! works without a line. What staff do in a hall is a [`FullEntry`].
+//! Halls, seats, and the code with which an invigilator signs in. The centre that prints a code and the node that
+//! checks it derive it independently, so it works without a connection. The actions of hall staff are recorded as
+//! [`FullEntry`] values.
 
 mod correction;
 mod door;
@@ -27,38 +28,41 @@ use crate::{hash::Hash, ids::CandidateId, india, time::Instant};
 
 const DAY_MS: i64 = 86_400_000;
 
-/// A node also accepts the codes of so many generations after the last that it knows, so that a new code can come by telephone.
+/// The number of generations beyond its latest known one for which a node also accepts a hall's code, so that a new
+/// code can be given by telephone.
 pub const GENERATIONS_AHEAD: u32 = 3;
 
-/// A room in a district. The default holds everybody for whom the roster names neither an exam centre nor a hall.
+/// A room in a district. The default value is the hall of everybody for whom the roster names neither a venue nor a
+/// hall.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Hall {
-    /// The school or college; may be empty.
+    /// The name of the venue, a school or college. May be empty.
     pub centre: String,
-    /// The room in it; may be empty.
+    /// The name of the room. May be empty.
     pub name: String,
 }
 
-/// Stands for a hall of one district in records and tokens, where its names would be too long.
+/// A short id for a hall within one district, for records and tokens, where its names would be too long.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct HallId(#[serde(with = "hex::serde")] [u8; 6]);
 
-/// Where the roster puts a candidate.
+/// A candidate's hall and seat.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seat {
-    /// Decides whose code shows the candidate.
+    /// The hall. The candidate is listed for invigilators who sign in with this hall's code.
     pub hall: Hall,
-    /// Such as `D7`, where the letters are the row; may be empty.
+    /// The seat's label, such as `D7`, where the letters are the row. May be empty.
     pub label: String,
 }
 
-/// What stands beside a [`crate::feed::RosterPage`], so that nodes that know no seats go on reading that.
+/// The seats of the candidates on one [`crate::feed::RosterPage`]. They are a separate document, so that older nodes
+/// can still decode the roster page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatsPage {
-    /// Which page of the roster.
+    /// The number of the roster page.
     pub page: u32,
-    /// Those of its candidates who have a seat or a hall.
+    /// The candidates on that page who have a seat or a hall.
     pub candidates: Vec<(CandidateId, Seat)>,
 }
 
@@ -66,11 +70,11 @@ pub struct SeatsPage {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct HallCodes {
-    /// A hall and day that is not named has generation 0.
+    /// The generation of each hall's code on each day. A pair that is not listed has generation 0.
     pub generations: BTreeMap<(HallId, Day), u32>,
 }
 
-/// Days since 1970-01-01 in India.
+/// A calendar day in Indian Standard Time, counted from 1970-01-01.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Day(pub i64);
@@ -84,24 +88,25 @@ impl FromIterator<((HallId, Day), u32)> for HallCodes {
 }
 
 impl Day {
-    /// The day that an instant lies in.
+    /// Returns the day that contains `at`.
     pub fn of(at: Instant) -> Self {
         Self(at.0.saturating_add(india::OFFSET_MS).div_euclid(DAY_MS))
     }
 
-    /// Its first instant.
+    /// Returns the day's first instant.
     pub fn begins(self) -> Instant {
         Instant(self.0.saturating_mul(DAY_MS).saturating_sub(india::OFFSET_MS))
     }
 
-    /// Every day that has an instant of this period.
+    /// Returns every day that overlaps the period from `from` to `to`, inclusive.
     pub fn between(from: Instant, to: Instant) -> impl Iterator<Item = Self> {
         (Self::of(from).0..=Self::of(to).0).map(Self)
     }
 }
 
 impl Hall {
-    /// The same wherever it is computed. It stands in logs: never change it.
+    /// Derives the hall's id from its names, so it is the same on every machine. Ids are stored in logs, so never
+    /// change the derivation.
     pub fn id(&self) -> HallId {
         let mut id = [0; 6];
         blake3::Hasher::new()
@@ -114,7 +119,7 @@ impl Hall {
     }
 }
 
-/// Such as `Modern College, Hall 3`; empty for the default.
+/// Formats the hall as, for example, `Modern College, Hall 3`. The default hall gives an empty string.
 impl fmt::Display for Hall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let comma = if self.centre.is_empty() || self.name.is_empty() {
@@ -127,13 +132,14 @@ impl fmt::Display for Hall {
 }
 
 impl HallId {
-    /// Twelve digits, such as `4729-1806-3355`. A guess is tried against all halls of a district, so eight would be too few.
-    /// `district_key` is the key of [telephone codes](crate::telephone).
+    /// Returns the hall's sign-in code for `day`: twelve digits, such as `4729-1806-3355`. Eight would be too few,
+    /// because one guess is tried against all halls of a district. `district_key` is the key for [telephone
+    /// codes](crate::telephone).
     pub fn code(self, district_key: &Hash, day: Day) -> String {
         self.code_of_generation(district_key, day, 0)
     }
 
-    /// The code after it was replaced so many times. Generation 0 is [`Self::code`].
+    /// Returns the code after it has been replaced `generation` times. Generation 0 is [`Self::code`].
     pub fn code_of_generation(self, district_key: &Hash, day: Day, generation: u32) -> String {
         let (mut mac, bytes) = ([0; 8], generation.to_be_bytes());
         blake3::Hasher::new_derive_key("pariksha 2026-12 hall code v1")

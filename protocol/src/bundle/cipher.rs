@@ -1,7 +1,8 @@
-//! The key of one bundle, and how it reaches each node. Only here a bundle names its ciphers.
+//! A bundle's encryption key, and how it is wrapped for each node. This is the only file that names a bundle's ciphers.
 //!
-//! The centre knows one key of each node: the Ed25519 key that signs its receipts. The file's key is wrapped for the X25519 form of that key
-//! (RFC 7748, section 4.1), by ephemeral-static Diffie-Hellman and HKDF. `docs/decisions/0030` says why.
+//! The centre knows one key of each node: the Ed25519 key that signs its receipts. The file's key is wrapped for the
+//! X25519 form of that key (RFC 7748, section 4.1), by ephemeral-static Diffie-Hellman and HKDF. `docs/decisions/0030`
+//! explains why.
 
 use aws_lc_rs::{
     aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey},
@@ -14,7 +15,7 @@ use crate::checkpoint::PublicKey;
 
 const INFO: &[u8] = b"pariksha bundle key v1";
 
-/// Encrypts and decrypts the pieces of one bundle. It is used for that file alone, so an index never repeats under it.
+/// The key that encrypts the pieces of one bundle. It is used for that file only, so a piece's index is a unique nonce.
 pub struct FileKey(LessSafeKey);
 
 impl FileKey {
@@ -30,7 +31,7 @@ impl FileKey {
         bytes
     }
 
-    /// `None` when the bytes were altered, or the key is another.
+    /// Returns `None` if the bytes were altered or encrypted under another key.
     pub(super) fn decrypt(&self, index: u32, mut bytes: Vec<u8>) -> Option<Vec<u8>> {
         let plain = self.0.open_in_place(nonce(index), Aad::empty(), &mut bytes);
         let length = plain.ok()?.len();
@@ -39,7 +40,7 @@ impl FileKey {
     }
 }
 
-/// Encrypts a file's key to a node. `None` where the node's key is no usable point.
+/// Encrypts a file's key to a node. Returns `None` if the node's key is not a usable curve point.
 pub(super) fn wrap(
     file_key: &[u8; 32],
     (secret, ephemeral): (&[u8; 32], &[u8; 32]),
@@ -49,7 +50,7 @@ pub(super) fn wrap(
     Some(wrapping_key(secret, &theirs, ephemeral, node)?.encrypt(0, file_key.to_vec()))
 }
 
-/// `None` where it was wrapped for another key.
+/// Decrypts a file's key with the node's secret key. Returns `None` if it was wrapped for another node.
 pub(super) fn unwrap(wrapped: &[u8], ephemeral: &[u8; 32], node: &SigningKey) -> Option<FileKey> {
     let public = node.verifying_key().to_bytes();
     let wrapping = wrapping_key(&node.to_scalar_bytes(), ephemeral, ephemeral, &public)?;
@@ -57,7 +58,8 @@ pub(super) fn unwrap(wrapped: &[u8], ephemeral: &[u8; 32], node: &SigningKey) ->
     Some(FileKey::new(&key.try_into().ok()?))
 }
 
-/// Agreed between one side's secret and the other's public key, and bound to both public keys.
+/// Derives the wrapping key by X25519 from one side's `secret` and the other side's public key `theirs`. Both public
+/// keys go into the HKDF salt.
 fn wrapping_key(
     secret: &[u8; 32],
     theirs: &[u8; 32],

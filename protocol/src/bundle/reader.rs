@@ -1,4 +1,4 @@
-//! Reads a bundle piece by piece. Nothing is handed out before the cluster's signature over it was checked.
+//! Reads a bundle piece by piece. Nothing is returned before the cluster's signature over it has been verified.
 
 use std::io::Read;
 
@@ -20,12 +20,12 @@ use crate::{
     limits::BLOB_BYTES_MAX,
 };
 
-/// The beginning of a bundle, with a signature that was found good.
+/// The head of a bundle, whose signature has been verified.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Head {
-    /// What it says.
+    /// The decoded header.
     pub header: BundleHeader,
-    /// As it stands in the file. No two bundles have the same.
+    /// The head's raw bytes, including its signature. They are unique to each bundle.
     pub bytes: Bytes,
 }
 
@@ -38,7 +38,7 @@ pub struct Piece {
     encrypted: Vec<u8>,
 }
 
-/// A bundle that is being read.
+/// Reads and verifies a bundle, one piece at a time.
 #[derive(Debug)]
 pub struct BundleReader<R> {
     source: Source<R>,
@@ -48,7 +48,7 @@ pub struct BundleReader<R> {
     next: u32,
 }
 
-/// Knows how far it was read, for errors.
+/// A reader that tracks its offset, for error messages.
 #[derive(Debug)]
 struct Source<R> {
     inner: R,
@@ -58,17 +58,17 @@ struct Source<R> {
 // === impl Head ===
 
 impl Head {
-    /// Reads the head from the first bytes of a file.
+    /// Parses and verifies the head in the first bytes of a file.
     pub fn parse(bytes: &[u8], cluster: &ClusterKeys) -> Result<Self, BundleError> {
         Ok(BundleReader::open(bytes, cluster)?.head)
     }
 
-    /// The length of the whole file.
+    /// Returns the length of the whole file.
     pub fn file_bytes(&self) -> u64 {
         self.header.body_bytes.saturating_add(self.bytes.len() as u64)
     }
 
-    /// The file's key, for the node with this endorsement and this secret key.
+    /// Unwraps the file's key for the node that has the endorsement `node` and the private key `secret`.
     pub fn key_for(&self, node: &Endorsement, secret: &SigningKey) -> Result<FileKey, BundleError> {
         let header = &self.header;
         if header.district != node.district {
@@ -83,12 +83,12 @@ impl Head {
 // === impl Piece ===
 
 impl Piece {
-    /// Whether it is a document, and no sealed paper.
+    /// Returns whether the piece is a document rather than a sealed paper.
     pub fn is_document(&self) -> bool {
         self.is_document
     }
 
-    /// What it holds.
+    /// Decrypts and decodes the piece.
     pub fn decrypt(self, key: &FileKey) -> Result<Part, BundleError> {
         let damaged = || BundleError::Damaged(self.offset);
         let plain = key.decrypt(self.index, self.encrypted).ok_or_else(damaged)?;
@@ -148,12 +148,13 @@ impl<R: Read> BundleReader<R> {
         })
     }
 
-    /// What the bundle says of itself.
+    /// Returns the verified head.
     pub fn head(&self) -> &Head {
         &self.head
     }
 
-    /// `None` once all pieces were read and nothing follows them: then the file is whole.
+    /// Reads and verifies the next piece. Returns `None` once all pieces were read and nothing follows them, which
+    /// means that the file is intact.
     pub fn next_piece(&mut self) -> Result<Option<Piece>, BundleError> {
         let (header, index, offset) = (&self.head.header, self.next, self.source.offset);
         let damaged = Err(BundleError::Damaged(offset));

@@ -25,15 +25,16 @@ use crate::{
 /// A district's feed at one instant.
 #[derive(Debug, Clone)]
 pub struct Snapshot {
-    /// Whose feed it is.
+    /// The district that the feed belongs to.
     pub district: DistrictId,
-    /// That district's name.
+    /// The district's name.
     pub district_name: String,
-    /// The centre's time when it was read.
+    /// The centre's time when the feed was read.
     pub made: Instant,
-    /// The centre's revision then.
+    /// The centre's revision when the feed was read.
     pub revision: Revision,
-    /// All documents, in the order of their revisions. The directory among them says who can read the bundle.
+    /// All documents, in the order of their revisions. The directory document among them determines the bundle's
+    /// recipients.
     pub entries: Vec<FeedEntry>,
     /// The sealed papers that the documents announce.
     pub papers: Vec<Bytes>,
@@ -43,13 +44,13 @@ pub struct Snapshot {
 pub struct Secrets {
     /// The cluster's Ed25519 key.
     pub signing: SigningKey,
-    /// Random bytes, never used again: the file's key.
+    /// The file's encryption key. It must be random and never reused.
     pub file_key: [u8; 32],
-    /// Random bytes, never used again: the file's X25519 secret.
+    /// The file's ephemeral X25519 secret. It must be random and never reused.
     pub ephemeral: [u8; 32],
 }
 
-/// The bytes of the file: its head, then each piece.
+/// Builds a bundle, as an iterator that yields the head and then each piece.
 pub fn write(
     snapshot: Snapshot,
     cluster: &ClusterKeys,

@@ -1,4 +1,5 @@
-//! Which items of a paper are for some candidates only. Like the outline, it says nothing of their text, and nodes know it before the release.
+//! Which items of a paper belong to an elective. Like the outline, this reveals nothing of their text, and nodes
+//! receive it before the paper is released.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,26 +8,26 @@ use serde::{Deserialize, Serialize};
 use super::{Elective, Electives};
 use crate::ids::ItemNo;
 
-/// Electives of one paper: as many as an [`ElectiveMask`] has bits.
+/// The maximum number of electives in one paper, which is the number of bits in an [`ElectiveMask`].
 pub const PAPER_ELECTIVES_MAX: usize = 64;
 
-/// The items of each elective. Everybody gets the items that no elective has.
+/// The items of each elective. Items that belong to no elective are for everybody.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ElectiveItems(pub BTreeMap<Elective, BTreeSet<ItemNo>>);
 
-/// Some of a paper's electives, small enough for a token: a bit for each, in the order of their names.
+/// A subset of a paper's electives, small enough for a token: one bit for each elective, in the order of their names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct ElectiveMask(u64);
 
 impl ElectiveItems {
-    /// Whether everybody gets the whole paper.
+    /// Returns whether the paper has no electives, so that everybody gets all items.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// `None` for an item that everybody gets.
+    /// Returns the elective that `item` belongs to, or `None` if everybody gets it.
     pub fn elective_of(&self, item: ItemNo) -> Option<&Elective> {
         self.0
             .iter()
@@ -34,13 +35,13 @@ impl ElectiveItems {
             .map(|(elective, _)| elective)
     }
 
-    /// Whether somebody who chose these gets the item.
+    /// Returns whether a candidate with the electives `chosen` gets `item`.
     pub fn includes(&self, chosen: &Electives, item: ItemNo) -> bool {
         self.elective_of(item)
             .is_none_or(|elective| chosen.contains(elective))
     }
 
-    /// Leaves out the names that the paper lacks.
+    /// Encodes `chosen` as a mask, ignoring electives that the paper does not have.
     pub fn mask(&self, chosen: &Electives) -> ElectiveMask {
         ElectiveMask(
             self.bits()
@@ -50,7 +51,7 @@ impl ElectiveItems {
         )
     }
 
-    /// The reverse of [`Self::mask`].
+    /// Decodes a mask that [`Self::mask`] returned.
     pub fn unmask(&self, mask: ElectiveMask) -> Electives {
         self.bits()
             .filter(|(_, bit)| mask.0 & bit != 0)

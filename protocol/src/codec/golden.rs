@@ -1,7 +1,8 @@
-//! Support for golden tests: bytes that a program once wrote, kept in tests beside the value that they stand for: they must be read for ever, and
-//! written the same. Called by tests alone, of every crate that stores or sends something.
+//! Support for golden tests. A test lists bytes that a program once wrote beside the value that they encode. Those
+//! bytes must stay readable for ever, and the value must always encode to them. Only tests call this, in every crate
+//! that stores or sends data.
 //!
-//! Bytes are hexadecimal; `07x32` stands for 32 bytes 07, and spaces part what is easier read apart.
+//! Bytes are written in hexadecimal. `07x32` means 32 bytes of 07, and spaces may separate groups for readability.
 
 use std::fmt::Debug;
 
@@ -9,7 +10,7 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use super::{decode_large, encode_large};
 
-/// Checks that all bytes are read as their values and written so.
+/// Checks that each value in `table` encodes to its bytes and decodes from them.
 pub fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(table: &[(&str, T)]) {
     for (text, value) in table {
         let written = encode_large(value).expect("a kept value is small");
@@ -23,7 +24,7 @@ pub fn check<T: Serialize + DeserializeOwned + PartialEq + Debug>(table: &[(&str
     }
 }
 
-/// The same for an enum, of which every variant must be there in the order of the numbers.
+/// Like [`check`], but for an enum. `table` must also cover every variant, in the order of their numbers.
 pub fn check_variants<T: Serialize + DeserializeOwned + PartialEq + Debug>(table: &[(&str, T)]) {
     check(table);
     let mut numbers: Vec<u8> = table.iter().map(|(text, _)| bytes(text)[0]).collect();
@@ -33,7 +34,7 @@ pub fn check_variants<T: Serialize + DeserializeOwned + PartialEq + Debug>(table
         numbers.iter().copied().eq(0..count as u8),
         "not in order, or one is missing: {numbers:?}"
     );
-    // Who adds a variant learns here that its bytes are to be kept.
+    // This fails when somebody adds a variant without adding its golden bytes.
     let next = decode_large::<T>(&[count as u8]).expect_err("no variant has the next number");
     let all = format!("expected variant index 0 <= i < {count}");
     assert!(
@@ -42,7 +43,7 @@ pub fn check_variants<T: Serialize + DeserializeOwned + PartialEq + Debug>(table
     );
 }
 
-/// The bytes of a text as tables have them.
+/// Parses the hexadecimal notation of golden tables.
 pub fn bytes(text: &str) -> Vec<u8> {
     let read = |digits| hex::decode(digits).expect("kept bytes are hexadecimal");
     let words = text.split_whitespace().map(|word| match word.split_once('x') {

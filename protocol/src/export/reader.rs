@@ -1,5 +1,5 @@
-//! Checking an exported file, which anyone can, and opening its frames, which only the cluster can. Bytes come in as the
-//! caller has them; nothing here keeps more than one piece.
+//! Verifies an exported file, which anyone can do, and decrypts its frames, which only the cluster can. The caller
+//! passes bytes as they arrive, and nothing here buffers more than one piece.
 
 use bytes::Bytes;
 
@@ -13,7 +13,7 @@ use crate::{
     watermark::Watermark,
 };
 
-/// Goes through one file and checks each piece's place and signature.
+/// Reads one exported file, and checks each piece's position and signature.
 #[derive(Debug, Clone)]
 pub struct ExportReader {
     header: ExportHeader,
@@ -22,35 +22,36 @@ pub struct ExportReader {
     at: Sequence,
 }
 
-/// A piece that stands where it belongs and is what the node signed.
+/// A piece whose position and signature have been verified.
 #[derive(Debug)]
 pub enum Piece<'a> {
-    /// A sealed frame.
+    /// An encrypted frame.
     Frame(SealedFrame<'a>),
     /// The end of the file.
     End(Extent),
 }
 
-/// A sealed frame.
+/// An encrypted frame, which an [`Opener`] can decrypt.
 #[derive(Debug)]
 pub struct SealedFrame<'a> {
-    /// Its first sequence.
+    /// The sequence of the frame's first record.
     pub first: Sequence,
-    /// Its last sequence.
+    /// The sequence of the frame's last record.
     pub last: Sequence,
     index: u64,
     head: &'a [u8; PIECE_HEAD_BYTES],
     sealed: &'a [u8],
 }
 
-/// Opens the frames of one file.
+/// Decrypts the frames of one file.
 pub struct Opener {
     key: FileKey,
     header: ExportHeader,
 }
 
 impl ExportReader {
-    /// Reads the header; `None` when bytes are missing, else also how many it took.
+    /// Parses the header, and returns the reader with the number of bytes consumed. Returns `None` if more bytes are
+    /// needed.
     pub fn open(bytes: &[u8]) -> Result<Option<(Self, usize)>, ExportError> {
         let known = bytes.len().min(3);
         if bytes[..known] != MAGIC[..known] {
@@ -80,29 +81,29 @@ impl ExportReader {
         Ok(Some((reader, used)))
     }
 
-    /// Goes on in the middle of a file: its next piece has this index and comes after this sequence.
+    /// Resumes in the middle of a file, at the piece numbered `index`, which follows the sequence `after`.
     pub fn resume(&mut self, index: u64, after: Sequence) {
         self.index = index;
         self.at = after;
     }
 
-    /// What the file says of itself; not proved before its maker's endorsement is checked.
+    /// Returns the file's header. Do not trust it until its maker's endorsement has been checked.
     pub fn header(&self) -> &ExportHeader {
         &self.header
     }
 
-    /// The index of the next piece.
+    /// Returns the index of the next piece.
     pub fn index(&self) -> u64 {
         self.index
     }
 
-    /// The last sequence that was read.
+    /// Returns the last sequence that was read.
     pub fn last(&self) -> Sequence {
         self.at
     }
 
-    /// The next piece from the front of the bytes, and how many it took; `None` when bytes are missing. At the end of
-    /// the file's bytes `None` means [`ExportError::CutOff`].
+    /// Parses the next piece from the start of `bytes`, and returns it with the number of bytes consumed. Returns
+    /// `None` if more bytes are needed. If the file has no more, the caller should report [`ExportError::CutOff`].
     pub fn next<'a>(&mut self, bytes: &'a [u8]) -> Result<Option<(Piece<'a>, usize)>, ExportError> {
         let Some(head) = bytes.first_chunk::<PIECE_HEAD_BYTES>() else {
             return Ok(None);
@@ -152,8 +153,8 @@ impl ExportReader {
         Ok(Some((read, used)))
     }
 
-    /// An altered number looks like a missing frame; what the next signature says decides between them only for a
-    /// person, so the place is named first.
+    /// Checks that a frame's piece is signed and starts at the next sequence. An altered sequence number cannot be told
+    /// apart here from a missing frame, so a wrong position is reported in preference to a wrong signature.
     fn check_place(&self, first: Sequence, last: Sequence, is_signed: bool) -> Result<(), ExportError> {
         let due = self.at.next();
         if is_signed && first == due && last >= first {
@@ -185,7 +186,7 @@ impl ExportReader {
         is_signed_by(key, CONTEXT, &signed_text(self.hash, index, text), signature)
     }
 
-    /// What opens the frames, with the cluster's secret.
+    /// Creates the [`Opener`] for this file's frames from the cluster's X25519 secret.
     pub fn opener(&self, sealing_secret: &[u8; 32]) -> Result<Opener, ExportError> {
         Ok(Opener {
             key: FileKey::agree(sealing_secret, &self.header.ephemeral, self.hash)?,
@@ -195,7 +196,7 @@ impl ExportReader {
 }
 
 impl Opener {
-    /// The frame, verified, and that it is the one that the piece names.
+    /// Decrypts and verifies a frame, and checks that it has the file's log and the piece's sequences.
     pub fn frame(&self, piece: &SealedFrame<'_>) -> Result<Frame, ExportError> {
         let plain = self.key.open(piece.index, piece.head, piece.sealed);
         let plain = plain.ok_or(ExportError::Altered(piece.first))?;

@@ -1,4 +1,5 @@
-//! The key of one exported file, and its signatures' text. Only here the export names its ciphers.
+//! The encryption key of an exported file, and the bytes that its signatures cover. This is the only file that names
+//! the export's ciphers.
 
 use aws_lc_rs::{
     aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey},
@@ -11,7 +12,7 @@ use crate::hash::Hash;
 
 const INFO: &[u8] = b"pariksha export key v1";
 
-/// The public half of an X25519 secret: what files are sealed to.
+/// Returns the public key of an X25519 secret. Files are encrypted to that key.
 pub fn sealing_public_key(secret: &[u8; 32]) -> Result<[u8; 32], ExportError> {
     let fault = ExportError::Key("the X25519 secret cannot be used");
     let key = PrivateKey::from_private_key(&X25519, secret).map_err(|_| fault.clone())?;
@@ -19,7 +20,7 @@ pub fn sealing_public_key(secret: &[u8; 32]) -> Result<[u8; 32], ExportError> {
     public.as_ref().try_into().map_err(|_| fault)
 }
 
-/// The cipher of one file.
+/// The AES key of one file, with the hash of that file's header.
 pub(super) struct FileKey {
     key: LessSafeKey,
     header: Hash,
@@ -34,7 +35,8 @@ impl KeyType for KeyLength {
 }
 
 impl FileKey {
-    /// Agreed between one side's secret and the other's public key.
+    /// Derives the key by X25519 from one side's `secret` and the other side's `public` key, salted with the header's
+    /// hash.
     pub(super) fn agree(secret: &[u8; 32], public: &[u8; 32], header: Hash) -> Result<Self, ExportError> {
         let fault = ExportError::Key("the two keys do not agree");
         let secret = PrivateKey::from_private_key(&X25519, secret).map_err(|_| fault.clone())?;
@@ -71,7 +73,7 @@ impl FileKey {
         Ok(sealed)
     }
 
-    /// `None` when the bytes or their place were altered, or the key is another.
+    /// Decrypts a piece's body. Returns `None` if the bytes or their position were altered, or the key is wrong.
     pub(super) fn open(&self, index: u64, head: &[u8; PIECE_HEAD_BYTES], sealed: &[u8]) -> Option<Vec<u8>> {
         let mut bytes = sealed.to_vec();
         let opened = self
@@ -87,14 +89,14 @@ impl FileKey {
     }
 }
 
-/// The key is one file's alone, so an index never repeats under it.
+/// Builds the nonce from a piece's index. It is unique, because each file has its own key.
 fn nonce(index: u64) -> Nonce {
     let mut nonce = [0; 12];
     nonce[4..].copy_from_slice(&index.to_be_bytes());
     Nonce::assume_unique_for_key(nonce)
 }
 
-/// What a piece's signature is over.
+/// Returns the bytes that a piece's signature covers.
 pub(super) fn signed_text(header: Hash, index: u64, piece: &[u8]) -> Vec<u8> {
     [&header.as_bytes()[..], &index.to_be_bytes(), piece].concat()
 }

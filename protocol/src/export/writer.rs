@@ -1,4 +1,4 @@
-//! Writing an exported file: header, then a piece for each frame in order, then the end.
+//! Writes an exported file: the header, a piece for each frame in order, and the end piece.
 
 use ed25519_dalek::SigningKey;
 
@@ -18,7 +18,7 @@ use crate::{
     watermark::Watermark,
 };
 
-/// Makes one exported file, piece by piece. The caller writes what it gives, in order.
+/// Produces one exported file, piece by piece. The caller writes the returned bytes in order.
 pub struct ExportWriter {
     log: LogId,
     key: FileKey,
@@ -28,8 +28,8 @@ pub struct ExportWriter {
 }
 
 impl ExportWriter {
-    /// Begins a file of a log from the frame that begins at `from`; gives the header's bytes. `ephemeral` must be fresh
-    /// random bytes for each file.
+    /// Starts an export of `log` at the frame that begins at `from`. Returns the writer and the header's bytes.
+    /// `ephemeral` must be fresh random bytes for each file.
     pub fn begin(
         credentials: &Credentials,
         signing: SigningKey,
@@ -68,7 +68,7 @@ impl ExportWriter {
         Ok((writer, bytes))
     }
 
-    /// The next frame's piece.
+    /// Encrypts and signs `frame`, and returns its piece. Fails unless it is the next frame of the log.
     pub fn frame(&mut self, frame: &Frame) -> Result<Vec<u8>, ExportError> {
         let expected = self.extent.head.sequence.next();
         if frame.log() != self.log || frame.first() != expected {
@@ -86,7 +86,7 @@ impl ExportWriter {
         Ok(piece)
     }
 
-    /// The end's piece; says how far the file goes.
+    /// Returns the end piece, and the extent of the file's frames.
     pub fn end(self) -> (Vec<u8>, Extent) {
         let Extent { frames, head } = self.extent;
         let piece_head = piece_head(KIND_END, frames, head.sequence.0, 32);

@@ -1,5 +1,5 @@
-//! What a district's nodes need no more. The centre says it in a document, because one that is merely missing means that the centre was
-//! restored from an older backup.
+//! The sittings and papers that a district's nodes no longer need. The centre lists them explicitly, because a document
+//! that is merely missing means that the centre was restored from an older backup.
 
 use std::collections::BTreeSet;
 
@@ -8,21 +8,23 @@ use serde::{Deserialize, Serialize};
 use super::DocumentKey;
 use crate::ids::{PaperRef, SittingId};
 
-/// Sittings that are long over, and papers that no other sitting needs. Their documents have left the feed, and a node deletes them
-/// once its logs of them are gone. Their candidates leave the feed's pages like anybody who is removed.
+/// Sittings that ended long ago, and papers that no other sitting needs. Their documents have left the feed, and a node
+/// deletes them once its logs of those sittings are gone. Their candidates leave the feed's pages like any removed
+/// candidate.
 ///
-/// It concerns only documents that are older than itself: what is needed again comes back with a higher revision.
+/// This applies only to documents with an older revision than its own. A document that is needed again returns with a
+/// higher revision.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Retired {
-    /// Each with its changes and its gate.
+    /// The retired sittings. This covers their amendments and gates too.
     pub sittings: BTreeSet<SittingId>,
-    /// Each with its sealed bytes, its key and its check value.
+    /// The retired papers. This covers their sealed bytes, keys and check values too.
     pub papers: BTreeSet<PaperRef>,
 }
 
 impl Retired {
-    /// Whether the document belongs to one of these sittings or papers.
+    /// Returns whether the document with `key` belongs to a retired sitting or paper.
     pub fn covers(&self, key: DocumentKey) -> bool {
         key.sitting().is_some_and(|id| self.sittings.contains(&id))
             || key.paper().is_some_and(|paper| self.papers.contains(&paper))
@@ -30,7 +32,7 @@ impl Retired {
 }
 
 impl DocumentKey {
-    /// The sitting that the document is about.
+    /// Returns the sitting that the document is about, if any.
     pub fn sitting(self) -> Option<SittingId> {
         match self {
             Self::Sitting(id) | Self::Amendment(id) | Self::Gate(id) => Some(id),
@@ -38,7 +40,7 @@ impl DocumentKey {
         }
     }
 
-    /// The paper that the document is about.
+    /// Returns the paper that the document is about, if any.
     pub fn paper(self) -> Option<PaperRef> {
         match self {
             Self::Paper(paper)

@@ -1,6 +1,8 @@
-//! Decodes the record of one chosen option without serde. Nearly every record of a log is one.
+//! A fast path that decodes the record of a single chosen option without serde. Nearly every record in a log is of this
+//! kind.
 //!
-//! It must never accept bytes that the codec refuses or reads otherwise: coordinators of different versions would disagree.
+//! It must never accept bytes that the codec refuses or decodes differently, or coordinators of different versions
+//! would disagree.
 
 use crate::{
     codec::take_number,
@@ -16,7 +18,7 @@ const ANSWERED: u8 = 2;
 const SOME: u8 = 1;
 const CHOICE: u8 = 0;
 
-/// `None` for any other bytes, which the codec must judge.
+/// Decodes the record of a chosen option. Returns `None` for any other bytes, which the caller must pass to the codec.
 pub(super) fn decode(mut bytes: &[u8]) -> Option<Record> {
     let rest = &mut bytes;
     let zigzag: u64 = take(rest)?;
@@ -52,7 +54,7 @@ pub(super) fn decode(mut bytes: &[u8]) -> Option<Record> {
     Some(Record { when, attempt, event })
 }
 
-/// Like the codec, it refuses a number that is written wider than its type, however small.
+/// Reads a varint. Like the codec, it refuses an encoding that is wider than `T`, even if the value would fit.
 fn take<T: TryFrom<u64>>(bytes: &mut &[u8]) -> Option<T> {
     let before = bytes.len();
     let number = T::try_from(take_number(bytes)?).ok()?;

@@ -1,4 +1,4 @@
-//! What the centre tells nodes, and they keep.
+//! Golden bytes of the feed's documents, which the centre sends and nodes store.
 
 use super::{DISTRICT, PAPER, outline};
 use crate::{
@@ -282,7 +282,7 @@ fn documents() {
             }),
         ),
         ("0803010b697420776173207365656e", Document::Withdrawal(withdrawal)),
-        // Since then
+        // The variants below were added after commit 13700c9.
         ("0901 0ax32 fbd007", Document::FormerKeys(former)),
         ("0a026361", Document::Authorities("ca".into())),
         ("0b010701010203040178", Document::Reopenings(vec![reopening()])),
@@ -307,7 +307,7 @@ fn keys_of_documents() {
         ("0604", DocumentKey::Gate(SittingId(4))),
         ("070301", DocumentKey::Check(PAPER)),
         ("080301", DocumentKey::Withdrawal(PAPER)),
-        // Since then
+        // The variants below were added after commit 13700c9.
         ("09", DocumentKey::FormerKeys),
         ("0a", DocumentKey::Authorities),
         ("0b", DocumentKey::Reopenings),
@@ -350,7 +350,7 @@ fn a_held_document() {
         revision: Revision(300),
         hash: [1; 8],
     };
-    // Since then
+    // Added after commit 13700c9.
     check(&[("01fb2c 01x9", held)]);
 }
 

@@ -1,4 +1,4 @@
-//! Messages by which a machine joins, and those between the nodes of one site.
+//! Golden bytes of the messages for joining, and of those between the nodes of one site.
 
 use bytes::Bytes;
 
@@ -23,7 +23,7 @@ fn drill() -> peer::Drill {
 
 #[test]
 fn probes() {
-    // Since then
+    // Added after commit 13700c9.
     let token = Some((join::Newcomer::Node(NodeId(5)), Hash([3; 32])));
     check(&[("010005 03x32", probe::Probe { token })]);
     let answer = probe::ProbeAnswer {
@@ -100,7 +100,7 @@ fn what_a_newcomer_gets() {
     ]);
 }
 
-// Since then.
+// Added after commit 13700c9.
 #[test]
 fn what_a_member_asks_and_gets_whose_certificate_ends() {
     let held = |certificate: &str| renewal::HeldCertificate {
@@ -136,7 +136,7 @@ fn nodes_of_a_district() {
                 from: Sequence(8),
             },
         ),
-        // Since then
+        // The variants below were added after commit 13700c9.
         ("03", peer::Open::Look),
         ("040402 03x32 01", peer::Open::Drill(drill())),
         ("0503504b42", peer::Open::Bundle(Bytes::from_static(b"PKB"))),

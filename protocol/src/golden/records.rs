@@ -1,4 +1,4 @@
-//! What nodes write into their logs.
+//! Golden bytes of the records that nodes write to their logs.
 
 use super::{ATTEMPT, EPOCH, PAPER};
 use crate::{
@@ -73,7 +73,7 @@ fn events() {
                 note: "a chair broke".into(),
             },
         ),
-        // Since then
+        // The variants below were added after commit 13700c9.
         (
             "0a 05x16 01x32 fb803e010703010102fc7011010001000001",
             Event::HandedIn(HandedInPart {

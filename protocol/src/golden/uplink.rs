@@ -1,4 +1,4 @@
-//! Messages between a node and the centre.
+//! Golden bytes of the messages between a node and the centre.
 
 use bytes::Bytes;
 
@@ -130,7 +130,7 @@ fn streams_to_the_centre() {
             },
         ),
         ("04", centre::Open::Logs),
-        // Since then
+        // The variants below were added after commit 13700c9.
         ("050101fb2c 01x9", centre::Open::Follow(vec![held])),
         (
             "06050670756e652d31060e3132372e302e302e313a373431311668747470733a2f2f3132372e302e302e313a383434 \
@@ -280,7 +280,7 @@ fn the_feed_blobs_and_frames() {
     check_variants(&[
         ("00fb2c01020000", centre::FeedMessage::Entry(entry())),
         ("01fb2c01", centre::FeedMessage::UpToDate(Revision(300))),
-        // Since then
+        // The variants below were added after commit 13700c9.
         ("02fb2c01020000", centre::FeedMessage::Instead(entry())),
         (
             "03010201",

@@ -1,4 +1,4 @@
-//! What an invigilator corrects of a registration, for one sitting.
+//! An invigilator's correction of a registration, which applies to one sitting.
 
 use std::fmt;
 
@@ -7,17 +7,17 @@ use serde::{Deserialize, Serialize};
 use super::Seat;
 use crate::choices::{self, Electives};
 
-/// The new values. The default changes nothing.
+/// The corrected values. A field that is `None` stays unchanged.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Correction {
-    /// A language's code.
+    /// The code of the new medium's language.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub medium: Option<String>,
-    /// All of them, not only those that changed.
+    /// The complete new set of electives, not only those that changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub electives: Option<Electives>,
-    /// The room and the seat in it.
+    /// The new hall and seat.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub place: Option<Seat>,
 }

@@ -1,35 +1,37 @@
-//! Where attendance and the exam disagree. The hall page and the board ask here, so that they list the same people.
+//! Cases in which the attendance marks and the attempts disagree. The hall page and the board's views both use this
+//! rule, so that they list the same people.
 
 use serde::Serialize;
 
-/// Something that a person must look into.
+/// A disagreement between attendance and the exam, which staff must look into.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum DoorCase {
-    /// They began, and are marked absent.
+    /// The candidate has begun, but is marked absent.
     BegunAbsent,
-    /// They began without a mark, in a hall that takes attendance.
+    /// The candidate has begun without an attendance mark, in a hall that takes attendance.
     BegunUnmarked,
-    /// They are marked present, and can no longer begin.
+    /// The candidate is marked present, but has not begun and no longer can.
     NotBegun,
 }
 
-/// How far somebody is with an exam.
+/// How far a candidate has got with a sitting.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Progress {
-    /// They may still begin, or the sitting was cancelled.
+    /// The candidate may still begin, or the sitting was cancelled.
     Waiting,
-    /// Whether or not they have handed in.
+    /// The candidate has begun, and may or may not have handed in.
     Begun,
-    /// The sitting has closed, and they did not begin.
+    /// The sitting's window has closed, and the candidate did not begin.
     Missed,
 }
 
 impl DoorCase {
-    /// `present` is what [`super::is_present`] says. A hall takes attendance in a sitting once anybody in it has a mark; that is asked
-    /// only where it decides.
+    /// Returns the case for one candidate, if there is one. `present` is the result of [`super::is_present`].
+    /// `takes_attendance` returns whether anybody in the hall has a mark in this sitting, and is called only if that
+    /// matters.
     pub fn of(
         present: Option<bool>,
         progress: Progress,

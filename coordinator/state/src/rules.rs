@@ -1,4 +1,5 @@
-//! What a subject says about its commands. The state machine, the rule of two and the audit log know a subject by this trait alone.
+//! The trait by which a subject defines its commands. The state machine, the rule of two and the audit log use a
+//! subject only through this trait.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -18,23 +19,27 @@ use crate::{
 /// The first level whose coordinators can decode a [`SubjectCommand`].
 const SUBJECTS_LEVEL: u16 = 9;
 
-/// Texts by what they belong to, such as `candidate 7`, then by field.
+/// Values for the audit log as text, keyed by their owner (such as `candidate 7`) and then by field.
 pub(crate) type Values = BTreeMap<Owner, BTreeMap<&'static str, String>>;
 
-/// Implemented by each subject's enum of commands, with matches that have no wildcard.
+/// The rules of a subject's commands. Each subject's command enum implements it, with matches that have no wildcard.
 ///
-/// Every coordinator must decide and word a command alike, so changing a released rule or text takes a new level.
+/// Every coordinator must decide and describe a command identically, so changing a released rule or text needs a new
+/// level.
 pub(crate) trait Rules {
-    /// Its name, level, idempotence and audit.
+    /// Returns the command's name and level, and whether it is idempotent and audited.
     fn spec(&self) -> CommandSpec;
 
-    /// Whether, as things stand, it is accepted only inside [`crate::Act::Subject`].
+    /// Whether, in the current state, the command is accepted only inside [`crate::Act::Subject`], with two officers'
+    /// approval.
     fn needs_two_officers(&self, state: &State) -> bool;
 
-    /// Why it is refused. Runs before [`Self::apply`], at each approval, and whenever the requests that wait are listed.
+    /// Checks that the command may be applied. It runs before [`Self::apply`], at each approval, and whenever pending
+    /// requests are listed.
     fn check(&self, state: &State, at: Instant) -> Result<(), Rejection>;
 
-    /// Makes the change. `by` is who asked, or the officers who approved. An error must leave the state as it was.
+    /// Applies the command. `by` is its author, or the officers who approved it. An error must leave the state
+    /// unchanged.
     fn apply(
         &self,
         state: &mut State,
@@ -43,16 +48,17 @@ pub(crate) trait Rules {
         changes: &mut Changes,
     ) -> Result<Outcome, Rejection>;
 
-    /// What it is about, for the audit log and for approving officers. Read both before and after [`Self::apply`].
-    /// No secret and no candidate's answer may stand here.
+    /// Describes the command for the audit log and for approving officers. It is called both before and after
+    /// [`Self::apply`]. The text must contain no secret and no candidate's answer.
     fn describe(&self, state: &State) -> String;
 
-    /// The reason that the person gave, for the audit log.
+    /// Returns the reason that the command's author gave, for the audit log.
     fn reason(&self) -> Option<&str> {
         None
     }
 
-    /// The present values of what it may overwrite. The audit log gets those that differ after [`Self::apply`].
+    /// Returns the current values of the fields that the command may overwrite. The audit log records those that differ
+    /// after [`Self::apply`].
     fn values(&self, _: &State) -> Values {
         Values::new()
     }
@@ -68,14 +74,14 @@ impl SubjectCommand {
     }
 }
 
-/// Only the name, as for [`crate::Command`].
+/// Prints only the command's name, because commands may carry secrets, as [`crate::Command`] does.
 impl fmt::Debug for SubjectCommand {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "SubjectCommand({})", self.spec().name)
     }
 }
 
-/// Checks and applies a command for which [`State::approval_needed`] asks for nobody else.
+/// Checks and applies a command that needs no further approval according to [`State::approval_needed`].
 pub(crate) fn apply_alone(
     command: &dyn Rules,
     state: &mut State,

@@ -1,4 +1,4 @@
-//! All that the centre knows, in tables. Changed by [`State::apply`](crate::engine::apply) alone; everybody else reads.
+//! The centre's replicated state, as a set of tables. Only [`State::apply`](crate::engine::apply) changes its rows.
 
 use crate::{
     Subjects,
@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-/// All that the centre knows.
+/// The centre's whole replicated state.
 #[derive(Debug, Clone, PartialEq)]
 pub struct State {
     pub(crate) registry: Registry,
@@ -40,7 +40,7 @@ impl Default for State {
 }
 
 impl State {
-    /// A centre that knows nothing yet.
+    /// Creates the empty state of a cluster that is not yet initialised.
     pub fn new() -> Self {
         Self {
             registry: Registry::new(),

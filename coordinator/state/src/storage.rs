@@ -1,4 +1,4 @@
-//! Ordered maps whose every change is also a stored row. They know no rule of an exam.
+//! Ordered maps that emit every change as a row to be stored. They contain no exam logic.
 
 pub(crate) mod any_table;
 pub(crate) mod paged_table;

@@ -1,8 +1,9 @@
-//! The reconciliation of a sitting: does what the nodes acknowledged equal what was merged and what was scored; and
-//! every difference by name.
+//! The reconciliation of a sitting: it checks that the answers which nodes acknowledged equal those merged and scored,
+//! and lists every difference.
 //!
-//! Candidates count in the district they are registered in; answers in the district whose node acknowledged them, on
-//! both sides: `acknowledged` is counted in the logs' frames, `committed` in the merged attempts.
+//! A candidate counts in the district where they are registered. An answer counts in the district of the node that
+//! acknowledged it, both in `acknowledged` (counted in the logs' frames) and in `committed` (counted in the merged
+//! attempts).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,58 +20,58 @@ use crate::{state::State, tables::scores::ScoreSetKey};
 const NOT_SCORED: &str = "the sitting is not scored yet";
 const OUTDATED: &str = "the scores of the sitting are out of date";
 
-/// A sitting's reconciliation.
+/// The result of reconciling one sitting.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Reconciliation {
-    /// The sitting that was reconciled.
     pub sitting: SittingId,
-    /// The scores that stand, if it is scored. A closed sitting needs none: its exam's result follows from the sheets.
+    /// The sitting's current score set. It is `None` if the sitting is not scored, or is closed: a closed exam's result
+    /// is computed from the answer sheets.
     pub scores: Option<ScoreSetKey>,
-    /// By district: those of the sitting and any other that has a part in it.
+    /// One entry for each of the sitting's districts, and for any other district that has candidates or answers in it.
     pub districts: Vec<DistrictReconciliation>,
 }
 
-/// One district's part.
+/// The reconciliation of a sitting within one district.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq, Default)]
 pub struct DistrictReconciliation {
-    /// The district whose candidates are counted here.
     pub district: DistrictId,
-    /// Candidates that the sitting is for.
+    /// The number of candidates who are registered for the sitting.
     pub registered: u64,
-    /// Those that never started.
+    /// The number of registered candidates who never started.
     pub absent: u64,
-    /// Those that started.
+    /// The number of candidates who started.
     pub started: u64,
-    /// Those that handed in.
+    /// The number of candidates who started and handed in.
     pub submitted: u64,
-    /// Those that started and have a score or, once the sitting is closed, an attempt on their sheet.
+    /// The number of candidates who started and have a score or, once the sitting is closed, an attempt on their answer
+    /// sheet.
     pub scored: u64,
-    /// Answers in the frames of the district's nodes.
+    /// The number of answers in the frames of the district's nodes.
     pub acknowledged: u64,
-    /// Answers of the district's nodes in merged attempts.
+    /// The number of answers from the district's nodes in the merged attempts.
     pub committed: u64,
-    /// Everything that a person must look at.
+    /// The discrepancies that a person must look at.
     pub differences: Vec<Difference>,
 }
 
-/// Something that does not fit.
+/// A discrepancy that a reconciliation found.
 #[derive(Debug, Clone, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Difference {
-    /// Whose; `None` where no candidate can be named.
+    /// The affected candidate, or `None` if the discrepancy concerns no single candidate.
     pub candidate: Option<CandidateId>,
-    /// What, in a sentence.
+    /// A description of the discrepancy.
     pub what: String,
 }
 
 impl Difference {
-    /// Whether it only says that the sitting as a whole must be scored.
+    /// Whether this difference only reports that the sitting is not scored, or that its scores are out of date.
     pub fn needs_scoring(&self) -> bool {
         [NOT_SCORED, OUTDATED].contains(&self.what.as_str())
     }
 }
 
 impl DistrictReconciliation {
-    /// Whether everything fits.
+    /// Whether all counts agree and there are no differences.
     pub fn balances(&self) -> bool {
         self.registered == self.absent + self.started
             && self.started == self.submitted
@@ -88,12 +89,13 @@ impl DistrictReconciliation {
 }
 
 impl Reconciliation {
-    /// Whether everything fits in every district.
+    /// Whether every district balances.
     pub fn balances(&self) -> bool {
         self.districts.iter().all(DistrictReconciliation::balances)
     }
 
-    /// Adds what has not arrived yet, by how far the nodes say in their signed checkpoints that their logs go.
+    /// Adds a difference for each log whose records have not all arrived. `heads` has the last sequence of each log,
+    /// according to its node's signed checkpoint.
     #[must_use]
     pub fn with_heads(mut self, state: &State, heads: &BTreeMap<LogId, Sequence>) -> Self {
         for (log, head) in heads {
@@ -114,7 +116,8 @@ impl Reconciliation {
         self
     }
 
-    /// Adds the difference that the scores are out of date to each district in which somebody sat: one changed mark moves ranks in all.
+    /// Reports the scores as out of date in every district where somebody started, because one changed mark moves ranks
+    /// in all districts.
     pub fn mark_outdated(&mut self) {
         for district in self.districts.iter_mut().filter(|district| district.started > 0) {
             district.differs(None, OUTDATED);
@@ -122,23 +125,26 @@ impl Reconciliation {
     }
 }
 
-/// A reconciliation whose attempts are still to be checked. That takes seconds, so the state may be unlocked in between.
+/// A reconciliation whose attempts are not yet checked. Checking takes seconds, so it is done in batches, between which
+/// the state's lock may be released.
 pub struct ReconciliationDraft {
     sitting: SittingId,
     scores: Option<ScoreSetKey>,
     districts: BTreeMap<DistrictId, DistrictReconciliation>,
     unchecked: Vec<(CandidateId, DistrictId)>,
-    /// The attempts of an evicted sitting. Those of a loaded one are summarised when they are checked.
+    /// The summaries that a recount computed from the frames. Attempts of a loaded sitting are instead summarised when
+    /// they are checked.
     pub(super) recounted: BTreeMap<CandidateId, AttemptSummary>,
 }
 
 impl State {
-    /// The reconciliation of a sitting from what the centre holds; `None` for an unknown sitting, and for an evicted one.
+    /// Reconciles a sitting in one step. Returns `None` if the sitting is unknown or evicted.
     pub fn reconcile(&self, sitting: SittingId) -> Option<Reconciliation> {
         Some(self.begin_reconciliation(sitting)?.finish(self))
     }
 
-    /// Counts candidates and answers, which must agree at one moment. Keep the sitting loaded until the draft is finished.
+    /// Begins a reconciliation by counting candidates and answers, which must be counted in the same state. Returns
+    /// `None` if the sitting is unknown or evicted. Keep the sitting loaded until the draft is finished.
     pub fn begin_reconciliation(&self, sitting: SittingId) -> Option<ReconciliationDraft> {
         let row = self.sitting(sitting)?;
         self.attempts_of(sitting)?;
@@ -151,7 +157,7 @@ impl State {
 }
 
 impl ReconciliationDraft {
-    /// Counts the answers in the logs as they are now.
+    /// Creates a draft, and counts the answers that the logs contain now.
     pub(super) fn new(state: &State, sitting: &Sitting) -> Self {
         let id = sitting.id;
         let mut draft = Self {
@@ -168,7 +174,7 @@ impl ReconciliationDraft {
         draft
     }
 
-    /// Checks up to `count` attempts, and says whether any are left.
+    /// Checks up to `count` attempts. Returns `true` if some remain unchecked.
     pub fn check_attempts(&mut self, state: &State, count: usize) -> bool {
         let (sitting, left) = (self.sitting, self.unchecked.len().saturating_sub(count));
         for (candidate, district) in self.unchecked.split_off(left) {
@@ -190,7 +196,7 @@ impl ReconciliationDraft {
             })
     }
 
-    /// The acknowledged side, and what could not be read.
+    /// Counts the `acknowledged` answers, and reports records that are unreadable or not yet merged.
     fn count_logs(&mut self, state: &State) {
         for (log, folded) in &state.ledger.folded {
             let district = district_of_node(state, log.node);
@@ -218,7 +224,8 @@ impl ReconciliationDraft {
         }
     }
 
-    /// The committed side, and who was registered, began or stayed away. `participants` has every attempt of the sitting.
+    /// Counts the `committed` answers, and the registered, started and absent candidates. `participants` must have
+    /// every attempt of the sitting.
     pub(super) fn count_candidates(
         &mut self,
         state: &State,
@@ -231,7 +238,7 @@ impl ReconciliationDraft {
         for (id, candidate) in state.rostered_people(sitting) {
             let attempt = participants.remove(&id);
             let started = attempt.as_ref().is_some_and(|attempt| attempt.has_started);
-            // They count under the paper that they began on.
+            // A candidate who began on another paper (the original or a reserve) is counted in that paper's sitting.
             if !started && self.began_another_paper(state, id) {
                 continue;
             }
@@ -253,7 +260,8 @@ impl ReconciliationDraft {
         }
     }
 
-    /// The other paper's attempts may be evicted, and then only its tally knows.
+    /// Whether the candidate began this sitting's original or another of its reserves. It also checks their tallies,
+    /// because their attempts may be evicted.
     fn began_another_paper(&self, state: &State, candidate: CandidateId) -> bool {
         let original = state.registry.original_of(self.sitting);
         let papers = state.reserves_of(original).map(|one| one.id).chain([original]);
@@ -267,14 +275,15 @@ impl ReconciliationDraft {
         })
     }
 
-    /// Counts somebody who took part though the sitting is not for them.
+    /// Counts a candidate who took part although the sitting does not admit them.
     fn count_unrostered(&mut self, state: &State, id: CandidateId, attempt: &Participation) {
         let home = state.person(self.sitting, id).map(|person| person.district);
         let at = attempt
             .answers
             .first()
             .map(|(node, _)| district_of_node(state, *node));
-        // Who has begun keeps the exam, whatever the roster said later: of another batch, of another district.
+        // A known candidate who has begun keeps the attempt, even if the roster later moved them to another batch or
+        // district.
         if let Some(sat_in) = at.or(home).filter(|_| home.is_some() && attempt.has_started) {
             let district = self.district(sat_in);
             district.registered += 1;
@@ -316,7 +325,8 @@ impl ReconciliationDraft {
         match score {
             Some((policy, row)) if started => {
                 counts.scored += 1;
-                // After a decision the digest may differ for that reason: the coordinator's staleness check says which.
+                // A review decision also changes the digest, so skip such attempts. The coordinator's check for
+                // outdated scores covers them.
                 if decisions.items_of(of).next().is_none() && row.digest != counted.digest(policy) {
                     counts.differs(id, score_again(policy));
                 }
@@ -341,7 +351,7 @@ impl ReconciliationDraft {
         }
     }
 
-    /// Checks the attempts that are left, and sums up.
+    /// Checks the remaining attempts, and returns the finished reconciliation.
     pub fn finish(mut self, state: &State) -> Reconciliation {
         self.check_attempts(state, usize::MAX);
         let is_scored = self.scores.is_some() || state.is_closed(self.sitting);

@@ -1,7 +1,9 @@
-//! Reconciles a sitting from its frames, without loading it. The caller reads the disk.
+//! Reconciles a sitting from its frames, without loading its attempts into the state. The caller reads the frames from
+//! disk.
 //!
-//! The logs are merged one site at a time, and only a summary of each attempt is kept. Somebody who has records at several sites is
-//! merged again in a second round, from the logs of all those sites. No count is taken from an attempt in memory.
+//! The logs are merged one site at a time, and only a summary of each attempt is kept. A candidate with records at
+//! several sites is merged again in a second round, from the logs of all those sites. No count comes from an attempt in
+//! memory.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -20,10 +22,10 @@ use super::{
 };
 use crate::{state::State, tables::attempt::PackedAttempt};
 
-/// The most attempts in a part of the second round: as many as a large district has.
+/// The maximum number of attempts in one part of the second round: about as many as a large district has.
 const SCATTERED_AT_ONCE: usize = 25_000;
 
-/// Each log with the last sequence that was held when the recount began.
+/// A list of logs, each with its last stored sequence when the recount began.
 type Logs = Vec<(LogId, Sequence)>;
 
 /// A reconciliation whose attempts are still to be merged from the frames.
@@ -32,30 +34,31 @@ pub struct Recount {
     draft: ReconciliationDraft,
     participants: BTreeMap<CandidateId, Participation>,
     unread_sites: Vec<Logs>,
-    /// Each with the candidates who have records there.
+    /// The logs of each site that was already merged, with the candidates who have records there.
     read_sites: Vec<(Logs, RoaringBitmap)>,
-    /// The candidates whose summary lacks the records of another site.
+    /// The candidates with records at several sites, who must be merged again in the second round.
     scattered: RoaringBitmap,
 }
 
-/// Logs that are merged together. It needs no state, so any thread can do it.
+/// A group of logs that are merged together. It does not need the [`State`], so any thread can process it.
 pub struct RecountPart {
     sitting: SittingId,
     logs: Logs,
-    /// The candidates to merge in the second round; `None` in the first.
+    /// In the second round, the only candidates to merge. `None` in the first round, which merges everybody.
     only: Option<RoaringBitmap>,
     attempts: HashMap<CandidateId, PackedAttempt>,
 }
 
-/// What is kept of a [`RecountPart`].
+/// The summaries that a finished [`RecountPart`] produced.
 pub struct RecountedPart {
-    /// `None` in the second round.
+    /// The logs of the merged site in the first round, or `None` in the second.
     site: Option<Logs>,
     attempts: Vec<(CandidateId, Participation, AttemptSummary)>,
 }
 
 impl Recount {
-    /// Fixes how far each log is counted. `None` for an unknown sitting. Keep its scores loaded until the draft is finished.
+    /// Begins a recount, and fixes the sequence up to which each log is counted. Returns `None` for an unknown sitting.
+    /// Keep the sitting's scores loaded until the draft is finished.
     pub fn begin(state: &State, sitting: SittingId) -> Option<Self> {
         let row = state.sitting(sitting)?;
         let mut sites = BTreeMap::<_, Logs>::new();
@@ -75,7 +78,8 @@ impl Recount {
         })
     }
 
-    /// The parts to merge next, or `None` at the end. [`Self::add`] them all, in any order, before asking again.
+    /// Returns the parts to merge next, or `None` when the recount is complete. Pass every part's result to
+    /// [`Self::add`], in any order, before calling this again.
     pub fn next_round(&mut self) -> Option<Vec<RecountPart>> {
         let sitting = self.sitting.id;
         let part = |logs: Logs, only: Option<RoaringBitmap>| RecountPart {
@@ -98,7 +102,7 @@ impl Recount {
         (!parts.is_empty()).then_some(parts)
     }
 
-    /// Takes a part's summaries. Those of the second round replace the first.
+    /// Stores a finished part's summaries. Summaries from the second round replace those from the first.
     pub fn add(&mut self, part: RecountedPart) {
         let mut candidates = RoaringBitmap::new();
         for (id, participation, summary) in part.attempts {
@@ -111,7 +115,7 @@ impl Recount {
         self.read_sites.extend(part.site.map(|logs| (logs, candidates)));
     }
 
-    /// Counts the candidates, after the last round.
+    /// Counts the candidates and returns the draft. Call it after the last round.
     pub fn into_draft(mut self, state: &State) -> ReconciliationDraft {
         self.draft
             .count_candidates(state, &self.sitting, self.participants);
@@ -120,17 +124,18 @@ impl Recount {
 }
 
 impl RecountPart {
-    /// The logs to read, each from its beginning up to this sequence.
+    /// Returns the logs to read, each from its beginning up to the given sequence.
     pub fn logs(&self) -> Vec<(LogId, Sequence)> {
         self.logs.clone()
     }
 
-    /// Merges one of their frames; in any order, each once.
+    /// Merges one frame of the part's logs. Frames may be added in any order, but each only once.
     pub fn add(&mut self, frame: &Frame) {
         frame.visit(|_, record| {
             let Some(record) = &record else { return };
             let key = record.attempt;
-            // Every site has entries about its halls, so they would have all logs read twice. They belong to no candidate.
+            // Skip incidents about halls, which belong to no candidate. Every site has them under the same key, so they
+            // would cause all logs to be read again in the second round.
             let is_of_a_hall = matches!(record.event, Event::Incident { .. }) && key == hall_key(key.sitting);
             let is_wanted = self
                 .only

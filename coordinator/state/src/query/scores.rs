@@ -1,4 +1,4 @@
-//! What was scored. A sitting's rows must be loaded: see [`State::evicted_scores_prefix`].
+//! Queries on scores. A sitting's score rows must be loaded before they are read: see [`State::evicted_scores_prefix`].
 
 use std::ops::Bound;
 
@@ -20,22 +20,22 @@ impl State {
         self.scores.sets_of(sitting).map(|(key, set)| (*key, set))
     }
 
-    /// The set of scores that stands: finished last. `None` before the sitting is scored.
+    /// Returns the score set in force, which is the one that was completed last. Returns `None` before the sitting is
+    /// scored.
     pub fn current_scores(&self, sitting: SittingId) -> Option<ScoreSetKey> {
         self.scores.current(sitting)
     }
 
-    /// A set's scores by candidate.
+    /// Returns a set's scores in candidate order.
     pub fn scores(&self, set: ScoreSetKey) -> impl Iterator<Item = &ScoreRow> {
         self.scores.of(set)
     }
 
-    /// One candidate's score in a set.
     pub fn score(&self, set: ScoreSetKey, candidate: CandidateId) -> Option<&ScoreRow> {
         self.scores.get(set, candidate)
     }
 
-    /// A set's scores of the candidates whose number is greater, by candidate: to go through them in pages.
+    /// Returns a set's scores of the candidates after `candidate`, in ascending order, for pagination.
     pub fn scores_after(&self, set: ScoreSetKey, candidate: CandidateId) -> impl Iterator<Item = &ScoreRow> {
         let last = Bound::Included((set, CandidateId(u32::MAX)));
         let rows = self
@@ -45,12 +45,13 @@ impl State {
         rows.map(|(_, row)| row)
     }
 
-    /// What a set was computed from; `None` for a set from before level 5.
+    /// Returns the inputs from which a set was computed, or `None` for a set from before level 5.
     pub fn score_record(&self, set: ScoreSetKey) -> Option<ScoreRecord> {
         self.scores.records.get(&set).copied()
     }
 
-    /// What a scoring of the sitting would be computed from now. The sitting may be evicted.
+    /// Returns the fingerprint of the inputs that a scoring of the sitting would use now. It also works for an evicted
+    /// sitting.
     pub fn score_inputs(&self, sitting: SittingId) -> ScoreInputs {
         let mut logs = Vec::new();
         for (log, folded) in &self.ledger.folded {

@@ -1,4 +1,5 @@
-//! Finds the sittings of one exam or paper without a walk over those of all years. Each gives them by number.
+//! Finds the sittings of one exam or paper through indexes, without scanning those of all years. Results are ordered by
+//! sitting number.
 
 use protocol::{
     exam::ExamId,
@@ -9,7 +10,7 @@ use protocol::{
 use crate::State;
 
 impl State {
-    /// The sittings of an exam with their reserves or, for `None`, those outside any exam.
+    /// Returns the sittings of `exam` including their reserves or, for `None`, the sittings that belong to no exam.
     pub fn sittings_in(&self, exam: Option<ExamId>) -> impl Iterator<Item = &Sitting> {
         let own = self
             .registry
@@ -24,7 +25,7 @@ impl State {
             .filter(|one| self.registry.original_of(one.id) == one.id)
     }
 
-    /// The sittings on this version of a paper.
+    /// Returns the sittings that use exactly this version of a paper.
     pub fn sittings_on(&self, paper: PaperRef) -> impl Iterator<Item = &Sitting> {
         self.sittings_on_any_version(paper.paper)
             .filter(move |one| one.paper == paper)
@@ -38,7 +39,7 @@ impl State {
         own.filter_map(|(_, id)| self.sitting(*id))
     }
 
-    /// The lowest number among the newest so many sittings.
+    /// Returns the lowest of the `count` most recently assigned sitting numbers.
     pub fn first_of_newest_sittings(&self, count: u32) -> SittingId {
         SittingId(self.registry.counters().sitting.0.saturating_sub(count) + 1)
     }

@@ -1,4 +1,4 @@
-//! Sittings as they stand after the board's changes.
+//! Queries on the terms of sittings: their times and papers at each site, after the board's changes.
 
 use std::{borrow::Cow, collections::BTreeSet};
 
@@ -27,13 +27,13 @@ use crate::{
 };
 
 impl State {
-    /// A sitting as it stands in one district, or at one venue.
+    /// Returns a sitting's current terms in one district or at one venue.
     pub fn terms<'a>(&'a self, sitting: &'a Sitting, site: impl Into<Site>) -> Terms<'a> {
         self.registry.terms(sitting, site)
     }
 
-    /// A sitting as it stands for one candidate: at the venue of their seat, whether or not that has nodes. `district` is the one that
-    /// [`Self::person`] gives them.
+    /// Returns a sitting's terms for one candidate: those at the venue of their seat, whether or not it has its own
+    /// nodes. `district` must be the candidate's district according to [`Self::person`].
     pub fn terms_for<'a>(
         &'a self,
         sitting: &'a Sitting,
@@ -50,13 +50,13 @@ impl State {
         )
     }
 
-    /// A sitting as it stands anywhere: each district, followed by its venues that may differ. Ask this whether something holds in any or
-    /// all places.
+    /// Returns a sitting's terms in each district, each followed by those of its venues that may differ. Use it to test
+    /// whether a condition holds anywhere or everywhere.
     pub fn all_terms<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = Terms<'a>> {
         self.registry.all_terms(sitting)
     }
 
-    /// A sitting as it stands in each of its districts, for a list by district.
+    /// Returns a sitting's terms in each of its districts, ignoring changes at single venues.
     pub fn district_terms<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = Terms<'a>> {
         sitting
             .districts
@@ -64,7 +64,7 @@ impl State {
             .map(|district| self.terms(sitting, *district))
     }
 
-    /// A sitting as it stands at each venue where the board has changed it by name.
+    /// Returns a sitting's terms at each venue that one of the board's changes has named.
     pub fn venue_terms<'a>(&'a self, sitting: &'a Sitting) -> impl Iterator<Item = Terms<'a>> {
         let venues = self
             .registry
@@ -72,22 +72,23 @@ impl State {
         venues.map(|site| self.terms(sitting, site))
     }
 
-    /// Each sitting of a site's district, as it stands at the site.
+    /// Returns the terms at `site` of each sitting in the site's district.
     pub fn terms_in(&self, site: impl Into<Site>) -> impl Iterator<Item = Terms<'_>> {
         self.registry.terms_in(site)
     }
 
-    /// The terms of the paper that a site sits: the original's, or a reserve's.
+    /// Returns the terms of the sitting that is selected at a site: `original` itself, or one of its reserves.
     pub fn selected<'a>(&'a self, original: &'a Sitting, site: impl Into<Site>) -> Terms<'a> {
         self.registry.selected(original, site)
     }
 
-    /// The selected terms that a plan changes, as they would be.
+    /// Returns the selected terms at the sites that `plan` changes, as they would be after the change.
     pub fn terms_after<'a>(&'a self, original: &'a Sitting, plan: &'a ChangePlan) -> Vec<Terms<'a>> {
         self.registry.terms_after(original, &plan.amendments)
     }
 
-    /// The latest [`Terms::ends`] of any site, also by changes that only its nodes still hold.
+    /// Returns the latest [`Terms::ends`] of any site. It includes changes that the centre has lost and only nodes
+    /// still have.
     pub fn last_close(&self, sitting: &Sitting) -> Instant {
         let (registry, original) = (&self.registry, self.registry.original_of(sitting.id));
         let districts = (original, DistrictId(0))..=(original, DistrictId(u16::MAX));
@@ -106,7 +107,8 @@ impl State {
         ends.max().unwrap_or(sitting.closes)
     }
 
-    /// Whether a sitting's attempts may leave memory: it closed before that instant, or its sheets count in their place.
+    /// Whether a sitting's attempts may be evicted: either it ended before `before`, or it is closed and its answer
+    /// sheets count instead.
     pub fn may_evict(&self, sitting: &Sitting, before: Instant) -> bool {
         self.last_close(sitting) < before || self.is_closed(sitting.id)
     }
@@ -119,12 +121,12 @@ impl State {
             && now < terms.closes()
     }
 
-    /// The sitting with this number or, for a reserve, its original.
+    /// Returns the sitting with this number or, if that is a reserve, its original.
     pub fn original_of(&self, sitting: SittingId) -> Result<&Sitting, Rejection> {
         self.registry.known_sitting(self.registry.original_of(sitting))
     }
 
-    /// All sittings but the reserves.
+    /// Returns all sittings except reserves.
     pub fn originals(&self) -> impl Iterator<Item = &Sitting> {
         self.sittings()
             .filter(|one| self.registry.original_of(one.id) == one.id)
@@ -135,12 +137,13 @@ impl State {
         self.registry.reserves_of(original)
     }
 
-    /// How a reserve or a resit stands to its original.
+    /// Returns how a reserve or a resit relates to its original, or `None` for any other sitting.
     pub fn replacement(&self, sitting: SittingId) -> Option<&Replacement> {
         self.registry.amendments.replacements.get(&sitting)
     }
 
-    /// The attempt that a candidate began on the original's paper or on a reserve, without its answers. Of two, the reserve's.
+    /// Returns the attempt that a candidate began in `original` or one of its reserves, without its answers. If they
+    /// began several, returns the one in the newest reserve.
     pub fn begun_on_any_paper(
         &self,
         original: SittingId,
@@ -162,7 +165,8 @@ impl State {
         all.map(move |(number, row)| (row, amendments.venues.named.get(&(original, number))))
     }
 
-    /// All that a change would do now at these venues or, without any, in its districts. Or why it would be rejected.
+    /// Computes what `change` would do at `venues`, or in its districts if `venues` is empty, without applying it.
+    /// Fails if it would be rejected.
     pub fn plan_change(
         &self,
         change: &SittingChange,
@@ -177,7 +181,8 @@ impl State {
         Ok(plan)
     }
 
-    /// Only a venue's own nodes can follow a change that the rest of the district lacks.
+    /// Checks that a change may name these venues. Each needs its own nodes, because a district's nodes cannot apply a
+    /// change to only one venue.
     pub(crate) fn check_changed_venues(
         &self,
         asked: &SittingChange,
@@ -211,18 +216,21 @@ impl State {
         Ok(())
     }
 
-    /// The sitting that a resit would be, with the number 0, or why it would be rejected.
+    /// Returns the sitting that a resit would create, with 0 as its number, without creating it. Fails if the resit
+    /// would be rejected.
     pub fn plan_resit(&self, resit: &NewResit, now: Instant) -> Result<Sitting, Rejection> {
         self.check_exam_act(&Act::Resit(resit.clone()))?;
         self.registry.plan_resit(resit, now)
     }
 
-    /// The other sittings at the time of one, each with the candidates who have both. `own` are that one's terms in some districts.
+    /// Returns the other sittings that overlap in time with `own`, each with the candidates who are in both. `own` has
+    /// one sitting's terms in some districts.
     pub fn overlaps(&self, own: &[Terms<'_>]) -> Vec<(&Sitting, Vec<CandidateId>)> {
         self.registry.overlaps(own, Clashes::NotWithdrawn)
     }
 
-    /// Those whom a sitting is for under these terms, by number. A district's leave out the venues that [`Self::all_terms`] sets apart.
+    /// Returns the candidates to whom `terms` apply, in ascending order. A district's terms exclude the venues that
+    /// [`Self::all_terms`] lists separately.
     pub fn members(&self, terms: &Terms<'_>) -> Vec<CandidateId> {
         self.registry
             .members(terms)
@@ -231,22 +239,23 @@ impl State {
             .collect()
     }
 
-    /// The secret of a site's hall and telephone codes, once its feed has one.
+    /// Returns the secret for a site's hall and telephone codes, once the site's feed has one.
     pub fn telephone_key(&self, site: impl Into<Site>) -> Option<Hash> {
         self.registry.telephone_key(site.into()).map(|(_, key)| key)
     }
 
-    /// Whether a node of this site shows a change that the centre neither has nor has noted as lost.
+    /// Whether `change`, which a node of this site reports, is neither known to the centre nor already recorded as
+    /// lost.
     pub fn lacks(&self, site: impl Into<Site>, change: &LostChange) -> bool {
         self.registry.lacks(site.into(), change)
     }
 
-    /// A site's amendment with what only its nodes still hold.
+    /// Returns a site's amendment of a sitting, merged with the lost changes that only the site's nodes still have.
     pub fn with_lost(&self, sitting: &Sitting, site: impl Into<Site>) -> Amendment {
         self.registry.with_lost(sitting, site.into())
     }
 
-    /// The sites whose nodes hold a change to this sitting that the centre has lost.
+    /// Returns the sites whose nodes have a change to this sitting that the centre has lost.
     pub fn sites_with_lost(&self, sitting: &Sitting) -> impl Iterator<Item = Site> {
         let lost = self
             .registry
@@ -254,7 +263,8 @@ impl State {
         lost.map(|(site, _)| site)
     }
 
-    /// Sittings that nodes hold and this cluster has lost, and those of which it has lost a change.
+    /// Returns the sittings that nodes have but the centre has lost, and the sittings of which the centre has lost a
+    /// change.
     pub fn lost_sittings(&self) -> impl Iterator<Item = &Sitting> {
         let amendments = &self.registry.amendments;
         let in_districts = amendments.lost.iter().map(|((id, _), _)| *id);

@@ -1,4 +1,4 @@
-//! Tables of any key and value, as snapshots, restoring and eviction go through them.
+//! A type-erased interface to tables, through which snapshots, restoring and eviction visit all of them.
 
 use std::iter;
 
@@ -12,12 +12,12 @@ use crate::storage::{
 
 /// A [`Table`] or a [`PagedTable`].
 pub(crate) trait AnyTable {
-    /// The first byte of its rows.
+    /// Returns the table's tag, which is the first byte of its rows' keys.
     fn tag(&self) -> u8;
 
     fn rows(&self) -> Box<dyn Iterator<Item = StoredRow> + Send + '_>;
 
-    /// Takes a stored row (without its tag) in.
+    /// Inserts a stored row while restoring. `key` excludes the tag.
     fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError>;
 
     fn paged(&self) -> Option<&dyn Evict> {
@@ -29,15 +29,15 @@ pub(crate) trait AnyTable {
     }
 }
 
-/// A table, or a struct of them that [`tables!`] declared.
+/// A single table, or a struct of tables declared with [`tables!`].
 pub(crate) trait Tables {
     fn tables(&self) -> impl Iterator<Item = &dyn AnyTable>;
 
     fn tables_mut(&mut self) -> impl Iterator<Item = &mut dyn AnyTable>;
 }
 
-/// Declares a struct of tables, each with its empty value. It gets `new` and [`Tables`], so no field can be left out of snapshots,
-/// restoring or eviction.
+/// Declares a struct of tables, each with its empty value. The macro generates `new` and implements [`Tables`], so no
+/// field can be left out of snapshots, restoring or eviction.
 macro_rules! tables {
     ($(#[$doc:meta])* $vis:vis struct $name:ident {
         $($(#[$field_doc:meta])* $field_vis:vis $field:ident: $type:ty = $empty:expr,)+

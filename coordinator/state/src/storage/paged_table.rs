@@ -1,7 +1,8 @@
-//! A table that grows with the years. It is read like [`crate::storage::table::Table`], but only the pages in use are in memory: a page is a range
-//! of keys, and the first access to an evicted one reads it from the [`RowSource`].
+//! A table for data that grows over the years. It is read like [`crate::storage::table::Table`], but only the pages in
+//! use are in memory. A page is a range of keys, and the first access to an evicted page reads it from the
+//! [`RowSource`].
 //!
-//! Each coordinator cuts and evicts pages by itself. No result may depend on either.
+//! Each coordinator splits and evicts pages independently, so no result may depend on page boundaries or on eviction.
 
 use std::{
     collections::BTreeMap,
@@ -27,16 +28,17 @@ use crate::{
 /// A row's key and value as they are stored.
 pub type StoredRow = (Vec<u8>, Vec<u8>);
 
-/// Where evicted pages are read from.
+/// The store from which evicted pages are read back.
 pub trait RowSource: Debug + Send + Sync {
-    /// The stored rows from `first` to `last`, both included. Blocks.
+    /// Returns the stored rows with keys from `first` to `last` inclusive. It blocks the calling thread.
     fn read(&self, first: &[u8], last: &[u8]) -> Result<Vec<StoredRow>, String>;
 
-    /// A page cannot be read, or is not what was evicted. The state must not be used any more; the reader panics next.
+    /// Reports that a page is unreadable or differs from what was evicted. The state must not be used any more, and the
+    /// calling thread panics afterwards.
     fn fail(&self, why: &str);
 }
 
-/// How large a table's pages are, and how many of them [`Evict::evict`] leaves in memory.
+/// The maximum number of rows in a page, and of pages that [`Evict::evict`] leaves in memory.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Paging {
     pub(crate) rows: usize,
@@ -44,7 +46,7 @@ pub(crate) struct Paging {
 }
 
 impl Paging {
-    /// Room for the largest roster file, so that nothing is read twice while it is worked on.
+    /// Keeps enough rows in memory for the largest roster file, so that no page is read twice during an import.
     pub(crate) const SMALL_ROWS: Self = Self {
         rows: 256,
         loaded_max: 6_000,
@@ -60,37 +62,37 @@ impl Paging {
 pub(crate) struct PagedTable<K, V> {
     pub(crate) tag: u8,
     paging: Paging,
-    /// By their lowest key. Their ranges do not overlap.
+    /// The pages, keyed by their lowest key. Their ranges do not overlap.
     pages: BTreeMap<K, Page<K, V>>,
     len: usize,
     tick: AtomicU32,
-    /// Without one, nothing is evicted.
+    /// The store that evicted pages are read from. If it is `None`, nothing is evicted.
     source: Option<Arc<dyn RowSource>>,
     keeps_old_values: bool,
 }
 
-/// Each value with the [`checksum`] of its stored row.
+/// A page's rows. Each value is paired with the [`checksum`] of its stored row.
 type Rows<K, V> = BTreeMap<K, (V, u64)>;
 
 #[derive(Debug)]
 struct Page<K, V> {
-    /// No key is greater.
+    /// The highest key in the page.
     last: K,
     rows: OnceLock<Rows<K, V>>,
-    /// The sum of the rows' checksums when they were evicted.
+    /// The sum of the rows' checksums at eviction, which is verified when the page is read back.
     sum: u64,
     used_at_tick: AtomicU32,
 }
 
-/// What the state does to all its paged tables alike.
+/// The type-erased eviction interface of a [`PagedTable`].
 pub(crate) trait Evict {
     fn attach(&mut self, source: Arc<dyn RowSource>);
 
-    /// Advances the table's clock, and says whether [`Self::evict`] has work.
+    /// Advances the table's idle clock by one tick. Returns whether [`Self::evict`] would evict anything.
     fn tick(&self, idle_ticks: u32) -> bool;
 
-    /// Evicts the pages that are idle for so long, and the least recently used beyond the bound. The source must have all their rows.
-    /// Returns the rows, which take a while to drop.
+    /// Evicts the pages that have been idle for `idle_ticks`, and the least recently used pages beyond the table's
+    /// limit. The source must already have all their rows. Returns the evicted rows, because dropping them is slow.
     fn evict(&mut self, idle_ticks: u32) -> Box<dyn Send>;
 
     fn loaded_rows(&self) -> usize;
@@ -113,7 +115,8 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         }
     }
 
-    /// A table that can say, until a command ends, which values that command has [overwritten](Self::overwritten).
+    /// Creates a table that remembers, for the duration of a command, the values that the command has
+    /// [overwritten](Self::overwritten).
     pub(crate) fn keeping_old_values(tag: impl Into<u8>) -> Self {
         Self {
             keeps_old_values: true,
@@ -121,7 +124,8 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         }
     }
 
-    /// The keys that the current command has written or removed, each with its value from before the command.
+    /// Returns the keys that the current command has written or removed, each with its value before the command (`None`
+    /// for a new key).
     pub(crate) fn overwritten(&self, changes: &Changes) -> impl Iterator<Item = (K, Option<V>)> {
         let own = changes.overwritten.iter().filter(|(key, _)| key[0] == self.tag);
         own.map(|(key, old)| {
@@ -157,7 +161,8 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         }
     }
 
-    /// Takes a stored row (without its tag) in. Of rows that come in order, only the last page stays in memory.
+    /// Inserts a stored row while restoring. `key` excludes the tag. If the table has a source and rows arrive in key
+    /// order, only the last page stays in memory.
     pub(crate) fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
         let ((decoded_key, decoded), len) = (decode_row(self.tag, key, value)?, self.len);
         self.insert(decoded_key, decoded, checksum(key, value));
@@ -189,7 +194,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         self.len
     }
 
-    /// Loads each page when the iterator reaches it.
+    /// Iterates over a range of keys, loading each evicted page when the iterator reaches it.
     pub(crate) fn range<R: RangeBounds<K>>(&self, range: R) -> impl DoubleEndedIterator<Item = (&K, &V)> {
         let keys = (range.start_bound().cloned(), range.end_bound().cloned());
         let around_start = match &keys.0 {
@@ -207,14 +212,14 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
             .map(|(key, (value, _))| (key, value))
     }
 
-    /// All rows as they are stored. Loads the whole table.
+    /// Returns all rows in their stored encoding. This loads the whole table.
     pub(crate) fn rows(&self) -> impl Iterator<Item = StoredRow> {
         self.range(..)
             .map(|(key, value)| (key_bytes(self.tag, key), value_bytes(value)))
     }
 
     fn insert(&mut self, key: K, value: V, checksum: u64) {
-        // Most rows go into a loaded page that keeps its first key and need not be split.
+        // Fast path: most rows go into a loaded page whose first key stays the same and which need not be split.
         if let Some((_, page)) = self.pages.range_mut(..=&key).next_back()
             && let Some(rows) = page.rows.get_mut()
             && rows.len() < self.paging.rows
@@ -233,7 +238,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         let mut rows = self.take_page(&key);
         self.len += usize::from(rows.insert(key, (value, checksum)).is_none());
         if rows.len() > self.paging.rows {
-            // Appending leaves full pages behind.
+            // When appending, split off only the new row, so that sequential inserts leave full pages.
             let kept = if is_appended {
                 self.paging.rows
             } else {
@@ -246,7 +251,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         self.add_page(rows);
     }
 
-    /// Removes the page that has this key or would get it, and returns its rows.
+    /// Removes the page that contains `key` or would receive it, and returns its rows.
     fn take_page(&mut self, key: &K) -> Rows<K, V> {
         let Some(page) = self
             .pages
@@ -283,7 +288,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         page.used_at_tick.store(self.tick.load(Relaxed), Relaxed);
         page.rows.get_or_init(|| {
             let source = self.source.as_deref().expect("only a table with a source evicts");
-            // To go on without the rows would be a wrong result, or a replica that differs from the others.
+            // Continuing without the rows would give a wrong result, or make this replica diverge from the others.
             self.read(source, first, page)
                 .inspect_err(|why| source.fail(why))
                 .expect("the disk keeps what was written")
@@ -311,7 +316,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> PagedTable<K, V> {
         Ok(rows)
     }
 
-    /// The first keys of the pages to evict.
+    /// Returns the first key of each page that should be evicted.
     fn due(&self, idle_ticks: u32) -> Vec<K> {
         let now = self.tick.load(Relaxed);
         let loaded = self
@@ -359,7 +364,7 @@ impl<K: RowKey + Send + 'static, V: Serialize + DeserializeOwned + Send + 'stati
     }
 }
 
-/// The copy is wholly in memory, because the source follows only the original's changes.
+/// The clone keeps all pages in memory, because the source receives only the original's changes.
 impl<K: RowKey, V: Serialize + DeserializeOwned + Clone> Clone for PagedTable<K, V> {
     fn clone(&self) -> Self {
         let mut copy = Self {
@@ -388,7 +393,7 @@ impl<K, V> Page<K, V> {
     }
 }
 
-/// Never stored, so the algorithm may change.
+/// Hashes a row to detect a corrupted page. The checksum is never stored, so the algorithm may change.
 fn checksum(key: &[u8], value: &[u8]) -> u64 {
     BuildHasherDefault::<DefaultHasher>::new().hash_one((key, value))
 }

@@ -1,5 +1,5 @@
-//! How keys and values of rows are written: a table's tag, then the key big-endian so that rows sort like the values;
-//! the value is a version byte and bincode. Keys have a fixed width for each table.
+//! The stored encoding of rows. A key is the table's tag followed by big-endian fields, so that encoded keys sort like
+//! the typed ones. All keys of a table have the same width. A value is a version byte followed by bincode.
 
 use protocol::{
     codec,
@@ -16,7 +16,7 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use crate::model::script::ScriptId;
 
-/// The version of every row's value.
+/// The format version, which is the first byte of every row's value.
 const VERSION: u8 = 1;
 
 /// A key of fixed width.
@@ -25,7 +25,7 @@ pub(crate) trait RowKey: Ord + Clone + Sized {
     const BYTES: usize;
     /// Appends exactly [`Self::BYTES`] bytes.
     fn write(&self, out: &mut Vec<u8>);
-    /// Reads it from exactly [`Self::BYTES`] bytes.
+    /// Decodes a key from exactly [`Self::BYTES`] bytes, or returns `None` if they are not a valid key.
     fn read(bytes: &[u8]) -> Option<Self>;
 }
 
@@ -61,11 +61,11 @@ number_key!(
     Offset(u32)
 );
 
-/// A running number.
+/// A 64-bit key, usually a sequential number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Number(pub(crate) u64);
 
-/// A byte's place in a blob, or a page's number.
+/// A 32-bit key, such as a byte offset in a blob or a page number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Offset(pub(crate) u32);
 
@@ -154,7 +154,7 @@ impl RowKey for Newcomer {
     }
 }
 
-/// A whole row key.
+/// Encodes a row's key, including its table's tag.
 pub(crate) fn key_bytes<K: RowKey>(tag: u8, key: &K) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(1 + K::BYTES);
     bytes.push(tag);
@@ -163,7 +163,7 @@ pub(crate) fn key_bytes<K: RowKey>(tag: u8, key: &K) -> Vec<u8> {
     bytes
 }
 
-/// A row's value.
+/// Encodes a row's value, including the version byte.
 pub(crate) fn value_bytes<V: Serialize>(value: &V) -> Vec<u8> {
     let encoded = codec::encode_large(value).expect("every row is bounded far below the codec's limit");
     let mut bytes = Vec::with_capacity(1 + encoded.len());
@@ -172,7 +172,7 @@ pub(crate) fn value_bytes<V: Serialize>(value: &V) -> Vec<u8> {
     bytes
 }
 
-/// A row's value back; why not, in words.
+/// Decodes a row's value. The error is a description for people to read.
 pub(crate) fn read_value<V: DeserializeOwned>(bytes: &[u8]) -> Result<V, String> {
     match bytes.split_first() {
         Some((&VERSION, encoded)) => codec::decode_large(encoded).map_err(|error| error.to_string()),

@@ -1,5 +1,5 @@
-//! A table: an ordered map in memory, whose every change is also a row. The one way in which the state changes what is
-//! persisted; so what is in memory and what is on disk cannot come apart.
+//! A table: an ordered map in memory that emits every change as a row to be stored. Tables are the only way in which
+//! the state changes persisted rows, so memory and disk cannot diverge.
 
 use std::{
     collections::{BTreeMap, btree_map},
@@ -13,8 +13,8 @@ use crate::{
     storage::row::{RowKey, key_bytes, read_value, value_bytes},
 };
 
-/// The first byte of every row, for the tables outside the subjects. Never reused. `restore.rs` says which field each stands for.
-/// A subject gives its tables' tags itself; a test finds two that are alike.
+/// The first byte of a row's key, for the tables that belong to no subject. Numbers are never reused. `restore.rs` maps
+/// each tag to its field. Subjects choose their own tags, and a test detects duplicates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[repr(u8)]
 pub(crate) enum Tag {
@@ -95,13 +95,13 @@ impl From<Tag> for u8 {
     }
 }
 
-/// Why stored rows are not a state.
+/// The reason why the state could not be restored from stored rows.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RestoreError {
-    /// A table of a newer program.
+    /// A row has an unknown tag, so a newer version wrote it.
     #[error("a stored row is of table {0}, which this program does not know; use the newer program")]
     Table(u8),
-    /// A key of the wrong width or content.
+    /// A key has the wrong width or invalid content, or occurs twice.
     #[error(
         "a stored row of table {table} has a key that is damaged; restore this coordinator from the others"
     )]
@@ -109,19 +109,19 @@ pub enum RestoreError {
         /// The table's tag: the first byte of the row's key.
         table: u8,
     },
-    /// A value that cannot be read.
+    /// A value cannot be decoded.
     #[error(
         "a stored row of table {table} cannot be read: {reason}; restore this coordinator from the others"
     )]
     Value {
         /// The table's tag: the first byte of the row's key.
         table: u8,
-        /// The decoder's message about the value.
+        /// The decoder's error message.
         reason: String,
     },
 }
 
-/// `key` is without the tag.
+/// Decodes a stored row of the table with the tag `table`. `key` excludes the tag.
 pub(crate) fn decode_row<K: RowKey, V: DeserializeOwned>(
     table: u8,
     key: &[u8],
@@ -134,7 +134,7 @@ pub(crate) fn decode_row<K: RowKey, V: DeserializeOwned>(
     ))
 }
 
-/// A map whose changes are rows.
+/// An ordered map, wholly in memory, that records each change as a row in [`Changes`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Table<K, V> {
     pub(crate) tag: u8,
@@ -142,7 +142,6 @@ pub(crate) struct Table<K, V> {
 }
 
 impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
-    /// An empty table.
     pub(crate) fn new(tag: impl Into<u8>) -> Self {
         Self {
             tag: tag.into(),
@@ -150,7 +149,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
         }
     }
 
-    /// Writes a row.
+    /// Inserts or replaces a value, and records its row in `changes`.
     pub(crate) fn put(&mut self, changes: &mut Changes, key: K, value: V) {
         changes
             .rows
@@ -158,12 +157,13 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
         self.map.insert(key, value);
     }
 
-    /// Changes what is in memory; the same command must [`Self::write`] it. For a key that one command changes often.
+    /// Updates a value in memory only, for a key that one command changes many times. The same command must then call
+    /// [`Self::write`].
     pub(crate) fn hold(&mut self, key: K, value: V) {
         self.map.insert(key, value);
     }
 
-    /// Writes the row of what is held.
+    /// Records the key's current value as a row in `changes`, after [`Self::hold`].
     pub(crate) fn write(&self, changes: &mut Changes, key: &K) {
         if let Some(value) = self.map.get(key) {
             changes
@@ -172,19 +172,19 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
         }
     }
 
-    /// Removes a row.
+    /// Removes a key if it is present, and records the deletion in `changes`.
     pub(crate) fn remove(&mut self, changes: &mut Changes, key: &K) {
         if self.map.remove(key).is_some() {
             changes.rows.insert(key_bytes(self.tag, key), None);
         }
     }
 
-    /// Takes rows out of the memory; they stay on the disk.
+    /// Drops the rows for which `is_gone` returns `true` from memory. They stay on disk.
     pub(crate) fn unload(&mut self, is_gone: impl Fn(&K) -> bool) {
         self.map.retain(|key, _| !is_gone(key));
     }
 
-    /// Takes a stored row (without its tag) in.
+    /// Inserts a stored row while restoring. `key` excludes the tag. Fails if the key is already present.
     pub(crate) fn load(&mut self, key: &[u8], value: &[u8]) -> Result<(), RestoreError> {
         let (key, value) = decode_row(self.tag, key, value)?;
         match self.map.insert(key, value) {
@@ -193,7 +193,7 @@ impl<K: RowKey, V: Serialize + DeserializeOwned> Table<K, V> {
         }
     }
 
-    /// All rows as they are stored.
+    /// Returns the rows that are in memory, in their stored encoding.
     pub(crate) fn rows(&self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
         self.map
             .iter()

@@ -1,7 +1,7 @@
-//! What the coordinators must know together about who comes in and what they see: wrong tries at a secret, the places that each person
-//! signs in from, and entries of the audit log that stand for no change. The accounts themselves are in the registry.
+//! The sign-in and access records that coordinators must share: failed tries at a secret, the places from which each
+//! person signs in, and audit entries for events that change nothing. The accounts themselves are in the registry.
 //!
-//! A **place** is a network address under a keyed hash. The service makes it, and checks the secrets.
+//! A **place** is a keyed hash of a network address. The service computes it, and also verifies the secrets.
 
 use numbered::numbered;
 use protocol::time::Instant;
@@ -23,111 +23,117 @@ use crate::{
     storage::{any_table::tables, row::Number, table::Table},
 };
 
-/// How long a wrong try counts.
+/// The number of minutes for which a failed try counts towards the limits.
 pub const WINDOW_MINUTES: u32 = 15;
-/// Wrong tries at one account from one place.
+/// The maximum number of failed tries at one account from one place within the window.
 pub const TRIES_BY_PLACE: usize = 5;
-/// Wrong tries at one account from all places that are not its own. Passwords and codes are counted apart.
+/// The maximum number of failed tries at one account within the window, from all unfamiliar places together. Passwords
+/// and TOTP codes are counted separately.
 pub const TRIES_BY_STRANGERS: usize = 30;
-/// Stands for all names that no account has, so that they are answered like the others.
+/// The account number used for every unknown name, so that unknown names get the same responses as real accounts.
 pub const NO_ACCOUNT: u64 = 0;
-/// The place of whoever has a session of the account. It is always one of its own.
+/// The place used for a caller who already has a session of the account. It always counts as one of the account's own
+/// places.
 pub const SESSION_PLACE: u64 = 0;
 
 const OWN_PLACES_MAX: usize = 8;
-/// More than the limits allow while the own places stay the same.
+/// The maximum number of tries stored per account. The rate limits allow fewer, as long as the account's own places do
+/// not change.
 const TRIES_KEPT_MAX: usize = 128;
 const READING_BYTES_MAX: usize = 1_200;
 
-/// What coordinators record while people sign in and read. None of it changes an exam.
+/// Records sign-in activity and reads of personal data. None of these commands changes an exam.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccessCommand {
-    /// Counts a try as wrong before it is checked, so that many at once gain nothing. Refused unless [`State::admission`] is open.
+    /// Counts a try as failed before its secret is checked, so that concurrent guesses cannot exceed the limits.
+    /// Rejected unless [`State::admission`] is open.
     BeginTry(Try) = 0,
-    /// Takes the try back, because it was right. Earlier wrong ones still count.
+    /// Stops counting a try, because its secret was correct. Earlier failed tries still count.
     ReleaseTry(Try) = 1,
-    /// The person has signed in from here. The place that they have not used for longest may be forgotten.
+    /// Records a successful sign-in from a place. The account's least recently used place may be forgotten.
     NotePlace {
         /// The account's number.
         account: u64,
-        /// Where wrong tries of strangers no longer lock them out.
+        /// The place, which becomes one of the account's own: failed tries from elsewhere no longer lock it out.
         place: u64,
     } = 2,
-    /// Audits that somebody gave the right password of the account with this name, and no code.
+    /// Records in the audit log that somebody entered this account's correct password, but no TOTP code.
     NotePassword(String) = 3,
-    /// Uses up a code of the app without signing in.
+    /// Marks a TOTP code as used, without signing in.
     UseCode {
         /// The account's name.
         name: String,
-        /// Must be later than [`crate::Account::totp_step`].
+        /// The code's time step, which must be later than [`crate::Account::totp_step`].
         totp_step: u64,
     } = 4,
-    /// Audits that somebody exported or looked up personal data. The text says which, and names no candidate but by number.
+    /// Records in the audit log that somebody exported or looked up personal data. The text describes the data, and
+    /// identifies candidates only by number.
     NoteReading(String) = 5,
 }
 
-/// One try at a secret of an account.
+/// One attempt to enter an account's password or other secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Try {
     /// The account's number, or [`NO_ACCOUNT`].
     pub account: u64,
-    /// Random, so that a repeated command counts once.
+    /// A random id, so that a retried command counts only once.
     pub id: u64,
-    /// Where it comes from.
+    /// The keyed hash of the caller's network address.
     pub place: u64,
-    /// Which of the strangers' allowances it takes from.
+    /// Which of the two allowances for unfamiliar places the try counts against.
     pub guessed: Guessed,
 }
 
-/// What a stranger may be guessing.
+/// The secret that a caller from an unfamiliar place may be guessing.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Guessed {
-    /// Any secret, as far as is known.
+    /// The caller has proved nothing yet, so may be guessing any secret.
     Anything = 0,
-    /// Only the code, since the password was right. Those who lack the password cannot use this allowance up.
+    /// The password was correct, so only the TOTP code can be a guess. Callers without the password cannot exhaust this
+    /// allowance.
     Code = 1,
 }
 
-/// Whether a try may be checked.
+/// Whether the rate limits allow a try's secret to be checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Admission {
-    /// It is within the limits.
+    /// The try is within the limits.
     Open,
-    /// Its place has had [`TRIES_BY_PLACE`].
+    /// The try's place has already had [`TRIES_BY_PLACE`] failed tries.
     Locked,
-    /// It comes from a strange place, and those have had [`TRIES_BY_STRANGERS`].
+    /// The try comes from an unfamiliar place, and such places have together had [`TRIES_BY_STRANGERS`] failed tries.
     Crowded,
 }
 
 tables! {
     pub(crate) struct AccessRecords {
-        /// By account, the oldest first. Those outside the window go with the account's next try.
+        /// Each account's failed tries, oldest first. Tries outside the window are removed at the account's next try.
         tries: Table<Number, Vec<(Try, Instant)>> = Table::new(93_u8),
-        /// By account, the latest last.
+        /// The places from which each account has signed in, with the most recent last.
         places: Table<Number, Vec<u64>> = Table::new(94_u8),
     }
 }
 
 impl State {
-    /// Whether all coordinators know [`AccessCommand`].
+    /// Whether the cluster's level supports [`AccessCommand`].
     pub fn keeps_access_records(&self) -> bool {
         self.level() >= 9
     }
 
-    /// Where the account has signed in from, the latest last.
+    /// Returns the places from which the account has signed in, with the most recent last.
     pub fn own_places(&self, account: u64) -> &[u64] {
         let places = self.subjects.access.places.get(&Number(account));
         places.map_or(&[], Vec::as_slice)
     }
 
-    /// Whether wrong tries from other places leave this one open.
+    /// Whether `place` is one of the account's own, which failed tries from other places cannot lock out.
     pub fn is_own_place(&self, account: u64, place: u64) -> bool {
         place == SESSION_PLACE || self.own_places(account).contains(&place)
     }
 
-    /// What the other wrong tries within the window mean for this one.
+    /// Applies the rate limits to `new`, given the account's other failed tries within the window.
     pub fn admission(&self, new: &Try, now: Instant) -> Admission {
         let others = || self.other_tries(new, now).map(|(one, _)| one);
         let is_strange = |one: &Try| one.guessed == new.guessed && !self.is_own_place(one.account, one.place);

@@ -1,5 +1,6 @@
-//! Draws of papers from a bank, which is a set of sealed papers that nobody sits. Officers approve a draw, and the leader then stores its
-//! deal and seals its papers one by one. Tags and deals are wrapped, so the state knows only counts.
+//! Draws of papers from a bank, which is a set of sealed papers that nobody sits. Officers approve a draw. The leader
+//! then stores its deal (the assignment of questions to the new papers) and seals the papers one by one. The questions'
+//! tags and the deals are wrapped (encrypted), so the state knows only counts.
 
 mod command;
 #[cfg(test)]
@@ -23,52 +24,52 @@ use crate::{
     storage::{any_table::tables, paged_table::PagedTable, row::Offset, table::Table},
 };
 
-/// The most bytes of one paper's wrapped tags, or of one wrapped deal.
+/// The maximum size in bytes of one paper's wrapped tags, or of one wrapped deal.
 pub const WRAPPED_BYTES_MAX: usize = 512 * 1024;
 const TAGS_PER_ROW_MAX: usize = 8;
-/// A drawn paper's title has room for its place in the draw.
+/// The bytes reserved at the end of a drawn paper's title for its position in the draw.
 const SUFFIX_BYTES: usize = 12;
 
 /// A draw that officers have approved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draw {
-    /// The sealed papers whose questions are dealt out.
+    /// The sealed papers from which questions are drawn.
     pub sources: BTreeSet<PaperRef>,
-    /// What it makes.
+    /// The specification of the papers to produce.
     pub blueprint: Blueprint,
     /// The names of the officers who approved the draw.
     pub by: String,
     /// The time of the last approval.
     pub at: Instant,
-    /// The papers that are sealed so far.
+    /// The drawn papers that have been sealed so far.
     pub papers: Vec<PaperRef>,
-    /// Why no deal was possible. Such a draw has no paper.
+    /// The reason why no deal could be found, if the draw failed. A failed draw has no papers.
     pub failure: Option<String>,
 }
 
 tables! {
     pub(crate) struct Banks {
-        /// By the hash of the sealed bytes.
+        /// The wrapped tags of each paper's questions, keyed by the hash of the sealed paper.
         tags: PagedTable<Hash, Vec<u8>> = PagedTable::new(243_u8),
-        /// Numbered from 1.
+        /// The draws, keyed by their number, which starts at 1.
         draws: Table<Offset, Draw> = Table::new(244_u8),
         deals: PagedTable<Offset, Vec<u8>> = PagedTable::new(245_u8),
-        /// The number of each drawn paper's draw.
+        /// For each drawn paper, the number of the draw that produced it.
         drawn: Table<PaperRef, u32> = Table::new(246_u8),
-        /// The number of the draw that withdrew each source.
+        /// For each paper in a bank, the number of the draw that withdrew it.
         sources: Table<PaperRef, u32> = Table::new(247_u8),
     }
 }
 
 impl Draw {
-    /// Whether the leader still has work to do for it.
+    /// Whether the draw has neither failed nor sealed all its papers.
     pub fn is_running(&self) -> bool {
         self.failure.is_none() && self.papers.len() < self.blueprint.papers.into()
     }
 }
 
 impl State {
-    /// The wrapped tags of a paper's questions, if its file had any.
+    /// Returns the wrapped tags of a paper's questions, if its source file had any.
     pub fn wrapped_tags(&self, paper: PaperRef) -> Option<&Vec<u8>> {
         self.subjects.banks.tags.get(&self.paper(paper)?.blob)
     }
@@ -82,22 +83,22 @@ impl State {
             .map(|(number, draw)| (number.0, draw))
     }
 
-    /// The draw with this number.
     pub fn paper_draw(&self, number: u32) -> Option<&Draw> {
         self.subjects.banks.draws.get(&Offset(number))
     }
 
-    /// A draw's deal, once the leader has made it.
+    /// Returns a draw's wrapped deal, once the leader has stored it.
     pub fn wrapped_deal(&self, number: u32) -> Option<&Vec<u8>> {
         self.subjects.banks.deals.get(&Offset(number))
     }
 
-    /// The number of the draw that made a paper.
+    /// Returns the number of the draw that produced a paper, or `None` if it was not drawn.
     pub fn draw_of(&self, paper: PaperRef) -> Option<u32> {
         self.subjects.banks.drawn.get(&paper).copied()
     }
 
-    /// Whether a paper was drawn and is not released. No reply may depend on its questions.
+    /// Whether a paper was drawn and is not yet released. While that is so, no reply may depend on which questions it
+    /// has.
     pub fn is_hand_secret(&self, paper: PaperRef) -> bool {
         self.draw_of(paper).is_some() && !self.is_released(paper)
     }
@@ -107,7 +108,7 @@ impl State {
         self.subjects.banks.sources.contains(&paper)
     }
 
-    /// Why questions cannot be drawn from these papers.
+    /// Checks that questions may be drawn from these papers.
     pub fn check_sources(&self, sources: &BTreeSet<PaperRef>) -> Result<(), Rejection> {
         if !(1..=SOURCES_MAX).contains(&sources.len()) {
             return Err(Rejection::Invalid(format!(
@@ -133,7 +134,7 @@ impl State {
         Ok(())
     }
 
-    /// Why this draw cannot begin, whatever questions its sources have.
+    /// Checks that a draw may begin, as far as that can be decided without reading the sources' questions.
     pub fn check_paper_draw(
         &self,
         sources: &BTreeSet<PaperRef>,

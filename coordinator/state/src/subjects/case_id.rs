@@ -1,4 +1,4 @@
-//! The name of a case: in commands, in rows, and as the text that people pass on.
+//! The id of a case, in its three forms: in commands, in row keys, and as text for people.
 
 use std::{fmt, str::FromStr};
 
@@ -13,31 +13,32 @@ use crate::storage::row::Number;
 
 const LEAD: u64 = 3;
 
-/// Written as `7-2-5e1ca07b33d0`, or with `s` before those digits for a lead from screening. `7-2-n100234` is somebody who did not begin,
-/// with `t` somebody who began twice, and with `w` somebody who began at the wrong place.
+/// The id of a case. Its text form is `sitting-district-source`, such as `7-2-5e1ca07b33d0` for a hall's incident. A
+/// lead from screening has `s` before those 12 digits. The other sources are a letter and a candidate number:
+/// `7-2-n100234` did not begin, `t` began twice, and `w` began at the wrong site.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct CaseId {
-    /// Never a reserve.
+    /// The original sitting, never a reserve.
     pub sitting: SittingId,
-    /// Of the node that wrote it down.
+    /// The district of the node that recorded the case, or for a lead the district where its candidates sat.
     pub district: DistrictId,
-    /// Tells it from the other cases there.
+    /// The case's origin, which distinguishes it from others in the same sitting and district.
     pub source: Source,
 }
 
-/// What a case is derived from.
+/// The record from which a case is derived.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Source {
-    /// An entry, which may name many candidates.
+    /// An entry that a hall's staff wrote. It may name many candidates.
     Incident(EntryId) = 0,
-    /// A mark of attendance that no start followed.
+    /// A candidate was marked present but never began.
     NotBegun(CandidateId) = 1,
-    /// Starts at two sites.
+    /// A candidate began at two sites.
     SatTwice(CandidateId) = 2,
-    /// A [`super::cases::Lead`].
+    /// A [`super::cases::Lead`] from screening.
     Lead(EntryId) = 3,
-    /// A start at another site than the registered one.
+    /// A candidate began at a site other than their registered one.
     SatElsewhere(CandidateId) = 4,
 }
 
@@ -47,7 +48,7 @@ pub enum Source {
 pub struct InvalidCaseId;
 
 impl Source {
-    /// The variant's number stands in the highest byte.
+    /// Encodes the source for a row key, with the variant's number in the highest byte.
     fn number(self) -> Number {
         Number(match self {
             Self::Incident(entry) => number_of(entry),
@@ -58,7 +59,7 @@ impl Source {
         })
     }
 
-    /// The source of a row in the table of incidents.
+    /// Decodes the source from the key of a row in the `incidents` table, which has only incidents and leads.
     fn of_row(number: u64) -> Self {
         let [_, _, bytes @ ..] = number.to_be_bytes();
         match number >> 56 {

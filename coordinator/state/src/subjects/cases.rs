@@ -1,7 +1,8 @@
-//! What happened in the halls that the board must decide on.
+//! Cases: the events in the halls on which the board must decide.
 //!
-//! A **case** is never stored. It is derived from what the halls wrote or screening found, and it is decided by what the board really did: a resit, an order
-//! about the result, or a dismissal. Attempts are evicted and are too many to walk, so `index` keeps the few entries that matter in tables.
+//! A **case** is never stored as such. It is derived from what the halls' staff wrote or what screening found, and it
+//! counts as decided once the board has acted: by a resit, an order about the result, or a dismissal. Attempts may be
+//! evicted and are too many to scan, so `index` copies the few relevant entries into tables.
 
 mod command;
 #[cfg(test)]
@@ -43,7 +44,8 @@ use crate::{
     subjects::results::{Approved, Order},
 };
 
-/// A fault of the network or of computers is routine, unless one entry names so many candidates.
+/// The minimum number of candidates that one entry about a network or computer fault must name to become a case.
+/// Smaller faults are routine.
 pub const HIT_MIN: u64 = 5;
 
 /// An original sitting in a district.
@@ -52,29 +54,31 @@ type Attempt = (SittingId, CandidateId);
 
 tables! {
     pub(crate) struct Cases {
-        /// By [`Source::number`]. One entry about many candidates has one row.
+        /// The halls' incidents and the leads, keyed by [`Source::number`]. An entry about many candidates has a single
+        /// row.
         incidents: PagedTable<(DistrictSitting, Number), IncidentRow> = PagedTable::new(113_u8),
-        /// The parts of long entries by record id, until their head arrives.
+        /// The continuation parts of long entries, by record id. They are kept until the entry's head record arrives.
         parts: Table<(NodeId, (Attempt, Number)), String> = Table::new(114_u8),
-        /// By record id.
+        /// The halls' corrections to registrations, by record id.
         corrections: PagedTable<(Attempt, Number), CorrectionRow> = PagedTable::new(115_u8),
-        /// A bit for each candidate who began, on any paper.
+        /// A bitmap of the candidates who began each original sitting, on any paper.
         begun: PagedTable<(SittingId, Offset), [u64; 4]> = PagedTable::new(116_u8),
-        /// The attendance of those who have not begun.
+        /// The attendance marks of candidates who have not begun.
         marks: PagedTable<Attempt, Mark> = PagedTable::new(117_u8),
         dismissals: PagedTable<(DistrictSitting, Number), Approved<String>> = PagedTable::new(118_u8),
-        /// The node of the first start that arrived.
+        /// For each attempt, the node whose start record arrived first.
         starts: PagedTable<Attempt, NodeId> = PagedTable::new(133_u8),
         second_starts: Table<Attempt, starts::SecondStart> = Table::new(134_u8),
         starts_elsewhere: Table<Attempt, starts::StartElsewhere> = Table::new(143_u8),
     }
 }
 
-/// What a case is about: what the halls report, the gravest first, then the leads, and last the leaves.
+/// The kind of a case. The variants' order is the sort order: the halls' reports (gravest first), then screening leads,
+/// then lock waivers and starts at the wrong site.
 #[numbered]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
-    /// An incident with a written report.
+    /// An incident with a written report of unfair means (cheating).
     UnfairMeans = 0,
     /// One attempt was begun at two sites.
     SatTwice = 1,
@@ -84,48 +88,50 @@ pub enum Kind {
     Illness = 3,
     /// A power cut.
     Power = 4,
-    /// A fault of the hall's network that hit at least [`HIT_MIN`] candidates.
+    /// A fault of the hall's network that affected at least [`HIT_MIN`] candidates.
     Network = 5,
-    /// A fault of computers that hit at least [`HIT_MIN`] candidates.
+    /// A computer fault that affected at least [`HIT_MIN`] candidates.
     Computer = 6,
-    /// Marked present, and not begun at the close.
+    /// A candidate was marked present, but had not begun when the sitting closed.
     NotBegun = 7,
-    /// A [`Lead`] on answers that agree too well.
+    /// A [`Lead`] about candidates whose answers are suspiciously similar.
     Agreement = 8,
-    /// A [`Lead`] on somebody who was implausibly fast.
+    /// A [`Lead`] about a candidate who was implausibly fast.
     Speed = 9,
-    /// An invigilator allowed a computer without the lock that the exam needs.
+    /// An invigilator allowed an unlocked computer in an exam that requires locked ones.
     Unlocked = 10,
-    /// An attempt was begun at another site than the one at which the candidate was registered then.
+    /// An attempt was begun at a site other than the one where the candidate was registered at that time.
     SatElsewhere = 11,
 }
 
-/// What an invigilator wrote, or the screening.
+/// The written account of a case, by an invigilator or from screening.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Statement {
-    /// Never [`Kind::NotBegun`], [`Kind::SatTwice`] or [`Kind::SatElsewhere`].
+    /// The kind of case. It is never [`Kind::NotBegun`], [`Kind::SatTwice`] or [`Kind::SatElsewhere`], which nobody
+    /// writes down.
     pub kind: Kind,
-    /// In district time.
+    /// When it was written. A hall's entry has district time, the clock that nodes use for deadlines.
     pub at: Instant,
-    /// The name that they signed in with.
+    /// The name under which the author was signed in.
     pub by: String,
-    /// What happened; may be empty.
+    /// A description of what happened. It may be empty.
     pub text: String,
-    /// This and the next two are empty unless it is a report of unfair means.
+    /// What was found on the candidate. This field, `statement` and `witnesses` are empty except in a report of unfair
+    /// means.
     pub found: String,
-    /// What the candidate says.
+    /// The candidate's own statement.
     pub statement: String,
-    /// Each one's name and position.
+    /// Each witness's name and position.
     pub witnesses: Vec<String>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 struct IncidentRow {
-    /// `None` while only another node's crossing out has arrived.
+    /// The incident's account. It is `None` if a cross-out from another node has arrived before the entry itself.
     account: Option<Statement>,
     named: RoaringBitmap,
     crossed_out: RoaringBitmap,
-    /// The last who crossed it out.
+    /// The name of the last person who crossed the entry out.
     crossed_out_by: Option<String>,
 }
 
@@ -146,53 +152,54 @@ struct CorrectionRow {
     entry: String,
 }
 
-/// A hall's correction of a medium, electives or seat.
+/// A correction that a hall's staff made to a candidate's medium, electives or seat.
 #[derive(Debug, Clone)]
 pub struct DoorCorrection {
-    /// Whose registration it corrects.
     pub candidate: CandidateId,
-    /// As [`protocol::hall::corrected`] takes it.
+    /// The hall's entry, in the form that [`protocol::hall::corrected`] accepts.
     pub entry: (EntryId, FullEntry),
-    /// Where its record stands, which decides whether a closing covers it.
+    /// The log, sequence and time of the record, which determine whether a closing covers it.
     pub record: (LogId, Sequence, When),
 }
 
-/// One thing for the board to decide on.
+/// An incident or suspicion on which the board must decide.
 #[derive(Debug, Clone)]
 pub struct Case<'a> {
-    /// The same at every coordinator.
+    /// The case's id, which is the same on every coordinator.
     pub id: CaseId,
-    /// It decides what can settle the case.
+    /// The kind of case, which determines what can settle it.
     pub kind: Kind,
-    /// When it was written down. For [`Kind::NotBegun`], the close.
+    /// When the case was recorded. For [`Kind::NotBegun`], it is when the sitting closed.
     pub at: Instant,
-    /// The invigilator who wrote it down, or who marked them present.
+    /// The person who recorded the case or marked the candidate present. Empty for a case derived from start records.
     pub by: &'a str,
-    /// `None` for a case that nobody wrote down.
+    /// The written account, or `None` for a case that nobody wrote down.
     pub account: Option<&'a Statement>,
-    /// In ascending order, and never empty.
+    /// The candidates concerned, in ascending order. Never empty.
     pub candidates: Vec<CandidateId>,
-    /// Who crossed this report of unfair means out. It stays a case: anybody with the hall's code can do that.
+    /// The person who crossed this report of unfair means out, if any. It remains a case, because anybody with the
+    /// hall's code can cross it out.
     pub crossed_out_by: Option<&'a str>,
-    /// Those of `candidates` whom no resit and no order covers.
+    /// The subset of `candidates` whom no resit or order covers.
     pub unsettled: Vec<CandidateId>,
-    /// `None` while it is open.
+    /// How the case was decided, or `None` while it is open.
     pub decision: Option<Resolution<'a>>,
 }
 
-/// What the board did about a case. Of several candidates, it is what happened to the first.
+/// How the board decided a case. If its candidates were treated differently, this describes the first candidate.
 #[derive(Debug, Clone, Copy)]
 pub enum Resolution<'a> {
-    /// They are named in this resit, and it takes place.
+    /// The candidate is named in this resit, which takes place.
     Resit(SittingId),
-    /// The order that stands for them, and that names the case.
+    /// This order is in force for the candidate, and decides the case.
     Order(&'a Approved<Order>),
-    /// Nothing follows, or nothing more, for this reason.
+    /// The case was dismissed for this reason, with no action or no further action.
     Dismissed(&'a Approved<String>),
 }
 
 impl State {
-    /// The open and the decided cases of an original sitting. It reads no attempts, so it is cheap and works after their eviction.
+    /// Returns the open and decided cases of an original sitting. It reads no attempts, so it is cheap and works after
+    /// they are evicted.
     pub fn cases<'a>(&'a self, original: &'a Sitting, now: Instant) -> Vec<Case<'a>> {
         let (id, tables) = (original.id, &self.subjects.cases);
         let everywhere = ((id, DistrictId(0)), Number(0))..=((id, DistrictId(u16::MAX)), Number(u64::MAX));
@@ -221,7 +228,7 @@ impl State {
         all
     }
 
-    /// One case, if there is such a case now.
+    /// Returns the case with this id, if it exists at time `now`.
     pub fn case(&self, id: CaseId, now: Instant) -> Option<Case<'_>> {
         let mut case = self.undecided_case(id, now)?;
         Remedies::of(self, self.sitting(id.sitting)?).settle(&mut case);
@@ -242,7 +249,7 @@ impl State {
         }
     }
 
-    /// When a sitting closed at a site. `None` before that, and where it does not take place.
+    /// Returns when a sitting closed at a site, or `None` if it has not closed yet or does not take place there.
     pub fn closed_at(
         &self,
         original: &Sitting,
@@ -270,7 +277,7 @@ impl State {
         Some(Case::new(id, Kind::NotBegun, (at, &mark.by), vec![who]))
     }
 
-    /// The halls' corrections in an original sitting, by candidate and then the oldest first.
+    /// Returns the halls' corrections in an original sitting, sorted by candidate and then oldest first.
     pub fn door_corrections(&self, original: SittingId) -> Vec<DoorCorrection> {
         self.door_corrections_of(original, CandidateId(0)..=CandidateId(u32::MAX))
     }
@@ -302,7 +309,7 @@ impl State {
 }
 
 impl Kind {
-    /// Whether it is a written suspicion of cheating, which one officer must not dismiss.
+    /// Whether this kind is a written suspicion of cheating, which a single officer may not dismiss.
     fn is_suspicion(self) -> bool {
         matches!(self, Self::UnfairMeans | Self::Agreement | Self::Speed)
     }
@@ -312,7 +319,7 @@ impl IncidentRow {
     fn case(&self, id: CaseId) -> Option<Case<'_>> {
         let account = self.account.as_ref()?;
         let is_report = account.kind == Kind::UnfairMeans;
-        // Nobody in the hall can undo a report or a leave.
+        // Crossing out has no effect on a report of unfair means or on a lock waiver.
         let standing = if is_report || account.kind == Kind::Unlocked {
             self.named.clone()
         } else {

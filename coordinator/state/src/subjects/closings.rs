@@ -1,8 +1,9 @@
 //! Closed exams and their answer sheets, in numbered [`Edition`]s.
 //!
-//! An edition takes three steps, because its sheets are too many for one command. Two officers' approval freezes the registrations and
-//! the logs' heads. The leader computes the sheets and writes them in parts. Its signature ends the edition, and only then do its sheets
-//! count and its papers' keys open. Frames are never refused: those beyond the heads only count for nothing.
+//! An edition takes three steps, because its sheets are too many for one command. First, two officers' approval freezes
+//! the registrations and the logs' heads. Then the leader computes the sheets and writes them in parts. Finally the
+//! leader signs the edition; only then do its sheets count and its papers' answer keys open. A closing never causes
+//! frames to be refused: frames beyond the frozen heads are stored but do not count.
 
 mod adoption;
 mod command;
@@ -40,10 +41,11 @@ use crate::{
     },
 };
 
-/// The bytes of the parts in one [`ClosingCommand::Write`].
+/// The maximum total size in bytes of the parts in one [`ClosingCommand::Write`].
 pub const SHEETS_BYTES_PER_COMMAND_MAX: usize = 512 * 1024;
 
-/// A sheet with long essays has several parts, and so has a long list of differences.
+/// The maximum size in bytes of one part. A sheet with long essays is split into several parts, as is a long list of
+/// differences.
 pub const PART_BYTES_MAX: usize = 128 * 1024;
 
 /// An exam, the edition's number, the candidate, and the part's index.
@@ -53,36 +55,39 @@ tables! {
     pub(crate) struct Closings {
         editions: Table<(ExamId, Offset), EditionRow> = Table::new(82_u8),
         parts: PagedTable<PartKey, (Bytes, bool)> = PagedTable::new(83_u8),
-        /// The edition that closes each sitting.
+        /// For each sitting, the exam and number of the edition that closes it.
         sittings: Table<SittingId, (ExamId, u32)> = Table::new(84_u8),
-        /// The highest edition that nodes have shown to a restored centre.
+        /// For each exam, the highest edition number that nodes have proved to a restored centre.
         lost: Table<ExamId, u32> = Table::new(85_u8),
-        /// Sittings by batch whose candidates are being registered in an exam.
+        /// The sittings by batch that an exam is adopting, while their candidates are being registered in it.
         adopting: Table<SittingId, ExamId> = Table::new(86_u8),
-        /// When the centre was last made from a backup, or from one coordinator's disk.
+        /// When the centre was last restored from a backup, or recovered from one coordinator's disk.
         restored: Table<(), Instant> = Table::new(91_u8),
-        /// The editions in format 2, each with the sites that had not delivered when it was approved.
+        /// For each edition in format 2, the sites that had not delivered when it was approved. An edition without a
+        /// row here has format 1.
         undelivered: Table<(ExamId, Offset), Vec<UndeliveredSite>> = Table::new(150_u8),
-        /// The editions in format 2, each with the labels that it was approved with.
+        /// For each edition in format 2, the labels with which it was approved.
         labels: Table<(ExamId, Offset), EditionLabels> = Table::new(221_u8),
-        /// The list of differences that each closing signs, by the offset of each part.
+        /// The list of differences that each closing signs, in parts keyed by their byte offset.
         differences: PagedTable<((ExamId, Offset), Number), Bytes> = PagedTable::with_paging(204_u8, Paging::BLOB_CHUNKS),
     }
 }
 
-/// An edition, and how far it is.
+/// An edition together with its progress.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct EditionRow {
-    /// What was approved.
+    /// The edition as the officers approved it.
     pub edition: Edition,
-    /// Only the last edition of an exam can be unsigned.
+    /// The edition's progress. Only an exam's last edition can be unsigned.
     pub stage: Stage,
-    /// Counts the commands that wrote to it, so that a signature covers exactly what was read.
+    /// The number of commands that have written to the edition. The signer passes it back, so that a signature covers
+    /// exactly what the signer read.
     pub writes: u64,
     candidates: RoaringBitmap,
 }
 
-/// The texts of a manifest that one person can change. The approval fixes them, because the signature comes only after all sheets are written.
+/// The texts in an edition's manifest that a single person can change. They are frozen at the approval, because the
+/// signature comes only after all sheets are written.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EditionLabels {
     /// The exam's title.
@@ -93,15 +98,16 @@ pub struct EditionLabels {
     pub districts: BTreeMap<DistrictId, String>,
 }
 
-/// How far an edition is.
+/// The progress of an edition towards its signature.
 #[numbered::numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Stage {
     /// The leader is computing its sheets.
     Writing = 0,
-    /// It was signed before this centre was restored. Its sheets come from the board's copy, and must fit this observer's file.
+    /// The edition was signed before this centre was restored, and is being recovered. Its sheets come from the board's
+    /// copy, and must match the observer's file stored here.
     TakingBack(String) = 1,
-    /// Its sheets count. The revision is its place in the feed.
+    /// The edition is signed, so its sheets count. The revision is that of its notice in the feed.
     Signed(Signature, Revision) = 2,
 }
 
@@ -114,12 +120,12 @@ pub struct SheetPart {
     is_last: bool,
 }
 
-/// The line of a [`Sheet`], a line end, and the line of its [`Identity`].
+/// An answer sheet as stored: a [`Sheet`] and its [`Identity`], each as one line of JSON, separated by a newline.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoredSheet(Bytes);
 
 impl EditionRow {
-    /// `None` while its sheets do not count yet.
+    /// Returns the signature, or `None` while the edition is unsigned and its sheets do not count.
     pub fn signature(&self) -> Option<&Signature> {
         match &self.stage {
             Stage::Signed(signature, _) => Some(signature),
@@ -127,7 +133,7 @@ impl EditionRow {
         }
     }
 
-    /// Whose sheets it has so far, in ascending order.
+    /// Returns the candidates whose sheets are written so far, in ascending order.
     pub fn candidates(&self) -> impl Iterator<Item = CandidateId> {
         self.candidates.iter().map(CandidateId)
     }
@@ -144,14 +150,14 @@ impl EditionRow {
 }
 
 impl SheetPart {
-    /// What it adds to a command, at most.
+    /// Returns an upper bound on the bytes that this part adds to a command.
     pub fn size(&self) -> usize {
         self.bytes.len() + 16
     }
 }
 
 impl StoredSheet {
-    /// Writes each as its line of JSON.
+    /// Encodes the sheet and the identity, each as one line of JSON.
     pub fn new(sheet: &Sheet, identity: &Identity) -> Self {
         let lines = [serde_json::to_vec(sheet), serde_json::to_vec(identity)];
         let [sheet, identity] =
@@ -159,28 +165,28 @@ impl StoredSheet {
         Self::from_lines(&sheet, &identity)
     }
 
-    /// From two lines without line ends.
+    /// Joins two already encoded lines, which must have no line endings.
     pub fn from_lines(sheet: &[u8], identity: &[u8]) -> Self {
         Self([sheet, b"\n", identity].concat().into())
     }
 
-    /// The sheet's line, which is its leaf, and the identity's.
+    /// Returns the sheet's line, which is its leaf in the edition's hash tree, and the identity's line.
     pub fn lines(&self) -> (&[u8], &[u8]) {
         let end = self.0.iter().rposition(|byte| *byte == b'\n').unwrap_or_default();
         (&self.0[..end], self.0.get(end + 1..).unwrap_or_default())
     }
 
-    /// Never fails for a signed edition: each sheet is parsed before the signature.
+    /// Parses the sheet. This never fails for a signed edition, because every sheet is parsed before signing.
     pub fn sheet(&self) -> Result<Sheet, serde_json::Error> {
         serde_json::from_slice(self.lines().0)
     }
 
-    /// As [`Self::sheet`].
+    /// Parses the identity. Like [`Self::sheet`], it never fails for a signed edition.
     pub fn identity(&self) -> Result<Identity, serde_json::Error> {
         serde_json::from_slice(self.lines().1)
     }
 
-    /// As commands carry it.
+    /// Splits the sheet into the parts that [`ClosingCommand::Write`] carries.
     pub fn parts(&self, candidate: CandidateId) -> impl Iterator<Item = SheetPart> + use<> {
         let whole = self.0.clone();
         (0..whole.len())
@@ -206,18 +212,19 @@ impl State {
             .map(|(_, row)| row)
     }
 
-    /// The edition with this number.
     pub fn edition(&self, exam: ExamId, number: u32) -> Option<&EditionRow> {
         self.subjects.closings.editions.get(&(exam, Offset(number)))
     }
 
-    /// The format in which an edition is to be written, and the sites that it signs as undelivered. Its approval has fixed both.
+    /// Returns an edition's format (1 or 2), and the sites that it lists as undelivered. Both were fixed when it was
+    /// approved.
     pub fn edition_format(&self, exam: ExamId, number: u32) -> (u16, &[UndeliveredSite]) {
         let undelivered = self.subjects.closings.undelivered.get(&(exam, Offset(number)));
         undelivered.map_or((1, &[]), |sites| (2, sites))
     }
 
-    /// The labels that an edition was approved with. An edition that is not approved yet, or has format 1, gets the present ones.
+    /// Returns the labels with which an edition was approved. For an edition that is not yet approved or has format 1,
+    /// returns the current labels.
     pub fn edition_labels(&self, exam: ExamId, number: u32) -> Option<EditionLabels> {
         let approved = self.subjects.closings.labels.get(&(exam, Offset(number)));
         approved.cloned().or_else(|| {
@@ -230,7 +237,7 @@ impl State {
         })
     }
 
-    /// The sites that have not delivered a sitting of the exam that is closed, or is being closed.
+    /// Returns the sites that have not delivered one of the exam's sittings that are closed or being closed.
     pub fn undelivered_in_closed(&self, exam: ExamId) -> Vec<UndeliveredSite> {
         let closed = self
             .originals_in(exam)
@@ -238,12 +245,11 @@ impl State {
         closed.flat_map(|one| self.undelivered_sites(one)).collect()
     }
 
-    /// The format of the editions and publications that are approved now.
+    /// Returns the format that an edition or publication gets if it is approved now.
     pub fn current_format(&self) -> u16 {
         if self.tracks_deliveries() { 2 } else { 1 }
     }
 
-    /// The editions of all exams.
     pub fn all_editions(&self) -> impl Iterator<Item = (ExamId, &EditionRow)> {
         self.subjects
             .closings
@@ -252,7 +258,7 @@ impl State {
             .map(|((exam, _), row)| (*exam, row))
     }
 
-    /// The number of an edition that nodes know of and this centre lacks.
+    /// Returns the highest edition number that nodes have proved, if this centre lacks that edition.
     pub fn lost_edition(&self, exam: ExamId) -> Option<u32> {
         let held = self
             .editions(exam)
@@ -266,24 +272,24 @@ impl State {
             .filter(|lost| *lost as usize > held)
     }
 
-    /// [`Self::lost_edition`] of each exam that has one. The exam itself may be lost too.
+    /// Returns [`Self::lost_edition`] for each exam that has one. The exam itself may be lost too.
     pub fn lost_editions(&self) -> impl Iterator<Item = (ExamId, u32)> {
         let noted = self.subjects.closings.lost.iter();
         noted.filter_map(|(exam, _)| Some((*exam, self.lost_edition(*exam)?)))
     }
 
-    /// When the centre was last restored or recovered. It may lack editions from before that.
+    /// Returns when the centre was last restored or recovered. It may lack editions that were signed before then.
     pub fn restored_at(&self) -> Option<Instant> {
         self.subjects.closings.restored.get(&()).copied()
     }
 
-    /// The edition that closes a sitting, signed or not.
+    /// Returns the edition that closes a sitting, whether or not it is signed yet.
     pub fn closing_of(&self, sitting: SittingId) -> Option<&EditionRow> {
         let (exam, number) = self.subjects.closings.sittings.get(&sitting)?;
         self.edition(*exam, *number)
     }
 
-    /// Whether a sitting's answer sheets count in place of its attempts.
+    /// Whether a signed edition closes this sitting, so that its answer sheets count instead of its attempts.
     pub fn is_closed(&self, sitting: SittingId) -> bool {
         self.closing_of(sitting)
             .is_some_and(|row| row.signature().is_some())
@@ -295,7 +301,7 @@ impl State {
             .filter(move |one| self.closing_of(one.id).is_none())
     }
 
-    /// A candidate's sheet in one edition.
+    /// Reassembles a candidate's sheet in one edition from its parts. Returns `None` if a part is missing.
     pub fn sheet_in(&self, exam: ExamId, number: u32, id: CandidateId) -> Option<StoredSheet> {
         let part = |index| {
             self.subjects
@@ -318,13 +324,15 @@ impl State {
         Some(StoredSheet(whole.into()))
     }
 
-    /// The part of an edition's list of differences that begins at this byte; `None` at the list's end.
+    /// Returns the part of an edition's list of differences that begins at byte `offset`, or `None` at the end of the
+    /// list.
     pub fn differences_part(&self, exam: ExamId, number: u32, offset: u64) -> Option<&[u8]> {
         let key = ((exam, Offset(number)), Number(offset));
         Some(self.subjects.closings.differences.get(&key)?)
     }
 
-    /// The sheet that counts: that of the newest signed edition which has one.
+    /// Returns the candidate's sheet that counts, which is the one in the newest signed edition that has a sheet for
+    /// them.
     pub fn sheet(&self, exam: ExamId, id: CandidateId) -> Option<StoredSheet> {
         let row = self
             .editions(exam)
@@ -332,26 +340,26 @@ impl State {
         self.sheet_in(exam, row.edition.number, id)
     }
 
-    /// Everybody who has a sheet that counts, in ascending order.
+    /// Returns every candidate who has a sheet in a signed edition, in ascending order.
     pub fn sheet_holders(&self, exam: ExamId) -> Vec<CandidateId> {
         let signed = self.editions(exam).filter(|row| row.signature().is_some());
         let all = signed.fold(RoaringBitmap::new(), |all, row| all | &row.candidates);
         all.into_iter().map(CandidateId).collect()
     }
 
-    /// An attempt as the sheet that counts has it.
+    /// Returns an attempt as it appears on the candidate's current answer sheet.
     pub fn sheet_attempt(&self, key: AttemptKey) -> Option<SheetAttempt> {
         let exam = self.sitting(key.sitting)?.exam()?;
         let sheet = self.sheet(exam, key.candidate)?.sheet().ok()?;
         sheet.attempts.into_iter().find(|one| one.sitting == key.sitting)
     }
 
-    /// [`Self::sheet_attempt`] in the form that scoring takes, which costs several allocations for each item.
+    /// Returns [`Self::sheet_attempt`] converted for scoring, which costs several allocations per item.
     pub(crate) fn attempt_on_sheet(&self, key: AttemptKey) -> Option<MergedAttempt> {
         Some(self.sheet_attempt(key)?.merged(self.sitting(key.sitting)?.paper))
     }
 
-    /// The root of the newest signed edition.
+    /// Returns the root hash of the exam's newest signed edition.
     pub fn sheets_root(&self, exam: ExamId) -> Option<Hash> {
         self.editions(exam)
             .rev()
@@ -359,7 +367,7 @@ impl State {
             .map(|signature| signature.root)
     }
 
-    /// How far the logs are held that have records of these sittings.
+    /// Returns the watermarks of the logs that have records of a sitting for which `is_wanted` returns `true`.
     pub fn heads_of(&self, is_wanted: impl Fn(SittingId) -> bool) -> Heads {
         let logs = self
             .ledger

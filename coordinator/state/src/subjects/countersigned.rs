@@ -1,5 +1,5 @@
-//! The stricter rules that commands have in an exam, in one place: each is allowed, refused, or takes two officers. One that takes
-//! two is proposed again inside [`Countersigned`].
+//! The stricter rules that apply to commands within an exam, in one place. Each command is allowed, refused, or needs
+//! two officers. A command that needs two officers is proposed wrapped in [`Countersigned`].
 
 use protocol::{
     exam::{self, ExamId},
@@ -25,16 +25,16 @@ use crate::{
     subjects::locks::LockCommand,
 };
 
-/// What two officers approve in place of one.
+/// A command that one person may normally issue, wrapped so that two officers approve it.
 #[numbered::numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Countersigned {
-    /// A command for which [`State::approval_needed`] asks for a countersignature.
+    /// A command for which [`State::approval_needed`] requires a countersignature.
     Command(Box<Command>) = 0,
 }
 
 impl Countersigned {
-    /// What is applied once both have approved.
+    /// Returns the wrapped command, which is applied once both officers have approved.
     pub fn command(&self) -> &Command {
         let Self::Command(command) = self;
         command
@@ -42,7 +42,7 @@ impl Countersigned {
 }
 
 impl Command {
-    /// The sitting that it plans, and that sitting's reserve paper.
+    /// Returns the sitting that this command plans and its reserve paper, or `None` for any other command.
     pub(crate) fn plan(&self) -> Option<(&NewSitting, Option<PaperRef>)> {
         match self {
             Self::CreateSitting(sitting)
@@ -54,7 +54,7 @@ impl Command {
     }
 }
 
-/// Whether the caller whom the audit log calls `by` has the account or token of this name.
+/// Whether `by`, a command's author in its stored form, is the account or token called `name`.
 pub(crate) fn is_own_name(by: &str, name: &str) -> bool {
     Actor::parse(by).is_some_and(|own| {
         let profile = Profile {
@@ -66,7 +66,8 @@ pub(crate) fn is_own_name(by: &str, name: &str) -> bool {
 }
 
 impl State {
-    /// Why `by` cannot do this alone, or an error if nobody can.
+    /// Applies an exam's stricter rules to `command`. Returns `None` if `by` may issue it alone, the explanation if it
+    /// needs two officers, and an error if nobody may issue it.
     pub(crate) fn exam_rule(&self, command: &Command, by: &str) -> Result<Option<String>, Rejection> {
         let refused = |why: String| Err(Rejection::NotPossible(why));
         let exam_of = |id: &SittingId| self.sitting(*id).and_then(Sitting::exam_name);
@@ -101,7 +102,7 @@ impl State {
         }
     }
 
-    /// Why a sitting cannot be scored under a policy.
+    /// Checks that a sitting may be scored under `policy`.
     pub fn check_scoring(&self, sitting: SittingId, policy: LatePolicy) -> Result<(), Rejection> {
         self.check_key_is_open(sitting)?;
         if policy == LatePolicy::CountLate && self.closing_of(sitting).is_some() {
@@ -147,7 +148,7 @@ impl State {
         Ok(why.filter(|_| exam.is_some()))
     }
 
-    /// The same rules for what takes two officers anyway.
+    /// Applies an exam's stricter rules to an act, which needs two officers in any case.
     pub(crate) fn check_exam_act(&self, act: &Act) -> Result<(), Rejection> {
         let exam_of = |id: SittingId| self.sitting(id).and_then(Sitting::exam);
         if let Act::ChangeVenues(asked, venues) = act {

@@ -1,7 +1,8 @@
-//! The list of the debarred, which two officers change. It refuses nobody, and is in no feed and no publication.
+//! The list of debarred people, which two officers change together. Being on the list blocks nothing automatically, and
+//! the list appears in no feed or publication.
 //!
-//! A long list does not fit into one command, so its parts are staged first, and the officers approve their hashes. The audit log cannot
-//! forget, so it gets no name.
+//! A long list does not fit into one command, so its parts are staged first, and the officers approve their hashes.
+//! Names are kept out of the audit log, because nothing can be erased from it.
 
 #[cfg(test)]
 mod tests;
@@ -36,13 +37,13 @@ use crate::{
     tables::registry::APPROVAL_LIFE_MS,
 };
 
-/// The most entries in one staged part. With the longest texts they take 240 KB.
+/// The maximum number of entries in one staged part. With the longest texts they take 240 KB.
 pub const PART_ENTRIES_MAX: usize = 200;
-/// The most entries that one act adds or lifts.
+/// The maximum number of entries that one act adds or lifts.
 pub const ACT_ENTRIES_MAX: usize = 10_000;
-/// The most candidates whose numbers the audit entry of an act has.
+/// The maximum number of candidate numbers that an act's audit entry lists.
 pub const NAMED_MAX: usize = 20;
-/// The state's council has debarred 7,880 people.
+/// The maximum length of the list. For comparison, the state's examination council has debarred 7,880 people.
 const ENTRIES_MAX: usize = 100_000;
 const STAGED_PARTS_MAX: usize = 500;
 
@@ -51,31 +52,34 @@ tables! {
         entries: Table<Offset, Approved<Debarment>> = Table::new(161_u8),
         /// The number of the newest entry. No number is given out twice.
         last: Table<(), u32> = Table::new(162_u8),
-        /// Each part with the time at which it was staged. The next command deletes those whose request has lapsed.
+        /// The staged parts by hash, each with the time at which it was staged. Every debarment command deletes the
+        /// parts that are older than a request's lifetime.
         staged: Table<Hash, (Instant, Vec<Debarment>)> = Table::new(163_u8),
     }
 }
 
-/// What changes the list of the debarred.
+/// The commands that change the list of debarred people.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DebarmentCommand {
-    /// Stores entries for an [`Self::Add`], under the hash that the proposer has computed of them.
+    /// Stages entries for a later [`Self::Add`], under the hash that the proposer computed from them.
     Stage(Hash, Vec<Debarment>) = 0,
-    /// Two officers add the entries of these staged parts, except those that the list has already.
+    /// Adds the entries of these staged parts, with two officers' approval. Entries that are already on the list are
+    /// skipped.
     Add(Vec<Hash>, Caption) = 1,
-    /// Two officers delete the entries with these numbers.
+    /// Deletes the entries with these numbers, with two officers' approval.
     Lift(BTreeSet<u32>, Caption) = 2,
 }
 
-/// What a request and the audit log say of an act. The command carries it, because the rows are gone when the entry is written.
+/// The summary of an act for its request and its audit entry. The command carries it, because the affected rows are
+/// already deleted when the audit entry is written.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Caption {
     /// How many entries the act adds or lifts.
     pub count: u32,
-    /// Their candidate numbers, unless there are more than [`NAMED_MAX`].
+    /// The entries' candidate numbers, unless there are more than [`NAMED_MAX`].
     pub candidates: BTreeSet<CandidateId>,
-    /// The officer's reason. It is empty for a file whose rows have their own.
+    /// The officer's reason. It is empty for an imported file whose rows have their own reasons.
     pub reason: String,
 }
 
@@ -102,7 +106,7 @@ impl State {
         found.flat_map(|(_, entries)| entries)
     }
 
-    /// Returns the reason of each disqualification that stands in an exam.
+    /// Returns the reason of each disqualification that is in force in an exam.
     pub fn disqualifications(&self, exam: ExamId) -> BTreeMap<CandidateId, &str> {
         let standing = self.standing_orders(exam);
         let orders = self
@@ -115,7 +119,7 @@ impl State {
             .collect()
     }
 
-    /// Returns a number that grows with each change of the debarred, and with each order in any exam.
+    /// Returns a counter that grows with each change to the list of debarred people, and with each order in any exam.
     pub fn sanctions_version(&self) -> usize {
         let tables = &self.subjects.debarments;
         let added = tables.last.get(&()).map_or(0, |last| *last as usize);

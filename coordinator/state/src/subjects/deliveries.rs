@@ -1,8 +1,9 @@
-//! Whether each site has delivered each sitting. Silence never counts as delivery.
+//! Tracks whether each site has delivered all records of each sitting. Silence never counts as delivery.
 //!
-//! A node **confirms** a sitting by saying where its logs end, at a time when nobody could answer there any more. A site is complete when
-//! each node that served it has confirmed, also one that was removed since. Until then it is waiting, unless two officers write it off.
-//! `docs/decisions/0050-delivered-is-what-a-node-has-said.md` has the reasons.
+//! A node **confirms** a sitting by reporting where its logs end, at a time when nobody could answer there any more. A
+//! site is complete when every node that served it has confirmed, including nodes that were removed since. Until then
+//! it is waiting, unless two officers write it off. `docs/decisions/0050-delivered-is-what-a-node-has-said.md` has the
+//! reasons.
 
 mod command;
 mod confirmation;
@@ -33,18 +34,19 @@ use crate::{
 };
 
 tables! {
-    /// Each sitting here is an original, which stands for its reserves too.
+    /// The delivery records. Every sitting in these keys is an original, and its rows cover its reserves too.
     pub(crate) struct Deliveries {
         /// When the cluster reached level 10. Sittings that had ended by then are not tracked.
         since: Table<(), Instant> = Table::new(144_u8),
-        /// The centre has all that the node recorded until then.
+        /// For each sitting and node, the time up to which the centre has all of the node's records.
         confirmed: Table<(SittingId, NodeId), Instant> = Table::new(145_u8),
-        /// When the node last began, reopened or extended an attempt, by its own clock.
+        /// For each sitting and node, when the node last began, reopened or extended an attempt, by its own clock.
         opened: Table<(SittingId, NodeId), Instant> = Table::new(146_u8),
-        /// Those who were moved away shortly before the sitting or during it, and the time of the last move.
+        /// The candidates who were moved away from a site shortly before or during a sitting, and the time of the last
+        /// such move.
         departed: Table<(SittingId, Site), (RoaringBitmap, Instant)> = Table::new(147_u8),
         write_offs: Table<(SittingId, Site), Approved<String>> = Table::new(148_u8),
-        /// When no site was waiting any more. This spares looking at every site of every year.
+        /// When a sitting was found to have no waiting site. It avoids rechecking every site of every past sitting.
         settled: Table<SittingId, Instant> = Table::new(149_u8),
     }
 }
@@ -52,30 +54,32 @@ tables! {
 /// A site that has not delivered a sitting.
 #[derive(Debug, Clone)]
 pub struct Shortfall<'a> {
-    /// The sitting as it stands at the site.
+    /// The sitting's terms at the site.
     pub terms: Terms<'a>,
-    /// The nodes that have not confirmed it, removed ones too. Never empty.
+    /// The nodes that have not confirmed the sitting, including removed ones. Never empty.
     pub nodes: Vec<NodeId>,
-    /// A confirmation counts if it covers the time until then.
+    /// The time that a node's confirmation must reach in order to count.
     pub due: Instant,
-    /// Everybody who may have sat there.
+    /// Every candidate who may have sat at the site.
     pub candidates: RoaringBitmap,
-    /// The officers' reason. `None` while the site is waiting.
+    /// The officers' reason for writing the site off, or `None` while the site is waiting.
     pub write_off: Option<&'a Approved<String>>,
 }
 
-/// What one frame says of sittings: for each that has a relevant record, when an attempt last began or got more time.
+/// The sittings in which one frame shows activity. Each has the time at which an attempt last began, was reopened or
+/// got more time, or `None` if the frame has only late answers and hand-ins.
 #[derive(Default)]
 pub(crate) struct Activity(BTreeMap<SittingId, Option<Instant>>);
 
-/// The fixed places of a sitting, by venue.
+/// The candidates with a fixed place in a sitting: all of them, and grouped by venue.
 struct Moves {
     all: RoaringBitmap,
     by_venue: BTreeMap<Site, RoaringBitmap>,
 }
 
 impl Activity {
-    /// Asked of every record, so it is cheap. An answer in time belongs to an attempt that is open anyway.
+    /// Notes a record's activity. It is called for every record, so it must be cheap. Answers in time are ignored,
+    /// because their attempt is known to be open anyway.
     pub(crate) fn add(&mut self, record: &Record) {
         let opened = match &record.event {
             Event::Started { .. } | Event::Reopened { .. } | Event::Extended { .. } => Some(record.when.at),
@@ -89,13 +93,13 @@ impl Activity {
 }
 
 impl State {
-    /// Whether the deliveries of a sitting are tracked. Those of one that ended before the upgrade to level 10 are not.
+    /// Whether a sitting's deliveries are tracked. They are not if it ended before the upgrade to level 10.
     pub fn tracks(&self, original: &Sitting) -> bool {
         let since = self.subjects.deliveries.since.get(&());
         since.is_some_and(|since| *since < self.last_close(original))
     }
 
-    /// The original sittings that may have a [`Shortfall`], those of the future too.
+    /// Returns the original sittings that may have a [`Shortfall`], including future sittings.
     pub fn unsettled_sittings(&self) -> impl Iterator<Item = &Sitting> {
         let is_open =
             |one: &Sitting| !self.is_settled(one) || self.written_off_sites(one.id).next().is_some();
@@ -103,7 +107,8 @@ impl State {
             .filter(move |one| self.tracks(one) && is_open(one))
     }
 
-    /// The sites that have not delivered a sitting, among those whose terms are wanted. Before its end that is all that serve it.
+    /// Returns the sites that have not delivered a sitting, considering only those whose terms pass `is_wanted`. Before
+    /// the sitting ends, that is normally every site that serves it.
     pub fn shortfalls<'a>(
         &'a self,
         original: &'a Sitting,
@@ -129,13 +134,13 @@ impl State {
             .collect()
     }
 
-    /// The same as an edition or a publication signs them.
+    /// Returns all of a sitting's shortfalls, in the form that an edition or a publication signs.
     pub fn undelivered_sites(&self, original: &Sitting) -> Vec<UndeliveredSite> {
         let all = self.shortfalls(original, |_| true);
         all.iter().map(|one| self.signed_form(one)).collect()
     }
 
-    /// A shortfall without its nodes and candidates.
+    /// Converts a shortfall to the form that is signed, which omits its nodes and candidates.
     pub fn signed_form(&self, shortfall: &Shortfall<'_>) -> UndeliveredSite {
         let Terms { original, site, .. } = shortfall.terms;
         UndeliveredSite {
@@ -184,7 +189,7 @@ impl State {
         if roll.is_empty() && departed.is_none() && opened.is_none() {
             return None;
         }
-        // An exam may be closed before its time, once nobody is left who could begin.
+        // A site can be complete before the planned close, once nobody is left who could begin.
         let nobody_left_since = match self.withdrawal(terms.planned.paper) {
             Some(withdrawal) => Some(withdrawal.at),
             None => roll
@@ -205,12 +210,14 @@ impl State {
         })
     }
 
-    /// Whether a node's statement of that time is recent enough. One that was made after the node's removal is its last.
+    /// Whether a node's report made at `said` is recent enough for `due`. A report made after the node's removal is its
+    /// last, so it always suffices.
     fn covers(&self, node: NodeId, said: Instant, due: Instant) -> bool {
         said >= due || self.left_at(node).is_some_and(|left| said >= left)
     }
 
-    /// Whether a node was at its site while somebody could answer. Extra time is at most the duration again.
+    /// Whether a node belonged to its site at any time when a candidate could answer. It allows for extra time of up to
+    /// the sitting's duration.
     fn has_served(&self, terms: &Terms<'_>, node: NodeId, opened: Option<Instant>) -> bool {
         let over = terms
             .ends()
@@ -227,7 +234,8 @@ impl State {
         self.nodes_ever_at(site).filter_map(opened).max()
     }
 
-    /// Those whose place is at a site. A district's own nodes serve the venues that had none until the sitting closed.
+    /// Returns the candidates whose place is at the site of `terms`. A district's own site includes the venues that had
+    /// no nodes of their own when the sitting closed.
     fn roll_at(&self, terms: &Terms<'_>, moves: &Moves) -> RoaringBitmap {
         let mut roll = self.registry.members(terms) - &moves.all;
         if terms.site.venue.is_some() {
@@ -282,7 +290,7 @@ impl State {
             .map(|((_, site), _)| *site)
     }
 
-    /// Starts the tracking, once the cluster has the level.
+    /// Starts tracking deliveries if the cluster has reached level 10 and tracking has not yet started.
     pub(crate) fn begin_tracking_deliveries(&mut self, changes: &mut Changes) {
         if self.tracks_deliveries() && !self.subjects.deliveries.since.contains(&()) {
             let at = changes.at;
@@ -290,7 +298,8 @@ impl State {
         }
     }
 
-    /// A node that records more after its confirmation must confirm again.
+    /// Records a node's new activity in sittings. It cancels the node's confirmation of each, so the node must confirm
+    /// again.
     pub(crate) fn note_activity(&mut self, node: NodeId, activity: Activity, changes: &mut Changes) {
         for (sitting, opened) in activity.0 {
             let Some(id) = self.original_of(sitting).ok().map(|original| original.id) else {
@@ -305,7 +314,7 @@ impl State {
         }
     }
 
-    /// Somebody was moved away from a site that may not hear of it in time.
+    /// Records that a candidate was moved away from a site, which may not receive the change in time.
     pub(crate) fn note_departure(&mut self, key: (SittingId, Site), who: CandidateId, changes: &mut Changes) {
         let departed = &mut self.subjects.deliveries.departed;
         let mut ids = departed.get(&key).map(|(ids, _)| ids.clone()).unwrap_or_default();

@@ -1,7 +1,8 @@
-//! Removing a site's last node during an exam ends that exam there. So an engineer only asks for it, and an officer approves.
+//! Removal of a site's last node during an exam. That ends the exam at the site, so an engineer can only request it,
+//! and an officer must approve.
 //!
-//! The engineer's request stands among the officers' requests as if it were a first approval. Every other removal is
-//! [`crate::Command::RemoveNode`].
+//! The engineer's request is stored among the officers' requests as if it were a first approval. Every other removal
+//! uses [`crate::Command::RemoveNode`].
 
 use numbered::numbered;
 use protocol::{hash::Hash, ids::NodeId, sitting::Sitting, time::Instant};
@@ -21,38 +22,38 @@ use crate::{
     tables::registry::ApprovalRow,
 };
 
-/// A site that loses its last node this long before a sitting may not get another in time.
+/// How long before a sitting opens the rule applies, because a replacement node may not arrive in time.
 const AHEAD_MS: i64 = 24 * 3_600_000;
 
-/// Far fewer than [`crate::model::bounds::APPROVALS_MAX`], so that an engineer cannot crowd the officers' own requests out.
+/// The maximum number of pending removal requests. It is far below [`crate::model::bounds::APPROVALS_MAX`], so that an
+/// engineer cannot crowd out the officers' own requests.
 const REQUESTS_MAX: usize = 50;
 
-/// The two steps of such a removal.
+/// The two steps of removing a site's last node: the request, and the approved removal.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DepartureCommand {
-    /// Makes a request for [`Self::Remove`], unless one waits for this node.
+    /// Creates a request for [`Self::Remove`], unless one is already pending for this node.
     Ask {
-        /// What the officer is to approve.
         departure: Departure,
-        /// Who asks. An officer of this name cannot approve it.
+        /// The requester's name. An officer with this name cannot approve the request.
         asker: String,
     } = 0,
-    /// Removes the node for good.
+    /// Removes the node permanently.
     Remove(Departure) = 1,
 }
 
 /// The fields of [`crate::Command::RemoveNode`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Departure {
-    /// A node that has joined.
+    /// The node to remove, which must have joined.
     pub node: NodeId,
-    /// Replaces the key of candidates' tokens, which the node knows.
+    /// The new key for candidates' tokens, because the node knows the old one.
     pub token_key: Hash,
 }
 
 impl Act {
-    /// The node that it removes. Whoever asked for that need not be an officer.
+    /// Returns the node that this act removes, if it is such a removal. Its requester need not be an officer.
     pub fn leaving_node(&self) -> Option<NodeId> {
         match self {
             Self::Subject(SubjectCommand::Departures(DepartureCommand::Remove(one))) => Some(one.node),
@@ -62,7 +63,8 @@ impl Act {
 }
 
 impl State {
-    /// A sitting of an exam that runs at the node's site or opens within a day, if no other node has joined there.
+    /// Returns an exam's sitting that is running at the node's site or opens within a day, if the node is the only one
+    /// that has joined there.
     pub fn sitting_that_needs(&self, node: NodeId, at: Instant) -> Option<&Sitting> {
         let site = self.member(node).and(self.site_of_node(node))?;
         if self
@@ -75,7 +77,7 @@ impl State {
         near.find(|terms| terms.exam.is_some()).map(|terms| terms.planned)
     }
 
-    /// The request to remove this node that an officer could approve now.
+    /// Returns the pending request to remove this node, if an officer could approve it now.
     pub fn removal_request(&self, node: NodeId, at: Instant) -> Option<&ApprovalRow> {
         self.removal_requests(at)
             .find(|row| row.act.leaving_node() == Some(node))
@@ -88,7 +90,7 @@ impl State {
         })
     }
 
-    /// Removes a node for good. A venue that loses its last node is served by its district's.
+    /// Removes a node permanently. A venue that loses its last node is then served by its district's nodes.
     pub(crate) fn remove_node(
         &mut self,
         node: NodeId,

@@ -1,8 +1,9 @@
-//! Records every difference in an exam, from the first moment at which anybody could begin it until its closing. For somebody whom an
-//! order names, that begins with the order.
+//! Records every change (a **difference**) to an exam, from the first moment at which anybody could begin it until its
+//! closing. For a candidate who is named in an order, recording begins with that order.
 //!
-//! [`State::apply`] compares the exam before and after each command, so a new command needs nothing here. Registrations and access codes
-//! come from the rows that the command overwrote, and everything else from a snapshot. No difference is ever deleted.
+//! [`State::apply`] compares the exam before and after each command, so a new command needs no code here. The old
+//! registrations and access codes come from the rows that the command overwrote, and everything else from a snapshot.
+//! No difference is ever deleted.
 
 mod halls;
 mod orders;
@@ -46,9 +47,9 @@ type RecordKey = ((SittingId, CandidateId), (Offset, Number));
 /// Whether a difference reached the centre before its sitting was closed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Arrival {
-    /// The next closing signs it.
+    /// The exam's next closing signs the difference.
     BeforeClosing = 0,
-    /// It is signed by the exception that admits its record, if one does.
+    /// The difference is signed only if an exception admits its record.
     AfterClosing = 1,
 }
 
@@ -57,19 +58,21 @@ pub enum Arrival {
 pub struct Recorded {
     /// What changed, and who changed it.
     pub difference: Difference,
-    /// The position of the node's record; `None` for a command.
+    /// The log position of the node's record that caused the difference, or `None` if a command caused it.
     pub record: Option<(LogId, Sequence)>,
 }
 
 tables! {
     pub(crate) struct Differences {
-        /// Numbered from 0 within each exam and [`Arrival`].
+        /// The differences, numbered from 0 within each exam and [`Arrival`].
         all: PagedTable<((ExamId, Offset), Number), Recorded> = PagedTable::new(200_u8),
-        /// The earliest opening that an exam ever had while a paper's key was out. A node without a line may still go by it.
+        /// The earliest opening time that each exam ever had while a paper's key was out. An offline node may still use
+        /// that time.
         opens: Table<ExamId, Instant> = Table::new(201_u8),
         /// How many differences the exam had when the closing with this edition number was approved.
         closed: Table<(ExamId, Offset), u64> = Table::new(202_u8),
-        /// The highest amount in each record of a hall, so that a copy in another node's log is no further difference.
+        /// The highest amount seen for each record from a hall. It deduplicates a copy of the record in another node's
+        /// log.
         amounts: PagedTable<RecordKey, u32> = PagedTable::new(203_u8),
     }
 }
@@ -77,25 +80,25 @@ tables! {
 /// The exams as they were before a command.
 #[derive(Default)]
 pub(crate) struct Before {
-    /// The openings that are earlier than the stored ones.
+    /// The opening times that are earlier than those in the `opens` table, and must replace them.
     opens: Vec<(ExamId, Instant)>,
     /// The exams that have begun and await a closing.
     running: BTreeMap<ExamId, Snapshot>,
-    /// The exams that have orders, and have not begun.
+    /// The exams that have orders but have not begun.
     ordered: Vec<ExamId>,
-    /// The labels that the waiting closings and exceptions would sign.
+    /// For each exam with a pending request for a closing or an exception, the labels that the edition would sign.
     requested: BTreeMap<ExamId, Option<EditionLabels>>,
 }
 
 impl State {
-    /// All differences of an exam. Those that arrived after their closing come last.
+    /// Returns all differences of an exam. Those that arrived after their sitting's closing come last.
     pub fn differences(&self, exam: ExamId) -> impl Iterator<Item = &Difference> {
         let both = [Arrival::BeforeClosing, Arrival::AfterClosing].into_iter();
         let all = both.flat_map(move |arrival| self.differences_in((exam, arrival), 0..u64::MAX));
         all.map(|one| &one.difference)
     }
 
-    /// The differences of an exam that have these numbers.
+    /// Returns the differences with these numbers from one of an exam's two lists.
     pub fn differences_in(
         &self,
         list: (ExamId, Arrival),
@@ -105,7 +108,7 @@ impl State {
         self.subjects.differences.all.range(keys).map(|(_, one)| one)
     }
 
-    /// How many differences of an exam have arrived before, or after, their closing.
+    /// Returns the length of one of an exam's two lists of differences.
     pub fn difference_count(&self, list: (ExamId, Arrival)) -> u64 {
         let all = &self.subjects.differences.all;
         let last = all.range(key(list, 0)..=key(list, u64::MAX)).next_back();
@@ -122,7 +125,8 @@ impl State {
         self.differences_closed_before(exam, number)..self.differences_closed_before(exam, number + 1)
     }
 
-    /// Everybody who has a sitting, or would get it by default, and whom a change to its plan therefore touches.
+    /// Returns the candidates whom a change to a sitting's plan affects: those who are assigned to it, or have no
+    /// sitting and could get it by default.
     pub fn touched_by_plan(&self, sitting: SittingId) -> Vec<CandidateId> {
         let Ok(original) = self.original_of(sitting) else {
             return Vec::new();
@@ -146,7 +150,7 @@ impl State {
         last.map_or(0, |(_, count)| *count)
     }
 
-    /// Fixes which differences a closing signs.
+    /// Records that the closing with this edition number signs all differences that are still unsigned.
     pub(crate) fn close_differences(&mut self, exam: ExamId, edition: u32, changes: &mut Changes) {
         if let count @ 1.. = self.unsigned_differences(exam).end {
             let closed = &mut self.subjects.differences.closed;
@@ -154,10 +158,12 @@ impl State {
         }
     }
 
-    /// Reads what [`Self::record_differences`] compares with. Returns `None` if there is nothing to compare.
+    /// Captures the state before a command, for [`Self::record_differences`]. Returns `None` if this command or level
+    /// needs no comparison.
     pub(crate) fn exams_before(&self, Stamped { at, command, .. }: &Stamped) -> Option<Before> {
         let mut before = Before::default();
-        // Nodes send these all the time, and they change no plan. Their records are compared in `halls`.
+        // Skip these frequent commands, which change no plan. The module `halls` finds the differences in frames'
+        // records.
         if !self.records_differences() || matches!(command, Command::Frames { .. } | Command::NoteHead(_)) {
             return None;
         }
@@ -193,7 +199,8 @@ impl State {
         Some(before)
     }
 
-    /// `None` while no node can have the paper's key. A start that has arrived settles it, however the paper was opened.
+    /// Returns the earliest time at which anybody could begin a sitting, or `None` while no node can have the paper's
+    /// key. If a start has already arrived, returns `at`, however the paper was opened.
     fn earliest_start(&self, sitting: &Sitting, at: Instant) -> Option<Instant> {
         if self.has_anybody_begun(sitting.id) {
             return Some(at);
@@ -209,7 +216,8 @@ impl State {
         })
     }
 
-    /// Appends what an applied command has changed in the running exams. `asked_by` is the first of two officers.
+    /// Records what the command that was just applied changed in the running exams. `asked_by` is the first approver,
+    /// if two officers approved it.
     pub(crate) fn record_differences(
         &mut self,
         before: Before,
@@ -252,7 +260,7 @@ impl State {
             self.append_differences(exam, found.into_iter().map(about), changes);
         }
         for (exam, snapshot) in before.running {
-            // The closing itself is no difference.
+            // If no sitting is left unclosed, this command was the closing, which is not a difference.
             let Some(sitting) = self.unclosed_sittings(exam).next().map(|one| one.id) else {
                 continue;
             };
@@ -295,13 +303,14 @@ impl State {
         }
         let next = key(list, self.difference_count(list));
         self.subjects.differences.all.put(changes, next, one);
-        // The officer who asked has not seen it. A later record needs no such care, because an exception's request fixes the logs' heads.
+        // Withdraw pending requests for an edition, because their requester has not seen this difference. One that
+        // arrives after the closing needs no withdrawal: an exception's request fixes the logs' heads.
         if arrival == Arrival::BeforeClosing {
             self.withdraw_edition_requests(exam, changes);
         }
     }
 
-    /// The waiting requests for a closing or an exception, each with its exam.
+    /// Returns the key and exam of each pending request for a closing or an exception.
     fn edition_requests(&self) -> impl Iterator<Item = (Hash, ExamId)> {
         let all = self.registry.consent.approvals.iter();
         all.filter_map(|(key, row)| match row.act {

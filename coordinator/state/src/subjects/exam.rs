@@ -1,7 +1,9 @@
-//! Exams and their registrations. An exam's sittings are ordinary sittings whose batch names the exam ([`protocol::exam`]).
+//! Exams and their registrations. An exam's sittings are ordinary sittings whose batch names the exam
+//! ([`protocol::exam`]).
 //!
-//! Two things always hold, whichever command gave a seat or a time: nobody sits two exams at once, and no seat has two people at once,
-//! with extra time counted. Only a late start or more time on the day can break them, because those must never be refused.
+//! Every command that assigns a seat or a time keeps two invariants, with extra time included: nobody sits two exams at
+//! once, and no seat has two people at once. Only a late start or more time on the day can break them, because those
+//! changes must never be refused.
 
 mod cards;
 mod clashes;
@@ -54,43 +56,43 @@ tables! {
     pub(crate) struct Exams {
         all: Table<ExamId, Exam> = Table::new(72_u8),
         registrations: PagedTable<(ExamId, CandidateId), RegistrationRow> = PagedTable::keeping_old_values(REGISTRATIONS_TAG),
-        /// Never removed, so that no number is given out twice.
+        /// One row for each person. Rows are never removed, so that no number is given out twice.
         people: PagedTable<CandidateId, PersonRow> = PagedTable::keeping_old_values(74_u8),
-        /// By the hash of an application number.
+        /// The candidate number of each application, keyed by the hash of the application number.
         applications: PagedTable<Hash, CandidateId> = PagedTable::new(75_u8),
-        /// The documents in which sites get their registrations. Emptied ones stay, so that nodes empty them too.
+        /// The feed documents (pages) in which sites receive their registrations. An emptied page is kept, so that
+        /// nodes empty their copy too.
         pages: Table<((Site, ExamId), Offset), EntrantsRow> = Table::new(76_u8),
-        /// The fingerprint of what the newest admit card says.
+        /// The fingerprint of the contents of each candidate's newest admit card.
         cards: PagedTable<(ExamId, CandidateId), u64> = PagedTable::new(77_u8),
         meanings: Table<Hash, Meaning> = Table::new(78_u8),
         /// The lowest candidate number that was never reserved.
         next_number: Table<(), CandidateId> = Table::new(79_u8),
-        /// Numbered from 1 within each exam.
+        /// The seat draws, numbered from 1 within each exam.
         draws: Table<(ExamId, Number), Draw> = Table::new(80_u8),
         corrections: PagedTable<(ExamId, CandidateId), Corrections> = PagedTable::new(81_u8),
         index: Index = Index::default(),
     }
 }
 
-/// What people register for, and get one result in.
+/// An exam, for which people register and in which each gets one result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exam {
-    /// Such as `tet-1`. It never changes.
+    /// The exam's short name, such as `tet-1`. It never changes.
     pub name: String,
-    /// What its cards say.
     pub settings: ExamSettings,
-    /// Its place among the exams, from 1.
+    /// The exam's position in the order of creation, starting at 1.
     pub serial: u32,
-    /// For how many of its registrations an admit card was made.
+    /// The number of its registrations for which an admit card was made.
     pub cards: u32,
-    /// The place of its title in the feed.
+    /// The feed revision of the document with the exam's title.
     revision: Revision,
 }
 
-/// What can be changed of an exam.
+/// The editable settings of an exam, which its admit cards show.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExamSettings {
-    /// What candidates see it called.
+    /// The title shown to candidates.
     pub title: String,
     /// The name of the examination board, as admit cards print it.
     pub board: String,
@@ -101,18 +103,19 @@ pub struct ExamSettings {
 /// A registration as it is stored.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RegistrationRow {
-    /// What the lists and corrections have said.
+    /// The registration's details, from imported lists and later corrections.
     pub registration: Registration,
-    /// Somebody who was removed has no seat. Their row stays for the results of what they had begun.
+    /// Set if the candidate was removed from the exam. They then have no seat, but the row is kept for the results of
+    /// sittings that they had begun.
     pub removed: Option<Box<Removed>>,
-    /// In which of its site's documents it travels.
+    /// The number of the page, in its site's feed, that contains this registration.
     page: u32,
-    /// The venue of its seat, while that has its own nodes.
+    /// The venue of the candidate's seat, if that venue has its own nodes.
     venue: Option<VenueId>,
 }
 
 impl RegistrationRow {
-    /// The site whose nodes serve it; `None` while it has no district.
+    /// Returns the site whose nodes serve this registration, or `None` while it has no district.
     pub fn site(&self) -> Option<Site> {
         Some(Site {
             district: self.registration.district?,
@@ -120,52 +123,51 @@ impl RegistrationRow {
         })
     }
 
-    /// The venue that its seat names, whether or not that has its own nodes; the district's own site if it names none.
+    /// Returns the venue that the seat names, whether or not it has its own nodes, or the district's own site if the
+    /// seat names none. Returns `None` while there is no district.
     pub fn seated_at(&self) -> Option<Site> {
         seated_at(&self.registration)
     }
 }
 
-/// As [`RegistrationRow::seated_at`], of a registration that need not be stored.
+/// Like [`RegistrationRow::seated_at`], for a registration that need not be stored.
 pub fn seated_at(one: &Registration) -> Option<Site> {
     Some(exams::Venue::site_named(one.district?, &one.seat.hall.centre))
 }
 
-/// Why somebody is out of an exam.
+/// The record of a candidate's removal from an exam.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Removed {
-    /// When they were removed.
     pub at: Instant,
-    /// By whom, as the audit log names callers.
+    /// Who removed the candidate, in the form that the audit log uses.
     pub by: String,
-    /// In that caller's words.
     pub reason: String,
 }
 
-/// What is the same in all of somebody's exams.
+/// A person's data that all their exams share.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct PersonRow {
-    /// The roster has the same, if it has the number.
+    /// The hash of their access code. If the roster also has this number, it has the same hash.
     code_hash: Hash,
-    /// In the order in which they were registered.
+    /// Their exams, in the order of registration.
     exams: Vec<ExamId>,
 }
 
-/// One run of the lot.
+/// One seat draw, which assigns seats by lot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Draw {
-    /// What it was made with.
+    /// The seed of the draw's random numbers.
     pub seed: u64,
-    /// The share of computers that it kept spare.
+    /// The percentage of computers that the draw kept spare.
     pub spare_percent: u8,
     /// When the draw was recorded, before its seats were written.
     pub at: Instant,
-    /// Who asked for it.
+    /// Who requested the draw.
     pub by: String,
 }
 
 impl Exam {
-    /// What stands for it in keys.
+    /// Returns the exam's id, which is derived from its name and used in row keys.
     pub fn id(&self) -> ExamId {
         ExamId::of(&self.name)
     }
@@ -180,12 +182,11 @@ fn application_key(application: &str) -> Hash {
 }
 
 impl State {
-    /// The exam with this id.
     pub fn exam(&self, id: ExamId) -> Option<&Exam> {
         self.subjects.exams.all.get(&id)
     }
 
-    /// The exam with this name, whatever its case.
+    /// Finds an exam by name, ignoring case.
     pub fn exam_named(&self, name: &str) -> Result<&Exam, Rejection> {
         let found = self.exam(ExamId::of(&name.to_ascii_lowercase()));
         found.ok_or_else(|| Rejection::NotFound(format!("there is no exam {}", name.escape_debug())))
@@ -218,7 +219,7 @@ impl State {
         all
     }
 
-    /// All exams in no order, which is cheaper.
+    /// Returns all exams in no meaningful order, which is cheaper than [`Self::exams`].
     pub fn unsorted_exams(&self) -> impl Iterator<Item = &Exam> {
         self.subjects.exams.all.values()
     }
@@ -228,12 +229,12 @@ impl State {
         self.sittings_in(Some(exam.id()))
     }
 
-    /// Somebody's registration in an exam, also after their removal.
+    /// Returns a candidate's registration in an exam, even if they were removed.
     pub fn registered(&self, exam: ExamId, id: CandidateId) -> Option<&RegistrationRow> {
         self.subjects.exams.registrations.get(&(exam, id))
     }
 
-    /// The numbers in an exam after this one, in ascending order and with those who were removed.
+    /// Returns the exam's candidate numbers after `id` in ascending order, including removed candidates.
     pub fn registered_after(&self, exam: ExamId, id: CandidateId) -> impl Iterator<Item = CandidateId> {
         let rest = (
             Bound::Excluded((exam, id)),
@@ -246,12 +247,13 @@ impl State {
             .map(|((_, id), _)| *id)
     }
 
-    /// What was corrected by hand in a registration, if anything was.
+    /// Returns the manual corrections to a registration, if there are any.
     pub fn corrections(&self, exam: ExamId, id: CandidateId) -> Option<&Corrections> {
         self.subjects.exams.corrections.get(&(exam, id))
     }
 
-    /// The numbers in an exam, in ascending order and without those who were removed. With a district, only those who sit there.
+    /// Returns an exam's candidate numbers in ascending order, excluding removed candidates. If `district` is given,
+    /// returns only those who sit there.
     pub fn candidates_in(&self, exam: ExamId, district: Option<DistrictId>) -> Vec<CandidateId> {
         let ids = self.registry.cohorts.select(|cohort| {
             cohort.group.exam() == Some(exam) && district.is_none_or(|district| district == cohort.district)
@@ -259,7 +261,7 @@ impl State {
         ids.into_iter().map(CandidateId).collect()
     }
 
-    /// How many an exam has, without those who were removed.
+    /// Returns the number of an exam's registrations, excluding removed ones.
     pub fn registration_count(&self, exam: ExamId) -> u64 {
         let own = self.registry.cohorts.of_exam(exam);
         own.map(|cohort| cohort.size() as u64).sum()
@@ -274,7 +276,7 @@ impl State {
         self.subjects.exams.people.len()
     }
 
-    /// The exams that somebody is or was in, in the order in which they were registered.
+    /// Returns the exams in which a candidate is or was registered, in the order of registration.
     pub fn exams_of(&self, id: CandidateId) -> &[ExamId] {
         self.subjects
             .exams
@@ -283,7 +285,7 @@ impl State {
             .map_or(&[], |person| &person.exams)
     }
 
-    /// Whose application number this is, in any exam.
+    /// Returns the candidate who has this application number in any exam.
     pub fn number_of_application(&self, application: &str) -> Option<CandidateId> {
         self.subjects
             .exams
@@ -292,13 +294,14 @@ impl State {
             .copied()
     }
 
-    /// The hash of the one access code that a number has, in its exams and in the roster.
+    /// Returns the hash of a candidate's access code, which is the same in all their exams and in the roster.
     pub fn code_hash(&self, id: CandidateId) -> Option<Hash> {
         let in_exams = self.subjects.exams.people.get(&id).map(|person| person.code_hash);
         in_exams.or_else(|| Some(self.roster_entry(id)?.code_hash))
     }
 
-    /// The registrations in an exam that the current command has written, as they were before it.
+    /// Returns the exam's registrations that the current command has written, each with its earlier value (`None` if it
+    /// is new).
     pub(crate) fn overwritten_registrations(
         &self,
         exam: ExamId,
@@ -314,7 +317,7 @@ impl State {
         all.filter_map(|(id, old)| (Some(old?.code_hash) != self.code_hash(id)).then_some(id))
     }
 
-    /// The sitting that a registration has: its own, or the exam's only one in its district.
+    /// Returns a registration's sitting: the assigned one, or by default the exam's only sitting at its site.
     pub fn sitting_of(&self, exam: ExamId, registration: &Registration) -> Option<SittingId> {
         let site = seated_at(registration)?;
         registration
@@ -322,7 +325,7 @@ impl State {
             .or_else(|| protocol::exam::default_sitting(self.registry.shifts_in(exam, site)))
     }
 
-    /// An exam's draws, the oldest first.
+    /// Returns an exam's seat draws, oldest first.
     pub fn draws(&self, exam: ExamId) -> impl Iterator<Item = &Draw> {
         let all = self
             .subjects
@@ -332,7 +335,7 @@ impl State {
         all.map(|(_, draw)| draw)
     }
 
-    /// What the board has said that words mean, in no useful order.
+    /// Returns the meanings that the board has given to words in imported lists, in no meaningful order.
     pub fn meanings(&self) -> impl Iterator<Item = &Meaning> {
         self.subjects.exams.meanings.values()
     }

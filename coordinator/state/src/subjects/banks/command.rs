@@ -1,4 +1,5 @@
-//! The steps of a draw. Each is refused once it is done, so two leaders cannot deal twice or seal one hand twice.
+//! The steps of a draw. Each step is rejected once it has been done, so two leaders cannot both store a deal or seal
+//! the same drawn paper.
 
 use std::collections::BTreeSet;
 
@@ -27,19 +28,20 @@ use crate::{
     storage::row::Offset,
 };
 
-/// What makes a bank, and papers from it. The leader's commands begin with the draw's number.
+/// The commands that create a bank and draw papers from it. In `Deal`, `Fail` and `Seal`, which the leader proposes,
+/// the first field is the draw's number.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum BankCommand {
-    /// Stores the wrapped tags of the paper that is about to be published with these sealed bytes.
+    /// Stores the wrapped tags of a paper that is about to be published, under the hash of its sealed bytes.
     NoteTags(Hash, Vec<u8>) = 0,
-    /// Two officers begin a draw. It withdraws its sources for good.
+    /// Begins a draw, with two officers' approval. It withdraws the source papers permanently.
     Draw(BTreeSet<PaperRef>, Box<Blueprint>) = 1,
     /// Stores the wrapped deal.
     Deal(u32, Vec<u8>) = 2,
-    /// Ends a draw for which no deal was found.
+    /// Ends a draw for which no deal was found, with the reason.
     Fail(u32, String) = 3,
-    /// Applies the [`Command::PublishPaper`] of the hand at this place.
+    /// Publishes the drawn paper at this zero-based index, by applying the enclosed [`Command::PublishPaper`].
     Seal(u32, u16, Box<Command>) = 4,
 }
 
@@ -59,7 +61,7 @@ impl Rules for BankCommand {
     }
 
     fn check(&self, state: &State, _: Instant) -> Result<(), Rejection> {
-        // A step's place is the number of sealed papers, or `None` before the deal.
+        // `place` is the number of papers that must be sealed already, or `None` if the deal must not be stored yet.
         let is_next = |number: u32, place: Option<usize>| {
             let draw = state.paper_draw(number).filter(|draw| draw.is_running());
             let due = draw.filter(|draw| state.wrapped_deal(number).map(|_| draw.papers.len()) == place);

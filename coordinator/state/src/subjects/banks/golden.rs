@@ -8,7 +8,7 @@ use crate::{
     tests::{Golden, golden_publication},
 };
 
-/// The state has the sealed paper `5v1`, which nobody sits.
+/// The golden test's state has the sealed paper `5v1`, which no sitting uses.
 pub(crate) fn golden() -> Golden {
     let row = BlueprintRow {
         section: "s".into(),

@@ -1,4 +1,5 @@
-//! Opening cases for leads, and dismissing cases. A resit and a withholding need no command here: they are the board's usual acts.
+//! The commands that open cases for leads and dismiss cases. Resits and orders to withhold a result also decide cases,
+//! but have their own commands elsewhere.
 
 use std::collections::BTreeSet;
 
@@ -24,27 +25,26 @@ use crate::{
     subjects::results::Approved,
 };
 
-/// The audit entry names each of them.
+/// The maximum number of cases in one dismissal, because the audit entry lists them all.
 pub const DISMISSED_AT_ONCE_MAX: usize = 200;
 
-/// What the board decides about cases.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CaseCommand {
-    /// Nothing follows from these cases, for this reason. It takes two officers if one suggests cheating.
+    /// Dismisses these cases without action, for this reason. It needs two officers if any case suggests cheating.
     Dismiss(BTreeSet<CaseId>, String) = 0,
-    /// Each of these becomes a case, unless it is one.
+    /// Opens a case for each lead that does not have one yet.
     OpenForLeads(Vec<Lead>) = 1,
 }
 
 impl State {
-    /// Whether dismissing these cases takes two officers.
+    /// Whether any of these cases suggests cheating, so that dismissing them needs two officers.
     pub fn has_suspicion_among(&self, ids: &BTreeSet<CaseId>) -> bool {
         let sat_twice = ids.iter().any(|id| matches!(id.source, Source::SatTwice(_)));
         sat_twice || self.kinds_of(ids).any(Kind::is_suspicion)
     }
 
-    /// Of those that somebody wrote down.
+    /// Returns the kinds of the cases in `ids` that have a written account.
     fn kinds_of(&self, ids: &BTreeSet<CaseId>) -> impl Iterator<Item = Kind> {
         let rows = ids
             .iter()
@@ -58,7 +58,7 @@ impl State {
             return Err(Rejection::Invalid("name at least one case".into()));
         }
         for id in ids {
-            // Otherwise a report could be dismissed alone before it arrives.
+            // The case must exist already. Otherwise one officer could dismiss a report of cheating before it arrives.
             if self.undecided_case(*id, at).is_none() {
                 return Err(Rejection::NotFound(format!(
                     "there is no case {id}; the hall may have crossed it out, so look at the list again"

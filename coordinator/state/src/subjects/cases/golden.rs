@@ -1,4 +1,4 @@
-//! The bytes of this subject's command and rows.
+//! The golden bytes of this subject's commands and rows.
 
 use protocol::{
     epoch::Epoch,
@@ -15,7 +15,7 @@ use crate::{
 
 const REPORT: EntryId = EntryId([0, 0, 0, 0, 0, 1]);
 
-/// Frames write most of the tables, and no command does.
+/// Indexes sample records, because most of this subject's tables are written by frames and not by its commands.
 pub(crate) fn deliver_golden(state: &mut State) {
     let entry = |id, deed: Deed| FullEntry::new(Instant(1), "K".into(), deed).events(id);
     let report = Deed::Incident {

@@ -1,7 +1,7 @@
-//! Files the halls' entries and the starts as their frames are applied.
+//! Indexes the halls' entries and the attempts' starts while their frames are applied.
 //!
-//! It reads only the record and its own tables, never an attempt: each coordinator evicts those when it likes, and all must write the same
-//! rows. The two logs of a district may arrive in either order.
+//! It never reads an attempt, because each coordinator evicts attempts independently and all must write the same rows.
+//! The logs of a district's nodes may arrive in any order.
 
 use std::collections::BTreeMap;
 
@@ -20,16 +20,17 @@ use crate::{
     storage::row::{Number, Offset},
 };
 
-/// Of one sitting in one district. Further ones stand only with their candidates, but reports of unfair means have as much room again.
+/// The maximum number of incidents indexed for one sitting in one district. Further incidents appear only in their
+/// candidates' attempts. Reports of unfair means are indexed up to twice this number.
 pub const INCIDENTS_MAX: usize = 10_000;
-/// Of one node, at once. The longest entry has fewer than 200.
+/// The maximum number of buffered parts of long entries from one node. The longest entry has fewer than 200 parts.
 const PARTS_MAX: usize = 5_000;
-/// Of one candidate in one sitting: more than a node lets staff write.
+/// The maximum number of corrections for one candidate in one sitting. It exceeds what a node lets staff write.
 const CORRECTIONS_MAX: usize = 1_000;
-/// The bits of a row in `begun`.
+/// The number of candidates (bits) in one row of the `begun` table.
 const BEGUN_PER_ROW: u32 = 256;
 
-/// Whether [`State::index_record`] may have work with it. Asked of every record, so it is cheap.
+/// Whether [`State::index_record`] may need this record. It is called for every record, so it must be cheap.
 pub(crate) fn is_indexed(record: &Record) -> bool {
     match &record.event {
         Event::Started { .. } => !record.attempt.sitting.is_drill(),
@@ -39,7 +40,7 @@ pub(crate) fn is_indexed(record: &Record) -> bool {
 }
 
 impl State {
-    /// Takes a record of which [`is_indexed`] holds, at the centre's time `at`.
+    /// Indexes a record for which [`is_indexed`] returned `true`. `at` is the centre's time.
     pub(crate) fn index_record(
         &mut self,
         (log, sequence): (LogId, Sequence),
@@ -123,7 +124,8 @@ impl State {
         self.record_from_hall((log, sequence), record, (&entry.by, fields), changes);
     }
 
-    /// Whether somebody's start of an original sitting has arrived, on any paper. It holds after the eviction too.
+    /// Whether a candidate's start of an original sitting, on any paper, has arrived. It also works after the sitting
+    /// is evicted.
     pub fn has_begun(&self, original: SittingId, who: CandidateId) -> bool {
         self.subjects.cases.has_begun((original, who))
     }
@@ -134,14 +136,15 @@ impl State {
         self.subjects.cases.begun.range(all).next().is_some()
     }
 
-    /// Whether a district has written more incidents in a sitting than become cases.
+    /// Whether a district has reached [`INCIDENTS_MAX`] in a sitting, so that further incidents may not become cases.
     pub fn has_too_many_incidents(&self, original: SittingId, district: DistrictId) -> bool {
         self.subjects.cases.incident_count(original, district) >= INCIDENTS_MAX
     }
 }
 
 impl Cases {
-    /// The entry that this note is, or that it ends. A part is kept, because its head may come in a later frame.
+    /// Returns the complete entry if `note` is a whole entry or the head record that completes one. If `note` is a
+    /// continuation part, stores it and returns `None`, because the head may come in a later frame.
     fn assemble(
         &mut self,
         (node, attempt): (NodeId, Attempt),
@@ -157,7 +160,7 @@ impl Cases {
             return None;
         }
         let mut notes = BTreeMap::new();
-        // Inside a text, JSON would escape these quotes.
+        // This cannot match inside a JSON string, where the quotes would be escaped.
         if note.contains(r#","parts":"#) {
             let parts = self.parts.range(key(attempt, 0)..=key(attempt, u64::MAX));
             notes.extend(parts.map(|((_, (_, number)), part)| (GrantId(number.0), part.clone())));
@@ -173,7 +176,7 @@ impl Cases {
     fn incident_count(&self, sitting: SittingId, district: DistrictId) -> usize {
         let place = (sitting, district);
         self.incidents
-            // The leads stand above the halls' entries, whose ids have 48 bits.
+            // Count only the halls' entries, whose ids have 48 bits. The keys of leads are higher.
             .range((place, Number(0))..=(place, Number(1 << 48)))
             .count()
     }
@@ -222,7 +225,8 @@ impl Cases {
         }
     }
 
-    /// A record that a second log repeats keeps its first place, which a closing may have covered.
+    /// Stores a hall's correction. If a second log repeats the record, the first log position is kept, because a
+    /// closing may have covered it.
     fn correct(&mut self, key: (Attempt, Number), row: CorrectionRow, changes: &mut Changes) {
         let held = self
             .corrections

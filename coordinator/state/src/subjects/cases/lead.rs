@@ -1,4 +1,5 @@
-//! A lead from the screening of a closed exam, as a case. It is kept like a hall's incident, under a key that no hall can write.
+//! Turns a lead from the screening of a closed exam into a case. It is stored like a hall's incident, but under a key
+//! that no hall can produce.
 
 use std::collections::BTreeSet;
 
@@ -20,36 +21,37 @@ use crate::{
     state::State,
 };
 
-/// The audit entry names each of them.
+/// The maximum number of leads in one command, because the audit entry lists them all.
 pub const LEADS_AT_ONCE_MAX: usize = 20;
 
-/// The largest venue that screening compares.
+/// The maximum number of candidates in one lead, which is the size of the largest venue that screening compares.
 const CANDIDATES_MAX: usize = 5_000;
 
-/// Candidates whom a committee should look at.
+/// A finding of the screening: candidates whom a committee should investigate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lead {
-    /// Never a reserve.
+    /// The original sitting, never a reserve.
     pub sitting: SittingId,
-    /// Where they sat.
+    /// The district in which the candidates sat.
     pub district: DistrictId,
-    /// [`Kind::Agreement`] or [`Kind::Speed`].
+    /// Either [`Kind::Agreement`] or [`Kind::Speed`].
     pub kind: Kind,
-    /// At least one.
+    /// The suspected candidates. There is at least one.
     pub candidates: BTreeSet<CandidateId>,
-    /// The figures, and how strong they are.
+    /// A description of the statistical evidence and its strength.
     pub text: String,
 }
 
 impl State {
-    /// Whether this lead is a case, open or decided.
+    /// Whether a case, open or decided, already exists for this lead.
     pub fn has_lead(&self, lead: &Lead) -> bool {
         self.subjects.cases.incidents.contains(&lead.id().key())
     }
 }
 
 impl Lead {
-    /// It follows from the candidates, so screening again opens no second case about them.
+    /// Returns the id of the lead's case. It is derived from the candidates, so repeating the screening opens no second
+    /// case about them.
     pub fn id(&self) -> CaseId {
         let numbers = self.candidates.iter().flat_map(|id| id.0.to_be_bytes());
         let Hash(hash) = Hash::sha256(&numbers.collect::<Vec<_>>());

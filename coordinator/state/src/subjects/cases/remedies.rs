@@ -1,4 +1,5 @@
-//! Which cases the board has decided, by the resits, orders and dismissals that exist, and what a further order would do to them.
+//! Determines which cases are decided by the existing resits, orders and dismissals, and how a further order would
+//! affect them.
 
 use std::collections::BTreeSet;
 
@@ -11,22 +12,20 @@ use crate::{
     subjects::results::{GivenOrder, ORDER_CASES_MAX, Order},
 };
 
-/// A case that an order decides or leaves open, for some of the order's candidates.
+/// The effect of an order on one case, for some of the order's candidates.
 #[derive(Debug, Clone)]
 pub struct OrderedCase {
-    /// The case's name.
     pub id: CaseId,
-    /// What the case is about.
     pub kind: Kind,
-    /// The candidates of the case for whom this holds.
+    /// The case's candidates to whom `is_decided` applies.
     pub candidates: Vec<CandidateId>,
-    /// Whether the order decides the case for them. Otherwise the case is open afterwards.
+    /// Whether the order decides the case for these candidates. If not, the case is open for them afterwards.
     pub is_decided: bool,
-    /// Whether the case is open for any of them before the order.
+    /// Whether the case was open for any of these candidates before the order.
     pub was_open: bool,
 }
 
-/// What was done for the candidates of one sitting.
+/// The resits and orders that can decide the cases of one sitting.
 pub(super) struct Remedies<'a> {
     state: &'a State,
     resits: Vec<(&'a Sitting, &'a BTreeSet<CandidateId>)>,
@@ -34,10 +33,11 @@ pub(super) struct Remedies<'a> {
 }
 
 impl State {
-    /// The cases that a new order is to name, or `None` until all coordinators know such orders.
+    /// Returns the cases that a new order should name, or `None` below level 10, where orders cannot name cases.
     ///
-    /// A withholding or a disqualification names its candidates' cases that no resit or dismissal has ended. A reinstatement names none: it
-    /// may be about missing documents, and must clear nobody of anything else.
+    /// An order to withhold or disqualify names those of its candidates' cases that no resit or dismissal has ended. A
+    /// reinstatement names none: it may concern only missing documents, and must not clear the candidate of anything
+    /// else.
     pub fn cases_to_name(&self, exam: ExamId, order: &Order, now: Instant) -> Option<BTreeSet<CaseId>> {
         if self.level() < 10 {
             return None;
@@ -69,7 +69,7 @@ impl State {
         )
     }
 
-    /// The cases of a new order's candidates that it would decide or leave open, the gravest first.
+    /// Returns the cases of a new order's candidates that it would decide or leave open, gravest first.
     pub fn cases_after_order(&self, exam: ExamId, new: GivenOrder<'_>) -> Vec<OrderedCase> {
         let (order, mut found) = (&new.order.value, Vec::new());
         for sitting in self.originals_in(exam) {
@@ -151,7 +151,8 @@ impl<'a> Remedies<'a> {
             .or_else(|| self.resit(case, id))
     }
 
-    /// A resit does not settle unfair means, a lead or a start at the wrong place: one for a whole district would hide them.
+    /// Returns the latest resit that settles `case` for this candidate. A resit never settles a case of possible
+    /// cheating, because a resit for a whole district would otherwise hide such cases.
     fn resit(&self, case: &Case<'_>, id: CandidateId) -> Option<Resolution<'a>> {
         let takes_place = |resit| {
             let site = self.state.terms_for(resit, id, case.id.district).site;

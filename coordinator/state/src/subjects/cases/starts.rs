@@ -1,5 +1,5 @@
-//! Where each attempt was begun. Sites do not talk to each other, so somebody who is moved while a line is down can begin at the old one,
-//! or at both.
+//! Tracks where each attempt was begun. Sites do not communicate with each other, so a candidate who is moved while a
+//! site is offline can begin at the old site, or at both.
 
 use protocol::{
     ids::{CandidateId, NodeId, SittingId},
@@ -11,14 +11,14 @@ use serde::{Deserialize, Serialize};
 use super::{Attempt, Case, CaseId, Kind, Source};
 use crate::{model::effects::Changes, state::State};
 
-/// The first start to arrive from a second site.
+/// The first start record of an attempt to arrive from a second site.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct SecondStart {
     node: NodeId,
     at: Instant,
 }
 
-/// A first start at a site that the candidate was not registered at.
+/// An attempt's first start, at a site where the candidate was not registered.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct StartElsewhere {
     registered: Site,
@@ -49,18 +49,19 @@ impl State {
         }
     }
 
-    /// The site at which somebody began an original sitting, on any paper. Of two, the one that delivered first.
+    /// Returns the site at which a candidate began an original sitting, on any paper. If they began at two, returns the
+    /// one that delivered first.
     pub fn began_at(&self, original: SittingId, who: CandidateId) -> Option<Site> {
         self.site_of_node(*self.subjects.cases.starts.get(&(original, who))?)
     }
 
-    /// The two sites of somebody who began at two.
+    /// Returns both sites if a candidate began at two, in the order of delivery.
     pub fn began_twice(&self, original: SittingId, who: CandidateId) -> Option<[Site; 2]> {
         let second = self.subjects.cases.second_starts.get(&(original, who))?;
         Some([self.began_at(original, who)?, self.site_of_node(second.node)?])
     }
 
-    /// The venue at which somebody was registered when they began at another site.
+    /// Returns the site at which a candidate was registered, if they began at another site.
     pub fn was_registered_at(&self, original: SittingId, who: CandidateId) -> Option<Site> {
         Some(
             self.subjects
@@ -77,7 +78,8 @@ impl State {
         rows.filter_map(|(attempt, _)| self.sat_elsewhere(*attempt))
     }
 
-    /// The case of two starts includes this one.
+    /// Returns the case of a start at the wrong site. If the candidate began twice, that case covers it and this
+    /// returns `None`.
     pub(super) fn sat_elsewhere(&self, attempt @ (sitting, who): Attempt) -> Option<Case<'_>> {
         let tables = &self.subjects.cases;
         let start = tables.starts_elsewhere.get(&attempt)?;

@@ -1,5 +1,5 @@
-//! An exam adopts sittings by batch that are over: their candidates get registrations, and then the sittings name the exam as any of its
-//! own do. So nothing else knows of adopted sittings.
+//! Lets an exam adopt finished sittings by batch. Their candidates get registrations, and the sittings are then changed
+//! to name the exam like its own sittings. No other code therefore needs to know about adoption.
 
 use std::collections::BTreeSet;
 
@@ -25,12 +25,13 @@ impl State {
             .map(|(sitting, _)| *sitting)
     }
 
-    /// An exam that is adopting sittings, if any is.
+    /// Returns an exam that is currently adopting sittings, if there is one.
     pub fn adopting_exam(&self) -> Option<ExamId> {
         self.subjects.closings.adopting.values().next().copied()
     }
 
-    /// These sittings with all that must be adopted with them: their reserves and resits, and all sittings of the same papers.
+    /// Extends `sittings` with all that must be adopted together with them: their originals, reserves and resits, and
+    /// all sittings of the same papers.
     pub fn with_related(&self, mut sittings: BTreeSet<SittingId>) -> BTreeSet<SittingId> {
         loop {
             let known = || sittings.iter().filter_map(|id| self.sitting(*id));
@@ -50,7 +51,7 @@ impl State {
         }
     }
 
-    /// The sitting that a reserve or a resit goes back to, or else itself.
+    /// Follows a chain of reserves and resits back to the first sitting. Any other sitting is returned unchanged.
     fn first_of(&self, sitting: SittingId) -> SittingId {
         match self.replacement(sitting) {
             Some(Replacement::Reserve { original } | Replacement::Resit { original, .. }) => {
@@ -112,7 +113,7 @@ impl State {
         };
         let new = ids.iter().filter_map(registration).collect();
         self.add_registrations(exam, new, changes);
-        // From now on the registration alone has the name.
+        // Drop the name corrections: the registration now has the corrected name.
         for id in ids {
             self.roster_history.corrections.remove(changes, &(sitting, *id));
         }

@@ -36,69 +36,69 @@ use crate::{
     storage::row::{Number, Offset},
 };
 
-/// Of one exam.
+/// The maximum number of editions of one exam.
 const EDITIONS_MAX: usize = 1000;
 
-/// What closes an exam and changes its sheets.
+/// The commands that close an exam and change its answer sheets.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ClosingCommand {
-    /// Two officers close all of an exam's sittings that are not closed yet. The proposer has checked that nobody can still answer.
+    /// Closes all of an exam's unclosed sittings, with two officers' approval. The proposer has checked that nobody can
+    /// still answer.
     Close(ExamId, BTreeSet<SittingId>) = 0,
-    /// Two officers admit an exception.
+    /// Admits an exception, with two officers' approval. It begins a new edition.
     Except(ExamId, NewException) = 1,
     /// Stores sheets of the unsigned edition with this number.
     Write(ExamId, u32, Vec<SheetPart>) = 2,
-    /// Ends that edition.
+    /// Signs an edition, so that its sheets count.
     Sign {
-        /// Whose edition it is.
         exam: ExamId,
-        /// The edition's number.
         number: u32,
-        /// [`EditionRow::writes`] from before the signer read the sheets.
+        /// The value of [`EditionRow::writes`] before the signer read the sheets. The command is rejected if it has
+        /// changed.
         writes: u64,
-        /// What the signer made of them.
         signature: Signature,
-        /// The sittings in which they have an attempt.
+        /// The sittings in which the sheets have at least one attempt.
         sat: BTreeSet<SittingId>,
     } = 3,
-    /// Begins, or begins again, to take back an edition with its observer's file. The proposer has checked the file's signature.
+    /// Begins or restarts the recovery of a lost edition, given its observer's file. The proposer has verified the
+    /// file's signature.
     TakeBack(ExamId, Edition, String) = 4,
-    /// Makes registrations say what the sheets say that are being taken back.
+    /// Patches registrations to match the sheets of the edition that is being recovered.
     Reinstate(ExamId, u32, Vec<(CandidateId, Patch)>) = 5,
-    /// A node has proved that the edition with this number was signed.
+    /// Records that a node has proved that the edition with this number was signed.
     NoteLost(ExamId, u32) = 6,
-    /// Two officers make sittings by batch an exam's.
+    /// Begins an exam's adoption of sittings by batch, with two officers' approval.
     Adopt(ExamId, BTreeSet<SittingId>) = 7,
     /// Registers candidates of a sitting that is being adopted.
     Enlist(SittingId, Vec<CandidateId>) = 8,
-    /// All are registered, so the adopted sittings become the exam's.
+    /// Makes the adopted sittings the exam's own, once all their candidates are registered.
     FinishAdoption(ExamId) = 9,
-    /// The centre was just restored or recovered.
+    /// Records that the centre was just restored or recovered.
     NoteRestored = 10,
-    /// Cuts the unsigned edition's list of differences at this offset, and appends these bytes.
+    /// Truncates the unsigned edition's list of differences at this byte offset, and appends these bytes.
     WriteDifferences(ExamId, u32, u64, bytes::Bytes) = 11,
 }
 
-/// An exception as the first officer asks for it.
+/// An exception as the first officer requests it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewException {
     /// What is admitted, and why.
     pub exception: Exception,
-    /// The logs as that officer saw them: what arrives later is not approved with it.
+    /// The logs' heads as that officer saw them. The approval does not cover records that arrive later.
     pub heads: Heads,
-    /// For [`Scope::Details`], one for each of its candidates.
+    /// For [`Scope::Details`], one patch for each of its candidates. Otherwise empty.
     pub patches: Vec<(CandidateId, Patch)>,
 }
 
-/// What ends an edition.
+/// The signature that completes an edition.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Signature {
-    /// The observer's file.
+    /// The signed file that observers get.
     pub proof: String,
-    /// The root that it signs.
+    /// The root hash of the sheets, which `proof` signs.
     pub root: Hash,
-    /// By this a node proves to a restored centre that the edition exists.
+    /// The MAC with which a node can prove to a restored centre that the edition exists.
     pub mac: Hash,
 }
 
@@ -296,7 +296,7 @@ impl Rules for ClosingCommand {
 }
 
 impl State {
-    /// What an exception admits, in words.
+    /// Describes what an exception admits, for people to read.
     pub fn describe_scope(&self, scope: &Scope) -> String {
         match scope {
             Scope::Logs(district) => format!("the logs of {}", self.registry.district_names([district])),
@@ -306,7 +306,7 @@ impl State {
         }
     }
 
-    /// Why these sittings cannot be closed, as far as the state alone can tell.
+    /// Checks that these sittings can be closed, as far as the state alone can tell.
     pub fn check_close(
         &self,
         exam: ExamId,
@@ -342,14 +342,14 @@ impl State {
         }
     }
 
-    /// Whether every sitting of an exam has its signed closing, and nothing keeps a further edition from being made.
+    /// Whether every sitting of an exam has a signed closing, and nothing prevents a further edition.
     pub fn is_closing_complete(&self, exam: ExamId) -> bool {
         self.editions(exam).next().is_some()
             && self.unclosed_sittings(exam).next().is_none()
             && self.check_next_edition(exam).is_ok()
     }
 
-    /// Why an exception cannot be admitted.
+    /// Checks that an exception can be admitted.
     pub fn check_exception(&self, exam: ExamId, new: &NewException) -> Result<(), Rejection> {
         let name = self.check_next_edition(exam)?;
         if self.editions(exam).next().is_none() {
@@ -376,7 +376,7 @@ impl State {
         }
     }
 
-    /// Returns the exam's name.
+    /// Checks that the exam can begin another edition, and returns the exam's name.
     fn check_next_edition(&self, exam: ExamId) -> Result<&str, Rejection> {
         let name = &self.known_exam(exam)?.name;
         room(
@@ -430,7 +430,7 @@ fn check_take_back(state: &State, exam: ExamId, edition: &Edition) -> Result<(),
     })
 }
 
-/// Still without its sittings or its exception.
+/// Builds the exam's next edition. The caller fills in its sittings or its exception.
 fn next_edition(state: &State, exam: ExamId, (by, at): (&str, Instant), heads: Heads) -> Edition {
     let audit = state
         .audit_from(1)
@@ -449,7 +449,8 @@ fn next_edition(state: &State, exam: ExamId, (by, at): (&str, Instant), heads: H
     }
 }
 
-/// Replaces an unsigned edition of the same number. Its rows stay, but the edition no longer lists them.
+/// Stores a new edition, replacing any unsigned edition with the same number. The replaced edition's sheet rows remain
+/// stored, but the new edition does not list them.
 fn begin(state: &mut State, exam: ExamId, edition: Edition, stage: Stage, changes: &mut Changes) {
     write_differences(state, (exam, Offset(edition.number)), 0, &[], changes);
     if edition.exception.is_none() {
@@ -482,7 +483,7 @@ fn begin(state: &mut State, exam: ExamId, edition: Edition, stage: Stage, change
             state.subjects.closings.labels.put(changes, key, labels);
         }
     }
-    // Cached views go by the revision.
+    // Advance the revision, because cached views are invalidated by it.
     state.registry.bump(changes);
 }
 
@@ -495,7 +496,7 @@ fn write(
     let mut row = unsigned(state, exam, number)?.clone();
     let (closings, key) = (&mut state.subjects.closings, (exam, Offset(number)));
     for part in parts {
-        // A copy, so that a loaded page does not keep the whole command in memory.
+        // Copy the bytes, so that a loaded page does not keep the whole command's buffer in memory.
         let value = (part.bytes.to_vec().into(), part.is_last);
         closings
             .parts

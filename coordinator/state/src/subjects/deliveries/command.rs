@@ -1,4 +1,4 @@
-//! The commands that confirm a sitting's deliveries, or give them up.
+//! The commands that confirm a sitting's deliveries or write them off.
 
 use numbered::numbered;
 use protocol::{
@@ -26,17 +26,18 @@ use crate::{
     subjects::results::Approved,
 };
 
-/// What changes whether a site has delivered a sitting. Each names an original sitting.
+/// The commands that change a site's delivery status. Each names an original sitting.
 #[numbered]
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DeliveryCommand {
-    /// The centre has all that these nodes recorded until these times. The proposer has them from [`State::due_confirmations`].
+    /// Confirms that the centre has all records of each node up to the given time. The proposer gets the list from
+    /// [`State::due_confirmations`].
     Confirm(SittingId, Vec<(NodeId, Instant)>) = 0,
-    /// The same for a node whose exported logs somebody has imported.
+    /// Like `Confirm`, for one node whose exported logs were imported from a file.
     ConfirmCarried(SittingId, NodeId, Instant) = 1,
-    /// Two officers stop waiting for a site, for this reason.
+    /// Stops waiting for a site, for this reason, with two officers' approval.
     WriteOff(SittingId, Site, String) = 2,
-    /// Notes that the sitting is over and no site is waiting, if that is so.
+    /// Marks the sitting as settled if it is over and no site is waiting. Otherwise it does nothing.
     Settle(SittingId) = 3,
 }
 
@@ -49,7 +50,7 @@ impl DeliveryCommand {
 }
 
 impl State {
-    /// The shortfall that officers can write off, or why they cannot.
+    /// Checks that officers may write off a site, and returns its shortfall.
     pub fn check_write_off(
         &self,
         original: SittingId,

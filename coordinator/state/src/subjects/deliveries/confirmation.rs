@@ -1,4 +1,5 @@
-//! Which nodes can confirm a sitting now. This reads the tallies, which are not replicated, so a proposer asks it and no command does.
+//! Finds the nodes that can confirm a sitting now. It reads the tallies, which are not replicated, so only a proposer
+//! may call it, and never the code that applies a command.
 
 use protocol::{
     ids::{NodeId, SittingId},
@@ -10,8 +11,8 @@ use protocol::{
 use crate::{state::State, tables::registry::Terms};
 
 impl State {
-    /// The confirmations that a sitting lacks and that can be proposed. `delivered_until` gives the time up to which the centre has all
-    /// records of a node, by that node's word.
+    /// Returns the confirmations that a sitting lacks and that can be proposed now. `delivered_until` returns the time
+    /// up to which, according to a node itself, the centre has all its records.
     pub fn due_confirmations(
         &self,
         original: &Sitting,
@@ -41,7 +42,7 @@ impl State {
         found
     }
 
-    /// Until when an attempt that began at a site can or could take answers in time.
+    /// Returns the latest time at which an attempt that began at `site` accepts, or accepted, answers as in time.
     pub fn busy_until(&self, original: SittingId, site: Site) -> Instant {
         let of_site = |tally: &crate::tables::tally::Tally| {
             let own = self.nodes_ever_at(site).filter_map(|node| tally.nodes.get(&node));
@@ -64,7 +65,8 @@ impl State {
                 .all(|one| one.write_off.is_some())
     }
 
-    /// Whether a node signed a head in that time which it has not delivered. A node that has lost a log no longer speaks of it.
+    /// Whether a node signed a head within `time` whose records it has not all delivered. This catches a log that the
+    /// node has lost, which its later reports no longer mention.
     fn lacks_signed_records(&self, node: NodeId, time: std::ops::RangeInclusive<Instant>) -> bool {
         let [first, last] = [0, u64::MAX].map(|incarnation| protocol::ids::LogId {
             node,

@@ -1,7 +1,7 @@
-//! The differences that nodes report: added time, pauses, reopenings, one-time codes, and corrections at the door. An officer can print a
-//! hall's code, so these need the second officer's eyes as much as the centre's commands do.
+//! The differences that nodes report: added time, pauses, reopenings, one-time codes, and corrections at the door. A
+//! single officer can print a hall's code, so a second officer must review these just like the centre's commands.
 //!
-//! It reads only records and replicated tables, because each coordinator evicts attempts when it likes.
+//! This module reads only records and replicated tables, because each coordinator evicts attempts independently.
 
 use exams::difference::{Difference, FieldChange, Origin, field};
 use protocol::{
@@ -19,11 +19,13 @@ use crate::{
     storage::row::{Number, Offset},
 };
 
-/// A node writes the entry with the invigilator's name right after the act. These bound the search for that act.
+/// A node writes the entry with the invigilator's name right after the record of the act. These two limits, in rows and
+/// milliseconds, bound the search backwards for that act.
 const ENTRY_LAG_ROWS_MAX: u64 = 1_000;
 const ENTRY_LAG_MS_MAX: u64 = 5_000;
 
-/// Whether a record changes one candidate's time. The board's grants to everybody are a difference in their sitting instead.
+/// Whether a record changes one candidate's time. The board's grants to all candidates are excluded: they are recorded
+/// as a difference in the sitting.
 pub(crate) fn changes_time(record: &Record) -> bool {
     match record.event {
         Event::Extended { id, .. } => ![GrantId::BOARD_TIME, GrantId::LATE_START].contains(&id),
@@ -33,7 +35,7 @@ pub(crate) fn changes_time(record: &Record) -> bool {
 }
 
 impl State {
-    /// Records a change of time, unless another log has brought it already.
+    /// Records an extension, pause or reopening as a difference, unless another log has already delivered it.
     pub(crate) fn record_grant(
         &mut self,
         position: (LogId, Sequence),
@@ -54,7 +56,7 @@ impl State {
         }
     }
 
-    /// Records an entry by which a hall has given time or access.
+    /// Records a hall's entry that gave a candidate time or access, or replaced their photo.
     pub(crate) fn record_help(
         &mut self,
         position: (LogId, Sequence),
@@ -79,7 +81,8 @@ impl State {
         }
     }
 
-    /// Returns the amount that a record had so far, or `None` if this copy of it brings nothing new.
+    /// Raises the stored amount of a record to `amount`, and returns the previous amount. Returns `None` if this copy
+    /// of the record adds nothing, or if the sitting's differences are not recorded.
     fn raise_amount(
         &mut self,
         AttemptKey { sitting, candidate }: AttemptKey,
@@ -97,7 +100,8 @@ impl State {
         })
     }
 
-    /// Adds an invigilator's name to the time or the reopening that their entry follows. Those records have no name themselves.
+    /// Adds the invigilator's name to the differences for the extra time or reopening that precede their entry. The
+    /// records of those acts carry no name.
     fn attribute_grant(&mut self, log: LogId, entry: &Record, invigilator: &str, changes: &mut Changes) {
         let AttemptKey { sitting, candidate } = entry.attempt;
         let Some(list) = self.list_of(sitting) else { return };
@@ -118,7 +122,7 @@ impl State {
         }
     }
 
-    /// A candidate's seat and choices with the corrections that their hall has made so far.
+    /// Returns a candidate's seat and choices, with the hall's corrections so far applied.
     pub(crate) fn values_in_hall(&self, attempt: AttemptKey) -> Vec<(&'static str, String)> {
         let (original, id) = (self.registry.original_of(attempt.sitting), attempt.candidate);
         let Some(row) = self
@@ -140,7 +144,7 @@ impl State {
         ]
     }
 
-    /// Appends what a node's record has changed, if it belongs to an exam.
+    /// Records the changes that a node's record made as a difference, if its sitting belongs to an exam.
     pub(crate) fn record_from_hall(
         &mut self,
         position: (LogId, Sequence),
@@ -163,7 +167,7 @@ impl State {
         self.append_difference(list, Recorded { difference, record }, changes);
     }
 
-    /// The list that takes a sitting's differences now; `None` if they are not recorded.
+    /// Returns the list to which a sitting's differences are now appended, or `None` if they are not recorded.
     fn list_of(&self, sitting: SittingId) -> Option<(ExamId, Arrival)> {
         let exam = self
             .sitting(sitting)?

@@ -1,5 +1,6 @@
-//! Officers approve an order about a person, but it stores a number. So from the first approval on, no change to that number's
-//! registration may go unseen, however long before the exam it is.
+//! Protects orders against changes of identity. Officers approve an order about a person, but it stores only a
+//! candidate number. From the first approval on, every change to that number's registration must therefore be noticed,
+//! even long before the exam.
 
 use protocol::{exam::ExamId, ids::CandidateId};
 
@@ -12,7 +13,8 @@ use crate::{
 };
 
 impl State {
-    /// Whether any order of an exam names this candidate. One that was ended counts too, because publications list it.
+    /// Whether any order of an exam names this candidate. An order that was ended counts too, because publications list
+    /// it.
     pub fn is_named_in_order(&self, exam: ExamId, id: CandidateId) -> bool {
         self.orders_of(exam).any(|one| one.value.candidates.contains(&id))
             || self.adjustments_of(exam).any(|one| one.value.names(id))
@@ -27,7 +29,8 @@ impl State {
         found.into_iter().map(crate::exam::Exam::id).collect()
     }
 
-    /// Withdraws each request for an order that names somebody whose personal details the current command has changed.
+    /// Withdraws each pending request for an order that names a candidate whose personal details the current command
+    /// has changed.
     pub(super) fn withdraw_order_requests(&mut self, changes: &mut Changes) {
         let other_persons = |exam: &ExamId| {
             let all = registrations::compare(self, *exam, changes).into_iter();

@@ -1,4 +1,4 @@
-//! Compares the registrations and access codes that a command overwrote with what they are now.
+//! Compares the registrations and access codes that a command overwrote with their new values.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +14,9 @@ use crate::{model::effects::Changes, state::State, subjects::exam::RegistrationR
 /// A candidate whose rows a command has written.
 pub(super) struct Changed {
     pub(super) id: CandidateId,
-    /// Empty if the rows were written as they had been.
+    /// The changed fields. Empty if the rows were rewritten with the same values.
     pub(super) fields: Vec<FieldChange>,
-    /// Whether they were added or removed, or got other personal details.
+    /// Whether the candidate was added or removed, or their personal details changed.
     pub(super) is_other_person: bool,
 }
 
@@ -69,11 +69,13 @@ fn values(state: &State, row: Option<&RegistrationRow>) -> Vec<(&'static str, St
     values
 }
 
-/// Gives each amount its own text. With rounding, several small steps could add time unseen.
+/// Formats extra time as minutes per hour, without rounding. Otherwise several small increases could add time without
+/// showing as a difference.
 fn minutes_an_hour(permille: u16) -> String {
     let hundredths = u32::from(permille) * 6;
     match (hundredths / 100, hundredths % 100) {
-        // Whole minutes are stored rounded up to the next thousandth.
+        // Whole minutes are stored rounded up to the next thousandth, so a remainder below one thousandth (0.06
+        // minutes) is dropped.
         (minutes, 0..6) => minutes.to_string(),
         (minutes, rest) => format!("{minutes}.{rest:02}"),
     }

@@ -1,6 +1,6 @@
-//! An exam's own details and those of its unclosed sittings, as texts that can be compared.
+//! A snapshot of an exam's settings and of its unclosed sittings, as texts that can be compared.
 //!
-//! The structs are destructured without `..`, so that the compiler asks about each new field.
+//! The structs are destructured without `..`, so that adding a field to one is a compile error here.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +26,7 @@ type Values = Vec<(&'static str, String)>;
 enum Part {
     Exam,
     Plan(SittingId),
-    /// What the board has changed of a sitting at one site.
+    /// The board's changes to a sitting at one site.
     Amendment(SittingId, Site),
     /// The centre's order to reopen an attempt.
     Reopening(AttemptKey),
@@ -63,7 +63,8 @@ impl Snapshot {
         Self(parts)
     }
 
-    /// The same change at many sites is one difference. `blank` says who made it, and when.
+    /// Returns the differences between this snapshot and `after`. The same change at several sites is one difference.
+    /// `blank` is a template that supplies the author and the time.
     pub(super) fn compare(&self, after: &Self, state: &State, blank: &Difference) -> Vec<Difference> {
         let mut found = BTreeMap::<_, Vec<String>>::new();
         for part in self.0.keys().chain(after.0.keys()).collect::<BTreeSet<_>>() {
@@ -75,7 +76,7 @@ impl Snapshot {
                 Part::Amendment(sitting, site) => (None, Some(sitting), Some(site)),
                 Part::Reopening(attempt) => (Some(attempt.candidate), Some(attempt.sitting), None),
             };
-            // A venue has its district's amendment until it gets its own.
+            // A venue inherits its district's amendment until it has its own, so that is its old value.
             let old = old.or_else(|| self.0.get(&Part::Amendment(sitting?, site?.of_district())));
             let [old, new] = [old, new].map(|values| values.map_or(&[][..], Vec::as_slice));
             let places = found.entry((candidate, sitting, FieldChange::between(old, new)));

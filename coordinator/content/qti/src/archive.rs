@@ -1,8 +1,9 @@
-//! Archives that come from outside: opened whole into memory, within bounds, or refused by name. Spreadsheets, roster zips
-//! and content packages come this way; nothing else may open an archive, and nothing here writes to a disk.
+//! Opens untrusted zip archives: each is unpacked whole into memory within limits, or refused with a specific error.
+//! Spreadsheets, roster zips and content packages all go through here. No other code may open an archive, and nothing
+//! here writes to disk.
 //!
-//! What an archive says of its sizes is not believed: every entry is read through a bound, and what it has been inflated to
-//! is counted. No entry's path can leave the folder it is for, and archives within archives stay closed.
+//! The sizes that an archive declares are not trusted: every entry is read through a limit, and its inflated size is
+//! counted. No entry's path can escape the archive's root, and nested archives are not opened.
 
 use std::{
     collections::BTreeMap,
@@ -11,27 +12,27 @@ use std::{
 
 use zip::{CompressionMethod, ZipArchive, ZipWriter, result::ZipError, write::SimpleFileOptions};
 
-/// What an archive may hold.
+/// The limits within which an archive is opened.
 #[derive(Debug, Clone, Copy)]
 pub struct ArchiveLimits {
-    /// Entries, folders among them.
+    /// The maximum number of entries, including folders.
     pub entries: usize,
-    /// Bytes of all entries together, inflated.
+    /// The maximum total size of all entries after inflating.
     pub bytes: usize,
-    /// How many times its packed size an entry may inflate to, above [`RATIO_FREE_BYTES`].
+    /// The maximum ratio of an entry's inflated to its compressed size. It applies only above [`RATIO_FREE_BYTES`].
     pub ratio: usize,
-    /// Folders above an entry.
+    /// The maximum number of components in an entry's path.
     pub depth: usize,
 }
 
-/// Small entries may be packed as well as they like: a page of blanks is no bomb.
+/// Entries up to this inflated size may have any compression ratio, because a page of spaces is not a zip bomb.
 pub const RATIO_FREE_BYTES: usize = 1024 * 1024;
 
-/// Bytes of an entry's path.
+/// The maximum length of an entry's path.
 const PATH_BYTES_MAX: usize = 400;
 
 impl Default for ArchiveLimits {
-    /// Enough for a paper with its images, and for a roster of the whole state.
+    /// Returns limits that suffice for a paper with its images, and for a roster of the whole state.
     fn default() -> Self {
         Self {
             entries: 5_000,
@@ -45,24 +46,24 @@ impl Default for ArchiveLimits {
 /// Why an archive is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ArchiveError {
-    /// It cannot be read.
+    /// The archive is not a valid zip file.
     #[error("the archive cannot be read ({0}); make it again, or save the file in its program once more")]
     Unreadable(String),
-    /// Too many entries.
+    /// The archive has too many entries.
     #[error("the archive has {held} entries, at most {max} are opened; split it")]
     TooManyEntries {
-        /// How many it has.
+        /// The number of entries in the archive.
         held: usize,
-        /// How many may be.
+        /// The maximum number of entries allowed.
         max: usize,
     },
-    /// Too much in it.
+    /// The inflated entries exceed the size limit.
     #[error("the archive holds more than {max} bytes when it is unpacked; split it")]
     TooLarge {
-        /// How many may be.
+        /// The size limit in bytes.
         max: usize,
     },
-    /// Packed too well to be honest.
+    /// An entry's compression ratio suggests a zip bomb.
     #[error(
         "`{entry}` unpacks to more than {ratio} times its size, as archives do that are made to do harm; pack it anew"
     )]
@@ -72,12 +73,12 @@ pub enum ArchiveError {
         /// The largest allowed ratio of unpacked to packed size.
         ratio: usize,
     },
-    /// A path that leaves the folder, or one that no system agrees on.
+    /// An entry is a link, or its path escapes the archive, is too long, or is not portable.
     #[error(
         "`{0}` is not a path within the archive; pack the folder itself, without links, `..` or absolute paths"
     )]
     Path(String),
-    /// Encrypted, or of a kind of packing that is not opened.
+    /// The entry with this number (counted from 1) is encrypted, or uses an unsupported compression method.
     #[error("entry {0} is encrypted or packed in a way that is not opened; pack it as a plain zip")]
     Closed(usize),
 }
@@ -89,17 +90,17 @@ pub struct Archive {
 }
 
 impl Archive {
-    /// Whether bytes begin as a zip does.
+    /// Returns whether `bytes` begins with a zip signature.
     pub fn is_one(bytes: &[u8]) -> bool {
         bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"PK\x05\x06")
     }
 
-    /// Whether it says that it has a file; nothing is unpacked.
+    /// Returns whether the archive's directory lists `path`. Nothing is unpacked.
     pub fn lists(bytes: &[u8], path: &str) -> bool {
         ZipArchive::new(Cursor::new(bytes)).is_ok_and(|zip| zip.index_for_name(path).is_some())
     }
 
-    /// Opens it whole.
+    /// Unpacks the whole archive into memory, within `limits`.
     pub fn open(bytes: &[u8], limits: ArchiveLimits) -> Result<Self, ArchiveError> {
         let mut zip = ZipArchive::new(Cursor::new(bytes)).map_err(|error| unreadable(&error))?;
         if zip.len() > limits.entries {
@@ -129,30 +130,29 @@ impl Archive {
         Ok(archive)
     }
 
-    /// The content of the file with exactly this path, if there is one.
+    /// Returns the content of the file with exactly this path.
     pub fn get(&self, path: &str) -> Option<&[u8]> {
         self.files.get(path).map(Vec::as_slice)
     }
 
-    /// All files by path.
     pub(crate) fn into_files(self) -> BTreeMap<String, Vec<u8>> {
         self.files
     }
 
-    /// All files in order of their paths.
+    /// Returns each file's path and content, ordered by path.
     pub fn files(&self) -> impl Iterator<Item = (&str, &[u8])> {
         self.files
             .iter()
             .map(|(path, content)| (path.as_str(), content.as_slice()))
     }
 
-    /// The same files as an archive that packs nothing: for readers that open archives themselves and have no bounds.
+    /// Repacks the files as an uncompressed zip, which is safe to pass to libraries that open archives without limits.
     pub fn stored(self) -> Result<Vec<u8>, ArchiveError> {
         self.stored_with(|_, _| None)
     }
 
-    /// The same, with other content for the files for which there is some. Each file is let go as soon as it is written: a long sheet
-    /// takes much room.
+    /// Like [`Self::stored`], but replaces a file's content where `other` returns `Some`. Each file is freed as soon as
+    /// it is written, because a long sheet takes much memory.
     pub fn stored_with(
         self,
         other: impl Fn(&str, &[u8]) -> Option<Vec<u8>>,
@@ -189,7 +189,7 @@ fn inflate(
         .read_to_end(&mut content)
         .map_err(|error| ArchiveError::Unreadable(format!("{path}: {error}")))?;
     if content.len() <= bound {
-        // The archive may have declared more than it holds.
+        // The archive may have declared a larger size than it contains.
         content.shrink_to_fit();
         return Ok(content);
     }
@@ -203,7 +203,8 @@ fn inflate(
     })
 }
 
-/// The path as it is kept, if it is one that cannot leave the folder on any system.
+/// Returns `name` without a trailing slash, or an error unless it is a plain relative path that cannot escape the
+/// archive on any system.
 fn path_of(name: &str, is_link: bool, depth: usize) -> Result<String, ArchiveError> {
     let refused = || ArchiveError::Path(name.chars().take(80).collect());
     let path = name.strip_suffix('/').unwrap_or(name);

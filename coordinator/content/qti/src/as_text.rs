@@ -1,6 +1,6 @@
-//! Values that are stored and sent as the text that people write: their `Display` and `FromStr` are their form.
+//! Serde support for values that are stored and sent as human-readable text, through their `Display` and `FromStr`.
 
-/// Implements `Serialize` and `Deserialize` of a type as its text.
+/// Implements `Serialize` and `Deserialize` for a type through its `Display` and `FromStr`.
 #[macro_export]
 macro_rules! stored_as_text {
     ($type:ty) => {

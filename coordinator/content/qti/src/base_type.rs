@@ -1,4 +1,4 @@
-//! What kinds of values there are: QTI's base types and cardinalities, by their names.
+//! QTI's base types and cardinalities, and their names in QTI files.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,11 +17,11 @@ pub enum BaseType {
     Identifier,
     /// A URI, kept as text.
     Uri,
-    /// Two identifiers, either first.
+    /// An unordered pair of identifiers.
     Pair,
     /// Two identifiers, source first.
     DirectedPair,
-    /// A place in an image.
+    /// A point in an image.
     Point,
     /// A length of time in seconds.
     Duration,
@@ -31,21 +31,21 @@ pub enum BaseType {
     IntOrIdentifier,
 }
 
-/// How many values there are.
+/// Whether a variable contains one value or a container of values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Cardinality {
     /// One value, not a container.
     Single,
-    /// Any number, their order without meaning.
+    /// An unordered container of any number of values.
     Multiple,
-    /// Any number in an order.
+    /// An ordered container of any number of values.
     Ordered,
-    /// Values by name, each with a type of its own.
+    /// Named fields, each with its own type.
     Record,
 }
 
 impl BaseType {
-    /// As QTI writes it.
+    /// Returns the type's name in QTI files.
     pub fn name(self) -> &'static str {
         match self {
             Self::Boolean => "boolean",
@@ -63,7 +63,7 @@ impl BaseType {
         }
     }
 
-    /// The type of this name.
+    /// Parses a QTI base type name.
     pub fn named(name: &str) -> Option<Self> {
         const ALL: [BaseType; 12] = [
             BaseType::Boolean,
@@ -82,14 +82,14 @@ impl BaseType {
         ALL.into_iter().find(|base| base.name() == name)
     }
 
-    /// Whether its values are numbers.
+    /// Returns whether this is `Integer` or `Float`.
     pub fn is_numeric(self) -> bool {
         matches!(self, Self::Integer | Self::Float)
     }
 }
 
 impl Cardinality {
-    /// The cardinality of this name.
+    /// Parses a QTI cardinality name.
     pub fn named(name: &str) -> Option<Self> {
         match name {
             "single" => Some(Self::Single),

@@ -1,4 +1,4 @@
-//! What stands in an item's body: its interactions, and its text with the values of printed variables.
+//! Reads an item's body: its interactions, and its text with the values of printed variables.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,33 +11,33 @@ use crate::{
     xml::{Element, Node},
 };
 
-/// Interactions of one item.
+/// The maximum number of interactions in one item.
 const INTERACTIONS_MAX: usize = 200;
 
-/// A way to answer.
+/// A QTI interaction: an element of the item's body through which the candidate answers.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Interaction {
-    /// QTI's name for it, in the spelling of 2.x: `choiceInteraction`.
+    /// The element's name in its QTI 2.x spelling, such as `choiceInteraction`.
     pub name: String,
-    /// The variable that holds the response.
+    /// The identifier of the variable that receives the response.
     pub response: String,
-    /// The line in the file.
+    /// The element's line in the file.
     pub line: u32,
-    /// What can be done with it.
+    /// How responses to the interaction are marked.
     pub support: Support,
 }
 
-/// What can be done with an interaction.
+/// How responses to a supported interaction are marked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Support {
     /// Scored by the item's own rules.
     Scored,
-    /// Kept, and marked by people.
+    /// The response is stored, and marked by people.
     Marked,
 }
 
-/// Interactions whose responses are values that rules can judge.
+/// The interactions whose responses an item's rules can score, besides `textEntryInteraction`.
 const SCORED: [&str; 14] = [
     "associateInteraction",
     "choiceInteraction",
@@ -55,7 +55,8 @@ const SCORED: [&str; 14] = [
     "sliderInteraction",
 ];
 
-/// The interactions of a body in the spelling of 2.x, in their order; faults for those that cannot be taken.
+/// Returns the interactions in the item's body, in document order. `root` must be normalised to the 2.x spelling.
+/// Unsupported interactions are added to `faults`.
 pub(super) fn interactions(root: &Element, faults: &mut Faults) -> Vec<Interaction> {
     let mut found = Vec::new();
     if let Some(body) = root.first("itemBody") {
@@ -97,7 +98,7 @@ fn interaction(element: &Element) -> Result<Interaction, super::fault::Fault> {
     })
 }
 
-/// The body's text, with the values of printed variables in their places.
+/// Returns the body's text, with printed variables replaced by their values.
 pub(super) fn text(root: &Element, outcomes: &Outcomes) -> String {
     let mut text = String::new();
     if let Some(body) = root.first("itemBody") {

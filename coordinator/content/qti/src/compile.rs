@@ -1,5 +1,5 @@
-//! From XML to a [`Program`]: one pass over the declarations, one over the rules. Every fault is kept with its line; a
-//! program is made only if there is none, so nothing that was not understood is ever scored.
+//! Compiles QTI XML to a [`Program`]: one pass over the declarations, and one over the rules. Every fault is collected
+//! with its line. A program is produced only if there are no faults, so nothing that was not understood is ever scored.
 
 mod attributes;
 mod declarations;
@@ -26,7 +26,7 @@ use super::{
 use crate::{test_query::ItemReference, xml::Element};
 use rules::Processing;
 
-/// Remarks of one file.
+/// The maximum number of remarks kept for one file.
 const REMARKS_MAX: usize = 100;
 
 /// Compiles an assessment item or an assessment test of QTI 2.1, 2.2 or 3.0.
@@ -63,7 +63,8 @@ pub(super) fn compile_normalised(normalised: &Normalised) -> Result<Program, Fau
         compiler.references(root);
     }
     let program = compiler.program(root);
-    // The attributes of an element that is refused itself need no message.
+    // Check attributes only if there are no other faults, because an element that is itself refused needs no further
+    // message.
     if compiler.faults.is_empty() {
         compiler.check_attributes(root);
     }
@@ -79,7 +80,8 @@ pub(super) fn compile_normalised(normalised: &Normalised) -> Result<Program, Fau
     }
 }
 
-/// `http://www.imsglobal.org/xsd/imsqti_v2p1` and the like; `…/imsqtiasi_v3p0`.
+/// Returns whether `namespace` is a QTI namespace, such as `http://www.imsglobal.org/xsd/imsqti_v2p1` or
+/// `…/imsqtiasi_v3p0`.
 fn is_known(namespace: &str) -> bool {
     [
         "imsqti_v2p",
@@ -92,7 +94,7 @@ fn is_known(namespace: &str) -> bool {
     .any(|known| namespace.contains(known))
 }
 
-/// What is known while a file is read.
+/// The state of compiling one file.
 struct Compiler {
     is_test: bool,
     is_version_3: bool,
@@ -160,7 +162,7 @@ impl Compiler {
         })
     }
 
-    /// The variable that an attribute names.
+    /// Resolves the variable that `attribute` names, and checks that it has `role`, if given.
     fn variable_of(
         &mut self,
         tag: Tag<'_>,
@@ -187,7 +189,8 @@ impl Compiler {
         Ok(id)
     }
 
-    /// Variables that QTI declares by itself. One attempt is one try: `numAttempts` is 1.
+    /// Declares `name` if it is one of QTI's built-in variables. An exam has only one try per item, so `numAttempts`
+    /// is 1.
     fn built_in(&mut self, name: &str) -> Option<VariableId> {
         let (role, base, default) = match name {
             "numAttempts" => (Role::Response, BaseType::Integer, Value::integer(1)),

@@ -1,5 +1,6 @@
-//! Cases with expected outcomes, as other makers of QTI engines publish them: an `item.xml` and a `cases.json` beside it.
-//! Called by `parikshactl paper conformance` and by the tests; it knows no file and no case by name.
+//! Runs conformance cases in the form that other makers of QTI engines publish: an `item.xml`, and a `cases.json` with
+//! the expected outcomes. Called by `parikshactl paper conformance` and by the tests. No file or case is special-cased
+//! by name.
 
 use std::collections::BTreeMap;
 
@@ -18,21 +19,21 @@ use super::{
 };
 use crate::xml;
 
-/// Bytes of one `cases.json`.
+/// The maximum size of one `cases.json`.
 pub const CASES_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// Numbers that differ by less than this part are the same: cases are written with doubles.
+/// The relative tolerance for comparing numbers, needed because cases are written with doubles.
 const NEAR: f64 = 1e-12;
 
-/// What came of one case.
+/// The result of one conformance case.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct CaseResult {
     /// The case's name.
     pub case: String,
-    /// How it ended.
+    /// Whether the case passed, failed or was skipped.
     pub verdict: Verdict,
-    /// What differs from what was expected.
+    /// The ways in which the result differs from the expectation.
     pub differences: Vec<Difference>,
-    /// Why its authors expect it to fail; empty if they do not.
+    /// Why the case's authors expect it to fail. Empty if they expect it to pass.
     pub expected_to_fail: String,
 }
 
@@ -42,24 +43,24 @@ pub struct CaseResult {
 pub enum Verdict {
     /// Every outcome was as the case expects.
     Passed,
-    /// Not as expected.
+    /// At least one outcome differed from the expectation.
     Failed,
-    /// Its authors say that it fails.
+    /// The case's authors mark it as expected to fail.
     Skipped,
 }
 
-/// One thing that is not as expected.
+/// One mismatch between a case's expectation and the actual result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Difference {
     /// The name of what differs.
     pub what: String,
-    /// As the case says.
+    /// The value that the case expects.
     pub expected: String,
-    /// As it came.
+    /// The actual value.
     pub came: String,
 }
 
-/// A `cases.json`. Fields that say nothing of outcomes are left out.
+/// The content of a `cases.json`. Fields that do not concern outcomes are ignored.
 #[derive(Debug, Deserialize)]
 struct Cases {
     #[serde(default)]
@@ -91,7 +92,7 @@ struct Expect {
     warnings: Vec<String>,
 }
 
-/// Runs all cases of an item. The error says why the cases cannot be read.
+/// Runs all `cases` against `item`. Fails only if `cases` is too large or cannot be parsed.
 pub fn run(item: &[u8], cases: &[u8]) -> Result<Vec<CaseResult>, String> {
     if cases.len() > CASES_BYTES_MAX {
         return Err(format!(
@@ -159,7 +160,7 @@ fn differences(expect: &Expect, normalised: &Normalised, outcomes: &Outcomes) ->
         ("score", "SCORE", &expect.score),
         ("maxScore", "MAXSCORE", &expect.max_score),
     ] {
-        // An item that does not say a score is worth nothing.
+        // A missing score counts as zero.
         let number = outcomes
             .values
             .get(name)
@@ -194,7 +195,7 @@ fn differences(expect: &Expect, normalised: &Normalised, outcomes: &Outcomes) ->
     found.extend(
         missing.map(|expected| difference("itemBodyContains", expected.clone(), text.trim().to_owned())),
     );
-    // Codes of the engine that the cases were made with: nothing here can answer for them.
+    // These codes belong to the engine that the cases were made with, so they cannot be reproduced here.
     let codes = expect.unsupported.iter().chain(&expect.warnings);
     found.extend(codes.map(|code| difference("a code of another engine", code.clone(), "not known here")));
     found
@@ -228,7 +229,7 @@ fn is(value: &Value, expected: &Json) -> bool {
             container.members.len() == members.len()
                 && container.members.iter().all(|member| {
                     let found = rest.iter().position(|expected| is_scalar(member, expected));
-                    // In an ordered container each stands where it is expected.
+                    // In an ordered container, each member must match the next expected one.
                     let found = found.filter(|place| !container.ordered || *place == 0);
                     found.map(|place| rest.remove(place)).is_some()
                 })

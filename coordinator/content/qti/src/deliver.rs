@@ -1,7 +1,7 @@
-//! An item's XML becomes an item of a paper and, apart from it, its key: what candidates see as checked content, what is
-//! right as a compiled program. Called by the import of packages ([`super::package`]) and by `paper check`. What cannot be
-//! delivered as it is meant is refused by line and name; feedback, identifiers, correct responses and rules never become
-//! part of the item.
+//! Converts an item's XML into an item of a paper and, separately, its key: validated content for candidates, and a
+//! compiled program for scoring. Called by the import of packages ([`super::package`]) and by `paper check`. Anything
+//! that cannot be delivered as intended is refused, with its line and name. Feedback, identifiers, correct responses
+//! and rules never become part of the item.
 
 mod answered;
 mod choices;
@@ -58,36 +58,36 @@ use super::{
 };
 use crate::xml::Element;
 
-/// How an item is wanted.
+/// The context in which an item is converted.
 #[derive(Clone, Copy)]
 pub(crate) struct DeliveryOptions<'a> {
     /// The paper's language.
     pub(crate) language: &'a str,
-    /// Where its pictures are.
+    /// Where the item's pictures are loaded from.
     pub(crate) source: Source<'a>,
-    /// Its weight in the test.
+    /// The item's weight in the test.
     pub(crate) weight: Real,
 }
 
-/// A deliverable item.
+/// An item that was converted for delivery.
 pub(crate) struct Delivered {
-    /// What candidates see; it has no number yet.
+    /// The item as candidates see it. It has no number yet.
     pub(crate) item: Item,
-    /// Who judges it: stays at the centre.
+    /// How the item is scored. This stays at the centre.
     pub(crate) judged: Judged,
     /// The pictures that the item shows, by the names that its content uses.
     pub(crate) pictures: BTreeMap<String, Picture>,
-    /// Pictures that it names, where none were looked for.
+    /// The pictures that the item names, if its source has no files to load them from.
     pub(crate) references: BTreeSet<String>,
-    /// Shared stimuli that it names, and where.
+    /// The `href` and line of each shared stimulus that the item references.
     pub(crate) stimuli: Vec<(String, u32)>,
-    /// Pictures without a text for those who do not see them.
+    /// Remarks about pictures that lack an alternative text.
     pub(crate) wordless: Vec<Remark>,
-    /// What a person should look at.
+    /// Remarks for a person to review.
     pub(crate) remarks: Vec<Remark>,
 }
 
-/// Makes a deliverable item of an assessment item.
+/// Converts a QTI assessment item for delivery.
 pub(crate) fn item(normalised: &Normalised, wanted: DeliveryOptions<'_>) -> Result<Delivered, Faults> {
     let root = &normalised.root;
     let program = compile_normalised(normalised)?;
@@ -229,17 +229,17 @@ fn stimuli_of(root: &Element) -> Vec<(String, u32)> {
     .collect()
 }
 
-/// Text that stands above items: nodes, their pictures, what a person should look at.
+/// Converted content that is shown above items, such as a passage.
 #[derive(Default)]
 pub(crate) struct Content {
     pub(crate) nodes: Vec<Node>,
     pub(crate) pictures: BTreeMap<String, Picture>,
-    /// What a person should look at, pictures without a text among it.
+    /// Remarks for a person to review, including those about pictures without an alternative text.
     pub(crate) remarks: Vec<Remark>,
 }
 
 impl Content {
-    /// Adds what comes after it.
+    /// Appends `more`.
     pub(crate) fn add(&mut self, more: Self) {
         self.nodes.extend(more.nodes);
         self.pictures.extend(more.pictures);
@@ -247,8 +247,8 @@ impl Content {
     }
 }
 
-/// The content of elements in which nothing is answered: rubrics, shared stimuli. A rubric names its own stylesheets; those of a
-/// stimulus stand in its `root`.
+/// Converts `elements` that contain no interactions: rubrics and shared stimuli. A rubric names its own stylesheets;
+/// those of a stimulus are in its `root`.
 pub(crate) fn content(
     elements: &[&Element],
     root: Option<&Element>,

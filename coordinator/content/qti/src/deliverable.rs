@@ -1,5 +1,5 @@
-//! Says of one file, by itself, whether its item or test can be delivered: for `parikshactl paper check`. Files that it
-//! names are listed, not looked for.
+//! Checks whether the item or test in a single QTI file can be delivered, for `parikshactl paper check`. The files that
+//! it references are listed, but not loaded.
 
 use protocol::paper::Item;
 
@@ -15,23 +15,24 @@ use super::{
 };
 use crate::xml;
 
-/// A file that can be delivered.
+/// The findings about a file that can be delivered.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Deliverable {
-    /// Pictures that it names and cannot do without, within its own folder.
+    /// The pictures and shared stimuli that the file needs from its own folder.
     pub references: Vec<String>,
-    /// Pictures without a text for those who do not see them.
+    /// Remarks about pictures that lack an alternative text.
     pub wordless: Vec<Remark>,
-    /// What a person should look at.
+    /// Remarks for a person to review.
     pub remarks: Vec<Remark>,
 }
 
-/// Checks an item or a test; its texts are in this language.
+/// Checks that an item or a test can be delivered. `language` is the language of its texts.
 pub fn deliverable(bytes: &[u8], language: &str) -> Result<Deliverable, Faults> {
     deliverable_item(bytes, language).map(|(good, _)| good)
 }
 
-/// The same with what candidates would see of an item. Its pictures have the names of their files.
+/// Like [`deliverable`], but also returns the item as candidates would see it (`None` for a test). Its pictures are
+/// named after their files.
 pub fn deliverable_item(bytes: &[u8], language: &str) -> Result<(Deliverable, Option<Item>), Faults> {
     let root = xml::parse(bytes).map_err(|error| Fault {
         line: error.line,

@@ -1,5 +1,6 @@
-//! Runs a [`Program`] on one candidate's responses. Pure and bounded: the same program, responses and seed give the same
-//! outcomes on every machine, and no program and no response can make it run long, grow or panic.
+//! Runs a [`Program`] on one candidate's responses. Evaluation is pure and bounded: the same program, responses and
+//! seed give the same outcomes on every machine, and no program or response can make it run long, grow without limit or
+//! panic.
 
 mod assign;
 mod machine;
@@ -20,23 +21,25 @@ use super::{
     value::Value,
 };
 
-/// Steps of one evaluation; an expression costs one, and one more for each value in its operands.
+/// The maximum number of steps in one evaluation. An expression costs one step, plus one for each value in its
+/// operands.
 pub const STEPS_MAX: u32 = 100_000;
-/// How often template rules begin again until their constraint holds.
+/// The maximum number of times that template processing is run in an attempt to satisfy its constraint.
 pub const CONSTRAINT_TURNS_MAX: u32 = 100;
 
-/// What came of an attempt at an item, or of a test.
+/// The result of evaluating an item or a test.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub struct Outcomes {
-    /// Outcome and template variables by name.
+    /// The values of the outcome and template variables, by name.
     pub values: BTreeMap<String, Value>,
     /// Identifiers of the feedback that would be shown.
     pub feedback: Vec<String>,
-    /// Whether every response that has a correct one is correct; `false` if none has.
+    /// Whether every response variable that has a correct response matches it. `false` if no variable has a correct
+    /// response.
     pub is_correct: bool,
-    /// Whether something was answered.
+    /// Whether any response was not NULL.
     pub responded: bool,
-    /// What did not go as its author will have meant.
+    /// Warnings about things that the author probably did not intend.
     pub remarks: Vec<String>,
 }
 
@@ -52,12 +55,12 @@ pub enum EvaluationError {
         super::value::MEMBERS_MAX
     )]
     ContainerTooLarge,
-    /// Deeper than any program that was compiled here.
+    /// The rules are nested deeper than the compiler allows.
     #[error("the rules stand too deep within each other; import the item again")]
     TooDeep,
 }
 
-/// Evaluates an item. The seed decides what its template rules draw; it belongs to the attempt.
+/// Evaluates an item. `seed` determines the random values that its template rules draw, and belongs to the attempt.
 pub fn evaluate(program: &Program, responses: &Responses, seed: u64) -> Result<Outcomes, EvaluationError> {
     let mut machine = Machine::new(program, seed, Vec::new());
     machine.instantiate()?;
@@ -67,7 +70,7 @@ pub fn evaluate(program: &Program, responses: &Responses, seed: u64) -> Result<O
     Ok(machine.outcomes())
 }
 
-/// Evaluates a test on what came of its items; an item without a result was not presented.
+/// Evaluates a test on the `results` of its items. An item without a result counts as not presented.
 pub fn evaluate_test(program: &Program, results: &[ItemResult]) -> Result<Outcomes, EvaluationError> {
     let result_of = |name: &str| results.iter().find(|result| result.identifier == name).cloned();
     let aligned = program
@@ -80,7 +83,7 @@ pub fn evaluate_test(program: &Program, results: &[ItemResult]) -> Result<Outcom
 }
 
 impl ItemResult {
-    /// What a test sees of an item that was presented under this name.
+    /// Builds the result that a test sees for an item that was presented under `identifier`.
     pub fn of(identifier: &str, program: &Program, outcomes: Outcomes) -> Self {
         let declared = || {
             program

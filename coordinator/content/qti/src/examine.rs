@@ -1,4 +1,4 @@
-//! Says of any file of QTI what it is and whether it can be taken: for `parikshactl paper check`.
+//! Identifies any QTI file and checks whether it is supported, for `parikshactl paper check`.
 
 pub(crate) mod keys;
 
@@ -13,27 +13,27 @@ use super::{
 };
 use crate::xml::{self, Element};
 
-/// Resources of one manifest.
+/// The maximum number of files that one manifest may list.
 const RESOURCES_MAX: usize = 5000;
 
-/// A file that can be taken.
+/// The description of a supported QTI file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Examined {
-    /// What it is.
+    /// Whether the file is an item, a test or a manifest.
     pub kind: Kind,
     /// The `identifier` of the file's root element.
     pub identifier: String,
-    /// Its title; may be empty.
+    /// The file's title; may be empty.
     pub title: String,
-    /// An item's interactions in their order.
+    /// An item's interactions, in document order.
     pub interactions: Vec<Interaction>,
-    /// The files that a test or manifest names, as it names them. They stay within the folder.
+    /// The files that a test or manifest references, as it writes them. All are within the package's folder.
     pub references: Vec<String>,
-    /// What a person should look at.
+    /// Remarks for a person to review.
     pub remarks: Vec<Remark>,
 }
 
-/// What a file is.
+/// The kind of a QTI file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
@@ -45,7 +45,7 @@ pub enum Kind {
     Manifest,
 }
 
-/// Examines a file: XML, names, declarations, rules and interactions. The faults name all that cannot be taken.
+/// Checks a file's XML, names, declarations, rules and interactions. The faults list everything that is not supported.
 pub fn examine(bytes: &[u8]) -> Result<Examined, Faults> {
     let root = xml::parse(bytes).map_err(|error| Fault {
         line: error.line,
@@ -129,9 +129,9 @@ fn manifest(root: &Element) -> Result<Examined, Faults> {
     })
 }
 
-/// Whether this names a file of the package's own folder.
+/// Returns whether `href` is a relative path that stays inside the package's folder.
 fn stays_inside(href: &str) -> bool {
-    // A part that is written with its number may be two dots or a slash as well.
+    // Percent-encoding could hide a `..` or a slash.
     let written = href.to_ascii_lowercase();
     let hidden = ["%2e", "%2f", "%5c", "%00"]
         .iter()

@@ -1,29 +1,30 @@
-//! Why an item or a test cannot be read faithfully: what, in which line, what to do. Nothing is left out silently.
+//! The faults that prevent an item or a test from being read faithfully. Each names the problem, its line and the
+//! remedy. Nothing is dropped silently.
 
 use std::fmt;
 
 use protocol::wording::and_more;
 use serde::{Deserialize, Serialize};
 
-/// Faults that one file lists; more are only counted.
+/// The maximum number of faults listed for one file. Further faults are only counted.
 pub(crate) const FAULTS_MAX: usize = 100;
 
 /// One fault and where it is.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("line {line}: {problem}")]
 pub struct Fault {
-    /// The line in the file, from 1; 0 where the whole file is meant.
+    /// The line in the file, counted from 1; 0 if the fault concerns the whole file.
     pub line: u32,
     /// What is wrong and what to do.
     pub problem: String,
 }
 
-/// Everything that is wrong with a file; never empty.
+/// All faults of a file. It is never empty when returned as an error.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Faults {
-    /// In the order of reading, at most 100.
+    /// The first 100 faults, in the order in which they were found.
     pub faults: Vec<Fault>,
-    /// How many more there are.
+    /// The number of further faults that are not listed.
     pub more: usize,
 }
 
@@ -36,7 +37,7 @@ impl Faults {
         }
     }
 
-    /// Whether nothing is wrong.
+    /// Returns whether there are no faults.
     pub fn is_empty(&self) -> bool {
         self.faults.is_empty()
     }
@@ -66,7 +67,7 @@ impl fmt::Display for Faults {
 
 impl std::error::Error for Faults {}
 
-/// A kind of fault, in the words of whoever made the file.
+/// A kind of fault, worded for the file's author.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Problem {
     #[error("`{0}` is not an assessment item or test of QTI 2.1, 2.2 or 3.0; give such a file")]
@@ -157,7 +158,7 @@ impl Problem {
     }
 }
 
-/// The beginning of a text, short enough to stand in a sentence.
+/// Truncates `text` to 100 characters, so that it can be quoted in a message.
 pub(crate) fn excerpt(text: &str) -> String {
     const CHARS: usize = 100;
     let mut short: String = text.chars().take(CHARS).collect();

@@ -1,5 +1,5 @@
-//! The files of an import by path, and the paths that addresses within them mean. They lie in memory, inside the bounds of
-//! [`crate::archive`]; nothing outside of them is ever opened.
+//! The files of an import, and the resolution of the references between them. The files are kept in memory, within the
+//! limits of [`crate::archive`]; nothing outside them is ever opened.
 
 #[cfg(test)]
 mod tests;
@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use crate::archive::{Archive, ArchiveError, ArchiveLimits};
 
-/// Folders of one resolved path.
+/// The maximum number of components in a resolved path.
 const PARTS_MAX: usize = 32;
 
 /// The files of an import by path. Paths use `/`.
@@ -18,7 +18,7 @@ pub struct Package {
 }
 
 impl Package {
-    /// Opens a zip whole, within the bounds of archives.
+    /// Unpacks a whole zip, within the default [`ArchiveLimits`].
     pub fn open(bytes: &[u8]) -> Result<Self, ArchiveError> {
         let archive = Archive::open(bytes, ArchiveLimits::default())?;
         Ok(Self {
@@ -26,30 +26,30 @@ impl Package {
         })
     }
 
-    /// One file with nothing beside it.
+    /// Creates a package that contains only one file.
     pub fn single(name: &str, bytes: &[u8]) -> Self {
         Self {
             files: BTreeMap::from([(name.to_owned(), bytes.to_vec())]),
         }
     }
 
-    /// The content of the file with exactly this path, if there is one.
+    /// Returns the content of the file with exactly this path.
     pub fn get(&self, path: &str) -> Option<&[u8]> {
         self.files.get(path).map(Vec::as_slice)
     }
 
-    /// All paths in their order.
+    /// Returns all paths in sorted order.
     pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.files.keys().map(String::as_str)
     }
 }
 
-/// The folder that a file stands in; empty for the root.
+/// Returns the folder part of `path`; empty for the root.
 pub(crate) fn folder_of(path: &str) -> &str {
     path.rsplit_once('/').map_or("", |(folder, _)| folder)
 }
 
-/// The path that an address means, seen from a folder; `None` where it is no path within the package.
+/// Resolves `href` relative to `folder`. Returns `None` if it is not a path within the package.
 pub fn resolve(folder: &str, href: &str) -> Option<String> {
     let written = href.trim().split('#').next()?;
     let path = decoded(written)?;
@@ -74,7 +74,7 @@ pub fn resolve(folder: &str, href: &str) -> Option<String> {
     (!parts.is_empty()).then(|| parts.join("/"))
 }
 
-/// An address without its percent signs.
+/// Decodes the percent-encoding of a URL. Returns `None` if it is malformed or not UTF-8.
 fn decoded(written: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(written.len());
     let mut rest = written.bytes();

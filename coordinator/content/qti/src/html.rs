@@ -1,7 +1,7 @@
-//! The elements that a question's text may have, whichever file it comes from. Importers keep these and no others; the page shows no
-//! others either, which a test here holds against its own list.
+//! The allow-list of elements in a question's text, shared by all file formats. Importers keep only these elements. The
+//! exam page has its own copy of the list, which a test here compares with this one.
 
-/// Elements of HTML that a text keeps under their own names.
+/// The HTML elements that are kept under their own names.
 pub const ELEMENTS: [&str; 39] = [
     "p",
     "br",
@@ -44,7 +44,7 @@ pub const ELEMENTS: [&str; 39] = [
     "bdo",
 ];
 
-/// Elements of MathML that are kept: what browsers draw.
+/// The MathML elements that are kept, because browsers draw them.
 pub const MATH_ELEMENTS: [&str; 27] = [
     "math",
     "mrow",
@@ -106,7 +106,7 @@ pub const MATH_ATTRIBUTES: [&str; 27] = [
     "lang",
 ];
 
-/// Elements that a text keeps under the name of another, which looks the same.
+/// Each kept element, with the elements that look the same and are renamed to it.
 pub const SYNONYMS: [(&str, &[&str]); 5] = [
     ("i", &["cite", "dfn", "var"]),
     ("code", &["kbd", "samp", "tt"]),
@@ -131,7 +131,7 @@ pub const SYNONYMS: [(&str, &[&str]); 5] = [
     ),
 ];
 
-/// Elements that stand on lines of their own.
+/// Block elements, which start on a new line.
 const BLOCKS: [&str; 24] = [
     "p",
     "div",
@@ -159,21 +159,22 @@ const BLOCKS: [&str; 24] = [
     "br",
 ];
 
-/// Columns or rows that a cell may span.
+/// The maximum number of columns or rows that a cell may span.
 const SPAN_MAX: u16 = 100;
 
-/// The name under which an element is kept, where that is not its own.
+/// Returns the element that `name` is renamed to, if it is in [`SYNONYMS`].
 pub fn synonym(name: &str) -> Option<&'static str> {
     let found = SYNONYMS.iter().find(|(_, others)| others.contains(&name));
     found.map(|(kept, _)| *kept)
 }
 
-/// Whether an element stands on lines of its own.
+/// Returns whether the element `name` starts on a new line.
 pub fn is_block(name: &str) -> bool {
     BLOCKS.contains(&name)
 }
 
-/// Whether an attribute of an element stays with this value: the direction of writing, and how tables and lists are laid out.
+/// Returns whether an HTML attribute is kept with this value. Only writing direction and the layout of tables and lists
+/// are kept.
 pub fn is_layout(element: &str, name: &str, value: &str) -> bool {
     match (element, name) {
         (_, "dir") => matches!(value, "ltr" | "rtl" | "auto"),
@@ -187,7 +188,7 @@ pub fn is_layout(element: &str, name: &str, value: &str) -> bool {
     }
 }
 
-/// Whether an attribute of MathML stays with this value.
+/// Returns whether a MathML attribute is kept with this value.
 pub fn is_math_layout(name: &str, value: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, ' ' | '.' | '%' | '+' | '-');
     MATH_ATTRIBUTES.contains(&name) && value.chars().all(is_plain)

@@ -1,14 +1,15 @@
-//! QTI 2.1, 2.2 and 3.0: items and tests read, checked and evaluated. Pure: bytes in, values out.
+//! Parses, checks and evaluates items and tests of QTI 2.1, 2.2 and 3.0. The crate is pure: bytes in, values out.
 //!
-//! A file is read as XML ([`xml`]), its rules are compiled once into a [`Program`] ([`compile`]), and that is run on
-//! each candidate's [`Responses`] ([`evaluate`]) or on the outcomes of a test's items ([`evaluate_test`]). [`examine`] says
-//! of any file what it is, which interactions it has, and what in it cannot be taken. What QTI has and this module does
-//! not is refused by name and line, never left out; docs/reference/qti.md lists it.
+//! A file is parsed as XML ([`xml`]), its rules are compiled once into a [`Program`] ([`compile`]), and that is run on
+//! each candidate's [`Responses`] ([`evaluate`]) or on the outcomes of a test's items ([`evaluate_test`]). [`examine`]
+//! reports what any file is, which interactions it has, and what in it is not supported. Unsupported QTI features are
+//! refused by name and line, never ignored; docs/reference/qti.md lists them.
 //!
-//! Programs hold correct responses: they stay at the coordinators.
+//! Programs contain correct responses, so they stay at the coordinators.
 //!
-//! What every importer of questions needs lies here too, below all others: [`archive`], [`mod@xml`], the elements that a text may
-//! have ([`html`]) and what its styles mean ([`markup`]), [`picture`]s, [`marks`], [`number`]s, and when two typed texts are the same ([`typed`]).
+//! As the lowest of the content crates, this one also has what every importer of questions needs: [`archive`],
+//! [`mod@xml`], the elements that a text may have ([`html`]), the meaning of its styles ([`markup`]), [`picture`]s,
+//! [`marks`], [`number`]s, and the comparison of typed texts ([`typed`]).
 
 pub mod archive;
 #[macro_use]

@@ -1,16 +1,16 @@
-//! From text to a typed value: in `value`, `baseValue`, table entries, and in what candidates gave.
+//! Parses text as a typed value, for `value`, `baseValue`, table entries, and candidates' responses.
 
 use super::{
     real::Real,
     value::{BaseType, Scalar, Value},
 };
 
-/// Characters of one text value; a longer one is no value.
+/// The maximum length of a value's text, measured in bytes. A longer text is rejected.
 pub(crate) const TEXT_CHARS_MAX: usize = 100_000;
 
-/// The value that this text is; NULL for an empty one. `None` if it is not of that type.
+/// Parses `text` as type `base`. An empty text is NULL. Returns `None` if the text is not valid for the type.
 pub(crate) fn value(base: BaseType, text: &str) -> Option<Value> {
-    // Only text may have white space that means something.
+    // White space is significant only in strings.
     let is_blank = match base {
         BaseType::String => text.is_empty(),
         _ => text.trim().is_empty(),
@@ -21,7 +21,7 @@ pub(crate) fn value(base: BaseType, text: &str) -> Option<Value> {
     scalar(base, text).map(Value::One)
 }
 
-/// The value that this text is.
+/// Parses `text` as a non-NULL value of type `base`.
 pub(crate) fn scalar(base: BaseType, text: &str) -> Option<Scalar> {
     if text.len() > TEXT_CHARS_MAX {
         return None;
@@ -61,7 +61,8 @@ fn integer(text: &str) -> Option<i64> {
     text.parse().ok()
 }
 
-/// QTI's identifiers begin with a letter or underscore; engines give others too, so only white space and length count.
+/// Accepts any text of up to 256 characters without white space. QTI requires a leading letter or underscore, but other
+/// engines do not keep to that.
 fn identifier(text: &str) -> Option<String> {
     const CHARS_MAX: usize = 256;
     let fits = !text.is_empty() && text.chars().count() <= CHARS_MAX && !text.contains(char::is_whitespace);
@@ -74,7 +75,8 @@ fn two<T>(text: &str, part: impl Fn(&str) -> Option<T>) -> Option<(T, T)> {
     parts.next().is_none().then_some(both)
 }
 
-/// Seconds as a number (QTI 2.x) or in the form `PT1H30M` (ISO 8601; days at most, since months have no fixed length).
+/// Parses a duration in seconds, written as a number (QTI 2.x) or like `PT1H30M` (ISO 8601). The largest unit is days,
+/// since months have no fixed length.
 fn duration(text: &str) -> Option<Real> {
     if let Some(seconds) = Real::parse(text) {
         return Some(seconds);
@@ -93,7 +95,7 @@ fn duration(text: &str) -> Option<Real> {
     Some(seconds)
 }
 
-/// Adds `12H30M` to the seconds; each unit at most once and in order.
+/// Adds a text such as `12H30M` to `seconds`. Each of `units` may occur at most once, and in order.
 fn add_parts(seconds: &mut Real, mut text: &str, units: &[(char, i64)]) -> Option<()> {
     for (unit, length) in units {
         if let Some((amount, rest)) = text.split_once(*unit) {

@@ -1,5 +1,5 @@
-//! What a response is worth by a table: `mapping` for values, `areaMapping` for places, `matchTable` and
-//! `interpolationTable` for numbers.
+//! QTI's lookup tables: `mapping` scores values, `areaMapping` scores points, and `matchTable` and `interpolationTable`
+//! translate numbers.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,66 +9,66 @@ use super::{
 };
 use crate::{shape::Shape, typed::comparable};
 
-/// Entries of one table.
+/// The maximum number of entries in one table.
 pub(crate) const ENTRIES_MAX: usize = 2000;
 
-/// Values and what they are worth.
+/// A QTI `mapping`, which assigns a score to each response value.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Mapping {
-    /// In the order of the file; the first that fits counts.
+    /// The entries in file order. The first that matches is used.
     pub entries: Vec<MapEntry>,
-    /// For a value that no entry names.
+    /// The score of a value that matches no entry.
     pub default: Real,
-    /// The sum's bounds.
+    /// The bounds to which the sum is clamped.
     pub bounds: Bounds,
 }
 
-/// What one value is worth.
+/// One entry of a [`Mapping`].
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct MapEntry {
     /// The response value that this entry matches.
     pub key: Scalar,
     /// What a matching value adds to the mapped sum.
     pub worth: Real,
-    /// Whether small and capital letters differ; only text knows of that.
+    /// Whether case matters. It applies only to strings.
     pub case_sensitive: bool,
 }
 
-/// Places and what they are worth.
+/// A QTI `areaMapping`, which assigns a score to areas of an image.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct AreaMapping {
-    /// In the order of the file; the first that holds the point counts.
+    /// Each area with its score, in file order. The first area that contains the point is used.
     pub entries: Vec<(Shape, Real)>,
-    /// For a point outside all.
+    /// The score of a point outside all areas.
     pub default: Real,
-    /// The sum's bounds.
+    /// The bounds to which the sum is clamped.
     pub bounds: Bounds,
 }
 
-/// The smallest and the greatest sum.
+/// The optional lower and upper bound of a mapped sum.
 #[derive(Debug, Clone, Copy, PartialEq, Default, Serialize, Deserialize)]
 pub struct Bounds {
-    /// At least this.
+    /// The minimum, if any.
     pub lower: Option<Real>,
-    /// At most this.
+    /// The maximum, if any.
     pub upper: Option<Real>,
 }
 
-/// What a number becomes.
+/// A lookup table that translates a number into another value.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Table {
-    /// By exactly this whole number.
+    /// A `matchTable`, which looks up an exact integer.
     Match {
-        /// Source and target.
+        /// The (source, target) pairs.
         entries: Vec<(i64, Value)>,
-        /// For any other number, and for NULL.
+        /// The result for any other number, and for NULL.
         default: Value,
     },
-    /// By the first bound that the number reaches.
+    /// An `interpolationTable`, which uses the first entry whose lower bound the number reaches.
     Interpolation {
-        /// The bound, whether it counts itself, the target.
+        /// Each entry's lower bound, whether that bound is inclusive, and its target.
         entries: Vec<(Real, bool, Value)>,
-        /// For a number below all bounds, and for NULL.
+        /// The result for a number below all bounds, and for NULL.
         default: Value,
     },
 }
@@ -80,17 +80,18 @@ impl Bounds {
     }
 }
 
-/// Entries looked at in one step.
+/// The number of table entries that can be scanned for the cost of one step.
 const ENTRIES_A_STEP: usize = 16;
 
 impl Mapping {
-    /// What looking all members of a response up costs, in steps.
+    /// Returns the cost of looking up all members of `response`, in steps.
     pub(crate) fn cost(&self, response: &Value) -> usize {
         response.size().saturating_mul(self.entries.len()) / ENTRIES_A_STEP
     }
 
-    /// The worth of a response. Each member of a container counts, also one that stands twice: QTI says once, the engines
-    /// that files are tested with count each; a candidate cannot give the same choice twice.
+    /// Returns the mapped sum of `response`. A duplicate member of a container counts each time. QTI says to count it
+    /// once, but the engines that files are tested with count each, and a candidate cannot give the same choice twice
+    /// anyway.
     pub(crate) fn worth(&self, response: &Value, cardinality: Cardinality) -> Option<Real> {
         if response.is_null() && cardinality == Cardinality::Single {
             return Some(self.bounds.clamp(self.default));
@@ -114,7 +115,7 @@ impl Mapping {
 }
 
 impl MapEntry {
-    /// `typed`: the member in its comparable form, where it is a text.
+    /// Returns whether this entry matches `member`. If the member is a string, `typed` is its [`comparable`] form.
     fn fits(&self, member: &Scalar, typed: Option<&str>) -> bool {
         match (&self.key, typed) {
             (Scalar::String(key), Some(given)) if self.case_sensitive => comparable(key) == given,
@@ -125,13 +126,13 @@ impl MapEntry {
 }
 
 impl AreaMapping {
-    /// What looking all points of a response up costs, in steps: a shape as much as its corners.
+    /// Returns the cost of looking up all points of `response`, in steps. A shape costs in proportion to its corners.
     pub(crate) fn cost(&self, response: &Value) -> usize {
         let corners: usize = self.entries.iter().map(|(shape, _)| shape.corners()).sum();
         response.size().saturating_mul(corners) / ENTRIES_A_STEP
     }
 
-    /// The worth of the points given; each area counts once.
+    /// Returns the mapped sum of the points in `response`. Each area counts at most once.
     pub(crate) fn worth(&self, response: &Value, cardinality: Cardinality) -> Option<Real> {
         if response.is_null() && cardinality == Cardinality::Single {
             return Some(self.bounds.clamp(self.default));
@@ -156,7 +157,7 @@ impl AreaMapping {
 }
 
 impl Table {
-    /// What a look costs, in steps.
+    /// Returns the cost of one lookup, in steps.
     pub(crate) fn cost(&self) -> usize {
         let entries = match self {
             Self::Match { entries, .. } => entries.len(),
@@ -165,7 +166,7 @@ impl Table {
         entries / ENTRIES_A_STEP
     }
 
-    /// What this number becomes.
+    /// Returns the target value for `source`, or the table's default.
     pub(crate) fn look_up(&self, source: &Value) -> Value {
         match self {
             Self::Match { entries, default } => {

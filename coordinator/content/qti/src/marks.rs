@@ -1,22 +1,22 @@
-//! Marks: an exact decimal from 0 to 1000 with at most four places. Importers and answer keys make them; the bounds are
-//! what lets scoring add up a whole paper without rounding and without overflow.
+//! Marks: an exact decimal from 0 to 1000 with at most four places, used by importers and answer keys. These bounds let
+//! scoring add up a whole paper without rounding or overflow.
 
 use std::{fmt, str::FromStr};
 
 use protocol::response::is_number;
 use rust_decimal::{Decimal, RoundingStrategy};
 
-/// The most that one item can give or take.
+/// The maximum marks, or penalty, of one item.
 pub const MARKS_MAX: u32 = 1000;
 
-/// Decimal places of marks: a third of a mark is written 0.3333.
+/// The maximum number of decimal places in marks: a third of a mark is written 0.3333.
 pub const MARKS_PLACES_MAX: u32 = 4;
 
-/// Marks for one item, or the marks taken for a wrong response. Never negative.
+/// The marks for one item, or the penalty for a wrong response. Never negative.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct Marks(Decimal);
 
-/// A text that is not marks.
+/// The error for text that is not valid [`Marks`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
     "`{0}` is not marks; write a number from 0 to {MARKS_MAX} without a sign, at most {MARKS_PLACES_MAX} decimal places, e.g. 0.25"
@@ -24,18 +24,19 @@ pub struct Marks(Decimal);
 pub struct NotMarks(String);
 
 impl Marks {
-    /// The least that marks can be.
+    /// Zero marks, the lowest valid value.
     pub const ZERO: Self = Self(Decimal::ZERO);
-    /// Exactly 1, as a decimal.
+    /// One mark.
     pub const ONE: Self = Self(Decimal::ONE);
 
-    /// The exact value, from 0 to 1000.
+    /// Returns the exact value, from 0 to 1000.
     pub fn decimal(self) -> Decimal {
         self.0
     }
 }
 
-/// Marks as a result states them: four places, a half away from nothing. Sums are made of what is exact, and rounded once.
+/// Rounds `marks` as a result states them: to four decimal places, with halves away from zero. Sum the exact values
+/// first, and round only once.
 pub fn rounded(marks: Decimal) -> Decimal {
     let rounded = marks.round_dp_with_strategy(MARKS_PLACES_MAX, RoundingStrategy::MidpointAwayFromZero);
     rounded.normalize()

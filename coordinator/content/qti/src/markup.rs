@@ -1,6 +1,7 @@
-//! What the styles, classes, fonts and attributes of a foreign text mean. A paper has none of them, so each one is either
-//! rewritten as an element or a character that a paper has, or known to carry no meaning, or a [`Loss`]. The importers of
-//! HTML and of QTI both call [`restyle`] before they drop anything. It never decides what is safe to show.
+//! Interprets the styles, classes, fonts and attributes of an imported text. A paper has none of them, so each is
+//! either rewritten as an element or character that a paper supports, or known to carry no meaning, or reported as a
+//! [`Loss`]. The HTML and QTI importers both call [`restyle`] before they drop anything. This module is not a
+//! sanitiser: it never decides what is safe to show.
 
 mod attributes;
 mod classes;
@@ -19,24 +20,24 @@ use crate::{
     xml::{Attribute, Element, Node},
 };
 
-/// Rules and declarations that are looked at for one text; real texts need some thousands.
+/// The maximum number of steps spent on matching CSS rules for one text. Real texts need a few thousand.
 const STEPS_MAX: usize = 2_000_000;
 
-/// Elements within a line of text, beside those that are another name for one of them.
+/// Inline elements, not counting their synonyms.
 const INLINE: [&str; 22] = [
     "span", "b", "strong", "i", "em", "u", "s", "sub", "sup", "small", "code", "bdi", "bdo", "font", "a",
     "abbr", "acronym", "label", "big", "time", "data", "nobr",
 ];
 
-/// Something in a text that candidates would not see, though it may change what the text says.
+/// Formatting that would be lost for candidates, although it may change the text's meaning.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Loss {
-    /// A declaration of CSS.
+    /// An unsupported CSS declaration.
     #[error(
         "the style `{declaration}` of `{element}` is not shown to candidates, and may change the meaning; write what it shows with characters or as a picture, or remove it"
     )]
     Style {
-        /// The element that has it.
+        /// The name of the element with the declaration.
         element: String,
         /// The property and its value.
         declaration: String,
@@ -46,7 +47,7 @@ pub enum Loss {
         "the class `{class}` of `{element}` is not known, and may change what a reader sees; write what it shows with characters or elements, or remove it"
     )]
     Class {
-        /// The element that has it.
+        /// The name of the element with the class.
         element: String,
         /// The class as the file writes it.
         class: String,
@@ -56,12 +57,12 @@ pub enum Loss {
         "the attribute `{attribute}` of `{element}` is not shown to candidates, and may change the meaning; write it in another way, or remove it"
     )]
     Attribute {
-        /// The element that has it.
+        /// The name of the element with the attribute.
         element: String,
         /// The attribute as the file writes it.
         attribute: String,
     },
-    /// Text in a font that may draw other characters than the text has.
+    /// Text in a font that may draw different characters from those that the text contains.
     #[error(
         "`{text}` is written in the font {font}, which may show other letters or signs than were typed; convert the text to Unicode, or remove the font if it shows what was typed"
     )]
@@ -76,30 +77,31 @@ pub enum Loss {
         "the character U+{0:04X} has a meaning only in one font, such as Symbol or Wingdings; type the sign itself"
     )]
     PrivateCharacter(u32),
-    /// Text that its colour or size hides.
+    /// Text that is made invisible by its colour or size.
     #[error(
         "`{0}` is hidden by its colour or size, and candidates would see it; delete it, or make it visible"
     )]
     Invisible(String),
-    /// An equation or a drawing of a word processor.
+    /// A word processor's equation or drawing.
     #[error(
         "an equation or drawing of Word (`{0}`) is not shown to candidates; type an equation again with Insert > Equation, not with MathType or Equation Editor, or insert a picture of it"
     )]
     Equation(String),
-    /// A formula that cannot be drawn; holds the reason and the remedy.
+    /// A formula that cannot be drawn. Contains a message with the reason and the remedy.
     #[error("{0}")]
     Formula(String),
-    /// Content in `<!--[if …]>`.
+    /// Content in a conditional comment, `<!--[if …]>`.
     #[error(
         "a conditional comment (`{0}`) holds content that only some programs show; write it into the text, or delete it"
     )]
     ConditionalComment(String),
-    /// More styles than any question has.
+    /// Applying the styles would take more steps than any real question needs.
     #[error("the text and its stylesheet have too many styles; simplify them")]
     TooManyStyles,
 }
 
-/// The text in Unicode, as the font of this name draws it. Fails for a font that may draw other characters than were typed.
+/// Converts `text` to the Unicode characters that `font` draws for it. Fails for a font whose glyphs may differ from
+/// the characters and cannot be translated.
 pub fn draw(font: &str, text: &str) -> Result<String, Loss> {
     fonts::Font::of(font).unwrap_or_default().draw(text)
 }
@@ -113,14 +115,14 @@ pub struct Lost {
     pub loss: Loss,
 }
 
-/// What an element is, as far as the meaning of a style depends on it.
+/// The category of an element, as far as the meaning of a style depends on it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Inline,
     Block,
     Picture,
     Math,
-    /// An element of QTI itself, or an unknown one: its reader judges its attributes.
+    /// A QTI element or an unknown element. The code that reads it validates its attributes.
     Other,
 }
 
@@ -138,8 +140,8 @@ impl Kind {
     }
 }
 
-/// Rewrites a text so that it says the same without its styles, classes and fonts; what is hidden is taken out. Stops at the
-/// first thing that cannot be rewritten.
+/// Rewrites `root` so that it means the same without its styles, classes and fonts. Hidden content is removed. Fails at
+/// the first thing that cannot be rewritten.
 pub fn restyle(root: &mut Element, stylesheet: &Stylesheet) -> Result<(), Lost> {
     let mut restyler = Restyler { stylesheet, steps: 0 };
     let style = restyler.element(root, &TextStyle::default(), true)?;
@@ -155,12 +157,13 @@ struct Restyler<'a> {
 }
 
 impl Restyler<'_> {
-    /// Rewrites an element and its content. The parent acts on the returned style: it removes what is hidden.
+    /// Rewrites an element and its content, and returns its style. The caller removes the element if that style is
+    /// hidden.
     fn element(&mut self, element: &mut Element, outer: &TextStyle, is_root: bool) -> Result<Style, Lost> {
         let line = element.line;
         let at = |loss| Lost { line, loss };
         let style = self.style(element, outer, is_root).map_err(at)?;
-        // Without a field or an option the question would be another one.
+        // Removing a hidden field, option or formula would change the question, so that is refused.
         let is_essential = Kind::of(element) == Kind::Other || Kind::of(element) == Kind::Math;
         if style.is_hidden && (is_essential || has_field(element)) {
             return Err(at(style::loss(element, "display", "none")));
@@ -195,7 +198,8 @@ impl Restyler<'_> {
         Ok(style)
     }
 
-    /// The element's style: from its attributes, its classes, the stylesheet and its own `style`, the last being the strongest.
+    /// Computes the element's style from its attributes, its classes, the stylesheet and its own `style` attribute, in
+    /// increasing priority.
     fn style(&mut self, element: &Element, outer: &TextStyle, is_root: bool) -> Result<Style, Loss> {
         let mut style = Style::within(outer, element);
         attributes::apply(element, &mut style)?;
@@ -217,7 +221,7 @@ impl Restyler<'_> {
     }
 }
 
-/// Whether candidates never see the element, so that its styles do not matter.
+/// Returns whether candidates never see the element, so that its styles do not matter.
 fn is_left_out(element: &Element) -> bool {
     match element.name.as_str() {
         "feedbackBlock" | "feedbackInline" | "modalFeedback" | "annotation" | "annotation-xml" => true,
@@ -231,7 +235,8 @@ fn has_field(element: &Element) -> bool {
     name.ends_with("Interaction") || matches!(name, "gap" | "hottext") || element.elements().any(has_field)
 }
 
-/// Gives a list the numbering of its items, which must agree with each other and with their places.
+/// Expresses a list's numbering style as `ol` with a `type`, or as `ul`. Fails if its items have different styles, or
+/// an item's `value` differs from its position.
 fn number(list: &mut Element, own: Option<&'static str>, items: &[Option<&'static str>]) -> Result<(), Loss> {
     let written = match list.name.as_str() {
         "ol" => list
@@ -284,7 +289,7 @@ fn set(element: &mut Element, name: &str, value: &str) {
     });
 }
 
-/// Writes the style's emphasis as elements.
+/// Rewrites the style's emphasis (bold, italic and so on) as elements.
 fn emphasise(element: &mut Element, style: &Style) {
     let name = synonym(&element.name).unwrap_or(&element.name);
     let own = match name {
@@ -292,7 +297,7 @@ fn emphasise(element: &mut Element, style: &Style) {
         "em" => "i",
         other => other,
     };
-    // Google Docs puts `<b style="font-weight: normal">` around all that is copied.
+    // Google Docs wraps all copied text in `<b style="font-weight: normal">`.
     let is_cancelled = style.emphasis.get(own) == Some(&false);
     let wanted = style
         .emphasis
@@ -307,7 +312,8 @@ fn emphasise(element: &mut Element, style: &Style) {
     }
 }
 
-/// Puts an element around each run of text within another; lists, tables and interactions keep their structure.
+/// Wraps each run of inline content within `parent` in a `tag` element, recursively, so that lists, tables and
+/// interactions keep their structure.
 fn wrap(parent: &mut Element, tag: &str) {
     if matches!(Kind::of(parent), Kind::Picture | Kind::Math) {
         return;
@@ -343,7 +349,7 @@ fn wrap(parent: &mut Element, tag: &str) {
     }
 }
 
-/// Whether a rubric is for those who answer; one for markers or authors never leaves.
+/// Returns whether a rubric is meant for candidates. Rubrics for markers or authors are never delivered.
 pub(crate) fn is_for_candidates(rubric: &Element) -> bool {
     let view = rubric.attribute("view").unwrap_or_default();
     view.split_whitespace()

@@ -1,10 +1,11 @@
-//! Attributes of rules, expressions and tables, by an allow-list. Another engine's attribute (`interpolationMethod="linear"`) changes the
-//! score there, so an item that has one is refused instead of being scored without it.
+//! Checks the attributes of rules, expressions and tables against an allow-list. Another engine's attribute
+//! (`interpolationMethod="linear"`) changes the score in that engine, so an item that has one is refused instead of
+//! being scored without it.
 
 use super::Compiler;
 use crate::{fault::Problem, xml::Element};
 
-/// The elements within which every attribute counts.
+/// The elements within which all attributes are checked.
 const SCORING: [&str; 7] = [
     "templateProcessing",
     "responseProcessing",
@@ -15,10 +16,10 @@ const SCORING: [&str; 7] = [
     "interpolationTable",
 ];
 
-/// Attributes that name something or its type, on any element.
+/// Attributes that only name something or its type, and are allowed on any element.
 const NAMES: &str = "identifier id class label title definition href view baseType cardinality";
 
-/// Elements, and the attributes of theirs that are read.
+/// Pairs of element names and the attributes of those elements that the compiler reads. Both lists are space-separated.
 const READ: [(&str, &str); 20] = [
     ("responseProcessing", "template templateLocation"),
     ("mapping", "defaultValue lowerBound upperBound caseSensitive"),
@@ -52,7 +53,7 @@ const READ: [(&str, &str); 20] = [
 ];
 
 impl Compiler {
-    /// Adds a fault for each attribute of the rules and tables that nothing reads.
+    /// Adds a fault for each attribute in the rules and tables that the compiler would ignore.
     pub(super) fn check_attributes(&mut self, root: &Element) {
         let declarations = root.elements().filter(|one| one.name.ends_with("Declaration"));
         let candidates = root.elements().chain(declarations.flat_map(Element::elements));

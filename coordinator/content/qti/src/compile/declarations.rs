@@ -1,4 +1,4 @@
-//! Declarations: each variable's name, type, default, correct response and tables.
+//! Compiles variable declarations: each variable's name, type, default, correct response and tables.
 
 use super::Compiler;
 use crate::{
@@ -71,7 +71,7 @@ pub(super) fn base_type(tag: Tag<'_>, name: &str) -> Result<BaseType, Fault> {
     BaseType::named(name).ok_or_else(|| tag.bad("baseType", name, "a base type of QTI"))
 }
 
-/// A numeric outcome begins at zero, anything else with nothing.
+/// Returns the default of a variable that declares none: zero for a single numeric outcome, and NULL otherwise.
 fn implied_default(variable: &Variable) -> Value {
     match (variable.role, variable.cardinality, variable.base) {
         (Role::Outcome, Cardinality::Single, Some(BaseType::Integer)) => Value::integer(0),
@@ -80,7 +80,7 @@ fn implied_default(variable: &Variable) -> Value {
     }
 }
 
-/// The values inside `defaultValue` or `correctResponse`.
+/// Parses the values inside a `defaultValue` or `correctResponse` element.
 fn values(parent: &Element, variable: &Variable) -> Result<Value, Fault> {
     let mut members = Vec::new();
     let mut fields = std::collections::BTreeMap::new();
@@ -125,7 +125,7 @@ fn single(mut members: Vec<Scalar>, parent: &Element) -> Result<Value, Fault> {
     Err(problem.at(parent.line))
 }
 
-/// The value that a text is; `None` for an empty one.
+/// Parses `text` as a value of type `base`. Returns `None` for an empty text.
 pub(super) fn literal_of(base: BaseType, text: &str, line: u32) -> Result<Option<Scalar>, Fault> {
     match literal::value(base, text) {
         Some(Value::One(scalar)) => Ok(Some(scalar)),

@@ -1,5 +1,5 @@
-//! Expressions: what looks at variables and tables is read here, what computes is read by its family
-//! ([`crate::operators`]).
+//! Compiles expressions. Those that access variables and tables are handled here; operators are handled by their family
+//! in [`crate::operators`].
 
 use super::{
     Compiler,
@@ -17,7 +17,7 @@ use crate::{
     xml::Element,
 };
 
-/// Expressions that are not QTI's own, but stand in files of other engines.
+/// Expressions that are not standard QTI, but occur in files from other engines.
 const FOREIGN: [&str; 9] = [
     "isTypeOf",
     "lookupTable",
@@ -31,7 +31,7 @@ const FOREIGN: [&str; 9] = [
 ];
 
 impl Compiler {
-    /// Reads one expression that stands this deep.
+    /// Compiles one expression at nesting level `depth`.
     pub(super) fn expression(&mut self, element: &Element, depth: usize) -> Result<Expression, Fault> {
         if depth >= EXPRESSION_DEPTH_MAX {
             return Err(Problem::ExpressionTooDeep(EXPRESSION_DEPTH_MAX).at(element.line));
@@ -130,7 +130,7 @@ impl Compiler {
         })
     }
 
-    /// A pattern that stands in a variable: `pattern="{SHAPE}"`.
+    /// Compiles a `patternMatch` whose pattern comes from a variable, as in `pattern="{SHAPE}"`.
     fn pattern(&mut self, element: &Element, depth: usize) -> Result<Expression, Fault> {
         let tag = Tag(element);
         let name = named_in_braces(tag).unwrap_or_default();
@@ -140,7 +140,8 @@ impl Compiler {
         Ok(Expression::Apply(operator, vec![given, pattern]))
     }
 
-    /// Says where a container stands before the value that is looked for in it: that gives nothing, whatever is answered.
+    /// Adds a remark if `delete` or `member` has its operands swapped, with the container first. That yields NULL,
+    /// whatever is answered.
     fn check_places(&mut self, tag: Tag<'_>, operands: &[Expression]) {
         let [first, second] = operands else { return };
         let is_swapped = self.is_container(first) == Some(true) && self.is_container(second) == Some(false);
@@ -153,7 +154,7 @@ impl Compiler {
         }
     }
 
-    /// Whether an expression gives several values, where that can be seen from it.
+    /// Returns whether `expression` yields a container, or `None` if that is not evident at compile time.
     fn is_container(&self, expression: &Expression) -> Option<bool> {
         match expression {
             Expression::Variable(id) | Expression::Correct(id) | Expression::Default(id) => {
@@ -164,7 +165,7 @@ impl Compiler {
         }
     }
 
-    /// Not QTI's own: a record made in place, each field an expression.
+    /// Compiles the non-standard `record`: an inline record with an expression for each field.
     fn record(&mut self, element: &Element, depth: usize) -> Result<Expression, Fault> {
         let mut names = Vec::new();
         let mut fields = Vec::new();
@@ -179,7 +180,7 @@ impl Compiler {
         Ok(Expression::Apply(record(names), fields))
     }
 
-    /// Not QTI's own: a table in place. QTI has it in the declaration of an outcome.
+    /// Compiles the non-standard `lookupTable`: an inline table. Standard QTI puts tables in an outcome's declaration.
     fn lookup_table(&mut self, element: &Element, depth: usize) -> Result<Expression, Fault> {
         let is_table = |child: &&Element| matches!(child.name.as_str(), "matchTable" | "interpolationTable");
         let mut sources = element.elements().filter(|child| !is_table(child));
@@ -187,7 +188,8 @@ impl Compiler {
         else {
             return Err(wrong_count(element, "one expression and one table"));
         };
-        // No standard says what this means here: some engines sort the entries, some draw a line through them.
+        // No standard defines an inline table with ascending entries: some engines sort the entries, and others
+        // interpolate linearly.
         if rises(&table) {
             self.check_attributes_within(element);
             return Err(Problem::RisingTable.at(element.line));
@@ -229,7 +231,7 @@ impl Compiler {
             .collect()
     }
 
-    /// A number, or a variable by its name; some files put braces around the name.
+    /// Compiles an attribute that is either a number or a variable's name. Some files put braces around the name.
     fn parameter(&mut self, parameter: &Parameter<'_>, tag: Tag<'_>) -> Result<Expression, Fault> {
         let text = parameter.text.trim();
         if let Ok(whole) = text.parse() {
@@ -249,7 +251,7 @@ impl Compiler {
     }
 }
 
-/// The variable that a pattern names instead of being one.
+/// Returns the variable name if the `pattern` attribute has the form `{NAME}` instead of being a literal pattern.
 fn named_in_braces(tag: Tag<'_>) -> Option<&str> {
     let name = tag
         .attribute("pattern")?

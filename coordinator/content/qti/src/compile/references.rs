@@ -1,4 +1,4 @@
-//! A test's parts and sections down to its items, in their order, with categories and weights.
+//! Collects a test's item references from its parts and sections, in document order, with their categories and weights.
 
 use super::Compiler;
 use crate::{
@@ -8,14 +8,14 @@ use crate::{
     xml::Element,
 };
 
-/// Items of one test.
+/// The maximum number of items in one test.
 const ITEMS_MAX: usize = 1000;
-/// Sections within each other.
+/// The maximum nesting depth of sections.
 const SECTIONS_DEEP_MAX: usize = 20;
-/// Categories of one item, and its weights.
+/// The maximum number of categories, and of weights, that are read for one item.
 const LABELS_MAX: usize = 100;
 
-/// What is said of elements that only delivery knows.
+/// The end of the remark about elements that affect only delivery.
 pub(crate) const NO_PART_IN_SCORING: &str = "is not used: it has no part in scoring";
 
 impl Compiler {
@@ -45,7 +45,8 @@ impl Compiler {
                     Ok(item) => self.items.push(item),
                     Err(fault) => self.faults.add(fault),
                 },
-                // A refusal: else items would be shown that the test leaves out, or other ones than it means.
+                // These are refused, because ignoring them would show items that the test skips, or other items than it
+                // intends.
                 "preCondition" | "branchRule" => {
                     self.faults
                         .add(Problem::RefusedInTest(element.name.clone()).at(element.line));

@@ -1,4 +1,4 @@
-//! Rules: what template, response and outcome processing do, in the order of the file.
+//! Compiles the rules of template, response and outcome processing, in file order.
 
 use super::{Compiler, expressions::only_child};
 use crate::{
@@ -8,7 +8,7 @@ use crate::{
     xml::Element,
 };
 
-/// Which processing a rule belongs to; each has its own names for conditions and ends.
+/// The processing phase that a rule belongs to. Each phase has its own element names for conditions and exits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Processing {
     Template,
@@ -17,7 +17,7 @@ pub(super) enum Processing {
 }
 
 impl Processing {
-    /// `responseCondition`, `responseIf` and so on begin with this.
+    /// Returns the prefix of the phase's element names, such as `response` in `responseCondition` and `responseIf`.
     fn prefix(self) -> &'static str {
         match self {
             Self::Template => "template",
@@ -36,7 +36,7 @@ impl Processing {
 }
 
 impl Compiler {
-    /// The rules of one processing; none if the file has none.
+    /// Compiles the rules in the processing element `name`. Returns no rules if the file lacks that element.
     pub(super) fn section(&mut self, root: &Element, name: &str, place: Processing) -> Vec<Rule> {
         let Some(element) = root.first(name) else {
             return Vec::new();
@@ -63,7 +63,7 @@ impl Compiler {
     ) -> Vec<Rule> {
         let mut rules = Vec::new();
         for element in elements {
-            // A fragment is its rules.
+            // A fragment's rules are inlined.
             if element.name == format!("{}ProcessingFragment", place.prefix()) {
                 if depth >= RULE_DEPTH_MAX {
                     self.faults
@@ -104,7 +104,7 @@ impl Compiler {
             "templateConstraint" if is_template => {
                 Ok(Rule::Constraint(self.expression(only_child(tag.0)?, 0)?))
             }
-            // Not QTI's own, but in files of other engines.
+            // Not standard QTI, but found in files from other engines.
             "setResponseValue" if place == Processing::Response => {
                 self.remark_foreign(tag);
                 self.set(tag, Role::Response)

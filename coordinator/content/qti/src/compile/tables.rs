@@ -61,7 +61,7 @@ impl Compiler {
     }
 }
 
-/// Whether an `interpolationTable` has entries that can never be reached.
+/// Returns whether an `interpolationTable` has ascending source values, which makes some entries unreachable.
 pub(super) fn rises(table: &Table) -> bool {
     matches!(table, Table::Interpolation { entries, .. } if entries.windows(2).any(|pair| pair[1].0 > pair[0].0))
 }
@@ -80,7 +80,8 @@ fn area_mapping(element: &Element) -> Result<AreaMapping, Fault> {
     })
 }
 
-/// The `matchTable` or `interpolationTable` inside; targets of this type, or of the type that they look like.
+/// Parses the `matchTable` or `interpolationTable` in `parent`, if any. Target values have the type `base`, or with
+/// `None` are inferred to be numbers or strings.
 pub(super) fn table(parent: &Element, base: Option<BaseType>) -> Result<Option<Table>, Fault> {
     if let Some(element) = parent.first("matchTable") {
         let mut entries = Vec::new();

@@ -1,5 +1,5 @@
-//! QTI's own templates of response processing, written out as rules. They are known by the last part of their address, so
-//! that 2.0, 2.1, 2.2 and 3.0 name the same ones; nothing is ever fetched.
+//! Expands QTI's standard response-processing templates into rules. Templates are recognised by the last segment of
+//! their URI, so that versions 2.0, 2.1, 2.2 and 3.0 all work; nothing is ever fetched.
 
 use super::Compiler;
 use crate::{
@@ -12,7 +12,7 @@ use crate::{
 };
 
 impl Compiler {
-    /// The rules that the template of an empty `responseProcessing` stands for; none without a template.
+    /// Returns the rules of the template that an empty `responseProcessing` names, or no rules if it names none.
     pub(super) fn template(&mut self, tag: Tag<'_>) -> Result<Vec<Rule>, Fault> {
         let Some(address) = tag.attribute("template").or(tag.attribute("templateLocation")) else {
             return Ok(Vec::new());
@@ -57,7 +57,7 @@ impl Compiler {
                 points(0),
                 Expression::MapResponsePoint(response),
             ),
-            // Not QTI's own: right is who leaves the item empty.
+            // `match_nothing` is not standard QTI: the right answer is to leave the item empty.
             _ => {
                 self.remark(
                     tag.line(),
@@ -74,7 +74,7 @@ impl Compiler {
         ])])
     }
 
-    /// The outcome that the templates set; they imply it where the file forgot it.
+    /// Returns the `SCORE` outcome that the templates set, and declares it if the file does not.
     fn score(&mut self, tag: Tag<'_>) -> Result<VariableId, Fault> {
         if !self.ids.contains_key("SCORE") {
             let score = Variable::new("SCORE", Role::Outcome, Cardinality::Single, Some(BaseType::Float));
@@ -89,7 +89,7 @@ impl Compiler {
     }
 
     fn expect_correct(&mut self, response: VariableId, tag: Tag<'_>) {
-        // A template may still set it.
+        // Only a remark, because template processing may still set the correct response.
         if self.variables[usize::from(response.0)].correct.is_null() {
             self.remark(
                 tag.line(),

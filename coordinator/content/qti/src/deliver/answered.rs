@@ -1,5 +1,5 @@
-//! How a response in our form becomes the response that QTI's rules judge: options, rows and gaps have numbers here and
-//! identifiers there. Kept with the program beside the answer key; nothing of it is in the paper.
+//! Translates a Pariksha response into the response that QTI's rules score: options, rows and gaps have numbers in
+//! Pariksha and identifiers in QTI. The mapping is stored with the program in the answer key, never in the paper.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,78 +10,79 @@ use serde_json::Value as Json;
 use super::file_names::{FileName, FileNames};
 use crate::{number::Number, real::Real, value::Scalar};
 
-/// An interaction: the variable that it fills, and how.
+/// Maps the responses to one interaction onto its QTI response variable.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Answered {
-    /// The response variable.
+    /// The identifier of the response variable.
     pub(crate) variable: String,
-    /// Also filled, with the text as it was typed.
+    /// A second variable that receives the text exactly as it was typed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) as_typed: Option<String>,
-    /// What a response is made of.
+    /// The kind of response, with the identifiers of its choices.
     pub(crate) form: Form,
-    /// Of options: where each stands in the file, from 1. None in keys of before 20 December 2026.
+    /// For options, each option's position in the source file, counted from 1. Empty in keys from before 20
+    /// December 2026.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) places: Vec<u8>,
 }
 
-/// What a response is made of. Stored as JSON: variants and fields are only ever added.
+/// The kind of response that an interaction accepts. It is stored as JSON, so variants and fields may only be added.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Form {
-    /// One or several of these; also an order of them.
+    /// A choice of one or several of these identifiers, or an ordering of them.
     Options(Vec<String>),
-    /// One of the first with one of the second.
+    /// Directed pairs, each of one choice in `from` and one in `to`.
     Pairs {
-        /// What stands first.
+        /// The choices for the first member of a pair.
         from: Vec<Name>,
-        /// What stands second.
+        /// The choices for the second member of a pair.
         to: Vec<Name>,
-        /// How many pairs there may be.
+        /// The maximum number of pairs.
         max: u8,
     },
-    /// Two of these, either first.
+    /// Unordered pairs of choices from one set.
     Together {
         /// The choices from which both members of a pair come.
         of: Vec<Name>,
-        /// How many pairs there may be.
+        /// The maximum number of pairs.
         max: u8,
     },
-    /// A number, on a scale where there is one.
+    /// A number. For a slider, it must be on the given scale.
     Number(Option<Scale>),
     /// Free text, passed to the rules unchanged.
     Text,
 }
 
-/// The identifier of something that stands in pairs.
+/// A choice that can be a member of pairs.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Name {
     pub(crate) identifier: String,
-    /// In how many pairs it may stand; 0 for any number.
+    /// The maximum number of pairs in which the choice may appear; 0 for no limit.
     #[serde(default)]
     pub(crate) uses_max: u8,
-    /// Where it stands in the file, from 1; 0 in keys of before 20 December 2026.
+    /// The choice's position in the source file, counted from 1. It is 0 in keys from before 20 December 2026.
     #[serde(default)]
     pub(crate) place: u8,
 }
 
-/// The numbers that can be set.
+/// The values that a slider allows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Scale {
-    /// The least number that can be set.
+    /// The lowest allowed value.
     pub(crate) from: Real,
-    /// The greatest number that can be set.
+    /// The highest allowed value.
     pub(crate) to: Real,
-    /// The distance between two neighbouring numbers.
+    /// The distance between neighbouring values.
     pub(crate) step: Real,
 }
 
-/// A response that no page of ours would send: a person must look at it.
+/// The error for a response that our exam page would never send. A person must review it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct BeyondLimits;
 
 impl Answered {
-    /// The response as JSON has it for [`crate::Responses::from_json`].
+    /// Converts `response` into the JSON that [`crate::Responses::from_json`] accepts.
     pub(crate) fn json<P>(&self, response: &ResponseOf<P>) -> Result<Json, BeyondLimits> {
         match (&self.form, response) {
             (Form::Options(names), ResponseOf::Choice(option)) => Ok(Json::from(named(names, *option)?)),
@@ -101,7 +102,7 @@ impl Answered {
         }
     }
 
-    /// Whether these values lie on the slider's scale, and use no choice more often than it may be used.
+    /// Returns whether `values` are on the slider's scale, and use no choice more often than allowed.
     pub(crate) fn admits(&self, values: &[Scalar]) -> bool {
         let is_within = |name: &Name| {
             let uses = values.iter().filter(|value| match value {
@@ -122,7 +123,8 @@ impl Answered {
         }
     }
 
-    /// What the choices are called in the file, in the order of their numbers: what stands first in pairs, and what second.
+    /// Returns the choices' identifiers in the source file, in the order of their option numbers. `None` for numbers
+    /// and texts.
     pub(crate) fn names(&self) -> Option<FileNames> {
         let named = |names: &[Name]| {
             let name = |name: &Name| FileName {
@@ -155,7 +157,8 @@ impl Answered {
         }
     }
 
-    /// Whether this is how a response of the outline's kind is read.
+    /// Returns whether this mapping matches the response `kind` in the paper's outline, including its number of
+    /// choices.
     pub(crate) fn fits<P>(&self, kind: &KindOf<P>) -> bool {
         let count = |length: usize, count: u8| length == usize::from(count);
         match (&self.form, kind) {
@@ -216,7 +219,8 @@ fn pairs(
     within(list, max)
 }
 
-/// Either may come first: the page sends the smaller number first, and a pair that comes both ways is none of its.
+/// Converts unordered pairs. The exam page always sends the smaller number first, so a pair in the other order is
+/// rejected.
 fn together(of: &[Name], max: u8, given: &BTreeSet<(OptionId, OptionId)>) -> Result<Json, BeyondLimits> {
     let mut uses = BTreeMap::new();
     let mut list = Vec::new();
@@ -248,7 +252,8 @@ fn use_once(uses: &mut BTreeMap<OptionId, u8>, option: OptionId, name: &Name) ->
     Ok(())
 }
 
-/// The number by its value: `5.`, `05` and `5.0` are `5`.
+/// Converts a number to its canonical text, so that `5.`, `05` and `5.0` all become `5`. Rejects a number that is not
+/// on `scale`.
 fn number(scale: Option<Scale>, text: &str) -> Result<Json, BeyondLimits> {
     let number: Number = text.parse().map_err(|_| BeyondLimits)?;
     let shown = number.to_string();
@@ -261,7 +266,7 @@ fn number(scale: Option<Scale>, text: &str) -> Result<Json, BeyondLimits> {
 }
 
 impl Scale {
-    /// Whether the number can be set.
+    /// Returns whether `value` is within the range and on a step.
     pub(crate) fn holds(self, value: Real) -> bool {
         let is_on_step = || {
             let steps = value.subtract(self.from)?.divide(self.step)?.round()?;

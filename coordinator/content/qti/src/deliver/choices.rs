@@ -1,6 +1,6 @@
-//! The choices of an interaction as options of an item: their texts, their numbers, what of them stays in place. Where the
-//! file lets them be shuffled their order in the paper is another than in the file, in which authors put what is right
-//! first, or the whole order that is asked for.
+//! Converts the choices of an interaction into an item's options: their texts, their numbers, and which keep their
+//! position. If the file allows shuffling, they are reordered in the paper, because authors often put the right answer
+//! first, or list the choices in the correct order.
 
 use protocol::{
     hash::Hash,
@@ -12,22 +12,22 @@ use protocol::{
 use super::{answered::Name, place::TextContext, plain, reason::Reason};
 use crate::{deliver::walk::Walk, fault::Fault, tag::Tag, xml::Element};
 
-/// Choices and the identifiers that they have in the file, in the same order.
+/// An interaction's options, and their identifiers in the source file, as parallel lists.
 pub(super) struct Choices {
     pub(super) options: Vec<Choice>,
     pub(super) names: Vec<Name>,
 }
 
-/// How choices of one kind are read.
+/// Settings for reading the choices of one kind of interaction.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Rules {
-    /// Whether the file lets them be shuffled.
+    /// Whether the file allows the choices to be shuffled.
     pub(super) is_shuffled: bool,
-    /// Whether they stand in pairs, so that `matchMax` counts.
+    /// Whether the choices are used in pairs, so that `matchMax` applies.
     pub(super) in_pairs: bool,
-    /// Whether one without text may be there: the empty line of a list within a text.
+    /// Whether a choice may have no text, like the empty entry of an inline drop-down list.
     pub(super) may_be_empty: bool,
-    /// How many there may be.
+    /// The maximum number of choices.
     pub(super) max: usize,
 }
 
@@ -42,7 +42,7 @@ impl Rules {
     }
 }
 
-/// Reads the choices of these names directly inside.
+/// Reads the direct children of `parent` whose element name is in `names` as choices.
 pub(super) fn choices(
     walk: &mut Walk<'_>,
     parent: &Element,
@@ -84,7 +84,7 @@ pub(super) fn choices(
     Ok(Choices { options, names })
 }
 
-/// The element's identifier; refuses what depends on a template variable, or goes only with some others.
+/// Returns the choice's identifier. Refuses a choice that depends on a template variable, or has a `matchGroup`.
 pub(super) fn identifier(element: &Element) -> Result<&str, Fault> {
     if element.attribute("templateIdentifier").is_some() {
         let (element, attribute, line) = (element.name.clone(), "templateIdentifier", element.line);
@@ -129,7 +129,7 @@ fn choice(
         uses_max,
         place: 0,
     };
-    let body = if plain::is_all(&content) {
+    let body = if plain::is_plain_text(&content) {
         Vec::new()
     } else {
         content.clone()
@@ -144,7 +144,8 @@ fn choice(
     Ok((name, choice))
 }
 
-/// `matchMax`: once where the file does not say, unless the key needs the choice more often.
+/// Returns the choice's `matchMax`. Without that attribute it is 1, or 0 (unlimited) if the key uses the choice more
+/// than once.
 fn uses_max(walk: &mut Walk<'_>, element: &Element, identifier: &str) -> Result<u8, Fault> {
     if let Some(max) = super::limit::whole(element, "matchMax")? {
         return Ok(u8::try_from(max).unwrap_or(u8::MAX));
@@ -160,7 +161,8 @@ fn uses_max(walk: &mut Walk<'_>, element: &Element, identifier: &str) -> Result<
     Ok(1)
 }
 
-/// Another order than the file's, the same at every import; fixed choices keep their places.
+/// Shuffles the choices deterministically by `seed`, so that every import gives the same order. Fixed choices keep
+/// their positions.
 fn mixed(read: Vec<(Name, Choice)>, seed: &str) -> Vec<(Name, Choice)> {
     let fixed: Vec<bool> = read.iter().map(|(_, choice)| choice.is_fixed).collect();
     let (kept, mut moved): (Vec<_>, Vec<_>) = read.into_iter().partition(|(_, choice)| choice.is_fixed);
@@ -171,12 +173,12 @@ fn mixed(read: Vec<(Name, Choice)>, seed: &str) -> Vec<(Name, Choice)> {
 }
 
 impl Walk<'_> {
-    /// A text in the language of the item.
+    /// Wraps `text` as a [`Text`] in the item's language.
     pub(super) fn worded(&self, text: String) -> Text {
         Text::from([(self.language.clone(), text)])
     }
 
-    /// Content in the language of the item; none for none.
+    /// Wraps `nodes` as a [`Flow`] in the item's language. The flow is empty if there are no nodes.
     pub(super) fn flow(&self, nodes: Vec<Node>) -> Flow {
         if nodes.is_empty() {
             return Flow::new();

@@ -1,5 +1,6 @@
-//! The text of an item as nodes of content: every element by the allow-list ([`super::html`]), interactions as the places
-//! of parts, feedback and the makers' notes left out. Markup never goes through: what comes out is data.
+//! Converts an item's XML text into content nodes. Elements pass through the allow-list ([`super::html`]), interactions
+//! become placeholders for parts, and feedback and authors' notes are dropped. The output is structured data, never raw
+//! markup.
 
 use std::collections::BTreeMap;
 
@@ -25,11 +26,11 @@ use crate::{
     xml::{self, Element},
 };
 
-/// Elements and texts of one item.
+/// The maximum number of elements in one item.
 const NODES_MAX: usize = 5_000;
-/// Elements within each other: as deep as HTML of other importers may go.
+/// The maximum nesting depth of elements, the same as for HTML in other importers.
 const DEPTH_MAX: usize = 40;
-/// Elements of QTI at whose edges white space means nothing, as it does in HTML's blocks.
+/// QTI elements whose leading and trailing white space is trimmed, as for HTML blocks.
 const HOLDERS: [&str; 8] = [
     "itemBody",
     "prompt",
@@ -41,7 +42,7 @@ const HOLDERS: [&str; 8] = [
     "stimulusBody",
 ];
 impl Walk<'_> {
-    /// What stands inside an element.
+    /// Converts the children of `parent`.
     pub(super) fn content(&mut self, parent: &Element, place: TextContext) -> Vec<Node> {
         let has_blocks = parent.elements().any(|element| is_block(&element.name));
         let mut nodes = Vec::new();
@@ -63,7 +64,7 @@ impl Walk<'_> {
         nodes
     }
 
-    /// White space as a browser shows it; the bounds of texts.
+    /// Collapses white space as a browser does, except within `pre`. Refuses text that contains a control character.
     fn text(&mut self, line: u32, text: &str, place: TextContext) -> Option<String> {
         let control = text
             .chars()
@@ -86,7 +87,7 @@ impl Walk<'_> {
         Some(piece).filter(|piece| !piece.is_empty())
     }
 
-    /// One element with what stands inside.
+    /// Converts `element` itself, with its children.
     pub(super) fn one(&mut self, element: &Element, place: TextContext) -> Vec<Node> {
         let mut nodes = Vec::new();
         self.element(element, place, &mut nodes);
@@ -113,7 +114,8 @@ impl Walk<'_> {
         }
     }
 
-    /// What QTI has and HTML has not; `false` for everything else.
+    /// Converts an element that needs QTI-specific handling. Returns `false` if `element` should be treated as plain
+    /// HTML.
     fn of_qti(&mut self, element: &Element, place: TextContext, nodes: &mut Vec<Node>) -> bool {
         let line = element.line;
         match element.name.as_str() {
@@ -127,7 +129,8 @@ impl Walk<'_> {
                 self.refuse(line, &Reason::Templated { element, attribute });
             }
             "feedbackBlock" | "feedbackInline" | "modalFeedback" => {
-                // Shown once the outcome says so, which is after the exam: left out.
+                // Feedback is shown only after scoring, which is after the exam, so it is dropped. Feedback that is
+                // visible at first is refused.
                 if element.attribute("showHide") == Some("hide") {
                     self.refuse(line, &Reason::FeedbackAtFirst(element.name.clone()));
                 }
@@ -225,7 +228,7 @@ impl Walk<'_> {
         }
     }
 
-    /// A prompt as content of its own.
+    /// Converts the `prompt` of `interaction` into a separate block. Empty if there is no prompt, or it is blank.
     pub(super) fn prompt(&mut self, interaction: &Element) -> Vec<Node> {
         let Some(prompt) = interaction.first("prompt") else {
             return Vec::new();

@@ -1,5 +1,5 @@
-//! What becomes of each element and attribute of a text, by the one list of those that stay ([`crate::html`]). What is not here never
-//! reaches a candidate, and what would be missed is refused by name.
+//! Decides how each element and attribute of a text is treated, by the shared allow-list ([`crate::html`]). Anything
+//! not listed never reaches a candidate, and anything whose loss would matter is refused by name.
 
 use std::collections::BTreeMap;
 
@@ -8,36 +8,36 @@ use crate::{
     xml::Element,
 };
 
-/// What becomes of an element.
+/// How an element is treated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Treatment {
-    /// It stays, under this name.
+    /// The element is kept, under this tag name.
     Kept(&'static str),
-    /// Its content stays.
+    /// The element is unwrapped: only its content is kept.
     Opened,
-    /// Nothing of it stays, and nobody misses it.
+    /// The element and its content are dropped silently, because they do not matter to candidates.
     Dropped,
-    /// Sound, film, programs.
+    /// The element is audio, video or a program, and is refused.
     Media,
-    /// It is not known, or cannot be shown.
+    /// The element is unknown or cannot be shown, and is refused.
     Refused,
 }
 
-/// Characters of an attribute's value.
+/// The maximum length of an attribute's value. Longer attributes are dropped.
 const VALUE_CHARS_MAX: usize = 40;
 
-/// Whether it is MathML's.
+/// Returns whether `name` is an allowed MathML element.
 pub(super) fn is_math(name: &str) -> bool {
     MATH_ELEMENTS.contains(&name)
 }
 
-/// What becomes of this element of a text; `math` within MathML.
+/// Decides how `element` is treated. `math` is true within MathML.
 pub(super) fn treatment(element: &Element, math: bool) -> Treatment {
     let name = element.name.as_str();
     if math || name == "math" {
         return of_math(name);
     }
-    // Speech marks, such as `ssml:sub`, have HTML's names and other meanings.
+    // Speech synthesis (SSML) elements, such as `ssml:sub`, share names with HTML but mean something else.
     if element
         .namespace
         .as_deref()
@@ -61,10 +61,11 @@ pub(super) fn treatment(element: &Element, math: bool) -> Treatment {
 
 fn of_math(name: &str) -> Treatment {
     match name {
-        // The first of these is the formula; the others say it in other ways.
+        // The first child of `semantics` is the formula; the others are alternative representations.
         "semantics" => Treatment::Opened,
         "annotation" | "annotation-xml" => Treatment::Dropped,
-        // It is no part of MathML Core, so Chromium leaves its bar, box or root out. Papers that were sealed with it keep it.
+        // `menclose` is not part of MathML Core, so Chromium omits its bar, box or root sign. Papers that were already
+        // sealed with it keep it.
         "menclose" => Treatment::Refused,
         name => MATH_ELEMENTS
             .iter()
@@ -73,7 +74,7 @@ fn of_math(name: &str) -> Treatment {
     }
 }
 
-/// The attributes of an element that stay.
+/// Returns the attributes of `element` that are allowed on the tag `kept_as`.
 pub(super) fn attributes(element: &Element, kept_as: &str) -> BTreeMap<String, String> {
     let mut kept = BTreeMap::new();
     for attribute in &element.attributes {
@@ -97,7 +98,7 @@ fn is_kept(element: &str, name: &str, value: &str) -> bool {
     }
 }
 
-/// Whether this is a tag of a language: letters, digits, hyphens.
+/// Returns whether `tag` has the form of a language tag: groups of letters and digits, separated by hyphens.
 pub(crate) fn is_language(tag: &str) -> bool {
     let is_part =
         |part: &str| (1..=8).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_alphanumeric());

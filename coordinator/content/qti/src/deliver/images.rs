@@ -1,4 +1,4 @@
-//! Pictures of a text, and printed values: the leaves of its tree that are not text.
+//! Converts pictures and printed variables: the leaves of the content tree that are not text.
 
 use protocol::paper::{Image, Node};
 
@@ -12,7 +12,8 @@ use crate::{
 };
 
 impl Walk<'_> {
-    /// The value of a template variable, the same for everybody.
+    /// Converts a `printedVariable` into the value of its template variable, which is the same for every candidate.
+    /// Other variables are refused.
     pub(super) fn printed(&mut self, element: &Element) -> Option<Node> {
         let name = element.attribute("identifier").unwrap_or_default();
         let is_template = self
@@ -43,7 +44,7 @@ impl Walk<'_> {
         }
     }
 
-    /// The picture of an `img` or `object`.
+    /// Converts an `img` or `object` into an image node. `address` is the name of the attribute that contains its URL.
     pub(super) fn image(&mut self, element: &Element, address: &'static str) -> Option<Node> {
         self.picture(element, address).map(Node::Image)
     }

@@ -1,5 +1,6 @@
-//! From QTI's interactions to the kinds that nodes deliver: each with the limits that the file sets, and with what its
-//! rules need to read the response. What cannot be answered by everybody alike is refused by name.
+//! Converts QTI interactions into the kinds of item that nodes deliver, each with the limits that the file sets and the
+//! mapping that its rules need to read the response. An interaction that not every candidate could answer equally is
+//! refused by name.
 
 mod fields;
 mod paired;
@@ -24,20 +25,20 @@ use crate::{
     xml::Element,
 };
 
-/// What was made of an interaction, beside its prompt.
+/// A converted interaction, without its prompt.
 struct Converted {
     kind: PartKind,
     form: Form,
     is_fixed: bool,
-    /// Content of its own: with gaps or hot texts in it.
+    /// The interaction's own content, which contains its gaps or hot texts.
     body: Vec<protocol::paper::Node>,
     as_typed: Option<String>,
-    /// Becomes [`Answered::places`], which says what it holds.
+    /// The options' positions in the source file; see [`Answered::places`].
     places: Vec<u8>,
 }
 
 impl Converted {
-    /// One or several of these, or an order of them.
+    /// Creates an interaction that is answered by choosing or ordering `names`.
     fn of_options(kind: PartKind, names: Vec<Name>) -> Self {
         let places = names.iter().map(|name| name.place).collect();
         let form = Form::Options(names.into_iter().map(|name| name.identifier).collect());
@@ -64,7 +65,7 @@ impl Converted {
     }
 }
 
-/// The part that an interaction becomes.
+/// Converts an interaction into a part of the item, with the mapping of its response.
 pub(super) fn part(
     walk: &mut Walk<'_>,
     element: &Element,
@@ -87,7 +88,7 @@ pub(super) fn part(
     }?;
     let mut body = walk.prompt(element);
     body.extend(made.body);
-    // `label` is the author's own and may say what is right.
+    // Use `aria-label` only: `label` is a note for authors, and may reveal the answer.
     let label = element.attribute("aria-label");
     let label = label
         .map(|label| walk.worded(label.trim().to_owned()))
@@ -114,7 +115,7 @@ pub(super) fn part(
     Ok((part, answered, met))
 }
 
-/// An interaction and the variable that it fills.
+/// An interaction with its response variable.
 struct BoundInteraction<'a> {
     element: &'a Element,
     variable: Variable,
@@ -144,12 +145,13 @@ impl<'a> BoundInteraction<'a> {
         Tag(self.element)
     }
 
-    /// Whether the file lets the choices be shuffled.
+    /// Returns whether the file allows the choices to be shuffled.
     fn is_shuffled(&self) -> Result<bool, Fault> {
         self.tag().flag("shuffle", false)
     }
 
-    /// Refuses a variable of another type or cardinality than the interaction gives.
+    /// Checks that the variable has one of `cardinalities` and `bases`. `given` describes the interaction's response
+    /// for the error message.
     fn expect(
         &self,
         given: &'static str,

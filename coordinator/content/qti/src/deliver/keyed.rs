@@ -1,4 +1,4 @@
-//! Who judges an item, its rules or a person, and what it is worth at most.
+//! Determines whether an item is scored by its rules or by a person, and its maximum marks.
 
 use protocol::paper::{Item, ItemKind};
 use rust_decimal::Decimal;
@@ -19,10 +19,12 @@ use crate::{
     xml::Element,
 };
 
-/// The least share of an item's marks that rounded parts add up to: three times 0.33 is 99 %, seven times 0.14 is 98 %.
+/// The lowest percentage of an item's marks that rounded shares can add up to: three times 0.33 is 99 %, and seven
+/// times 0.14 is 98 %.
 const ROUNDED_PERCENT_MIN: i64 = 98;
 
-/// Pieces of the remarks that name a rule of standard QTI which can never give marks. The rule is scored as QTI says, and a person decides.
+/// Substrings of the remarks about a valid QTI rule that can never award marks. Such an item is not refused: it is
+/// scored as QTI specifies, and a person decides whether to fix it.
 const CAUSES: [&str; 5] = [
     "write the greatest first",
     "has its container first",
@@ -31,16 +33,17 @@ const CAUSES: [&str; 5] = [
     "no interaction fills",
 ];
 
-/// Who judges an item, and what it is worth.
+/// How an item is scored, and its maximum marks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Judged {
-    /// Its rules; `None` where a person marks it.
+    /// The item's scoring rules. `None` if a person marks it.
     pub rules: Option<Box<ProgramKey>>,
-    /// The greatest marks.
+    /// The item's maximum marks.
     pub marks: Marks,
 }
 
-/// Who judges, and the item's marks by it.
+/// Determines how `item` is scored and its maximum marks, which are also stored in `item`. Refuses rules that are
+/// inconsistent with those marks.
 pub(super) fn judged(
     program: Program,
     answered: Vec<Answered>,
@@ -80,7 +83,7 @@ pub(super) fn judged(
     if item.is_marked_by_hand {
         return Ok(Judged { rules: None, marks });
     }
-    if let Some(score) = rules.for_nothing().filter(|score| !score.is_zero()) {
+    if let Some(score) = rules.score_without_response().filter(|score| !score.is_zero()) {
         return Err(refused(Reason::ForNothing(score.to_string())));
     }
     let difference = check_key(&rules, marks, remarks).map_err(refused)?;
@@ -94,8 +97,9 @@ pub(super) fn judged(
     })
 }
 
-/// Refuses an item whose key does not earn its marks: a proof shows the two side by side. Returns a remark instead where the key
-/// earns more, misses them only by the rounding of its shares, or where another remark names the rule that is at fault.
+/// Refuses an item whose correct response does not earn its full marks, because a proof shows the two side by side.
+/// Returns a remark instead if it earns more, falls short only through rounded shares, or if another remark already
+/// names the faulty rule.
 fn check_key(rules: &ProgramKey, marks: Marks, remarks: &[Remark]) -> Result<Option<String>, Reason> {
     let earned = match rules.for_key() {
         None => return Ok(None),

@@ -1,10 +1,10 @@
-//! Limits that an interaction sets on its response: how many choices, how many pairs. 0 means any number; what the file does
-//! not say is what QTI says, unless the item's own key could not be given then.
+//! The limits that an interaction sets on its response: the number of choices or pairs. 0 means unlimited. A missing
+//! attribute takes QTI's default, unless that would make the item's own correct response impossible.
 
 use super::reason::Reason;
 use crate::{deliver::walk::Walk, fault::Fault, value::Scalar, xml::Element};
 
-/// The whole number of an attribute; `None` where it is absent.
+/// Parses `attribute` as a whole number. Returns `None` if it is absent or empty.
 pub(super) fn whole(element: &Element, attribute: &'static str) -> Result<Option<u16>, Fault> {
     let Some(text) = element
         .attribute(attribute)
@@ -24,7 +24,8 @@ pub(super) fn whole(element: &Element, attribute: &'static str) -> Result<Option
     })
 }
 
-/// At most so many of `count`; `absent` where the file does not say, 0 for all.
+/// Returns the upper limit that `attribute` sets, capped at `count`. `absent` is the default for a missing attribute,
+/// and 0 means all.
 pub(super) fn at_most(
     walk: &mut Walk<'_>,
     element: &Element,
@@ -60,13 +61,14 @@ pub(super) fn at_most(
     }
 }
 
-/// At least so many; shown, never enforced.
+/// Returns the lower limit that `attribute` sets, capped at `max`. It is shown to candidates, but never enforced.
 pub(super) fn at_least(element: &Element, attribute: &'static str, max: u8) -> Result<u8, Fault> {
     let min = whole(element, attribute)?.unwrap_or_default();
     Ok(u8::try_from(min).unwrap_or(u8::MAX).min(max))
 }
 
-/// Pairs that can be made, as far as they are kept.
+/// Caps the `count` of possible pairs at 255. Refuses a larger count unless the file limits the response
+/// (`is_limited`).
 pub(super) fn pairs(element: &Element, count: usize, is_limited: bool) -> Result<usize, Fault> {
     if count > usize::from(u8::MAX) && !is_limited {
         return Err(Reason::TooManyPairs(count).at(element.line));
@@ -75,13 +77,13 @@ pub(super) fn pairs(element: &Element, count: usize, is_limited: bool) -> Result
 }
 
 impl Walk<'_> {
-    /// How many values the correct response of a variable has.
+    /// Returns the number of values in the correct response of the variable `response`.
     fn members_in_key(&self, response: &str) -> usize {
         let found = self.program.find(response);
         found.map_or(0, |(_, variable)| variable.correct.size())
     }
 
-    /// How often an identifier stands in the pairs of a correct response, at most.
+    /// Returns the highest number of times that `identifier` appears in the pairs of any correct response.
     pub(super) fn uses_in_keys(&self, identifier: &str) -> usize {
         let uses = |scalar: &Scalar| match scalar {
             Scalar::Pair(first, second) | Scalar::DirectedPair(first, second) => {

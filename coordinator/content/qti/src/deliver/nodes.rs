@@ -1,10 +1,10 @@
-//! Nodes of content as they are put together.
+//! Functions for building lists of content nodes.
 
 use std::collections::BTreeMap;
 
 use protocol::paper::{Element, Node};
 
-/// An element of content.
+/// Creates an element node.
 pub(super) fn made(tag: &str, attributes: BTreeMap<String, String>, content: Vec<Node>) -> Node {
     Node::Element(Element {
         tag: tag.to_owned(),
@@ -13,7 +13,7 @@ pub(super) fn made(tag: &str, attributes: BTreeMap<String, String>, content: Vec
     })
 }
 
-/// Takes white space from the edges.
+/// Removes leading and trailing spaces from `nodes`.
 pub(super) fn trim(nodes: &mut Vec<Node>) {
     while let Some(Node::Text(text)) = nodes.first_mut() {
         let kept = text.trim_start_matches(' ');
@@ -32,7 +32,7 @@ pub(super) fn trim(nodes: &mut Vec<Node>) {
     }
 }
 
-/// Adds a piece of text; neighbouring pieces are one.
+/// Appends `piece`, merging it into the last node if that is text.
 pub(super) fn push_text(nodes: &mut Vec<Node>, piece: &str) {
     match nodes.last_mut() {
         Some(Node::Text(text)) => text.push_str(piece),

@@ -1,6 +1,6 @@
-//! Where an item's pictures come from: the package that it stands in, or nowhere (a file that is examined alone; then what
-//! it names is listed). Only PNG, JPEG, GIF and WebP by their first bytes; a picture's name in the paper says nothing of
-//! its file.
+//! Loads an item's pictures from its package. For a file that is checked alone, the pictures are only listed. Only PNG,
+//! JPEG, GIF and WebP are accepted, identified by their first bytes. A picture's name in the paper reveals nothing
+//! about its file name.
 
 use protocol::paper::Picture;
 
@@ -10,23 +10,24 @@ use crate::{
     picture::{NotAPicture, PICTURE_BYTES_MAX, picture},
 };
 
-/// Stands for the folder of a file that stands alone: as deep as an archive's entry may lie.
+/// A stand-in for the unknown folder of a standalone file, as deep as an archive's entry may be.
 const ANY_FOLDER: &str = "a/a/a/a/a/a/a/a/a/a/a/a/a/a/a";
 
-/// Where files are looked for.
+/// Where the files that an item references are looked up.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Source<'a> {
-    /// Within a package, seen from this folder of it (empty: its root).
+    /// In a package, relative to the given folder (empty for its root).
     Package(&'a Package, &'a str),
-    /// The file stands alone.
+    /// Nowhere, because the file is checked alone.
     Alone,
 }
 
-/// What was found under a name.
+/// The result of looking up a picture.
 pub(super) enum Found {
-    /// The picture, and its name in the paper.
+    /// The picture's name in the paper, and its data.
     Picture(String, Picture),
-    /// Nothing was looked for; its path, where it stands within the file's own folder.
+    /// The picture was not loaded, because the file is checked alone. Contains its path if that is within the file's
+    /// own folder.
     Named(Option<String>),
 }
 
@@ -39,7 +40,8 @@ impl Source<'_> {
         let (package, folder) = match self {
             Self::Alone => {
                 let path = resolve("", href);
-                // It may stand beside the file's own folder; how deep that lies is not known.
+                // The path may lead out of the file's own folder with `..`, and that folder's depth in the package is
+                // unknown.
                 if path.is_none() && resolve(ANY_FOLDER, href).is_none() {
                     return Err(Reason::Outside(shown()));
                 }

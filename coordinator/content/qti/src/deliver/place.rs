@@ -1,6 +1,6 @@
-//! Where one is while a text is walked: how deep, and in what.
+//! The context that is passed down while walking an item's text.
 
-/// Where in the text one is.
+/// The nesting depth and the enclosing constructs at the current position in a text.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct TextContext {
     pub(super) depth: usize,
@@ -9,16 +9,16 @@ pub(super) struct TextContext {
     pub(super) within: Within,
 }
 
-/// What a text belongs to: what can stand in it.
+/// The construct that encloses a text, which determines what it may contain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Within {
-    /// The item: interactions.
+    /// The item's body, which may contain interactions.
     Item,
-    /// An interaction's choice or prompt, or a shared text: nothing that is answered.
+    /// A choice, a prompt or a shared text, which may contain nothing answerable.
     Words,
-    /// A gap match: gaps.
+    /// A gap match interaction, which may contain gaps.
     Gaps,
-    /// A hot text interaction: hot texts.
+    /// A hot text interaction, which may contain hot texts.
     Hottexts,
 }
 
@@ -30,12 +30,11 @@ impl TextContext {
         within: Within::Item,
     };
 
-    /// The same, within this.
     pub(super) fn within(self, within: Within) -> Self {
         Self { within, ..self }
     }
 
-    /// The same, where nothing can be answered.
+    /// Returns this context with interactions, gaps and hot texts disallowed.
     pub(super) fn inside(self) -> Self {
         self.within(Within::Words)
     }

@@ -1,13 +1,14 @@
-//! Content as plain text: what is searched, read out where nothing better is known, and shown where nothing is formatted.
+//! Renders content as plain text, which is used for searching, for reading aloud when nothing better is available, and
+//! for display without formatting.
 
 use protocol::paper::Node;
 
 use crate::html::is_block;
 
-/// Stands for a place that the candidate fills.
+/// The placeholder for a gap or part that the candidate fills in.
 const BLANK: &str = "_____";
 
-/// The text of content, its blocks on lines of their own.
+/// Returns the plain text of `nodes`, with each block on its own line.
 pub(super) fn text(nodes: &[Node]) -> String {
     let mut text = String::new();
     write(nodes, &mut text);
@@ -47,20 +48,20 @@ fn write(nodes: &[Node], text: &mut String) {
     }
 }
 
-/// Whether the plain text is all there is: paragraphs and line ends, nothing else.
-pub(super) fn is_all(nodes: &[Node]) -> bool {
+/// Returns whether plain text represents `nodes` completely: they contain only text, paragraphs and line breaks.
+pub(super) fn is_plain_text(nodes: &[Node]) -> bool {
     nodes.iter().all(|node| match node {
         Node::Text(_) => true,
         Node::Element(element) => {
             matches!(element.tag.as_str(), "p" | "div" | "br" | "span")
                 && element.attributes.is_empty()
-                && is_all(&element.content)
+                && is_plain_text(&element.content)
         }
         Node::Image(_) | Node::Part { .. } | Node::Gap { .. } | Node::Hottext { .. } => false,
     })
 }
 
-/// Whether something can be seen in it.
+/// Returns whether `nodes` contain nothing visible.
 pub(super) fn is_blank(nodes: &[Node]) -> bool {
     nodes.iter().all(|node| match node {
         Node::Text(piece) => piece.trim().is_empty(),
@@ -108,7 +109,7 @@ mod tests {
             ),
         ];
         assert_eq!(text(&nodes), "Rivers flow\n_____ and _____");
-        assert!(!is_all(&nodes) && is_all(&[element("p", vec![Node::Text("x".into())])]));
+        assert!(!is_plain_text(&nodes) && is_plain_text(&[element("p", vec![Node::Text("x".into())])]));
         assert!(is_blank(&[element("p", vec![Node::Text(" ".into())])]) && !is_blank(&nodes));
     }
 }

@@ -1,5 +1,6 @@
-//! What judges a QTI item: its compiled rules, and how a response becomes what they judge. Made by the import, kept
-//! with the answer key, run at scoring. It holds correct responses; nothing of it is in a paper, a log line or `Debug`.
+//! The key of a QTI item: its compiled rules, and the mapping from a response to their input. It is created by the
+//! import, stored with the answer key, and run at scoring. It contains the correct responses, so none of it may appear
+//! in a paper, a log line or `Debug` output.
 
 use std::fmt;
 
@@ -22,15 +23,16 @@ use crate::{
     value::{Scalar, Value},
 };
 
-/// Decimal places of a score; a third has no end, and is cut here, a half away from zero.
+/// The maximum number of decimal places in a score. Recurring decimals such as a third are rounded to this, with halves
+/// away from zero.
 pub const SCORE_PLACES_MAX: u32 = 14;
 
-/// The rules of one item.
+/// The compiled scoring rules of one QTI item.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct ProgramKey {
     /// The item's compiled response processing.
     program: Program,
-    /// The interactions: one, or one for each part.
+    /// The response mapping of the item's only interaction, or of each part.
     answered: Vec<Answered>,
     /// Whether the item has parts.
     has_parts: bool,
@@ -38,19 +40,19 @@ pub struct ProgramKey {
     weight: Real,
 }
 
-/// No value in a program is unequal to itself: its numbers are finite.
+/// `Eq` is sound because all numbers in a program are finite, so none is NaN.
 impl Eq for ProgramKey {}
 
-/// Why a response was not scored: a person must look at it.
+/// Why a response was not scored. A person must review it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum NotScored {
-    /// It is none that the item's own page would send.
+    /// The response has a form that the exam page would never send for this item.
     #[error("the response is of another form than the item takes, or beyond its limits")]
     Form,
-    /// The rules were stopped.
+    /// Evaluating the rules failed.
     #[error("{0}")]
     Evaluation(#[from] EvaluationError),
-    /// The rules gave a number that is no marks.
+    /// The rules produced a score outside the valid range of marks.
     #[error("the rules gave a score beyond 1000 marks")]
     BeyondMarks,
 }
@@ -80,7 +82,7 @@ impl ProgramKey {
         &self.program
     }
 
-    /// What the choices of an item without parts are called in its file.
+    /// Returns the source file's names for the item's choices. `None` for an item with parts or without choices.
     pub fn names(&self) -> Option<FileNames> {
         match (self.has_parts, &self.answered[..]) {
             (false, [answered]) => answered.names(),
@@ -88,7 +90,8 @@ impl ProgramKey {
         }
     }
 
-    /// What the file calls correct, by interaction, with the names of the choices there.
+    /// Returns, for each interaction, the source file's names for its choices and the values that the file declares
+    /// correct.
     pub fn correct(&self) -> Vec<(Option<FileNames>, Vec<Scalar>)> {
         let correct = |answered: &Answered| {
             let variable = self
@@ -101,7 +104,7 @@ impl ProgramKey {
         self.answered.iter().map(correct).collect()
     }
 
-    /// What the rules give for the key that proofs show; `None` where a part has no key to show.
+    /// Scores the correct response that proofs show. Returns `None` if some part has no correct response to show.
     pub(super) fn for_key(&self) -> Option<Result<Decimal, NotScored>> {
         let mut given = Map::new();
         for one in &self.answered {
@@ -110,7 +113,8 @@ impl ProgramKey {
             if key.is_null() {
                 return None;
             }
-            // The best values of a mapping may be alternatives, which nobody gives all at once.
+            // Check the limits only for a declared correct response. The best values of a mapping may be alternatives,
+            // which nobody gives all at once.
             if !variable.correct.is_null() && !one.admits(key.members()) {
                 return Some(Err(NotScored::Form));
             }
@@ -120,8 +124,8 @@ impl ProgramKey {
         Some(self.score(&Responses::from_json(&self.program, &given)))
     }
 
-    /// What the rules say of an item that nobody answered.
-    pub(super) fn for_nothing(&self) -> Option<Decimal> {
+    /// Returns the score that the rules award when nothing is answered.
+    pub(super) fn score_without_response(&self) -> Option<Decimal> {
         let mut given = Map::new();
         for one in &self.answered {
             put(&mut given, one, Json::Null);
@@ -132,7 +136,7 @@ impl ProgramKey {
         self.weighed(score.unwrap_or(Real::ZERO))
     }
 
-    /// Whether responses of this kind are what the rules judge.
+    /// Returns whether the rules can score responses of `kind`.
     pub fn fits(&self, kind: &ResponseKind) -> bool {
         match (self.has_parts, kind) {
             (true, ResponseKind::Parts(kinds)) => {
@@ -148,20 +152,21 @@ impl ProgramKey {
         }
     }
 
-    /// The marks that a response brings by the rules, exactly; below zero where the rules take marks.
+    /// Scores `response` by the rules. The marks are negative if the rules impose a penalty.
     pub fn marks(&self, response: &Response) -> Result<Decimal, NotScored> {
         self.score(&self.responses(response)?)
     }
 
     fn score(&self, responses: &Responses) -> Result<Decimal, NotScored> {
-        // No rule of a deliverable item draws by chance: any seed gives the same.
+        // Deliverable items have no random rules, so the seed does not matter.
         let outcomes = evaluate(&self.program, responses, 0)?;
         let score = outcomes.values.get(SCORE).and_then(Value::number);
         self.weighed(score.unwrap_or(Real::ZERO))
             .ok_or(NotScored::BeyondMarks)
     }
 
-    /// The score under the item's weight, in marks.
+    /// Multiplies `score` by the item's weight, and rounds it. Returns `None` if the result is outside the range of
+    /// marks.
     pub(super) fn weighed(&self, score: Real) -> Option<Decimal> {
         let decimal = score.multiply(self.weight)?.to_decimal()?;
         let rounded =
@@ -169,7 +174,8 @@ impl ProgramKey {
         (rounded.abs() <= Decimal::from(MARKS_MAX)).then(|| rounded.normalize())
     }
 
-    /// The response as the rules read it. What was not answered is nothing, whatever the file's default says.
+    /// Converts `response` into the rules' response variables. Unanswered parts are NULL, whatever default the file
+    /// declares.
     fn responses(&self, response: &Response) -> Result<Responses, NotScored> {
         let mut given = Map::new();
         match (self.has_parts, response, &self.answered[..]) {

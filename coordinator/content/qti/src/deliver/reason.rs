@@ -1,8 +1,8 @@
-//! Why an item that can be read cannot be delivered as it is meant, in the words of whoever made the file.
+//! The reasons why a valid QTI item cannot be delivered as intended, worded for the file's author.
 
 use crate::fault::Fault;
 
-/// A reason; it becomes a [`Fault`] with its line.
+/// A reason for refusing an item. [`Self::at`] turns it into a [`Fault`] with a line number.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Reason {
     #[error(

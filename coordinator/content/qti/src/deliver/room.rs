@@ -1,15 +1,16 @@
-//! Room for texts. One record holds all that is answered to an item, so long texts in one item share its room. What a field
-//! promises to a candidate is never more than there is, in any script.
+//! Divides the size limit of a response among an item's text fields. One record contains the whole response to an item,
+//! so several long texts share its space. A field's character limit always fits, in any script.
 
 use protocol::{
     limits::{CHAR_BYTES_MAX, RESPONSE_BYTES_MAX},
     paper::{Part, PartKind, TextField},
 };
 
-/// Bytes that are left for all parts but the texts' characters.
+/// The bytes of a response that are reserved for everything but the characters of its texts.
 const REST_BYTES: usize = 1_024;
 
-/// Gives each text as much room as there is; says how many characters the longest have where that is less than they wanted.
+/// Lowers the character limits of the text fields in `parts` so that they fit together. Returns the reduced limit of
+/// the longest field, or `None` if no field was shortened.
 pub(super) fn shared(parts: &mut [Part]) -> Option<u16> {
     let mut fields: Vec<&mut TextField> = parts.iter_mut().filter_map(field).collect();
     fields.sort_unstable_by_key(|field| field.chars_max);

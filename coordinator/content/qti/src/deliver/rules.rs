@@ -1,4 +1,5 @@
-//! What an item's rules use, without running them: chance, the time taken, values that are only ever written down.
+//! Static analysis of an item's rules: whether they use randomness or a given variable, and whether a variable is only
+//! assigned literals.
 
 use crate::{
     operators::Operator,
@@ -7,14 +8,14 @@ use crate::{
     value::Value,
 };
 
-/// Whether anything is drawn by chance.
+/// Returns whether `rules` use a random operator.
 pub(super) fn draw(rules: &[Rule]) -> bool {
     any(rules, &mut |expression| {
         matches!(expression, Expression::Apply(Operator::Random(_), _))
     })
 }
 
-/// Whether the variable's value is used.
+/// Returns whether `rules` read the variable `wanted`.
 pub(super) fn use_variable(rules: &[Rule], wanted: VariableId) -> bool {
     any(rules, &mut |expression| match expression {
         Expression::Variable(id) | Expression::MapResponse(id) | Expression::MapResponsePoint(id) => {
@@ -24,8 +25,8 @@ pub(super) fn use_variable(rules: &[Rule], wanted: VariableId) -> bool {
     })
 }
 
-/// The greatest number that a variable is given, if it is only ever given written ones.
-pub(super) fn greatest_written(program: &Program, wanted: VariableId) -> Option<Real> {
+/// Returns the greatest number assigned to `wanted`, provided that only literals are ever assigned to it.
+pub(super) fn greatest_assigned_literal(program: &Program, wanted: VariableId) -> Option<Real> {
     let mut greatest = None;
     let mut is_written = true;
     let rules = program.response_rules.iter().chain(&program.outcome_rules);
@@ -39,7 +40,7 @@ pub(super) fn greatest_written(program: &Program, wanted: VariableId) -> Option<
     greatest.filter(|_| is_written)
 }
 
-/// Calls with what the variable is given; with `None` where a table gives it.
+/// Calls `found` with each expression that `rule` assigns to `wanted`, or with `None` for a table lookup.
 fn sets(rule: &Rule, wanted: VariableId, found: &mut dyn FnMut(Option<&Expression>)) {
     match rule {
         Rule::Set(id, expression) if *id == wanted => found(Some(expression)),

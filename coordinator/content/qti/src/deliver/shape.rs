@@ -1,4 +1,4 @@
-//! What an item is answered by: its one interaction, or parts; and its text with that.
+//! Assembles an item from its text and interactions, either as a single question or as a question with parts.
 
 use protocol::{
     ids::ItemNo,
@@ -12,7 +12,8 @@ use crate::{
     xml::Element,
 };
 
-/// One interaction at the end of the text is the item's own; several, or one within the text, are its parts.
+/// Builds the item and the mappings of its responses. A single block interaction at the end of the text becomes the
+/// item's own kind. Several interactions, or one within the text, become parts.
 pub(super) fn shaped(
     walk: &mut Walk<'_>,
     body: Vec<Node>,
@@ -47,14 +48,14 @@ pub(super) fn shaped(
     if stem.is_empty() {
         return Err(Reason::NoText.at(root.line).into());
     }
-    let is_plain = plain::is_all(&nodes);
+    let is_plain = plain::is_plain_text(&nodes);
     let mut item = Item::plain(ItemNo(0), kind, walk.worded(stem));
     item.is_fixed = is_fixed;
     item.body = walk.flow(if is_plain { Vec::new() } else { nodes });
     Ok((item, answered))
 }
 
-/// The question as plain text; what is asked may stand in the parts.
+/// Returns the question as plain text. If the body has no words of its own, the parts' prompts are used.
 fn stem(nodes: &[Node], kind: &ItemKind, root: &Element) -> String {
     let text = plain::text(nodes);
     if plain::is_blank(nodes) {
@@ -64,7 +65,7 @@ fn stem(nodes: &[Node], kind: &ItemKind, root: &Element) -> String {
         return text;
     }
     let ItemKind::Parts(parts) = kind else {
-        // A picture without words: its title is the best that there is.
+        // For a picture without words, the item's title is the best text available.
         return root.attribute("title").unwrap_or_default().trim().to_owned();
     };
     let prompts = parts.iter().flat_map(|part| part.body.values());
@@ -72,7 +73,7 @@ fn stem(nodes: &[Node], kind: &ItemKind, root: &Element) -> String {
     prompts.join("\n").trim().to_owned()
 }
 
-/// Whether nothing is to be seen after the one part.
+/// Returns whether the last visible node is the placeholder of a part.
 fn ends_with_part(nodes: &[Node]) -> bool {
     let Some(last) = nodes
         .iter()
@@ -90,7 +91,7 @@ fn ends_with_part(nodes: &[Node]) -> bool {
     }
 }
 
-/// The body with the interaction's own text where the interaction stands.
+/// Replaces the interaction's placeholder in `nodes` with `prompt`.
 fn with_prompt(nodes: Vec<Node>, prompt: &[Node]) -> Vec<Node> {
     let mut made = Vec::with_capacity(nodes.len());
     for node in nodes {

@@ -1,4 +1,5 @@
-//! The styles of an item's text: its stylesheets are read, and what they and the text's own styles mean is written as elements.
+//! Applies CSS to an item's text: reads its stylesheets, and rewrites the meaningful rules and inline styles as
+//! elements.
 
 use super::{pictures::Source, place::TextContext, walk::Walk};
 use crate::{
@@ -9,11 +10,12 @@ use crate::{
 };
 use protocol::paper::Node;
 
-/// Bytes of the stylesheets of one text that are read; the classes of further ones count as undefined.
+/// The maximum total size of the stylesheets that are read for one text. Classes in further stylesheets count as
+/// undefined.
 const CSS_BYTES_MAX: usize = 512 * 1024;
 
 impl Walk<'_> {
-    /// The content of a text's body. `owner` is the element that names its stylesheets.
+    /// Converts `body` after applying its styles. `owner` is the element that names the stylesheets.
     pub(super) fn styled_content(
         &mut self,
         owner: &Element,
@@ -24,7 +26,8 @@ impl Walk<'_> {
         match restyle(&mut restyled, &stylesheet(owner, self.source)) {
             Ok(()) => self.content(&restyled, place),
             Err(lost) => {
-                // Its other faults are named too, and first: an unknown element says more than its style.
+                // Report the body's other faults too, and first, because an unknown element is a more useful message
+                // than its style.
                 let nodes = self.content(body, place);
                 self.faults.add(Fault {
                     line: lost.line,

@@ -1,5 +1,5 @@
-//! What a text of an item is read with, and what came of it beside its nodes. [`super::flow`] reads texts with it,
-//! [`super::interaction`] interactions.
+//! The state of converting an item's text. [`super::flow`] uses it for texts, and [`super::interaction`] for
+//! interactions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,39 +16,39 @@ use crate::{
     value::Value,
 };
 
-/// Remarks of one item.
+/// The maximum number of remarks kept for one item.
 const REMARKS_MAX: usize = 50;
 
-/// What a text is read with, and what came of it beside its nodes.
+/// The inputs for converting an item's text, and everything that the conversion collects besides the content nodes.
 pub(super) struct Walk<'a> {
     pub(super) source: Source<'a>,
     pub(super) program: &'a Program,
     /// The paper's language.
     pub(super) language: String,
-    /// What decides the order of shuffled options in the paper, which must not be that of the file.
+    /// The seed for reordering shuffled options in the paper, where they must not keep the file's order.
     pub(super) order_seed: String,
-    /// What template variables hold; they are the same for everybody.
+    /// The values of the template variables, which are the same for every candidate.
     pub(super) templates: BTreeMap<String, Value>,
     pub(super) parts: Vec<(paper::Part, Answered, Occurrence)>,
     pub(super) gaps: Vec<Name>,
     pub(super) hottexts: Vec<Name>,
     pub(super) pictures: BTreeMap<String, Picture>,
-    /// Files that were named and not looked for.
+    /// The pictures that were referenced but not loaded, because the file is checked alone.
     pub(super) references: BTreeSet<String>,
     pub(super) faults: Faults,
     pub(super) remarks: Vec<Remark>,
-    /// Pictures without a text.
+    /// Remarks about pictures that lack an alternative text.
     pub(super) wordless: Vec<Remark>,
-    /// Elements that were read.
+    /// The number of elements converted so far.
     pub(super) nodes: usize,
 }
 
-/// Where an interaction was met, and what it is.
+/// Properties of an interaction that decide the item's shape and how it is marked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Occurrence {
-    /// Within a line of text.
+    /// Whether the interaction appears within a line of text.
     pub(super) is_inline: bool,
-    /// A person marks it.
+    /// Whether a person marks the response.
     pub(super) is_by_hand: bool,
 }
 

@@ -1,9 +1,9 @@
-//! What an item is worth at most, by the first of these that says something:
+//! Determines an item's maximum score, from the first of these that yields a value:
 //!
 //! 1. the outcome `MAXSCORE`, as the rules leave it when the correct responses are given;
 //! 2. `normalMaximum` of the outcome `SCORE`;
-//! 3. what the correct responses bring (where there is none, the values that the mapping holds for best), or the greatest
-//!    number that the rules write into `SCORE` where they only write numbers, whichever is more.
+//! 3. the greater of the score of the correct responses (or, without those, of the mapping's best values), and the
+//!    greatest literal that the rules assign to `SCORE` if they assign only literals.
 
 use super::rules;
 use crate::{
@@ -14,13 +14,13 @@ use crate::{
     value::{Cardinality, Scalar, Value},
 };
 
-/// The outcome that an item is worth.
+/// The outcome variable that contains an item's score.
 pub(super) const SCORE: &str = "SCORE";
 
-/// An outcome that says what an item is worth at most.
+/// The outcome variable that contains an item's maximum score.
 const MAXSCORE: &str = "MAXSCORE";
 
-/// What the file states (1 and 2 above).
+/// Returns the maximum that the file states explicitly, in `MAXSCORE` or `normalMaximum`.
 pub(super) fn stated(program: &Program) -> Result<Option<Real>, EvaluationError> {
     let outcome = |name: &str| {
         let found = program.find(name).map(|(_, variable)| variable);
@@ -36,7 +36,7 @@ pub(super) fn stated(program: &Program) -> Result<Option<Real>, EvaluationError>
     Ok(outcome(SCORE).and_then(|variable| variable.normal_maximum))
 }
 
-/// What the item is worth at most; `None` where nothing says it.
+/// Returns the item's maximum score, or `None` if it cannot be determined.
 pub(super) fn maximum(program: &Program) -> Result<Option<Real>, EvaluationError> {
     if let Some(stated) = stated(program)? {
         return Ok(Some(stated));
@@ -45,11 +45,11 @@ pub(super) fn maximum(program: &Program) -> Result<Option<Real>, EvaluationError
     let by_key = outcomes.values.get(SCORE).and_then(Value::number);
     let written = program
         .find(SCORE)
-        .and_then(|(id, _)| rules::greatest_written(program, id));
+        .and_then(|(id, _)| rules::greatest_assigned_literal(program, id));
     Ok(by_key.max(written).filter(|score| *score > Real::ZERO))
 }
 
-/// The correct responses; of a variable without one, what its mapping holds for best.
+/// Returns the best response for every response variable; see [`best_of`].
 fn best(program: &Program) -> Responses {
     let responses = program
         .variables
@@ -60,7 +60,7 @@ fn best(program: &Program) -> Responses {
     })
 }
 
-/// The correct response to one interaction.
+/// Returns the variable's correct response or, if it declares none, the best values of its mapping.
 pub(super) fn best_of(variable: &Variable) -> Value {
     if !variable.correct.is_null() {
         return variable.correct.clone();

@@ -1,11 +1,11 @@
-//! Which values a variable takes: its own type, and what becomes it without a loss.
+//! Type coercion on assignment: a variable accepts values of its own type, and values that convert to it without loss.
 
 use crate::{
     program::Variable,
     value::{BaseType, Cardinality, Container, Scalar, Value},
 };
 
-/// The value as this variable holds it; `None` if it cannot.
+/// Converts `value` to the type and cardinality of `variable`. Returns `None` if that is impossible.
 pub(super) fn conform(value: Value, variable: &Variable) -> Option<Value> {
     let base = variable.base;
     match (variable.cardinality, value) {

@@ -1,4 +1,4 @@
-//! The values of all variables while the rules run, and the value of each expression.
+//! The interpreter: stores the values of all variables while the rules run, and evaluates expressions.
 
 use super::{EvaluationError, Outcomes, STEPS_MAX, assign::conform};
 use crate::{
@@ -10,16 +10,17 @@ use crate::{
     value::{Container, MEMBERS_MAX, Scalar, Value},
 };
 
-/// Expressions and conditions within each other: above both bounds of a compiled program, below what a stack holds.
+/// The maximum nesting depth of expressions and conditions. It is above both limits of the compiler, and low enough for
+/// the stack.
 pub(super) const DEPTH_MAX: usize = 60;
-/// Remarks of one evaluation.
+/// The maximum number of remarks kept for one evaluation.
 const REMARKS_MAX: usize = 20;
-/// Bytes of text that cost a step.
+/// The number of bytes of text that cost one step.
 const BYTES_A_STEP: usize = 256;
 
 pub(super) struct Machine<'a> {
     pub(super) program: &'a Program,
-    /// By [`VariableId`], as are the others.
+    /// The current values, indexed by [`VariableId`], as are `defaults` and `corrects`.
     pub(super) values: Vec<Value>,
     pub(super) defaults: Vec<Value>,
     pub(super) corrects: Vec<Value>,
@@ -54,8 +55,8 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Gives the response variables what the candidate gave, the others their defaults (which template rules may have
-    /// changed).
+    /// Sets the response variables to the candidate's `responses`. Outcomes and missing responses get their defaults,
+    /// which template rules may have changed.
     pub(super) fn take(&mut self, responses: &Responses) {
         for (index, variable) in self.program.variables.iter().enumerate() {
             let given = responses
@@ -80,7 +81,7 @@ impl<'a> Machine<'a> {
         values.get(usize::from(id.0)).cloned().unwrap_or_default()
     }
 
-    /// A value in its variable's own type; NULL, with a remark, where it cannot be.
+    /// Converts `value` to the type of variable `id`. If that is impossible, adds a remark and returns NULL.
     pub(super) fn conformed(&mut self, id: VariableId, value: Value) -> Value {
         let Some(variable) = self.variable(id) else {
             return Value::Null;
@@ -108,7 +109,7 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    /// The value of an expression that stands this deep.
+    /// Evaluates `expression` at nesting level `depth`.
     pub(super) fn value(&mut self, expression: &Expression, depth: usize) -> Result<Value, EvaluationError> {
         if depth > DEPTH_MAX {
             return Err(EvaluationError::TooDeep);
@@ -141,7 +142,7 @@ impl<'a> Machine<'a> {
         Ok(value)
     }
 
-    /// A response without a table to look it up in is worth nothing.
+    /// Evaluates `mapResponse`. Without a mapping, the result is zero.
     fn mapped(&mut self, id: VariableId) -> Result<Value, EvaluationError> {
         let response = Self::get(&self.values, id);
         let mut worth = None;
@@ -192,7 +193,7 @@ impl<'a> Machine<'a> {
         }))
     }
 
-    /// What came of it.
+    /// Collects the results of the evaluation.
     pub(super) fn outcomes(self) -> Outcomes {
         let program = self.program;
         let named = program.variables.iter().zip(&self.values);
@@ -234,7 +235,7 @@ impl<'a> Machine<'a> {
     }
 }
 
-/// What a value costs to look at, in steps.
+/// Returns the cost of processing `value`, in steps.
 fn cost(value: &Value) -> usize {
     let bytes: usize = value
         .members()

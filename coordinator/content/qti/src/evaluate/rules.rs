@@ -1,4 +1,4 @@
-//! The rules, one after the other.
+//! Executes the rules of a program in order.
 
 use super::{
     CONSTRAINT_TURNS_MAX, EvaluationError,
@@ -10,19 +10,20 @@ use crate::{
     value::Value,
 };
 
-/// How a rule ended.
+/// How execution continues after a rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Flow {
-    /// The next one follows.
+    /// Continue with the next rule.
     Next,
-    /// No other follows.
+    /// Skip all remaining rules.
     Exit,
-    /// A constraint does not hold.
+    /// A template constraint failed, so template processing restarts.
     Again,
 }
 
 impl Machine<'_> {
-    /// Runs the template rules, again and again until their constraint holds.
+    /// Runs the template rules, repeating them until their constraint is satisfied, at most `CONSTRAINT_TURNS_MAX`
+    /// times.
     pub(super) fn instantiate(&mut self) -> Result<(), EvaluationError> {
         for _ in 0..CONSTRAINT_TURNS_MAX {
             if self.rules(&self.program.template_rules, 0)? != Flow::Again {
@@ -36,7 +37,7 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// Undoes what the template rules did, but for the numbers drawn.
+    /// Undoes the effects of the template rules. The random generator is not reset.
     fn forget(&mut self) {
         for (index, variable) in self.program.variables.iter().enumerate() {
             self.defaults[index] = variable.default.clone();
@@ -45,7 +46,7 @@ impl Machine<'_> {
         }
     }
 
-    /// Runs the rules of one processing.
+    /// Runs the rules of one processing phase.
     pub(super) fn run(&mut self, rules: &[Rule]) -> Result<(), EvaluationError> {
         self.rules(rules, 0).map(|_| ())
     }

@@ -1,4 +1,4 @@
-//! Keys that no candidate can give: a correct response or a mapped value that names a choice which does not exist.
+//! Finds keys that no candidate can match: a correct response or a mapped value that names a non-existent choice.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use crate::{
     xml::Element,
 };
 
-/// Interactions whose responses are identifiers of what stands inside them.
+/// The interactions whose responses are the identifiers of elements inside them.
 const OF_CHOICES: [&str; 10] = [
     "associateInteraction",
     "choiceInteraction",
@@ -23,7 +23,7 @@ const OF_CHOICES: [&str; 10] = [
     "orderInteraction",
 ];
 
-/// A remark for each name in a key that no choice has.
+/// Returns a remark for each identifier in a correct response or mapping that is not one of the interaction's choices.
 pub(crate) fn without_choice(root: &Element, program: &Program, interactions: &[Interaction]) -> Vec<Remark> {
     let mut remarks = Vec::new();
     for interaction in interactions
@@ -47,7 +47,7 @@ pub(crate) fn without_choice(root: &Element, program: &Program, interactions: &[
     remarks
 }
 
-/// The identifiers inside the interactions of this response variable.
+/// Collects into `choices` the identifiers inside the interactions that are bound to the variable `response`.
 fn collect<'a>(parent: &'a Element, response: &str, inside: bool, choices: &mut BTreeSet<&'a str>) {
     for element in parent.elements() {
         let inside = inside || element.attribute("responseIdentifier") == Some(response);

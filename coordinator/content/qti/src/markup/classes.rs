@@ -1,10 +1,10 @@
-//! Classes that no stylesheet of the file defines. Their look comes from the program that showed the text (Moodle's theme, a QTI
-//! player), so only their names say what they mean.
+//! Interprets classes that none of the file's stylesheets defines. Their appearance came from the program that showed
+//! the text (Moodle's theme, a QTI player), so only their names reveal what they mean.
 
 use super::{Kind, Loss, style::Style};
 use crate::{fault::excerpt, xml::Element};
 
-/// Classes that stand for a style: those of Bootstrap, QTI 3, TAO and Word on the web.
+/// Space-separated class names of Bootstrap, QTI 3, TAO and Word on the web, with the CSS declaration that they mean.
 const STYLES: [(&str, &str); 10] = [
     ("hidden hide d-none qti-hidden", "display: none"),
     (
@@ -30,11 +30,11 @@ const STYLES: [(&str, &str); 10] = [
     ("border qti-bordered", "border: solid"),
 ];
 
-/// The beginnings of the classes with which editors and word processors keep their books.
+/// The prefixes of classes that editors and word processors add for their own bookkeeping.
 const OF_EDITORS: &str = "Mso Apple- atto_ mce yui editor- WordSection SpellE GramE SCX BCX Spelling ContextualSpelling \
     AdvancedProofing ql-align ql-indent ql-size gmail_ filter_mathjaxloader fontstyle markedContent textLayer apple- notranslate language- hljs";
 
-/// Words that name a place, a size, a colour or a part of a question. A class that is made of these alone is layout.
+/// Words for a position, a size, a colour or a part of a question. A class name made only of these is harmless layout.
 const LAYOUT_WORDS: &str = "active alert align alignment answer answers auto baseline big black block blue body bordered borderless bottom \
     box break btn caption card cell center centered centre choice choices cjk clear clearfix col colrow column condensed container content \
     converted ctl danger dark default description direction directions display editor element end entry eop figure first flex float fluid \
@@ -45,11 +45,11 @@ const LAYOUT_WORDS: &str = "active alert align alignment answer answers auto bas
     secondary section size small space spacing span standard start stem stimulus striped style subtitle success tab tabchar table tao tbl \
     text textrun thead title top txt valign warning web well western width wrap wrapper yellow";
 
-/// Pieces of a name which say that a paragraph is hidden, decorated, a formula, or in a font of its own.
+/// Substrings of a class name which suggest that a paragraph is hidden, decorated, a formula, or in a special font.
 const TELLING: &str =
     "hid invisible sr-only collapse overline underline strike frac sqrt root math symbol ding kruti devlys";
 
-/// Adds what a class means to a style.
+/// Applies the meaning of `class` to `style`. Fails if the class is not known to be harmless.
 pub(super) fn apply(class: &str, element: &Element, style: &mut Style) -> Result<(), Loss> {
     let lower = class.to_ascii_lowercase();
     let is_named = |(names, _): &&(&str, &str)| names.split(' ').any(|name| name == lower);
@@ -62,7 +62,8 @@ pub(super) fn apply(class: &str, element: &Element, style: &mut Style) -> Result
     if let Some(colour) = lower.strip_prefix("bg-") {
         return style.declare(element, "background", colour);
     }
-    // A picture is shown whole whatever its class, a link is only its text, and the page draws QTI's own elements in its own way.
+    // A picture is shown whole whatever its class, a link is reduced to its text, and the exam page styles QTI's
+    // elements itself.
     let is_harmless = matches!(Kind::of(element), Kind::Picture | Kind::Other)
         || element.name == "a"
         || OF_EDITORS.split(' ').any(|editor| class.starts_with(editor))
@@ -77,8 +78,8 @@ pub(super) fn apply(class: &str, element: &Element, style: &mut Style) -> Result
     })
 }
 
-/// Word writes the style of each paragraph and table as a class, under whatever name its author gave it. Without the definition
-/// no browser shows anything of it, and it cannot mark one word or digit among others.
+/// Returns whether `class` looks like a Word paragraph or table style, which may have any name. Such a class is
+/// harmless: without its definition no browser shows it, and it cannot single out a word or digit.
 fn is_paragraph_style(class: &str, element: &Element) -> bool {
     let is_styled = matches!(
         element.name.as_str(),
@@ -87,7 +88,7 @@ fn is_paragraph_style(class: &str, element: &Element) -> bool {
     is_styled && !TELLING.split(' ').any(|piece| class.contains(piece))
 }
 
-/// Whether each word of a name is one of layout, or an abbreviation such as those of `mt-2` and `col-md-6`.
+/// Returns whether every word of `class` is a layout word, or an abbreviation like those in `mt-2` and `col-md-6`.
 fn is_layout(class: &str) -> bool {
     let mut spaced = String::with_capacity(class.len());
     let mut follows_small = false;

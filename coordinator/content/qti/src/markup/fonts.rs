@@ -1,11 +1,11 @@
-//! Fonts by their names. A paper has one font, so a text may lose its own only if that draws the characters that were typed.
-//! Fonts from before Unicode (Kruti Dev, DevLys, Shree-Dev and hundreds more) do not, and no list of them is complete: the list here
-//! is of those that do.
+//! Classifies fonts by name. A paper has a single font, so a text's own font may be dropped only if it draws the
+//! characters that were typed. Pre-Unicode fonts (Kruti Dev, DevLys, Shree-Dev and hundreds more) do not, and no list
+//! of them is complete, so this module lists the safe fonts instead.
 
 use super::Loss;
 use crate::fault::excerpt;
 
-/// The first words of the names of fonts that draw what was typed.
+/// The first words of the names of fonts that draw the characters as typed.
 const USUAL: &str = "abadi adobe agency akshar aleo algerian american amiko andale annapurna aparajita apple aptos archivo arial arimo arya \
     assistant avenir bahnschrift baloo barlow baskerville batang bell berlin bitstream bitter biryani blinkmacsystemfont bodoni book bookman \
     bradley britannic broadway brush cabin caladea calibri californian calisto cambria candara cantarell carlito castellar centaur century \
@@ -20,44 +20,46 @@ const USUAL: &str = "abadi adobe agency akshar aleo algerian american amiko anda
     simhei simsun sitka skeena slack söhne stix sylfaen system tahoma teko tenorite times tinos tiro titillium trebuchet tunga tw ubuntu \
     univers utsaah verdana vijaya vrinda webkit yantramanav yashomudra yashovenu yatra yu";
 
-/// Words that only fonts for Unicode have in their names.
+/// Words that occur only in the names of Unicode fonts.
 const USUAL_ANYWHERE: &str = "sans serif mono unicode gothic mincho ui shell nastaleeq nastaliq arabic";
 
-/// Names that PDF files write without spaces: `TimesNewRomanPSMT`.
+/// Prefixes of safe fonts whose names PDF files write without spaces, as in `TimesNewRomanPSMT`.
 const USUAL_JOINED: [&str; 6] = ["times", "arial", "calibri", "cambria", "helvetica", "courier"];
 
-/// Pieces of the names of fonts in which digits and punctuation are signs too.
+/// Substrings of the names of symbol fonts, in which even digits and punctuation are drawn as symbols.
 const OF_SIGNS: [&str; 7] = [
     "dings", "dingbat", "symbol", "sorts", "mt extra", "marlett", "outlook",
 ];
 
-/// What the font Symbol draws for the codes from 0x20; `NO_SIGN` stands for pieces of large brackets and roots.
+/// The characters that the font Symbol draws for the codes from 0x20. `NO_SIGN` marks pieces of large brackets and
+/// roots.
 const SYMBOL_LOW: &str =
     " !∀#∃%&∋()∗+,−./0123456789:;<=>?≅ΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ[∴]⊥_\0αβχδεφγηιϕκλμνοπθρστυϖωξψζ{|}∼";
-/// The same from 0xA0.
+/// The characters that the font Symbol draws for the codes from 0xA0.
 const SYMBOL_HIGH: &str =
     "\u{a0}ϒ′≤⁄∞ƒ♣♦♥♠↔←↑→↓°±″≥×∝∂•÷≠≡≈…\0\0↵ℵℑℜ℘⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓◊⟨®©™∑\0\0\0\0\0\0\0\0\0\0\0⟩∫";
 const NO_SIGN: char = '\0';
 
-/// Word moves the codes of a font of signs by this much, into the private use area.
+/// Word shifts the codes of a symbol font by this offset, into the private use area.
 const PRIVATE_OFFSET: u32 = 0xF000;
 
-/// What a font does to the characters of a text.
+/// How a font maps the characters of a text to glyphs.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) enum Font {
-    /// It draws them.
+    /// The font draws the characters as typed.
     #[default]
     Usual,
-    /// Symbol: it draws Greek letters and signs of mathematics, which Unicode has too.
+    /// The font Symbol, which draws Greek letters and mathematical signs that Unicode has too.
     Symbol,
-    /// It draws pictures for them, as Wingdings does.
+    /// The named font draws pictograms, as Wingdings does.
     Signs(String),
-    /// It may draw other letters for Latin ones.
+    /// The named font is unknown, and may draw other letters in place of Latin ones.
     Unknown(String),
 }
 
 impl Font {
-    /// The first font of a `font-family`, which is the one that its author saw; `None` where it names none.
+    /// Classifies the first font of a `font-family` value, which is the font that the author saw. Returns `None` if the
+    /// value names no font.
     pub(super) fn of(families: &str) -> Option<Self> {
         let name = families.split(',').next().unwrap_or_default();
         let name = name.trim_matches(|c: char| c.is_whitespace() || matches!(c, '"' | '\''));
@@ -68,11 +70,11 @@ impl Font {
         let first = words.clone().next()?;
         let is_in = |list: &str, word: &str| list.split(' ').any(|known| known == word);
         let is_usual = is_in(USUAL, first)
-            // Sanskrit 99 is from before Unicode.
+            // Only this exact name is safe: Sanskrit 99 is a pre-Unicode font.
             || lower == "sanskrit text"
             || USUAL_JOINED.iter().any(|usual| first.starts_with(usual))
             || words.any(|word| is_in(USUAL_ANYWHERE, word));
-        // Segoe UI Symbol and Noto Sans Symbols have their signs at Unicode's places.
+        // Segoe UI Symbol and Noto Sans Symbols have their symbols at the standard Unicode code points.
         let has_signs =
             OF_SIGNS.iter().any(|piece| lower.contains(piece)) && !matches!(first, "segoe" | "noto");
         Some(match first {
@@ -84,13 +86,13 @@ impl Font {
         })
     }
 
-    /// The text in Unicode, as this font draws it.
+    /// Converts `text` to the Unicode characters that this font draws for it, or fails if they are unknown.
     pub(super) fn draw(&self, text: &str) -> Result<String, Loss> {
         let loss = |font: &str| Loss::Font {
             font: font.to_owned(),
             text: excerpt(text.trim()),
         };
-        // Such fonts have 256 characters; all others come from a font for Unicode.
+        // Legacy fonts have only 256 characters; all others fall back to a Unicode font.
         let mut own = text.chars().filter(|c| !c.is_whitespace() && code(*c).is_some());
         match self {
             Self::Symbol => {
@@ -104,12 +106,12 @@ impl Font {
     }
 }
 
-/// Whether Unicode leaves the meaning of this character to each font.
+/// Returns whether `character` is in a private use area, where its meaning depends on the font.
 pub(super) fn is_private(character: char) -> bool {
     matches!(character, '\u{e000}'..='\u{f8ff}' | '\u{f0000}'..)
 }
 
-/// The place of a character in a font of 256.
+/// Returns the code of `character` in a 256-character font, undoing Word's [`PRIVATE_OFFSET`].
 fn code(character: char) -> Option<u8> {
     let code = u32::from(character);
     u8::try_from(code.checked_sub(PRIVATE_OFFSET).unwrap_or(code)).ok()

@@ -1,5 +1,6 @@
-//! The stylesheets of a text: which declarations reach which element. Selectors of one element (`span.bar`, `#a`) are matched. Of
-//! all others only the last element is, and their rules must not change the meaning.
+//! Parses a text's stylesheets, and finds the declarations that apply to an element. Simple selectors (`span.bar`,
+//! `#a`) are matched exactly. For complex selectors only the last element is matched, and their rules are refused if
+//! they would change the meaning.
 
 use std::collections::BTreeSet;
 
@@ -9,13 +10,13 @@ use super::{
 };
 use crate::xml::Element;
 
-/// States in which nothing is while it is read, and links, which a paper does not have.
+/// Selectors with these pseudo-classes are ignored: they concern interaction, or links, which a paper does not have.
 const STATES: [&str; 6] = [":hover", ":focus", ":active", ":visited", ":link", "::selection"];
 
 /// The rules of all stylesheets of a text.
 #[derive(Debug, Clone, Default)]
 pub struct Stylesheet {
-    /// From the weakest to the strongest.
+    /// Sorted by ascending specificity.
     rules: Vec<Rule>,
     blocks: Vec<String>,
     classes: BTreeSet<String>,
@@ -29,14 +30,14 @@ struct Rule {
     element: String,
     id: Option<String>,
     classes: Vec<String>,
-    /// Whether the selector asks for nothing beside these.
+    /// Whether the selector requires nothing besides `element`, `id` and `classes`.
     is_exact: bool,
-    /// The place of its declarations in `blocks`.
+    /// The index of the rule's declarations in `Stylesheet::blocks`.
     block: usize,
 }
 
 impl Stylesheet {
-    /// Reads CSS. What cannot be read is passed over, as browsers do.
+    /// Parses CSS. Anything that cannot be parsed is skipped, as in browsers.
     pub fn parse(css: &str) -> Self {
         let css = without_comments(css).replace("<!--", "").replace("-->", "");
         let mut sheet = Self::default();
@@ -59,7 +60,8 @@ impl Stylesheet {
         sheet
     }
 
-    /// A stylesheet that is named but not at hand, because a file is examined alone. It may define any class.
+    /// Returns a placeholder for a stylesheet that is referenced but unavailable, because a file is checked alone. It
+    /// is assumed to define every class.
     pub(crate) fn unseen() -> Self {
         Self {
             is_unseen: true,
@@ -79,7 +81,7 @@ impl Stylesheet {
         self.blocks.push(block.to_owned());
     }
 
-    /// The most that applying it to one element costs, in steps.
+    /// Returns the maximum cost of applying the stylesheet to one element, in steps.
     pub(super) fn size(&self) -> usize {
         self.size
     }
@@ -88,7 +90,7 @@ impl Stylesheet {
         self.is_unseen || self.classes.contains(class)
     }
 
-    /// Adds the declarations that reach an element to its style. The root of a text stands for `body`.
+    /// Applies the declarations that match `element` to `style`. The root of a text also matches `html` and `body`.
     pub(super) fn apply(
         &self,
         element: &Element,
@@ -145,7 +147,7 @@ impl Rule {
 }
 
 impl Style {
-    /// Whether two styles differ in layout and colours only.
+    /// Returns whether the two styles differ at most in layout and colours.
     fn means_the_same_as(&self, other: &Self) -> bool {
         let switched_on = |style: &Self| {
             let tags = style.emphasis.iter().filter(|(_, is_on)| **is_on);
@@ -159,7 +161,7 @@ impl Style {
     }
 }
 
-/// The name with which a piece of a selector begins.
+/// Returns the CSS name at the start of `text`.
 fn name_at(text: &str) -> &str {
     let is_end = |c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_');
     text.split(is_end).next().unwrap_or_default()

@@ -1,4 +1,4 @@
-//! Interactions in which one types or sets a value.
+//! Converts interactions in which the candidate types text or sets a value.
 
 use protocol::{
     limits::TEXT_CHARS_MAX,
@@ -21,11 +21,11 @@ use crate::{
     value::{BaseType, Cardinality},
 };
 
-/// Characters of a field within a line, where the file expects fewer.
+/// The character limit of a single-line field, unless the file expects a longer text.
 const LINE_CHARS: u16 = 200;
-/// Lines of a field for a long text, where the file does not say.
+/// The default number of lines in a field for a long text.
 const LINES: u8 = 6;
-/// Lines that a field may have.
+/// The maximum number of lines in a field.
 const LINES_MAX: u8 = 40;
 
 pub(super) fn text_entry(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Result<Converted, Fault> {
@@ -52,7 +52,7 @@ pub(super) fn text_entry(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Resu
     }
     let mut made = match of.variable.base {
         Some(BaseType::Integer | BaseType::Float) => Converted::new(PartKind::Number, Form::Number(None)),
-        // A record is made of what was typed: digits, places, exponent.
+        // A string receives the typed text. A record is also derived from it: digits, decimal places, exponent.
         _ => Converted::new(PartKind::Text(line(of)?), Form::Text),
     };
     made.as_typed = as_typed(walk, of)?;
@@ -159,7 +159,7 @@ pub(super) fn slider(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Result<C
     Ok(Converted::new(kind, Form::Number(Some(scale))))
 }
 
-/// A number as the paper has it and as the rules have it.
+/// Parses a numeric attribute, and returns it both as text for the paper and as a number for the rules.
 fn bound(of: &BoundInteraction<'_>, attribute: &'static str) -> Result<(String, Real), Fault> {
     let text = of.tag().required(attribute)?;
     let number: Option<Number> = text.parse().ok();

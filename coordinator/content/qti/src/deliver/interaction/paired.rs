@@ -1,4 +1,5 @@
-//! Interactions in which one makes pairs: rows with columns, choices with each other, words with gaps.
+//! Converts interactions in which the candidate makes pairs: rows with columns, choices with each other, words with
+//! gaps.
 
 use protocol::{
     limits::{NAMED_MAX, OPTIONS_MAX},
@@ -23,7 +24,7 @@ use crate::{
 
 const ONE_OR_SEVERAL: [Cardinality; 2] = [Cardinality::Single, Cardinality::Multiple];
 
-/// Elements that stand in a gap match and are none of its text.
+/// The children of a gap match interaction that are choices rather than part of its text.
 const WORDS: [&str; 2] = ["gapText", "gapImg"];
 
 fn paired(is_shuffled: bool, max: usize) -> Rules {
@@ -81,7 +82,7 @@ pub(super) fn associate(
     Ok(Converted::new(PartKind::Associate(Select { options, min, max }), form).shuffled(is_shuffled))
 }
 
-/// How many pairs there may be: one where the file does not say and the key needs no more.
+/// Returns the maximum number of pairs in a response. Without `maxAssociations` it is 1, unless the key needs more.
 fn pairs_max(walk: &mut Walk<'_>, of: &BoundInteraction<'_>, possible: usize) -> Result<u8, Fault> {
     if of.variable.cardinality == Cardinality::Single {
         return Ok(1);
@@ -133,7 +134,7 @@ pub(super) fn gap_match(
     Ok(made)
 }
 
-/// The number of a gap. It takes one word.
+/// Registers a gap, which accepts one word, and returns its number.
 pub(in crate::deliver) fn gap(walk: &mut Walk<'_>, element: &Element) -> Result<u8, Fault> {
     let number = numbered(&mut walk.gaps, identifier(element)?, element, "gaps")?;
     if let Some(name) = walk.gaps.last_mut() {
@@ -142,7 +143,7 @@ pub(in crate::deliver) fn gap(walk: &mut Walk<'_>, element: &Element) -> Result<
     Ok(number)
 }
 
-/// Takes a name into a list and tells its number.
+/// Appends `identifier` to `names`, and returns its number, counted from 1. Refuses duplicates and too long a list.
 pub(super) fn numbered(
     names: &mut Vec<Name>,
     identifier: &str,

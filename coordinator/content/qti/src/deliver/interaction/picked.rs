@@ -1,4 +1,5 @@
-//! Interactions in which one picks: choices, choices within a line, words of a text, places of a picture, an order.
+//! Converts interactions in which the candidate picks or orders: choices, inline choices, words of a text, and areas of
+//! a picture.
 
 use protocol::{
     ids::OptionId,
@@ -51,7 +52,7 @@ pub(super) fn choice(
     Ok(Converted::of_options(kind, read.names).shuffled(is_shuffled))
 }
 
-/// How many may be picked.
+/// Returns how many of the `count` choices may be picked.
 fn picks(walk: &mut Walk<'_>, of: &BoundInteraction<'_>, count: usize) -> Result<u8, Fault> {
     let max = limit::at_most(walk, of.element, "maxChoices", 1, count)?;
     if of.variable.cardinality == Cardinality::Single && max != 1 {
@@ -94,7 +95,7 @@ pub(super) fn order(
         Rules::options(is_shuffled),
         place,
     )?;
-    // Without a limit all are put into an order.
+    // Without `maxChoices`, all choices are put in order.
     let max = limit::at_most(walk, of.element, "maxChoices", 0, read.options.len())?;
     let min = limit::at_least(of.element, "minChoices", max)?;
     let options = read.options;
@@ -127,7 +128,7 @@ pub(super) fn hot_text(
     Ok(made)
 }
 
-/// The number of a text that can be picked.
+/// Registers a selectable piece of text, and returns its number.
 pub(in crate::deliver) fn hottext(
     walk: &mut Walk<'_>,
     element: &Element,
@@ -161,7 +162,8 @@ pub(super) fn hotspot(walk: &mut Walk<'_>, of: &BoundInteraction<'_>) -> Result<
     if areas.is_empty() {
         return Err(Reason::NoChoices(element.name.clone()).at(element.line));
     }
-    // A picture that cannot be delivered has been refused by its own name already: that fault stands for the interaction.
+    // If the picture was refused, that fault is already recorded. Take it back and return it as the interaction's
+    // fault, so that it is reported once.
     let refused = |walk: &mut Walk<'_>| walk.faults.faults.pop();
     let image = image.ok_or_else(|| refused(walk).unwrap_or_else(|| Reason::NoPicture.at(element.line)))?;
     let max = picks(walk, of, areas.len())?;

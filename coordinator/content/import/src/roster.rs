@@ -1,6 +1,6 @@
-//! A roster: who may sit, where, with how much time. `parikshactl roster import` and the ops API call it. It is a CSV file
-//! or the sheet of a workbook of which a row names the columns ([`columns`]), or a OneRoster zip ([`one_roster`]).
-//! **A column that is not there changes nothing** of who is registered.
+//! Imports a roster, which says who may sit, where, and with how much extra time. `parikshactl roster import` and the
+//! operators' API call it. The input is a CSV file or a workbook's sheet with a header row ([`columns`]), or a
+//! OneRoster zip ([`one_roster`]). **A missing column changes nothing** for candidates who are already registered.
 
 pub mod applications;
 mod cells;
@@ -45,61 +45,61 @@ use super::{
 };
 use crate::mapping::ColumnMapping;
 
-/// Different words in the column `medium` that are reported.
+/// The maximum number of distinct unknown values in the column `medium` that are reported.
 const UNKNOWN_MEDIUMS_MAX: usize = 10;
 
-/// A candidate as the file says.
+/// One candidate of a roster.
 #[derive(Clone, PartialEq, Eq)]
 pub struct RosterRow {
-    /// The line in the file; of a spreadsheet the row, of a OneRoster zip the line in `users.csv`.
+    /// The line in a text file, the row in a spreadsheet, or the line in `users.csv` of a OneRoster zip.
     pub line: u64,
     /// The number on the admit card.
     pub number: CandidateId,
-    /// Name as it is shown.
+    /// The candidate's name, as it is displayed.
     pub name: String,
-    /// Roll number as it is shown.
+    /// The roll number, as it is displayed.
     pub roll: String,
-    /// Where they are registered.
+    /// The district in which the candidate is registered.
     pub district: DistrictId,
-    /// Which batch; empty for none.
+    /// The candidate's batch. Empty for none.
     pub batch: String,
     /// Extra time in thousandths of a sitting's duration.
     pub extra_permille: u16,
-    /// Needs beside extra time.
+    /// The candidate's needs other than extra time.
     pub needs: Needs,
-    /// The access code in its normal form, where the file gives one.
+    /// The normalised access code, if the file gives one.
     pub access_code: Option<String>,
-    /// Where and when they sit, for their card.
+    /// Where and when the candidate sits, as printed on the admit card.
     pub place: Place,
-    /// Their medium and electives. Each stays as it is registered where the file has no column for it.
+    /// The candidate's medium and electives. Each keeps its registered value if the file has no column for it.
     pub choices: Choices,
 }
 
-/// Where and when a candidate sits. Each is empty for none. The slot is only for the card: the centre does not keep it.
+/// Where and when a candidate sits. Each field is empty if it is not set.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Default)]
 pub struct Place {
-    /// Which part of the day.
+    /// The time of day. It is only printed on the admit card, and the centre does not store it.
     pub slot: String,
-    /// The centre's name.
+    /// The name of the venue (exam centre).
     pub centre: String,
-    /// The room in it.
+    /// The room in that venue.
     pub hall: String,
     /// The seat's label in that hall.
     pub seat: String,
 }
 
 impl Place {
-    /// What the centre keeps: centre, hall and seat.
+    /// Returns the fields that are stored with a candidate: `centre`, `hall` and `seat`.
     pub fn stored(&self) -> [&str; 3] {
         [&self.centre, &self.hall, &self.seat]
     }
 
-    /// Whether it has any of these.
+    /// Returns whether any of `centre`, `hall` and `seat` is set.
     pub fn is_seated(&self) -> bool {
         self.stored() != [""; 3]
     }
 
-    /// Centre and hall in one line.
+    /// Formats `centre` and `hall` as one line.
     pub fn venue(&self) -> String {
         Hall {
             centre: self.centre.clone(),
@@ -108,7 +108,8 @@ impl Place {
         .to_string()
     }
 
-    /// What stays of a registered place where a file says nothing. Nothing stays in another district.
+    /// Returns the registered place, as the default for columns that the file lacks. It is empty if the candidate moves
+    /// to another district.
     fn kept(held: Option<&RosterRow>, district: Option<DistrictId>) -> Self {
         held.filter(|held| Some(held.district) == district)
             .map(|held| held.place.clone())
@@ -126,24 +127,25 @@ impl fmt::Debug for RosterRow {
     }
 }
 
-/// What is registered of a candidate; the slot and the code are not.
+/// Looks up a candidate's current registration. The result has no slot and no access code.
 pub type Registered<'a> = dyn Fn(CandidateId) -> Option<RosterRow> + 'a;
 
-/// What was read so far.
+/// The state of a roster import in progress.
 struct Reading<'a> {
     districts: Districts<'a>,
     registered: &'a Registered<'a>,
     rows: Vec<RosterRow>,
     errors: ImportErrors,
     seen: HashMap<CandidateId, u64>,
-    /// `None` without a column of seats. Registered seats are not compared, because their slots are not known.
+    /// For each room, the line that assigned each seat. `None` if the file has no seat column. Seats that are already
+    /// registered are not compared, because their slots are unknown.
     seats: Option<HashMap<Room, HashMap<String, u64>>>,
-    /// The result, but for its rows and errors.
+    /// The result so far, without its rows and errors.
     roster: Roster,
     today: String,
 }
 
-/// Those who sit together, and so cannot share a seat.
+/// A group of candidates who sit in one hall at the same time, and so cannot share a seat.
 #[derive(PartialEq, Eq, Hash)]
 struct Room {
     district: DistrictId,
@@ -152,7 +154,7 @@ struct Room {
 }
 
 impl RosterRow {
-    /// A candidate of whom nothing else is known.
+    /// Creates a candidate with all other fields empty.
     pub fn new(line: u64, number: CandidateId, name: String, district: DistrictId) -> Self {
         Self {
             line,
@@ -181,35 +183,35 @@ impl RosterRow {
     }
 }
 
-/// A roster that was read.
+/// The result of reading a roster.
 #[derive(Debug, Default)]
 pub struct Roster {
-    /// The rows without a fault.
+    /// The faultless rows.
     pub rows: Vec<RosterRow>,
-    /// Every fault by line.
+    /// The errors, sorted by line.
     pub errors: Vec<RowError>,
-    /// Columns that hold something about people and were passed over, as the file names them.
+    /// The headers of the columns with personal data that were skipped.
     pub passed_over: Vec<String>,
-    /// Columns that a person does not see, and that were read.
+    /// The columns that are hidden in the workbook, but were read.
     pub hidden: Vec<String>,
-    /// The first words in the column `medium` that name no language. Their candidates have no medium.
+    /// The first few values in the column `medium` that are not a known language. Their candidates get no medium.
     pub unknown_mediums: BTreeSet<String>,
 }
 
 impl Roster {
-    /// A warning in English if the file's own access codes repeat or are trivial.
+    /// Returns a warning in English if the access codes in the file repeat or are easy to guess.
     pub fn weak_codes(&self) -> Option<String> {
         let rows = self.rows.iter();
         weak_codes::warning(rows.filter_map(|row| Some((row.line, row.number, row.access_code.as_deref()?))))
     }
 }
 
-/// Reads a roster of candidates who are all new, see [`changes`].
+/// Like [`changes`], for a roster in which no candidate is registered yet.
 pub fn candidates(bytes: &[u8], districts: &BTreeMap<String, DistrictId>) -> (Vec<RosterRow>, Vec<RowError>) {
     changes(bytes, districts, &|_| None)
 }
 
-/// Reads a roster, see [`read`].
+/// Like [`read`] without a date, and returns only the rows and errors.
 pub fn changes(
     bytes: &[u8],
     districts: &BTreeMap<String, DistrictId>,
@@ -219,9 +221,10 @@ pub fn changes(
     (rows, errors)
 }
 
-/// Reads a roster. What the file has no column for is as it is registered. Districts are found by name whatever its case. The caller
-/// imports nothing while there are faults, unless it was told to import in part. `today` (`2027-01-31`) tells whose role in a school
-/// has ended; without it nobody's has.
+/// Reads a roster. Fields for which the file has no column keep their `registered` values. Districts are matched by
+/// name, ignoring case. The caller must import nothing if there are errors, unless the user asked for a partial import.
+///
+/// `today` (`2027-01-31`) decides whose OneRoster role has ended. If it is empty, no role counts as ended.
 pub fn read(
     bytes: &[u8],
     districts: &BTreeMap<String, DistrictId>,
@@ -231,7 +234,7 @@ pub fn read(
     read_mapped(bytes, districts, registered, today, &ColumnMapping::default())
 }
 
-/// As [`read`], with what the person says the columns are.
+/// Like [`read`], but with the user's column mapping.
 pub fn read_mapped(
     bytes: &[u8],
     districts: &BTreeMap<String, DistrictId>,
@@ -269,14 +272,14 @@ pub fn read_mapped(
     }
 }
 
-/// The numbers whose registrations [`read_mapped`] asks for.
+/// Returns the candidate numbers that [`read_mapped`] would look up in `registered`.
 pub fn numbers(bytes: &[u8], today: &str, mapping: &ColumnMapping) -> BTreeSet<u32> {
     let numbers = RefCell::new(BTreeSet::new());
     let note = |number: CandidateId| {
         numbers.borrow_mut().insert(number.0);
         None
     };
-    // Without districts no row is kept.
+    // With no districts every row is refused, so no row is kept in memory.
     read_mapped(bytes, &BTreeMap::new(), &note, today, mapping);
     numbers.into_inner()
 }
@@ -330,7 +333,7 @@ impl<'a> Reading<'a> {
         Ok(())
     }
 
-    /// Takes all rows but the first.
+    /// Reads all rows of `table` except the first.
     fn take_rows(&mut self, table: &mut Table, columns: &Columns) {
         let medium = columns.layout.place_of("medium");
         let repeated = columns.layout.places(&[
@@ -364,7 +367,7 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Keeps a candidate, or what is wrong with the line.
+    /// Records a line's faults, and keeps its candidate unless the number or the seat is a duplicate.
     fn take(&mut self, line: u64, candidate: Option<RosterRow>, faults: &Faults) {
         for (column, problem) in faults {
             self.errors.add(line, column, problem);

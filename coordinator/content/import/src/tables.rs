@@ -1,4 +1,5 @@
-//! CSV files and workbooks as rows under named columns. Papers, corrections, rosters and marks are read on top of this.
+//! Reads CSV files and workbooks as rows under named columns. The importers of papers, corrections, rosters and marks
+//! build on this.
 
 pub(crate) mod header;
 pub(crate) mod kind;

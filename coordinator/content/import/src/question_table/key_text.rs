@@ -1,11 +1,11 @@
-//! What is right as a spreadsheet's cell writes it. Papers from CSV files and corrections of keys read cells by it.
+//! Parses the right answer from a spreadsheet cell. Both paper imports from tables and key corrections use this syntax.
 //!
-//! | the item takes | the cell |
+//! | kind of response | cell |
 //! |---|---|
 //! | one option | `B`; with shares `A=100%;B=50%;C=-25%` |
-//! | several options | `A;C` or `AC`; with shares (the chosen ones are added up) `A=50%;C=50%;D=-50%` |
+//! | several options | `A;C` or `AC`; with shares (those of the chosen options are added up) `A=50%;C=50%;D=-50%` |
 //! | a number | `3.5` or `3.4..3.6`; several `3.4..3.6;3..4=50%` |
-//! | a text | `New Delhi`; several `New Delhi\|Delhi*=50%`; `*` at the beginning or end stands for any text |
+//! | a text | `New Delhi`; several `New Delhi\|Delhi*=50%`; `*` at the beginning or end is a wildcard |
 //! | an order | `C;A;B` |
 //! | pairs | `1-2;2-1`: row and column by their ids in the paper |
 
@@ -27,7 +27,7 @@ use crate::{
     question::limits::SHORT_TEXT_CHARS_MAX,
 };
 
-/// Whether capitals of an accepted text must be as written.
+/// Whether an accepted text is case-sensitive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Capitals {
     Matter,
@@ -36,13 +36,13 @@ pub(crate) enum Capitals {
 
 /// The options that a cell names.
 pub(crate) struct Named {
-    /// What each brings.
+    /// The share of the marks that each option earns.
     pub(crate) shares: BTreeMap<OptionId, Share>,
-    /// Whether the cell says what they bring. If not, they are what is right, and all of it.
+    /// Whether the cell gives explicit shares. If not, exactly the named options are right.
     pub(crate) is_weighed: bool,
 }
 
-/// The key of an item of this kind that a cell writes.
+/// Parses `text` as the key of `item`.
 pub(crate) fn key_of(
     item: &ItemOutline,
     text: &str,
@@ -82,8 +82,8 @@ pub(crate) fn key_of(
     })
 }
 
-/// The key with what a cell accepts besides, where that brings a share of the marks: `New Delhi=50%`. `None` where the cell names no
-/// shares, or the key can have none.
+/// Returns `key` extended with the partial-credit answers in `also`, such as `New Delhi=50%`. `None` if the cell has no
+/// shares, or this kind of key cannot have any.
 pub(crate) fn with_shares(key: &Key, also: &str, item: &ItemOutline) -> Result<Option<Key>, Problem> {
     if !also.contains('%') {
         return Ok(None);
@@ -108,7 +108,7 @@ pub(crate) fn with_shares(key: &Key, also: &str, item: &ItemOutline) -> Result<O
     Ok(Some(key))
 }
 
-/// Adds what is not there yet.
+/// Appends those of `others` that are not in `accepted` yet. Fails if the total exceeds [`ACCEPTED_MAX`].
 fn add<T: PartialEq>(accepted: &mut Vec<T>, others: Vec<T>) -> Result<(), Problem> {
     for other in others {
         if !accepted.contains(&other) {
@@ -121,7 +121,7 @@ fn add<T: PartialEq>(accepted: &mut Vec<T>, others: Vec<T>) -> Result<(), Proble
     Ok(())
 }
 
-/// A share at the end of a piece: `B=50%`.
+/// Splits a trailing share off a piece such as `B=50%`.
 fn with_share(piece: &str) -> Result<(&str, Option<Share>), Problem> {
     let Some((before, share)) = piece.strip_suffix('%').and_then(|rest| rest.rsplit_once('=')) else {
         return Ok((piece.trim(), None));
@@ -134,7 +134,7 @@ fn with_share(piece: &str) -> Result<(&str, Option<Share>), Problem> {
 }
 
 fn option_of(text: &str, options: usize) -> Option<Result<OptionId, Problem>> {
-    // As papers print it: `(b)`, `b)`, `B.`
+    // Accept the forms that papers print: `(b)`, `b)`, `B.`
     let mut chars = text.trim_matches(['(', ')', '.', ' ']).chars();
     let (Some(letter @ ('A'..='Z' | 'a'..='z')), None) = (chars.next(), chars.next()) else {
         return None;
@@ -149,7 +149,7 @@ fn option_of(text: &str, options: usize) -> Option<Result<OptionId, Problem>> {
     }
 }
 
-/// The pieces of a list as people write it: `A;C`, `A, C`, `A and C`, `A & C`, `A/C`.
+/// Splits a list as people write it: `A;C`, `A, C`, `A and C`, `A & C`, `A/C`.
 fn pieces(text: &str) -> Vec<&str> {
     if text.contains([';', '=']) {
         return text.split(';').collect();
@@ -160,14 +160,14 @@ fn pieces(text: &str) -> Vec<&str> {
     if pieces.is_empty() { vec![text] } else { pieces }
 }
 
-/// The pieces of `ACD`, where all of these are options.
+/// Splits a key such as `ACD` into its letters, if all of them are options.
 fn letters_alone(text: &str, options: usize) -> Option<Vec<&str>> {
     let is_option = |letter: u8| letter.is_ascii_uppercase() && usize::from(letter - b'A') < options;
     let are_all = text.len() > 1 && text.bytes().all(is_option);
     are_all.then(|| text.split("").filter(|letter| !letter.is_empty()).collect())
 }
 
-/// Options by their letters; none of them twice.
+/// Parses a list of option letters with optional shares. No option may occur twice.
 fn listed(
     text: &str,
     options: usize,
@@ -185,7 +185,7 @@ fn listed(
     Ok(list)
 }
 
-/// An option without a share brings everything.
+/// Collects the options. One without an explicit share earns 100 %.
 fn named(list: Vec<(OptionId, Option<Share>)>) -> Named {
     let is_weighed = list.iter().any(|(_, share)| share.is_some());
     let with_share = |(option, share): (OptionId, Option<Share>)| (option, share.unwrap_or(Share::ALL));
@@ -195,7 +195,7 @@ fn named(list: Vec<(OptionId, Option<Share>)>) -> Named {
     }
 }
 
-/// Whether so many per cent are all marks.
+/// Fails unless `percent` amounts to full marks.
 fn brings_all(percent: Decimal) -> Result<(), Problem> {
     if Share::is_nearly_all(percent) {
         Ok(())
@@ -222,7 +222,7 @@ pub(crate) fn choice(text: &str, options: usize) -> Result<Named, Problem> {
     Ok(named)
 }
 
-/// Options that are accepted besides others, each with its share.
+/// Parses a list of options with their shares, without requiring that any earns full marks.
 pub(crate) fn other_choices(text: &str, options: usize) -> Result<Named, Problem> {
     let refused = || Problem::KeyNotOptions(excerpt(text));
     Ok(named(listed(text, options, refused)?))
@@ -243,7 +243,7 @@ pub(crate) fn numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
     Ok(numbers)
 }
 
-/// Numbers that are accepted besides others, each with its share.
+/// Parses a list of numbers with their shares, without requiring that any earns full marks.
 pub(crate) fn other_numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
     let mut numbers = Vec::new();
     for piece in text.split(';') {
@@ -258,7 +258,7 @@ pub(crate) fn other_numbers(text: &str) -> Result<Vec<NumberShare>, Problem> {
     Ok(numbers)
 }
 
-/// `1,250` and `1,00,000` without their commas; what is no grouped number stays.
+/// Removes the grouping commas from numbers such as `1,250` and `1,00,000`. Any other text is returned unchanged.
 fn ungrouped(written: &str) -> String {
     let groups: Vec<&str> = written.split(',').collect();
     let is_one = groups.len() > 1
@@ -277,7 +277,7 @@ fn ungrouped(written: &str) -> String {
     }
 }
 
-/// A number whose last sign is a fraction, as a decimal: `2½` is 2.5.
+/// Converts a trailing fraction character to decimals, so that `2½` becomes `2.5`.
 fn with_decimals(written: &str) -> String {
     const FRACTIONS: [(&str, &str); 3] = [("¼", ".25"), ("½", ".5"), ("¾", ".75")];
     let found = FRACTIONS
@@ -307,8 +307,8 @@ fn range(written: &str, cell: &str) -> Result<(Number, Number), Problem> {
     Ok((from, to))
 }
 
-/// Accepted texts, one of which brings all marks. One alone is what somebody is to type: it needs no share, so that `CP=100%` is
-/// that text.
+/// Parses the accepted texts, of which one must earn full marks. A single text is not searched for a share, so
+/// `CP=100%` is that literal text.
 pub(crate) fn texts(text: &str) -> Result<Vec<TextShare>, Problem> {
     let accepted = if text.contains('|') {
         other_texts(text)?
@@ -319,10 +319,10 @@ pub(crate) fn texts(text: &str) -> Result<Vec<TextShare>, Problem> {
     Ok(accepted)
 }
 
-/// Texts that are accepted besides others, each with its share.
+/// Parses a list of texts with their shares, without requiring that any earns full marks.
 pub(crate) fn other_texts(text: &str) -> Result<Vec<TextShare>, Problem> {
     let mut accepted = Vec::new();
-    // Tables of the manual have to write the sign as `\|`, and people copy it from there.
+    // The manual's Markdown tables must write the separator as `\|`, and people copy it from there.
     for piece in text.replace("\\|", "|").split('|') {
         let (written, share) = with_share(piece.trim())?;
         accepted.push(text_share(written, share)?);
@@ -350,7 +350,7 @@ fn text_share(written: &str, share: Option<Share>) -> Result<TextShare, Problem>
     })
 }
 
-/// A star within a text is the sign itself, as in `a*b`; only at its beginning or end it stands for any text.
+/// Escapes each `*` inside a text, as in `a*b`. It is a wildcard only at the beginning or the end.
 fn with_signs(written: &str) -> String {
     let last = written.len() - 1;
     let mut text = String::with_capacity(written.len());
@@ -362,7 +362,7 @@ fn with_signs(written: &str) -> String {
     text
 }
 
-/// Every option stands in it.
+/// Parses an order, in which every option must occur exactly once.
 pub(crate) fn order(text: &str, options: usize) -> Result<Vec<OptionId>, Problem> {
     let refused = || Problem::KeyNotAnOrder(excerpt(text));
     let list = listed(text, options, refused)?;

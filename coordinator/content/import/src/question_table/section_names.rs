@@ -1,4 +1,5 @@
-//! The translations of sections' names that a table gives in `section_hi`, `section_mr`: once for a section, or the same each time.
+//! Collects the translations of section names from columns such as `section_hi` and `section_mr`. A translation is
+//! given once for a section, or identically in several rows.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +11,8 @@ use super::{
 };
 use crate::{fault::Problem, question::questions::SectionNames};
 
-/// What the rows say together. Two names in one language are an error; none is worth a look.
+/// Merges the translations from all rows. Two different names in one language are an error, and a missing name is a
+/// warning.
 pub(crate) fn of_rows<'a>(
     rows: impl Iterator<Item = &'a ItemRow>,
     columns: &Columns,

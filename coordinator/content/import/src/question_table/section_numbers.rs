@@ -1,5 +1,5 @@
-//! Questions' numbers as a table writes them. Where they begin again in each section the paper counts its questions through, and
-//! the answer key keeps the table's numbers, by which corrections name the questions.
+//! Normalises question numbers as a table writes them. If they restart in each section, the paper numbers its questions
+//! continuously. The answer key then records the table's numbers, because corrections refer to questions by those.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,10 @@ use protocol::ids::ItemNo;
 
 use crate::tables::table::Row;
 
-/// What papers print before a question's number; the longer ones first.
+/// The words that papers print before a question's number, the longer ones first.
 const PREFIXES: [&str; 6] = ["question", "que", "q", "no", "प्रश्न", "प्र"];
 
-/// A number without what papers print around it: `Q. 01)` is `1`, and `1 (a)` is `1a`.
+/// Strips the prefix and punctuation from a question's number: `Q. 01)` becomes `1`, and `1 (a)` becomes `1a`.
 pub(crate) fn bare(number: &str) -> String {
     let number = number.to_lowercase().replace([' ', '(', ')'], "");
     let rest = PREFIXES.iter().fold(number.as_str(), |rest, prefix| {
@@ -21,7 +21,7 @@ pub(crate) fn bare(number: &str) -> String {
         .to_owned()
 }
 
-/// What each row has in this column, by the number that its item gets when the rows are counted through.
+/// Maps each row's continuous item number to the normalised number in its `column`.
 pub(crate) fn of_rows(rows: &[Row], column: usize) -> BTreeMap<ItemNo, String> {
     let numbers = rows.iter().map(|row| bare(&row.number(column)));
     (1..=u16::MAX).map(ItemNo).zip(numbers).collect()

@@ -1,5 +1,5 @@
-//! An exam's list of applicants, as an application site exports it. This reads each cell as far as that needs no centre. What `Both`, a
-//! district or a subject stands for is the caller's to find out.
+//! Reads an exam's list of applicants, as an application site exports it. Each cell is parsed as far as possible
+//! without the centre's data. The caller resolves values such as `Both`, districts and subjects.
 
 mod columns;
 mod date;
@@ -37,24 +37,24 @@ use crate::{
     },
 };
 
-/// Stands between a row's cells. No cell has a control character.
+/// Separates the cells of an [`ApplicationRow`]. No cell contains a control character.
 const SEPARATOR: char = '\u{1f}';
 
-/// A list that was read.
+/// The result of reading a list of applicants.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Applications {
-    /// Each sheet that has the columns. A text file is one.
+    /// The sheets that have the required columns. A text file counts as one sheet.
     pub sheets: Vec<Sheet>,
-    /// The rows without a fault, in the order of the file.
+    /// The faultless rows, in the order of the file.
     pub rows: Vec<ApplicationRow>,
-    /// Every fault, by sheet and line.
+    /// The errors, sorted by sheet and line.
     pub errors: Vec<RowError>,
-    /// Columns that no exam needs, as the file names them.
+    /// The headers of the columns that were skipped because no exam needs them.
     pub passed_over: Vec<String>,
-    /// Columns that a person does not see, and that were read.
+    /// The headers of the columns that are hidden in the workbook, but were read.
     pub hidden: Vec<String>,
-    /// Sheets that have rows, but not the columns.
+    /// The names of the sheets that have rows but lack the required columns.
     pub other_sheets: Vec<String>,
 }
 
@@ -62,9 +62,9 @@ pub struct Applications {
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Sheet {
-    /// Empty for a text file.
+    /// The sheet's name. Empty for a text file.
     pub name: String,
-    /// Those that are read, in the order of the file. The parts of a name are one.
+    /// The columns that are read, in the order of the file. The parts of a person's name count as one column.
     pub columns: Vec<Column>,
 }
 
@@ -72,19 +72,20 @@ pub struct Sheet {
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Column {
-    /// As the file has it.
+    /// The column's header in the file.
     pub header: String,
-    /// What its cells say.
+    /// The meaning of the column's cells.
     pub field: Field,
-    /// The exams that the person has limited it to; empty for all.
+    /// The exams to which the user limited the column. Empty if it applies to all.
     pub only: Vec<String>,
 }
 
-/// What a column says, and the form that [`ApplicationRow::cells`] gives. Every cell may be empty, but for a name.
+/// The meaning of a column, and the form in which [`ApplicationRow::cells`] returns its values. Any cell except the
+/// name may be empty.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Field {
-    /// The application site's number, in capitals. A row has this or a candidate number.
+    /// The application number, in upper case. Every row has this or a candidate number.
     Application,
     /// The candidate number, in ASCII digits.
     Number,
@@ -92,67 +93,67 @@ pub enum Field {
     Name,
     /// A roll number.
     Roll,
-    /// One district or several, as written.
+    /// One or more districts, as written.
     District,
-    /// The same in one of the columns of preferred districts.
+    /// One or more districts as written, in one of the columns of preferred districts.
     Preference,
-    /// What they applied for, as written.
+    /// The exams that the person applied for, as written.
     Exam,
-    /// A roster's batch, which may stand for an exam.
+    /// A batch as in a roster, which may identify an exam.
     Batch,
-    /// As written; see [`medium`].
+    /// The medium as written. [`medium`] parses it.
     Medium,
-    /// As written, in one of any number of columns.
+    /// Electives as written. A sheet may have any number of such columns.
     Electives,
-    /// In the board's words.
+    /// The category, in the board's own words.
     Category,
-    /// `yes`, or empty for no.
+    /// `yes` if the person has a disability, and otherwise empty.
     Disability,
     /// Extra time in thousandths of the duration.
     ExtraPermille,
-    /// Some of their needs; see [`needs()`].
+    /// Some of the person's needs. [`needs()`] parses them.
     Needs,
-    /// In the board's words.
+    /// The gender, in the board's own words.
     Gender,
-    /// A date of birth, which is kept as `1980-01-31`.
+    /// The date of birth, normalised like `1980-01-31`.
     DateOfBirth,
     /// The mother's name, which the board prints on certificates.
     MothersName,
-    /// In its normal form.
+    /// The access code, normalised.
     AccessCode,
     /// A sitting's number or title.
     Sitting,
     /// The exam centre's name.
     Venue,
-    /// The room in it.
+    /// The room in the exam centre.
     Hall,
     /// The seat's label in that hall.
     Seat,
 }
 
-/// One row. Its cells are one allocation, so that a state's whole list fits into memory.
+/// One row of the list. Its cells share one allocation, so that a whole state's list fits into memory.
 #[non_exhaustive]
 pub struct ApplicationRow {
     /// The line in the file, or the row in its sheet.
     pub line: u64,
-    /// Its sheet's place in [`Applications::sheets`].
+    /// The index of the row's sheet in [`Applications::sheets`].
     pub sheet: usize,
     cells: Box<str>,
 }
 
-/// What speaks against rows that were taken, and how many were not asked for.
+/// Doubts about the rows that were accepted, and the number of rows that were filtered out.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Findings {
-    /// The skipped columns that say something like `Failed`, by header.
+    /// The skipped columns that contain values such as `Failed`, by header.
     pub statuses: BTreeMap<String, Status>,
-    /// Doubts about columns and cells, in English.
+    /// Warnings about columns and cells, in English.
     pub warnings: Vec<String>,
-    /// How many rows the conditions left out.
+    /// The number of rows that did not meet the conditions.
     pub filtered: usize,
 }
 
-/// What the person says about a file, and what was read of it so far.
+/// The user's options for a file, and the results so far.
 struct Reader<'a> {
     mapping: &'a ColumnMapping,
     only: &'a ColumnMapping,
@@ -160,16 +161,18 @@ struct Reader<'a> {
     explain: Explain<'a>,
     list: Applications,
     findings: Findings,
-    /// The dates of birth of the sheet that is being read.
+    /// The evidence on the date format of the sheet that is being read.
     dates: DateOrder,
 }
 
-/// Reads CSV or a workbook. `only` has lines such as `Subject=tet-2`: two columns that it names may have one meaning.
+/// Reads a list from CSV or a workbook. `only` limits columns to exams, with lines such as `Subject=tet-2`. Two columns
+/// that are limited to different exams may have the same meaning.
 pub fn read(bytes: &[u8], mapping: &ColumnMapping, only: &ColumnMapping) -> Applications {
     read_with(bytes, mapping, only, &[], &mut |_, _, _| None).0
 }
 
-/// As [`read`], but takes only the rows that meet `conditions`. Each is a line `HEADER=VALUE`, and those about one column are alternatives.
+/// Like [`read`], but accepts only the rows that meet `conditions`. Each condition is a line `HEADER=VALUE`, and
+/// several conditions on one column are alternatives.
 pub fn read_with(
     bytes: &[u8],
     mapping: &ColumnMapping,
@@ -203,28 +206,29 @@ pub fn read_with(
     (reader.list, reader.findings)
 }
 
-/// Whether a cell says "none" in one of the usual ways.
+/// Returns whether a cell says "none" in one of the usual ways, such as `NA` or a dash.
 pub fn is_nothing(cell: &str) -> bool {
     needs::is_nothing(cell)
 }
 
-/// The code of the language that a cell names, or an empty text for none. `None` for other words.
+/// Returns the code of the language that a cell names, an empty string if it says "none", and `None` for any other
+/// value.
 pub fn medium(cell: &str) -> Option<String> {
     choices::medium(cell)
 }
 
-/// The needs in a cell of [`Field::Needs`].
+/// Parses a cell of [`Field::Needs`].
 pub fn needs(cell: &str) -> Needs {
     needs::listed(cell, 0, &mut Faults::new())
 }
 
 impl Applications {
-    /// A row's first cell of this kind, if its sheet has such a column.
+    /// Returns the row's first cell of the kind `field`, or `None` if its sheet has no such column.
     pub fn cell<'a>(&self, row: &'a ApplicationRow, field: Field) -> Option<&'a str> {
         row.cells().nth(self.sheets.get(row.sheet)?.place_of(field)?)
     }
 
-    /// A warning in English if the file's own access codes repeat or are trivial.
+    /// Returns a warning in English if the access codes in the file repeat or are easy to guess.
     pub fn weak_codes(&self) -> Option<String> {
         weak_codes::warning(self.rows.iter().filter_map(|row| {
             let filled = |field| self.cell(row, field).filter(|cell| !cell.is_empty());
@@ -237,7 +241,7 @@ impl Applications {
         }))
     }
 
-    /// A warning about application numbers such as `8001.0`, which a program has probably written for `8001`.
+    /// Returns a warning about application numbers such as `8001.0`, which a program has probably written for `8001`.
     fn decimal_applications(&self) -> Option<String> {
         let is_decimal = |row: &&ApplicationRow| {
             let parts = self
@@ -252,7 +256,7 @@ impl Applications {
         ))
     }
 
-    /// An error in a row, which names the sheet of a workbook.
+    /// Creates an error for `row`. For a workbook, it also names the sheet.
     pub fn error(&self, row: &ApplicationRow, column: &str, problem: String) -> RowError {
         let sheet = self.sheets.get(row.sheet).filter(|sheet| !sheet.name.is_empty());
         let place = sheet.map(|sheet| format!("Sheet \"{}\", row {}", sheet.name, row.line));
@@ -266,7 +270,7 @@ impl Applications {
 }
 
 impl Reader<'_> {
-    /// Gives the errors of each sheet's rows. A fault in any header refuses the whole file.
+    /// Reads all sheets, and returns the row errors of each. A fault in any header refuses the whole file.
     fn read(&mut self, bytes: &[u8]) -> Result<Vec<ImportErrors>, ImportErrors> {
         let source = Source::new(bytes)?;
         let mut sheets = KIND.open(&source, self.mapping)?;
@@ -324,7 +328,7 @@ impl Reader<'_> {
         Ok(errors)
     }
 
-    /// Warns of a column such as `Type of Disability`, unless the person asked to skip it.
+    /// Warns about a skipped column such as `Type of Disability`, unless the user asked to skip it.
     fn doubt_skipped_disability(&mut self, header: &Header<'_>) {
         let is_disability = |word: &String| KIND.read_as(word).as_deref() == Some("disability");
         for (place, cell) in header.row.cells.iter().enumerate() {
@@ -339,7 +343,8 @@ impl Reader<'_> {
         self.findings.warnings.dedup();
     }
 
-    /// Refuses the last sheet's ambiguous dates if its other dates have the month first. `header` names a column that was read day first.
+    /// Refuses the ambiguous dates of the sheet just read, if its other dates have the month first. `header` is the
+    /// header of the date column, if that was read day first.
     fn doubt_dates(&mut self, header: Option<String>, errors: &mut ImportErrors) {
         let dates = std::mem::take(&mut self.dates);
         let Some(header) = header.filter(|_| dates.shows_month_first()) else {
@@ -370,7 +375,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Takes all rows but the first.
+    /// Reads all rows of `table` except the first.
     fn take_rows(
         &mut self,
         table: &mut Table,
@@ -385,7 +390,7 @@ impl Reader<'_> {
             if let Some(born) = born.first() {
                 self.dates.add(row, *born);
             }
-            // The cells of a row that is too wide may have shifted, so it is refused below.
+            // Do not filter out a row that is too wide, because its cells may have shifted. It is refused below.
             if !filter.takes(row) && columns.layout.overflow(row).is_none() {
                 self.findings.filtered += 1;
                 continue;
@@ -398,7 +403,7 @@ impl Reader<'_> {
             }
             let mut faults = Faults::new();
             let cells = columns.cells(row, &mut faults);
-            // Signatures and sums below the list.
+            // Skip signatures and totals below the last person.
             if Some(place) > last && matches!(faults[..], [(_, Problem::BelowTheTable)]) {
                 continue;
             }
@@ -418,12 +423,12 @@ impl Reader<'_> {
 }
 
 impl Sheet {
-    /// The place of its first column of this kind in [`Self::columns`].
+    /// Returns the index in [`Self::columns`] of the first column of the kind `field`.
     pub fn place_of(&self, field: Field) -> Option<usize> {
         self.columns.iter().position(|column| column.field == field)
     }
 
-    /// Whether it has just the columns of the codes file that an import writes.
+    /// Returns whether the sheet has exactly the columns of the access codes file that an import writes.
     pub fn is_codes(&self) -> bool {
         let fields = self.columns.iter().map(|column| column.field);
         fields.eq([Field::Number, Field::Application, Field::Name, Field::AccessCode])
@@ -431,7 +436,7 @@ impl Sheet {
 }
 
 impl ApplicationRow {
-    /// One for each of its sheet's [`Sheet::columns`].
+    /// Returns one cell for each of the [`Sheet::columns`] of the row's sheet.
     pub fn cells(&self) -> impl Iterator<Item = &str> {
         self.cells.split(SEPARATOR)
     }

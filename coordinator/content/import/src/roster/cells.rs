@@ -1,4 +1,4 @@
-//! What a roster's cells mean, whatever file they stand in.
+//! Parses and validates a roster's cells, independently of the file format.
 
 use std::collections::BTreeMap;
 
@@ -15,26 +15,26 @@ use crate::{
     tables::table::{date_instead, has_lost_letters, is_shortened_number},
 };
 
-/// Characters of a name.
+/// The maximum length of a name.
 pub(super) const NAME_CHARS_MAX: usize = 100;
-/// Characters of a roll number, a batch, a slot, a hall and a seat.
+/// The maximum length of a roll number, a batch, a slot, a hall and a seat.
 pub(super) const SHORT_CHARS_MAX: usize = 40;
-/// Characters of a centre's name.
+/// The maximum length of a venue's name.
 pub(super) const CENTRE_CHARS_MAX: usize = 200;
-/// Extra minutes an hour: with more than double time the sitting is planned otherwise.
+/// The maximum extra minutes per hour. More than double time needs a differently planned sitting.
 const EXTRA_MINUTES_MAX: u32 = 60;
-/// The least for candidates with disabilities.
+/// The minimum extra minutes per hour for candidates with disabilities.
 const DISABILITY_MINUTES_MIN: u32 = 20;
-/// Districts that an error names.
+/// The maximum number of districts that an error lists.
 const DISTRICTS_NAMED_MAX: usize = 8;
 
-/// Districts by name in lower case, with the name as it is written.
+/// Each district's original name and id, keyed by its name in lower case.
 pub(super) type Districts<'a> = BTreeMap<String, (&'a str, DistrictId)>;
 
-/// What is wrong with a row, by column.
+/// The faults of a row, each with the name of its column.
 pub(super) type Faults = Vec<(&'static str, Problem)>;
 
-/// A candidate's number.
+/// Parses a candidate number.
 pub(super) fn number(column: &'static str, cell: &str, faults: &mut Faults) -> Option<CandidateId> {
     match cell.parse::<u32>() {
         Ok(number) if number > 0 => Some(CandidateId(number)),
@@ -51,7 +51,8 @@ pub(super) fn number(column: &'static str, cell: &str, faults: &mut Faults) -> O
     }
 }
 
-/// One line of text without needless blanks. It comes to stand in files that people open with a spreadsheet.
+/// Normalises a cell to one line with single spaces. Refuses text that a spreadsheet has damaged, or would run as a
+/// formula, because the value later appears in exported files.
 pub(super) fn one_line(column: &'static str, cell: &str, max: usize, faults: &mut Faults) -> String {
     let cell = spreadsheet::read(cell.trim());
     if let (true, Some(sign)) = (spreadsheet::is_formula(cell), cell.chars().next()) {
@@ -70,7 +71,7 @@ pub(super) fn one_line(column: &'static str, cell: &str, max: usize, faults: &mu
     cell.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// A candidate's name.
+/// Parses a candidate's name, which must not be empty.
 pub(super) fn name(column: &'static str, cell: &str, faults: &mut Faults) -> String {
     let name = one_line(column, cell, NAME_CHARS_MAX, faults);
     if name.is_empty() {
@@ -82,7 +83,7 @@ pub(super) fn name(column: &'static str, cell: &str, faults: &mut Faults) -> Str
     name
 }
 
-/// Who is meant and where, when nothing was wrong with the row.
+/// Returns the candidate's number and district, if the row has no faults.
 pub(super) fn faultless(
     number: Option<CandidateId>,
     district: Option<DistrictId>,
@@ -91,7 +92,7 @@ pub(super) fn faultless(
     number.zip(district).filter(|_| faults.is_empty())
 }
 
-/// A district by its name, whatever its case.
+/// Looks up a district by its name, ignoring case.
 pub(super) fn district(cell: &str, districts: &Districts<'_>, faults: &mut Faults) -> Option<DistrictId> {
     let cell = spreadsheet::read(cell.trim());
     if cell.is_empty() {
@@ -110,7 +111,7 @@ pub(super) fn district(cell: &str, districts: &Districts<'_>, faults: &mut Fault
     district
 }
 
-/// The districts' names, as far as they fit into a sentence.
+/// Lists the first [`DISTRICTS_NAMED_MAX`] district names for an error message.
 pub(super) fn known(districts: &Districts<'_>) -> String {
     let names = districts.values().map(|(name, _)| *name);
     let mut known: Vec<&str> = names.take(DISTRICTS_NAMED_MAX).collect();
@@ -120,7 +121,7 @@ pub(super) fn known(districts: &Districts<'_>) -> String {
     known.join(", ")
 }
 
-/// Whether a cell says yes; an empty one says no.
+/// Parses a cell as yes or no. An empty cell means no.
 pub(super) fn yes(column: &'static str, cell: &str, faults: &mut Faults) -> bool {
     match cell.to_lowercase().as_str() {
         "yes" | "y" | "true" | "1" | "हाँ" | "हां" | "होय" | "हो" | "आहे" => true,
@@ -132,7 +133,8 @@ pub(super) fn yes(column: &'static str, cell: &str, faults: &mut Faults) -> bool
     }
 }
 
-/// Extra time in thousandths. With a disability an empty cell gives the least that is due, and less is refused.
+/// Parses extra minutes per hour into thousandths. With a disability, an empty cell gives [`DISABILITY_MINUTES_MIN`],
+/// and a lower value is refused.
 pub(super) fn extra(cell: &str, has_disability: bool, faults: &mut Faults) -> u16 {
     let least = if has_disability { DISABILITY_MINUTES_MIN } else { 0 };
     if cell.is_empty() {
@@ -151,14 +153,14 @@ pub(super) fn extra(cell: &str, has_disability: bool, faults: &mut Faults) -> u1
     })
 }
 
-/// Minutes an hour as thousandths, rounded up in the candidate's favour.
+/// Converts minutes per hour to thousandths, rounded up in the candidate's favour.
 fn permille(minutes: Decimal) -> Option<u16> {
     (minutes * Decimal::from(1000) / Decimal::from(60))
         .ceil()
         .to_u16()
 }
 
-/// An access code in its normal form, where there is one.
+/// Returns the normalised access code. `None` if the cell is empty or invalid, which is added to `faults`.
 pub(super) fn access_code(cell: &str, faults: &mut Faults) -> Option<String> {
     let code = normal_access_code(cell);
     if code.is_none() && !cell.is_empty() {

@@ -1,4 +1,4 @@
-//! The cells of a roster's columns `medium` and `electives`.
+//! Parses a roster's columns `medium` and `electives`.
 
 use protocol::{
     choices::{ELECTIVES_MAX, Elective, Electives},
@@ -12,21 +12,21 @@ use crate::{
     tables::names::compared,
 };
 
-/// The code of the language that a cell names, or an empty text for an empty cell. `None` for other words, such as
-/// `Semi-English`: schools have mediums that no paper is written in.
+/// Returns the code of the language that a cell names, or an empty string if it is empty or says "none". Returns `None`
+/// for other values, such as `Semi-English`: schools have mediums in which no paper is written.
 pub(super) fn medium(cell: &str) -> Option<String> {
     let words = compared(cell);
     if NOTHING.contains(&words.as_str()) {
         return Some(String::new());
     }
     let name = words.trim_end_matches("medium").trim_end_matches("माध्यम");
-    // `Eng` is an abbreviation, not a code.
+    // Only lower case counts as a code, because `Eng` is an abbreviation.
     let is_code = (2..=3).contains(&cell.len()) && cell.bytes().all(|byte| byte.is_ascii_lowercase());
     let known = Language::named(name).map(|language| language.code);
     known.or(is_code.then_some(cell)).map(str::to_owned)
 }
 
-/// Names with commas, semicolons or line ends between them.
+/// Parses names of electives, separated by commas, semicolons or line breaks.
 pub(super) fn electives<'a>(cells: impl Iterator<Item = &'a str>, faults: &mut Faults) -> Electives {
     let names = cells.flat_map(|cell| spreadsheet::read(cell).split([',', ';', '،', '\n']));
     let mut electives = Electives::new();

@@ -1,11 +1,15 @@
-//! A roster with a header: where everything stands, read from the row that names them once, and a row as a candidate.
+//! The layout of a roster with a header row, and the conversion of a row to a candidate.
 //!
-//! The columns may stand in any order: `number` (the number on the admit card, from 1), `name`, `roll`, `district` (by
-//! name), `batch` (empty for none), `disability` (`yes` gives at least 20 extra minutes an hour, as the guidelines for
-//! examinations of the Department of Empowerment of Persons with Disabilities of 29 August 2018 ask),
-//! `extra_minutes_per_hour` (0 to 60, empty for none; rounded up to a thousandth in the candidate's favour),
-//! `access_code` (empty to have one made), [`needs`], `slot`, `centre`, `hall` and `seat`. `number` is required, and for
-//! candidates who are not registered yet `name` and `district`.
+//! The columns may be in any order:
+//!
+//! - `number`: the number on the admit card, from 1. It is required.
+//! - `name` and `district` (by name): required for candidates who are not registered yet.
+//! - `roll`, and `batch` (empty for none).
+//! - `disability`: `yes` gives at least 20 extra minutes an hour. This follows the examination guidelines of the
+//!   Department of Empowerment of Persons with Disabilities of 29 August 2018.
+//! - `extra_minutes_per_hour`: 0 to 60, or empty for none. It is rounded up to a thousandth in the candidate's favour.
+//! - `access_code`: empty to have one generated.
+//! - [`needs`], `medium`, `electives`, `slot`, `centre`, `hall` and `seat`.
 
 use super::{
     Place, Registered, RosterRow,
@@ -22,13 +26,13 @@ use crate::{
     },
 };
 
-/// The columns that make a name together, in its order.
+/// The columns that together form a name, in order.
 pub(super) const NAME_PARTS: [&str; 3] = ["first_name", "middle_name", "last_name"];
 
-/// Where everything stands in a row.
+/// The indices of a roster's columns.
 pub(super) struct Columns {
     number: usize,
-    /// The whole name, or its parts.
+    /// The index of the column with the whole name, or the indices of its parts.
     pub(super) name: Vec<usize>,
     electives: Vec<usize>,
     pub(super) layout: Layout,
@@ -47,14 +51,14 @@ impl Columns {
         errors.or(columns)
     }
 
-    /// Whether a row is a total or a signature: without a number, and all but empty.
+    /// Returns whether a row is a total, or a signature line: one that has no number and is almost empty.
     pub(super) fn is_below_table(&self, row: &Row) -> bool {
         let filled = row.cells.iter().filter(|cell| !cell.is_empty()).count();
         let has_number = row.cell(self.number).contains(|letter| digit(letter).is_some());
         !has_number && filled < 3 && filled < self.layout.read.len() || row.is_total()
     }
 
-    /// A row as a candidate; `None` when something was wrong, which is then in `faults`.
+    /// Converts a row to a candidate. Returns `None` if it has a fault, which is added to `faults`.
     pub(super) fn candidate(
         &self,
         row: &Row,
@@ -116,8 +120,9 @@ impl Columns {
         })
     }
 
-    /// Extra time, from one of two columns or both. Where the file says nothing of minutes, a disability gives the least that is
-    /// due, and its end takes that back; other extra time stays.
+    /// Returns the extra time in thousandths, from the columns `extra_minutes_per_hour` and `disability`. `held` is the
+    /// registered value. Without a minutes column, a disability raises it to the minimum, and `no` removes exactly that
+    /// minimum. Any other registered value is kept.
     fn extra(&self, row: &Row, held: u16, faults: &mut Faults) -> u16 {
         let has_disability = self
             .layout
@@ -132,7 +137,8 @@ impl Columns {
     }
 }
 
-/// Where the name stands. Beside `Surname`, a column `Name` may be the whole or the first name, so the person is asked.
+/// Returns the indices of the name columns. Next to `Surname`, a column `Name` may be the whole name or the first name,
+/// so an error asks the user to decide.
 pub(super) fn name_columns(header: &Header<'_>, layout: &Layout, errors: &mut ImportErrors) -> Vec<usize> {
     let parts: Vec<usize> = NAME_PARTS
         .iter()

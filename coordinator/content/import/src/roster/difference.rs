@@ -1,4 +1,5 @@
-//! What an import would change, compared by number with what the centre has. Pure; nothing is sent.
+//! Computes what a roster import would change, by comparing it with the registered candidates by number. It is pure,
+//! and sends nothing.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +7,7 @@ use crate::roster::RosterRow;
 use protocol::{choices, needs};
 use serde::Serialize;
 
-/// Columns whose changes people read in other words.
+/// A column whose changes [`FieldChange::describe`] words specially, as it does for [`ACCESS_CODE`].
 const EXTRA_TIME: &str = "extra time, thousandths";
 const ACCESS_CODE: &str = "access code";
 
@@ -16,13 +17,13 @@ pub type Candidates = BTreeMap<u32, RosterRow>;
 /// What an import would change.
 #[derive(Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Difference {
-    /// Numbers that are not registered yet.
+    /// The numbers of the candidates who are not registered yet.
     pub new: Vec<u32>,
-    /// Registered candidates of whom something changes.
+    /// The registered candidates for whom something changes.
     pub changed: Vec<Change>,
-    /// Registered candidates that stay as they are.
+    /// The number of registered candidates that the file leaves unchanged.
     pub unchanged: u64,
-    /// Registered candidates that the file does not name; an import leaves them as they are.
+    /// The number of registered candidates who are not in the file. An import leaves them as they are.
     pub not_in_file: u64,
 }
 
@@ -33,30 +34,31 @@ pub struct Change {
     pub number: u32,
     /// The line in the file.
     pub line: u64,
-    /// Only the columns that differ.
+    /// The columns whose values differ.
     pub fields: Vec<FieldChange>,
 }
 
 /// A cell that differs from what is registered.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 pub struct FieldChange {
-    /// The column's name for people.
+    /// The column's name for display.
     pub column: &'static str,
-    /// What the centre has.
+    /// The registered value.
     pub before: String,
-    /// What the file says.
+    /// The value in the file.
     pub after: String,
 }
 
 impl Change {
-    /// Whether the file only repeats an access code, as a file does that is imported again and again.
+    /// Returns whether the only change is that the file gives an access code, as happens whenever a file with codes is
+    /// imported again.
     pub fn is_only_access_code(&self) -> bool {
         self.fields.iter().all(|field| field.column == ACCESS_CODE)
     }
 }
 
 impl FieldChange {
-    /// The change in the units that a clerk writes.
+    /// Describes the change in words, in the units that a clerk uses.
     pub fn describe(&self) -> String {
         let minutes = |permille: &str| {
             permille
@@ -75,7 +77,7 @@ impl FieldChange {
     }
 }
 
-/// Compares the rows of a file with who is registered. `district` gives a district's name by its number.
+/// Compares the rows of a file with the registered candidates. `district` returns a district's name for its number.
 pub fn between(registered: &Candidates, rows: &[RosterRow], district: impl Fn(u16) -> String) -> Difference {
     let mut difference = Difference::default();
     for row in rows {

@@ -1,4 +1,4 @@
-//! What a roster's column is, by the words that offices and application forms put above it.
+//! Recognises a roster's columns from the headers that offices and application forms use.
 
 use std::sync::LazyLock;
 
@@ -14,7 +14,7 @@ use crate::{
     },
 };
 
-/// Headers that count only as they are. `No.` is not `number`, for it mostly counts the rows.
+/// Headers that must match exactly. `No.` is not `number`, because it is usually a serial number.
 pub(super) const EXACT: [Usual; 6] = [
     ("number", &[]),
     ("extra_minutes_per_hour", &["extra minutes per hour"]),
@@ -57,13 +57,13 @@ pub(super) const SYNONYMS: &[Synonyms] = &[
     ("medium", "माध्यम"),
     ("elective", "optionalsubject वैकल्पिक ऐच्छिक"),
     ("subject", "विषय"),
-    // Other people and places: their names and numbers are never the candidate's.
+    // Other people and places, whose names and numbers are never the candidate's.
     (
         "other",
         "father mother husband spouse parent guardian headmaster principal school college institute institution university \
          taluka tehsil village city state वडील वडिल आई पती पालक पिता माता पति शाळा शाळे विद्यालय तालुका गाव",
     ),
-    // What schools know of people and no exam needs.
+    // Personal data that schools keep and no exam needs.
     (
         "personal",
         "mobile mob phone contact whatsapp email mail address permanent correspondence pin date birth dob age gender sex \
@@ -73,7 +73,7 @@ pub(super) const SYNONYMS: &[Synonyms] = &[
     ),
 ];
 
-/// The only name that several columns may have: forms ask for each elective apart.
+/// The only name that several columns may share, because forms ask for each elective separately.
 pub(crate) const ELECTIVES: &str = "electives";
 
 const RULES: &[Rule] = &[
@@ -117,7 +117,7 @@ pub(super) static KIND: Kind = Kind {
     repeatable: &[ELECTIVES],
 };
 
-/// `Elective 1`, `Optional Subject II`.
+/// Returns whether `cell` is a header such as `Elective 1` or `Optional Subject II`.
 fn is_numbered_elective(cell: &str) -> bool {
     words(cell).split_last().is_some_and(|(last, rest)| {
         (last.parse::<u8>().is_ok() || matches!(last.as_str(), "i" | "ii" | "iii" | "iv"))
@@ -125,9 +125,9 @@ fn is_numbered_elective(cell: &str) -> bool {
     })
 }
 
-/// Looks up every cell of a row.
+/// Interprets every cell of `row` as a column name.
 pub(crate) fn of_row<'a>(row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a> {
-    // `Elective 2` alone would replace the first too, so the person is asked.
+    // A lone `Elective 2` would replace the first elective too, so it stays unknown and the user is asked.
     let are_electives_numbered = row.cells.iter().filter(|cell| is_numbered_elective(cell)).count() > 1;
     Header::new(row, mapping, |cell| {
         if are_electives_numbered && is_numbered_elective(cell) {
@@ -137,7 +137,8 @@ pub(crate) fn of_row<'a>(row: &'a Row, mapping: &'a ColumnMapping) -> Header<'a>
     })
 }
 
-/// Whether a row names the columns: most of its cells do, or it has number and name among a form's many others.
+/// Returns whether `row` is a header: most of its cells are known names, or it has a number and a name among a form's
+/// many other columns.
 pub(super) fn are_in(row: &Row, mapping: &ColumnMapping) -> bool {
     let header = of_row(row, mapping);
     let has = |wanted: &str| header.read().any(|(_, name)| name.ends_with(wanted));

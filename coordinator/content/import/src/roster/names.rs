@@ -1,5 +1,5 @@
-//! A class list: a table with a column of names, or just one name on each line. Unlike a list of applicants, it identifies nobody, so
-//! unknown columns are skipped and any number in it is only a roll number.
+//! Reads a class list: a table with a column of names, or just one name on each line. Unlike a list of applicants it
+//! has no identifiers, so unknown columns are skipped and any number in it is only a roll number.
 
 mod bare;
 
@@ -17,7 +17,7 @@ use crate::{
     },
 };
 
-/// The columns that are read, beside the roll number.
+/// The columns that are read, apart from the roll number.
 const READ: [&str; 12] = [
     "name",
     "first_name",
@@ -33,41 +33,42 @@ const READ: [&str; 12] = [
     "scribe",
 ];
 
-/// The first of these columns that a list has is its roll number.
+/// The columns that may serve as the roll number, in order of preference.
 const ROLLS: [&str; 4] = ["roll", "application", "number", "seat"];
-/// What universities call a student's number.
+/// The abbreviations that universities use for a student's number.
 const ID_WORDS: [&str; 6] = ["prn", "usn", "urn", "uid", "htno", "gr"];
 
-/// Headers that are too vague for a list of applicants.
+/// A column mapping for headers that are clear in a class list, but too vague for a list of applicants.
 const CLASS_HEADERS: &str =
     "names=name\nstudent=name\nstudents=name\ncandidate=name\ncandidates=name\nprn=application\nid=number";
 
-/// Words in the headers of columns that divide a class.
+/// Words in the headers of columns that divide a class into batches.
 const BATCH_WORDS: [&str; 8] = ["batch", "division", "div", "section", "तुकडी", "बॅच", "बैच", "गट"];
 
-/// Reading stops here. The caller has a lower bound with its own advice.
+/// The maximum number of rows that are read. The caller enforces a lower limit, with its own advice.
 const ROWS_MAX: usize = 10_000;
 
 /// One person's cells, each with the name that its column has in a list of applicants.
 pub type Cells = Vec<(&'static str, String)>;
 
-/// One sheet of a class list, or one of the blocks that stand side by side on it. Its cells are not checked yet.
+/// One sheet of a class list, or one of several blocks side by side on a sheet. Its cells are not validated yet.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Names {
-    /// The sheet's name, in a workbook.
+    /// The sheet's name. `None` for a text file.
     pub sheet: Option<String>,
     /// Each person's line in the file, and their cells.
     pub rows: Vec<(u64, Cells)>,
     /// The headers of the columns that are not read.
     pub skipped: Vec<String>,
-    /// The skipped columns that name a batch or a division.
+    /// The headers of the skipped columns that name a batch or a division.
     pub batch_columns: Vec<String>,
-    /// What those columns say, by the line.
+    /// Each person's batch or division, by line.
     pub batches: BTreeMap<u64, String>,
 }
 
-/// Reads a text, or every sheet of a workbook that has a column of names. Also gives the names of the other sheets that have rows.
+/// Reads a text file, or every sheet of a workbook that has a column of names. Also returns the names of the other
+/// non-empty sheets.
 pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Result<(Vec<Names>, Vec<String>), ImportErrors> {
     let all = ColumnMapping::from_iter([CLASS_HEADERS.parse().unwrap_or_default(), mapping.clone()]);
     let by_words = all.without_positions();
@@ -124,7 +125,8 @@ fn read_bare(rows: &[Row], errors: &mut ImportErrors) -> Names {
     names
 }
 
-/// In a text, cells beyond the header may come from a comma within a name. A register has them in most rows, below empty headers.
+/// Refuses rows of a text file with cells beyond the header, which may come from a comma within a name. An attendance
+/// register is allowed them: it has such cells in most rows, below empty headers.
 fn check_widths(table: &Table, layout: &Layout, errors: &mut ImportErrors) {
     let wide: Vec<_> = table
         .rows
@@ -140,7 +142,7 @@ fn check_widths(table: &Table, layout: &Layout, errors: &mut ImportErrors) {
     }
 }
 
-/// The places that a cell of the header covers.
+/// Returns the column indices that the header cell at `place` spans.
 fn merged(table: &Table, place: usize) -> std::ops::Range<usize> {
     let span = table
         .spans
@@ -149,7 +151,8 @@ fn merged(table: &Table, place: usize) -> std::ops::Range<usize> {
     span.map_or(place..place + 1, |(_, places)| places.clone())
 }
 
-/// A header for each of the blocks that stand side by side, with the other blocks' cells emptied. Blocks repeat the name's header and another.
+/// Returns one header row for each block of columns that are side by side, with the other blocks' cells emptied. Blocks
+/// are recognised by a repeated name header and at least one other repeated header.
 fn blocks(header: &Row, layout: &Layout) -> Vec<Row> {
     let keys: Vec<String> = header.cells.iter().map(|cell| words(cell).concat()).collect();
     let places_of = |place: usize| -> Vec<usize> {
@@ -188,7 +191,7 @@ fn is_batch(header: &str) -> bool {
         .any(|word| BATCH_WORDS.contains(&word))
 }
 
-/// The people below one header; `None` if it has no column of names.
+/// Reads the people below one header. `None` if it has no column of names.
 fn read_block(
     table: &mut Table,
     header: &Row,
@@ -222,7 +225,7 @@ fn read_block(
             .or(of_names.contains(&place).then_some("name"))
     };
     let of_batches = names.skip(header, |place| name_at(place).is_none());
-    // It may hold the rest of the name.
+    // A column without a header next to the name may contain the rest of the name, so report it as skipped.
     let beside = of_names.last().map(|place| place + 1).filter(|place| {
         table.rows[0].cell(*place).is_empty()
             && name_at(*place).is_none()
@@ -257,7 +260,7 @@ fn read_block(
 }
 
 impl Names {
-    /// Notes the columns that are not read, and gives the places of those that name a batch.
+    /// Records the columns that are not read, and returns the indices of those that name a batch.
     fn skip(&mut self, header: &Row, is_unread: impl Fn(usize) -> bool) -> Vec<usize> {
         let mut of_batches = Vec::new();
         for (place, cell) in header.cells.iter().enumerate() {
@@ -281,7 +284,7 @@ fn joined(row: &Row, places: impl Iterator<Item = usize>) -> String {
         .join(" ")
 }
 
-/// The columns that may be the roll number, the likeliest first.
+/// Returns the columns that may be the roll number, the most likely first.
 fn roll_places(row: &Row, mapping: &ColumnMapping) -> Vec<usize> {
     let mut header = KIND.header(row, mapping);
     for (place, cell) in row.cells.iter().enumerate() {
@@ -303,7 +306,8 @@ fn roll_places(row: &Row, mapping: &ColumnMapping) -> Vec<usize> {
         .collect()
 }
 
-/// The first of these columns that tells namesakes apart and whose values few share, or else the first.
+/// Returns the first of `places` that distinguishes people with the same name and whose values are not widely shared.
+/// Falls back to the first of `places`.
 fn roll_place(rows: &[&Row], places: &[usize], of_names: &[usize]) -> Option<usize> {
     let tells_apart = |place: &&usize| {
         let filled = rows.iter().filter(|row| !row.cell(**place).is_empty());
@@ -316,7 +320,7 @@ fn roll_place(rows: &[&Row], places: &[usize], of_names: &[usize]) -> Option<usi
                 )
             })
             .collect();
-        // A damaged column is reported, not passed over.
+        // Choose a damaged column too, so that it is reported rather than skipped.
         let is_damaged = rows
             .iter()
             .flat_map(|row| &row.faults)
@@ -326,7 +330,7 @@ fn roll_place(rows: &[&Row], places: &[usize], of_names: &[usize]) -> Option<usi
     places.iter().find(tells_apart).or(places.first()).copied()
 }
 
-/// Division `A` with batch `1` is `A 1`, but with batch `A1` it is just that.
+/// Joins a row's batch columns. Division `A` with batch `1` gives `A 1`, but with batch `A1` it gives just `A1`.
 fn batch(row: &Row, places: &[usize]) -> String {
     let mut cells: Vec<&str> = places.iter().map(|place| row.cell(*place).trim()).collect();
     cells.dedup();
@@ -338,7 +342,8 @@ fn batch(row: &Row, places: &[usize]) -> String {
     own.copied().collect::<Vec<_>>().join(" ")
 }
 
-/// The columns that are read beside the roll number, if this row is a header with a column of names.
+/// Returns the columns that are read, apart from the roll number. `None` unless `row` is a header with a column of
+/// names.
 fn layout(row: &Row, mapping: &ColumnMapping) -> Option<Layout> {
     let header = KIND.header(row, mapping);
 

@@ -1,11 +1,12 @@
-//! Needs as offices write them, in English, Hindi or Marathi: as a list in one cell, or as a column of yes and no for each.
+//! Parses candidates' needs as offices write them, in English, Hindi or Marathi: as a list in one cell, or as a yes/no
+//! column for each need.
 
 use protocol::needs::{Need, Needs};
 
 use super::cells::{self, Faults};
 use crate::{fault::Problem, tables::names::compared};
 
-// What people call each need, in a cell or above a column.
+// The names that people use for each need, in a cell or as a header.
 pub(super) const SCRIBE: &[&str] = &[
     "writer",
     "scribe required",
@@ -50,7 +51,7 @@ const CALLED: [(Need, &[&str]); 5] = [
     (Need::Reader, READER),
 ];
 
-/// What people write for "none"; a dash is compared as nothing.
+/// The ways in which people write "none". A hyphen is normalised to the empty string.
 pub(super) const NOTHING: [&str; 10] = [
     "",
     "–",
@@ -64,14 +65,14 @@ pub(super) const NOTHING: [&str; 10] = [
     "नाही",
 ];
 
-/// Words between two needs.
+/// The conjunctions that may separate two needs.
 const AND: [&str; 4] = [" and ", " और ", " आणि ", " व "];
 
 pub(super) fn is_nothing(cell: &str) -> bool {
     NOTHING.contains(&compared(cell).as_str())
 }
 
-/// The needs that a cell lists. It may name extra time, if the row gives some.
+/// Parses a list of needs. It may mention extra time only if `extra_permille` is not zero.
 pub(super) fn listed(cell: &str, extra_permille: u16, faults: &mut Faults) -> Needs {
     let mut needs = Needs::new();
     if is_nothing(cell) {
@@ -103,7 +104,8 @@ pub(super) fn listed(cell: &str, extra_permille: u16, faults: &mut Faults) -> Ne
     needs
 }
 
-/// The needs of a row; `cell` gives what stands in a column, if the file has it. What no column speaks of stays as it is `held`.
+/// Returns the needs of a row. `cell` returns a column's value, or `None` if the file lacks that column. A need that no
+/// column covers keeps its registered state from `held`.
 pub(super) fn of_row<'a>(
     cell: impl Fn(&str) -> Option<&'a str>,
     held: Needs,
@@ -133,7 +135,8 @@ mod tests {
     use super::Need;
     use crate::roster::{RosterRow, changes};
 
-    /// The needs of somebody who had a reader, after a file with these further columns and cells; or its fault.
+    /// Imports a file with these further columns and cells for a candidate who had a reader. Returns the resulting
+    /// needs, or the error.
     fn after(columns: &str, cells: &str) -> String {
         let registered = |number| {
             Some(RosterRow {

@@ -1,10 +1,10 @@
-//! A OneRoster zip of CSV files, version 1.1 or 1.2 (1EdTech's rostering standard), as school systems export it.
+//! Reads a OneRoster zip of CSV files, version 1.1 or 1.2 (1EdTech's rostering standard), as school systems export it.
 //!
-//! Candidates are the enabled users with the role `teacher`: by `role` in `users.csv` (1.1) or by `roles.csv` (1.2). Their
-//! number is `identifier`, or `username` where that is empty; the other of the two is the roll number. Their district is
-//! the nearest organisation at or above theirs in `orgs.csv` whose name is a district's. The extension column
-//! `metadata.extraMinutesPerHour` of `users.csv` gives extra time. Header names are read in any case. Nothing reads the
-//! column `password`.
+//! The candidates are the enabled users with the role `teacher`, given by `role` in `users.csv` (1.1) or by `roles.csv`
+//! (1.2). The candidate number is `identifier`, and the roll number `username`. If `identifier` is empty, `username` is
+//! the candidate number. The district is the nearest organisation at or above the user's own in `orgs.csv` that has a
+//! district's name. The extension column `metadata.extraMinutesPerHour` of `users.csv` gives extra time. Headers are
+//! case-insensitive. The column `password` is never read.
 
 use std::collections::{HashMap, HashSet};
 
@@ -26,18 +26,19 @@ const ORGS: &str = "orgs.csv";
 const ROLES: &str = "roles.csv";
 const MANIFEST: &str = "manifest.csv";
 const TEACHER: &str = "teacher";
-/// The column of extra time.
+/// The extension column for extra time, in lower case.
 const EXTRA: &str = "metadata.extraminutesperhour";
-/// The column of other needs.
+/// The extension column for other needs.
 const NEEDS: &str = "metadata.needs";
 
-/// Rows of one file of the zip: everybody of the state's schools, pupils too, stands in `users.csv`.
+/// The maximum number of rows in one file of the zip. `users.csv` lists everybody in the state's schools, including
+/// pupils.
 const ROWS_MAX: usize = 500_000;
 
-/// Organisations above one another; a ring of them ends here.
+/// The maximum number of organisations that are followed upwards in search of a district.
 const ORGS_DEEP: usize = 16;
 
-/// One file of the zip with its header.
+/// One CSV file of the zip, with its column indices by lower-case header.
 struct Sheet {
     table: Table,
     columns: HashMap<String, usize>,
@@ -51,19 +52,19 @@ struct Org {
     parent: String,
 }
 
-/// Whether a zip is a roster of this kind.
+/// Returns whether `archive` is a OneRoster export.
 pub(super) fn is_one(archive: &Archive) -> bool {
     held(archive, USERS).is_some()
 }
 
-/// A file of the zip, also where the folder was packed and not the files.
+/// Returns the file `name` from the zip. It may be in a subfolder, in case the folder was zipped rather than its files.
 fn held<'a>(archive: &'a Archive, name: &str) -> Option<&'a [u8]> {
     let in_folder =
         |(path, content): (&str, &'a [u8])| (path.rsplit('/').next() == Some(name)).then_some(content);
     archive.get(name).or_else(|| archive.files().find_map(in_folder))
 }
 
-/// Whether the list of files says that they hold changes only.
+/// Returns whether the manifest says that `users.csv` is a delta export.
 fn has_only_changes(archive: &Archive) -> bool {
     let list = held(archive, MANIFEST)
         .map(String::from_utf8_lossy)
@@ -81,7 +82,7 @@ pub(super) fn read(archive: &Archive, reading: &mut Reading<'_>) -> Result<(), I
     }
     let users = Sheet::of(archive, USERS)?;
     let orgs = Orgs::of(&Sheet::of(archive, ORGS)?);
-    // Version 1.2 has a file for roles, 1.1 a column.
+    // Version 1.2 has a file for roles, and 1.1 has a column.
     let teachers = match held(archive, ROLES) {
         Some(_) => Some(teachers(&Sheet::of(archive, ROLES)?, &reading.today)),
         None => None,
@@ -149,11 +150,12 @@ fn candidate(
     })
 }
 
-/// Teachers by their id, each with the organisation of that role; the primary role before others. Who left is none any more.
+/// Maps each teacher's id to the organisation of that role, preferring the primary role. Roles that ended before
+/// `today` are ignored.
 fn teachers(roles: &Sheet, today: &str) -> HashMap<String, String> {
     let mut teachers = HashMap::new();
     for row in roles.rows() {
-        // Dates are written so that they follow each other as texts do.
+        // ISO dates can be compared as strings.
         let end = roles.cell(row, "enddate");
         let has_ended = !end.is_empty() && end < today;
         if !roles.cell(row, "role").eq_ignore_ascii_case(TEACHER) || is_deleted(roles, row) || has_ended {
@@ -170,7 +172,7 @@ fn teachers(roles: &Sheet, today: &str) -> HashMap<String, String> {
     teachers
 }
 
-/// The organisation of a user: that of the role, else the primary one, else the first that is named.
+/// Returns a user's organisation: that of the teacher role, or else the primary one, or else the first listed.
 fn org_of(users: &Sheet, row: &Row, teachers: Option<&HashMap<String, String>>) -> String {
     let by_role = teachers.and_then(|teachers| teachers.get(users.cell(row, "sourcedid")));
     if let Some(org) = by_role.filter(|org| !org.is_empty()) {
@@ -221,7 +223,7 @@ impl Sheet {
         self.table.rows.iter().skip(1)
     }
 
-    /// A cell by its column's name in lower case; empty where there is no such column.
+    /// Returns a cell by its column's lower-case name. Empty if there is no such column.
     fn cell<'a>(&self, row: &'a Row, column: &str) -> &'a str {
         self.columns.get(column).map_or("", |place| row.cell(*place))
     }

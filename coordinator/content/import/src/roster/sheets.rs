@@ -1,4 +1,4 @@
-//! Tables that may have a sheet for each group: lists of applicants, and venues.
+//! Reads files that may have one sheet for each group: lists of applicants, and venues.
 
 use protocol::wording::and_more;
 
@@ -13,13 +13,13 @@ use crate::{
     },
 };
 
-/// The tables of a file, each from its header on.
+/// The tables of a file, each starting at its header.
 pub(crate) struct Sheets<'a> {
-    /// At least one. Of a text, its first rows.
+    /// At least one table. For a text file, it has only the first batch of rows.
     pub(crate) tables: Vec<Table>,
-    /// The rest of a text.
+    /// The remaining batches of a text file.
     pub(super) rest: Option<Batches<'a>>,
-    /// The names of the sheets that have rows but not the columns.
+    /// The names of the sheets that have rows but lack the required columns.
     pub(super) others: Vec<String>,
 }
 
@@ -51,7 +51,8 @@ impl Kind {
 }
 
 impl Sheets<'_> {
-    /// Refuses what was said about a column that no sheet has. `flag` says it on the command line.
+    /// Refuses a mapping that names a column which no sheet has. `flag` is the command-line option for the error
+    /// message.
     pub(super) fn check_mapping(&self, mapping: &ColumnMapping, flag: &str) -> Result<(), ImportErrors> {
         let headers = self.tables.iter().filter_map(|table| table.rows.first());
         let unused = headers
@@ -91,7 +92,8 @@ pub(super) fn read<'a>(
     Ok(Sheets { tables, rest, others })
 }
 
-/// Calls `take` for each batch of a sheet, whose first row is not to be taken. Gives the sheet's errors with their places.
+/// Calls `take` for each batch of a sheet's rows. `take` must skip the first row of every batch. Returns the sheet's
+/// errors with their locations filled in.
 pub(super) fn scan(
     mut table: Table,
     mut rest: Option<Batches<'_>>,
@@ -109,7 +111,7 @@ pub(super) fn scan(
     Ok(errors)
 }
 
-/// The errors of all sheets as one bounded list.
+/// Merges the errors of all sheets into one list, truncated to [`ERRORS_MAX`] and a line that counts the rest.
 pub(super) fn joined(sheets: Vec<ImportErrors>) -> Vec<RowError> {
     let count: usize = sheets.iter().map(ImportErrors::count).sum();
     let sorted = sheets.into_iter().flat_map(|mut errors| {

@@ -1,4 +1,4 @@
-//! From a roster's bytes to its rows, within its limits. A workbook is read whole, and a text in batches.
+//! Reads a roster's bytes into rows, within its limits. A workbook is read whole, and a text file in batches.
 
 use std::borrow::Cow;
 
@@ -14,13 +14,14 @@ use crate::{
     },
 };
 
-/// Rows of one file: the state's whole roster, with room.
+/// The maximum number of rows in one file: a whole state's roster, with room to spare.
 pub const ROSTER_ROWS_MAX: usize = papers::cards::CARDS_MAX;
 
-/// Bytes of a roster in CSV. A row with a name and a school in Marathi has about 250.
+/// The maximum size of a roster in CSV. A row with a name and a school in Marathi has about 250 bytes.
 pub const ROSTER_BYTES_MAX: usize = 512 << 20;
 
-/// Rows of a workbook. All its cells are in memory at once, and a few packed bytes can make hundreds of them.
+/// The maximum number of rows in a workbook. All its cells are in memory at once, and a few compressed bytes can expand
+/// to hundreds of cells.
 pub const WORKBOOK_ROWS_MAX: usize = 200_000;
 
 pub(crate) enum Source<'a> {
@@ -28,10 +29,10 @@ pub(crate) enum Source<'a> {
     Workbook(&'a [u8]),
 }
 
-/// The first rows from the header on, and the rest of a text.
+/// The first rows, starting at the header, and the remaining batches of a text file.
 type Head<'a> = (Table, Option<Batches<'a>>);
 
-/// Whether a file that begins so is read as text, and may have [`ROSTER_BYTES_MAX`].
+/// Returns whether a file that begins with `head` is read as text, and may therefore have up to [`ROSTER_BYTES_MAX`].
 pub fn is_text(head: &[u8]) -> bool {
     !Archive::is_one(head) && !head.starts_with(&COMPOUND)
 }
@@ -46,7 +47,7 @@ impl<'a> Source<'a> {
             .map_err(|problem| ImportErrors::only(1, &problem))
     }
 
-    /// `opened` saves unpacking a workbook again.
+    /// Reads the first rows, starting at the header. `opened` is the already unpacked workbook, if the caller has it.
     pub(crate) fn head(
         &self,
         opened: Option<Archive>,
@@ -77,7 +78,7 @@ impl<'a> Source<'a> {
     }
 }
 
-/// Other tables must be split when they are too long, but a roster fits as CSV.
+/// Replaces the advice to split an overlong workbook with the advice to save it as CSV, in which a whole roster fits.
 pub(super) fn advise_csv(errors: ImportErrors) -> ImportErrors {
     if errors.errors == ImportErrors::only(0, &Problem::TooManyRows(WORKBOOK_ROWS_MAX)).errors {
         return ImportErrors::only(0, &Problem::TooManyWorkbookRows(WORKBOOK_ROWS_MAX));

@@ -1,4 +1,5 @@
-//! Columns with fixed values, such as yes or no. The caller may know what the board's other words in them mean.
+//! Handles columns with a fixed set of values, such as yes or no. The caller may know what other words the board uses
+//! in them.
 
 use super::{
     cells::{self, Faults},
@@ -6,10 +7,11 @@ use super::{
 };
 use crate::tables::{kind::Layout, table::Row};
 
-/// Gets a column's name, an unknown value in it and the line, and gives the value to read instead. With `None` the row is an error.
+/// A callback that receives a column's name, an unknown value in it and its line, and returns the value to use instead.
+/// If it returns `None`, the row is an error.
 pub type Explain<'a> = &'a mut dyn FnMut(&'static str, &str, u64) -> Option<String>;
 
-/// Whether the importer understands a value in the column of this name. Columns without fixed values take any.
+/// Returns whether the importer understands `value` in `column`. Columns without a fixed set of values accept anything.
 pub fn is_known(column: &'static str, value: &str) -> bool {
     let mut faults = Faults::new();
     match column {
@@ -26,7 +28,7 @@ pub(super) fn is_yes(column: &'static str, cell: &str, faults: &mut Faults) -> b
     !needs::is_nothing(cell) && cells::yes(column, cell, faults)
 }
 
-/// Replaces a row's unknown values by what they mean.
+/// Replaces a row's unknown values with those that `explain` returns.
 pub(super) fn translate(row: &mut Row, layout: &Layout, explain: Explain<'_>) {
     for (place, name) in &layout.read {
         if !is_known(name, row.cell(*place))
@@ -37,7 +39,8 @@ pub(super) fn translate(row: &mut Row, layout: &Layout, explain: Explain<'_>) {
     }
 }
 
-/// A middle name or a mother's name, without the `NA` or `-` that people type into a required field. `Nil` is also a given name.
+/// Returns a middle name or a mother's name, or an empty string for the `NA` or `-` that people type into a required
+/// field. `Nil` is kept, because it is also a given name.
 pub(super) fn optional_name(cell: &str) -> &str {
     if needs::is_nothing(cell) && cell != "Nil" {
         ""

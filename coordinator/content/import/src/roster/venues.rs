@@ -1,4 +1,4 @@
-//! A table of exam centres, with a row for each hall. What a district's name stands for is the caller's to find out.
+//! Reads a table of venues (exam centres), with one row for each hall. The caller resolves the districts' names.
 
 use std::sync::LazyLock;
 
@@ -21,15 +21,15 @@ use crate::{
     },
 };
 
-/// The names that a person may give a column.
+/// The column names that a user may assign in a mapping.
 pub const COLUMNS: [&str; 6] = ["district", "venue", "address", "hall", "seats", "accessible"];
 
-/// The words that label a row of sums.
+/// The words that label a row of totals.
 const TOTAL: [&str; 5] = ["total", "totals", "subtotal", "एकूण", "कुल"];
 
 const ADDRESS_CHARS_MAX: usize = 300;
 
-/// Columns that complete an address, but are none by themselves.
+/// Columns that complete an address, but are not an address by themselves.
 const LOCALITY: [Usual; 1] = [(
     "address",
     &[
@@ -47,7 +47,7 @@ const LOCALITY: [Usual; 1] = [(
     ],
 )];
 
-/// These replace what a roster takes the same words for.
+/// Further synonyms. They override a roster's meaning of the same words.
 const MORE_SYNONYMS: &[Synonyms] = &[
     ("centre", "school college institute शाळा शाळे विद्यालय"),
     ("address", "पत्ता पता"),
@@ -93,64 +93,67 @@ pub(crate) static KIND: Kind = Kind {
     repeatable: &["address"],
 };
 
-/// A table of halls that was read.
+/// The result of reading a table of halls.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Halls {
-    /// The rows without a fault.
+    /// The faultless rows.
     pub rows: Vec<HallRow>,
-    /// Every fault, by sheet and line.
+    /// The errors, sorted by sheet and line.
     pub errors: Vec<RowError>,
-    /// Columns that no exam needs, as the file names them.
+    /// The headers of the columns that were skipped because no exam needs them.
     pub passed_over: Vec<String>,
     /// Whether any sheet has the column `accessible`.
     pub says_accessible: bool,
 }
 
-/// One hall. An empty district or venue was taken from the row above, as merged cells leave them in a CSV file.
+/// One hall. An empty district or venue is copied from the row above, because merged cells are saved that way in a CSV
+/// file.
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
 pub struct HallRow {
     /// The line in the file, or the row in its sheet.
     pub line: u64,
-    /// As [`RowError::place`].
+    /// The row's location, in the form of [`RowError::place`].
     pub place: String,
-    /// As written. Of several sheets without that column, the sheet's name.
+    /// The district as written. If a workbook has several sheets and no such column, it is the sheet's name.
     pub district: String,
     /// The exam centre's name.
     pub venue: String,
-    /// The postal address for admit cards; may be empty.
+    /// The postal address for admit cards. It may be empty.
     pub address: String,
-    /// The same with columns such as `Taluka` and `Pin Code`, which the rows of one exam centre need not repeat.
+    /// `address` extended with columns such as `Taluka` and `Pin Code`, which the rows of one exam centre need not
+    /// repeat.
     pub full_address: String,
-    /// The hall's name; may be empty for a venue's only hall.
+    /// The hall's name. It may be empty for a venue's only hall.
     pub hall: String,
-    /// Its computers; at least 1.
+    /// The number of computers, at least 1.
     pub seats: u16,
-    /// Without that column, no hall is.
+    /// Whether the hall is accessible to people with disabilities. `false` if the table has no such column.
     pub is_accessible: bool,
 }
 
-/// What was read of a file so far.
+/// The state of a venue import in progress.
 #[derive(Default)]
 struct Reader {
     halls: Halls,
     above: HallRow,
-    /// The places of this sheet's [`LOCALITY`] columns.
+    /// The indices of the current sheet's [`LOCALITY`] columns.
     locality: Vec<usize>,
-    /// For each hall, the seats of all halls before it.
+    /// For each hall, the total seats of all halls before it.
     seats_before: Vec<u64>,
     seats: u64,
-    /// The lines of the rows of sums.
+    /// The lines that were skipped as totals.
     sums: Vec<u64>,
 }
 
-/// Reads CSV or a workbook.
+/// Reads a table of halls from CSV or a workbook.
 pub fn read(bytes: &[u8], mapping: &ColumnMapping) -> Halls {
     read_with(bytes, mapping, None, &mut |_, _, _| None).0
 }
 
-/// As [`read`], with the district of a table that names none. Also gives the lines that were left out as sums of the rows above them.
+/// Like [`read`], but `district` is the default for rows that name none. Also returns the lines that were skipped as
+/// totals of the rows above them.
 pub fn read_with(
     bytes: &[u8],
     mapping: &ColumnMapping,
@@ -244,7 +247,7 @@ impl Reader {
         }
     }
 
-    /// Whether a row is a total. It is left out if the rows above add up to it, and otherwise refused.
+    /// Returns whether a row is a total. A total is skipped if the rows above add up to it, and otherwise refused.
     fn take_sum(&mut self, row: &Row, layout: &Layout, errors: &mut ImportErrors) -> bool {
         let is_total = |word: &String| TOTAL.contains(&word.as_str());
         let places = layout.read.iter().map(|(place, _)| *place).chain([0]);
@@ -272,7 +275,7 @@ impl Reader {
             .map(|name| words(layout.cell(row, name)))
             .all(|own| own.is_empty() || own == label);
         let adds_several = first.is_some_and(|first| first + 1 < self.seats_before.len());
-        // `Total Computer Academy` is an exam centre, unless all else speaks for a sum.
+        // `Total Computer Academy` is an exam centre, unless everything else suggests a total.
         let is_sum = label.last().is_some_and(is_total)
             || (is_bare && (adds_several || (names_above && first.is_some())));
         if is_sum && first.is_some() {
@@ -285,7 +288,8 @@ impl Reader {
     }
 }
 
-/// Finds the [`LOCALITY`] columns. Without another column of the address they are skipped, so that they replace no stored address.
+/// Returns the indices of the [`LOCALITY`] columns. If there is no other address column they are skipped instead, so
+/// that they do not replace a stored address.
 fn locality(header: &mut Header<'_>) -> Vec<usize> {
     let all = KIND.layout(header).places(&["address"]);
     let (locality, street): (Vec<usize>, Vec<usize>) = all.into_iter().partition(|place| {
@@ -302,7 +306,7 @@ fn locality(header: &mut Header<'_>) -> Vec<usize> {
     Vec::new()
 }
 
-/// Appends each part that the address does not have yet, as long as it stays valid.
+/// Appends each locality cell that `address` does not contain yet, as long as the result stays valid.
 fn full_address(address: &str, row: &Row, locality: &[usize]) -> String {
     let mut full = address.to_owned();
     for part in locality.iter().map(|place| row.cell(*place)) {

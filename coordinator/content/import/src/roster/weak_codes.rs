@@ -1,17 +1,18 @@
-//! The warning about access codes that a file brings itself, and that somebody could guess. A code opens its owner's exam, and their
-//! result on the portal. The warning never quotes one.
+//! Warns about guessable access codes that an imported file supplies. A code opens its owner's exam, and their result
+//! on the portal. The warning never quotes a code.
 //!
-//! A random code has one of these patterns with a chance of less than 1 in 2,000,000,000.
+//! A random code matches one of these patterns with a chance of less than 1 in 2,000,000,000.
 
 use std::collections::{BTreeSet, HashMap};
 
 use protocol::roster::ACCESS_CODE_CHARS;
 
-/// A code with no more different characters is trivial.
+/// A code with at most this many distinct characters is trivial.
 const FEW_CHARACTERS: usize = 4;
-/// So is one in which so many characters repeat the one before, or stand next to it in the alphabet.
+/// A code is trivial if at least this many of its characters repeat the previous one, or are next to it in the
+/// alphabet.
 const RUN_STEPS: usize = 12;
-/// Neighbours in a file that agree in so many places are a fixed text with a serial number.
+/// Codes in consecutive rows that agree in at least this many positions are a fixed text with a serial number.
 const SHARED_PLACES: usize = 10;
 
 type Code = [u8; ACCESS_CODE_CHARS];
@@ -23,13 +24,14 @@ enum Weakness {
     Counted,
 }
 
-/// Takes each row's line, its person and its code in the normal form, in one pass. One person may have several rows.
+/// Returns a warning if any code is weak. `rows` yields each row's line, person and normalised code, and is read in one
+/// pass. One person may have several rows.
 pub(super) fn warning<'a, P: Copy + PartialEq>(
     rows: impl Iterator<Item = (u64, P, &'a str)>,
 ) -> Option<String> {
     let mut holders: HashMap<Code, P> = HashMap::new();
     let mut previous: Option<(P, Code)> = None;
-    // For each weakness, how many have it and the first one's line.
+    // For each weakness, the number of codes that have it and the line of the first.
     let mut found: [Option<(usize, u64)>; 3] = [None; 3];
     for (line, person, code) in rows {
         let Ok(code) = Code::try_from(code.as_bytes()) else {
@@ -73,7 +75,7 @@ fn shared_places(one: &Code, other: &Code) -> usize {
 }
 
 fn is_patterned(code: &Code) -> bool {
-    // Codes have no I and no O.
+    // Codes contain no I and no O, so H and J, and N and P, are neighbours.
     let is_step =
         |pair: &&[u8]| pair[0].abs_diff(pair[1]) <= 1 || matches!(*pair, b"HJ" | b"JH" | b"NP" | b"PN");
     let repeats_after = |period: usize| code[period..] == code[..ACCESS_CODE_CHARS - period];

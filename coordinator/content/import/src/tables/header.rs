@@ -1,5 +1,5 @@
-//! The row that names the columns of a table, once each cell has been looked up: which columns are unknown or
-//! ambiguous, and how a person settles that.
+//! A table's header row with each cell resolved to a column name. It finds unknown and ambiguous columns, and words the
+//! advice on how the user can resolve them.
 
 use protocol::wording::first_few;
 
@@ -12,25 +12,26 @@ use crate::{
     fault::{ImportErrors, Problem, excerpt},
 };
 
-/// A row with fewer cells may be a title.
+/// The minimum number of filled cells in a row that cannot be a title.
 const CELLS_MIN: usize = 3;
 
-/// A longer header is named by its position in advice.
+/// The maximum length of a header that advice quotes. A longer one is identified by its position.
 const QUOTED_CHARS_MAX: usize = 60;
 
-/// Unknown headers that one sentence lists.
+/// The maximum number of unknown headers that one message lists.
 const LISTED_MAX: usize = 40;
 
-/// A row with the importer's name for each of its cells.
+/// A header row, with the importer's canonical name for each of its cells.
 pub(crate) struct Header<'a> {
     pub(crate) row: &'a Row,
     pub(crate) mapping: &'a ColumnMapping,
-    /// `None` where it is unknown or empty, and [`SKIP`] where it is not read.
+    /// The name of each column: `None` if it is unknown or empty, and [`SKIP`] if it is not read.
     pub(crate) names: Vec<Option<String>>,
 }
 
 impl<'a> Header<'a> {
-    /// What the person calls a column is looked up like a header, so `Answer text` and `Question (Urdu)` work there too.
+    /// Resolves each cell with `name_of`. A name from the user's `mapping` is resolved in the same way, so
+    /// `Answer text` and `Question (Urdu)` work there too.
     pub(crate) fn new(
         row: &'a Row,
         mapping: &'a ColumnMapping,
@@ -47,18 +48,18 @@ impl<'a> Header<'a> {
         Self { row, mapping, names }
     }
 
-    /// What the person called the column.
+    /// Returns the name that the user's mapping gives to the column at index `place`.
     pub(crate) fn given(&self, place: usize) -> Option<&'a str> {
         self.mapping.name_of(place, self.row.cell(place))
     }
 
-    /// The places and names of the columns that are read.
+    /// Returns the indices and names of the columns that are read.
     pub(crate) fn read(&self) -> impl Iterator<Item = (usize, &str)> {
         let names = self.names.iter().enumerate();
         names.filter_map(|(place, name)| Some((place, name.as_deref().filter(|name| *name != SKIP)?)))
     }
 
-    /// The headers of the columns that are skipped although nobody asked for it.
+    /// Returns the headers of the columns that are skipped although the user did not name them.
     pub(crate) fn skipped(&self) -> impl Iterator<Item = &String> {
         let is_skipped =
             |place: &usize| self.names[*place].as_deref() == Some(SKIP) && self.given(*place).is_none();
@@ -67,12 +68,13 @@ impl<'a> Header<'a> {
             .map(|place| &self.row.cells[place])
     }
 
-    /// Spreadsheets leave columns without a header at the end; those are not unknown.
+    /// Returns the indices of the unknown columns. Columns without a header, which spreadsheets leave at the end, do
+    /// not count.
     pub(crate) fn unknown(&self) -> impl Iterator<Item = usize> {
         (0..self.names.len()).filter(move |place| self.names[*place].is_none() && self.is_named(*place))
     }
 
-    /// How many columns there are up to the last that has a header or was given a name.
+    /// Returns the number of columns up to the last one that has a header or a name from the mapping.
     pub(crate) fn named_width(&self) -> usize {
         let last = (0..self.names.len()).rfind(|place| self.is_named(*place));
         last.map_or(0, |place| place + 1)
@@ -82,7 +84,8 @@ impl<'a> Header<'a> {
         !self.row.cell(place).is_empty() || self.given(place).is_some()
     }
 
-    /// One error for all unknown columns, and one for each unknown name that the person gave. `known` lists the importer's names.
+    /// Returns one error for all unknown columns, and one for each unknown name in the user's mapping. `known` lists
+    /// the valid names.
     pub(crate) fn check(&self, known: &str) -> ImportErrors {
         let (mut errors, mut unknown) = (ImportErrors::default(), Vec::new());
         let mut add = |places: &[usize], fault: &str| {
@@ -116,7 +119,7 @@ impl<'a> Header<'a> {
         )
     }
 
-    /// What to do about these unknown columns, of which there is at least one.
+    /// Returns advice on the unknown columns at `places`, which must not be empty.
     fn advice(&self, places: &[usize]) -> String {
         let quoted = self.quoted(places[0]);
         if places.len() == 1 {
@@ -129,7 +132,7 @@ impl<'a> Header<'a> {
         )
     }
 
-    /// Adds what the person said about columns that the file does not have.
+    /// Adds an error for each column that the user's mapping names but the file lacks.
     pub(crate) fn check_mapping(&self, errors: &mut ImportErrors) {
         for header in self.mapping.unused(&self.row.cells) {
             let problem = format!(
@@ -140,7 +143,7 @@ impl<'a> Header<'a> {
         }
     }
 
-    /// Two columns have one meaning, and only the person knows which counts.
+    /// Returns the error for two columns with the same meaning. Only the user knows which one counts.
     pub(crate) fn twice(&self, first: usize, second: usize) -> Problem {
         Problem::Message(format!(
             "the column stands twice, as `{}` and as `{}`; decide which one counts, and leave out the other with either --column \"{}=skip\" or --column \"{}=skip\"",
@@ -151,7 +154,8 @@ impl<'a> Header<'a> {
         ))
     }
 
-    /// Too little of the row is understood to be sure that it names columns.
+    /// Returns the error for a row of which too little is recognised to be sure that it is a header. `needed` describes
+    /// the required columns.
     pub(crate) fn unrecognised(&self, needed: &'static str) -> ImportErrors {
         let mut problem = Problem::NoHeader(needed);
         let unknown: Vec<usize> = self.unknown().collect();
@@ -162,7 +166,8 @@ impl<'a> Header<'a> {
         ImportErrors::only(self.row.line, &problem)
     }
 
-    /// The column as `--column` takes it: by its header if that is unique, and safe between a shell's double quotes.
+    /// Returns the column's name for `--column`: its header if that is unique and safe between a shell's double quotes,
+    /// and otherwise its position.
     pub(crate) fn quoted(&self, place: usize) -> String {
         let cell = self.row.cell(place);
         let is_plain = (1..=QUOTED_CHARS_MAX).contains(&cell.chars().count())
@@ -178,24 +183,25 @@ impl<'a> Header<'a> {
     }
 }
 
-/// A required column is not there.
+/// Returns the error for a missing required column.
 pub(crate) fn missing(name: &str) -> Problem {
     Problem::Message(format!(
         "the column is missing; add it, or say which it is with --column \"HEADER={name}\""
     ))
 }
 
-/// How many cells of a row have a text.
+/// Returns the number of non-empty cells in `row`.
 pub(crate) fn filled(row: &Row) -> usize {
     row.cells.iter().filter(|cell| !cell.is_empty()).count()
 }
 
-/// Whether a row was split at the wrong separator. A whole header is then one cell, whose words may still fit a name.
+/// Returns whether a row was split at the wrong separator. A whole header is then one cell, whose words might still
+/// match a column name.
 pub(crate) fn is_unsplit(row: &Row) -> bool {
     filled(row) == 1 && row.cells.iter().any(|cell| cell.contains([';', '\t', '|']))
 }
 
-/// Whether a row of unknown words could be a header, rather than the first question or candidate.
+/// Returns whether a row of unknown words could be a header, rather than the first question or candidate.
 pub(crate) fn may_be_one(row: &Row) -> bool {
     let is_sentence = |cell: &String| cell.ends_with(['?', '؟']) || cell.chars().count() > QUOTED_CHARS_MAX;
     filled(row) > 1
@@ -203,7 +209,7 @@ pub(crate) fn may_be_one(row: &Row) -> bool {
         && !row.cells.iter().any(is_sentence)
 }
 
-/// Lets a table whose header was not recognised begin with its first wide row. That finds its separator too.
+/// Rereads a table whose header was not recognised, starting at its first wide row. This also detects its separator.
 pub(crate) fn from_first_wide_row(
     table: Table,
     bytes: &[u8],
@@ -216,7 +222,7 @@ pub(crate) fn from_first_wide_row(
     table::read(bytes, rows_max, &is_wide)
 }
 
-/// Whether a row has too many cells to be a title.
+/// Returns whether a row has too many filled cells to be a title.
 pub(crate) fn is_wide(row: &Row) -> bool {
     filled(row) >= CELLS_MIN
 }

@@ -1,5 +1,5 @@
-//! From a header to the places of a table's columns. Each importer describes its table as a [`Kind`], and reads rows through the
-//! [`Layout`] that results. Papers name their columns by language, so they use [`Header`] directly.
+//! Derives the positions of a table's columns from its header. Each importer describes its table as a [`Kind`], and
+//! reads rows through the resulting [`Layout`]. Papers have columns for each language, so they use [`Header`] directly.
 
 use std::sync::LazyLock;
 
@@ -12,27 +12,27 @@ use super::{
 };
 use crate::fault::{ImportErrors, Problem};
 
-/// The name of a rule for columns that count the rows. They are skipped without a note.
+/// The name for columns of serial numbers. They are skipped without being reported.
 pub(crate) const COUNTING: &str = "counting";
 
 /// How one kind of table names its columns.
 pub(crate) struct Kind {
-    /// The columns' names, as an error lists them.
+    /// The list of valid column names, for error messages.
     pub(crate) names: &'static str,
-    /// Headers that count only as they are.
+    /// Headers that must match exactly, without the vocabulary's rules.
     pub(crate) exact: &'static [&'static [Usual]],
     pub(crate) vocabulary: &'static LazyLock<Vocabulary>,
-    /// A sheet without any of these columns is about something else.
+    /// The identifying columns. A sheet with none of them is not a table of this kind.
     pub(crate) keys: &'static [&'static str],
-    /// The names that several columns may have.
+    /// The names that several columns may share.
     pub(crate) repeatable: &'static [&'static str],
 }
 
-/// Where the columns of one sheet stand.
+/// The positions of one sheet's columns.
 pub(crate) struct Layout {
-    /// The place and name of each column that is read, from left to right.
+    /// The index and name of each column that is read, from left to right.
     pub(crate) read: Vec<(usize, &'static str)>,
-    /// How many cells a row may have.
+    /// The maximum number of cells in a row.
     pub(crate) width: usize,
 }
 
@@ -41,13 +41,13 @@ impl Kind {
         Header::new(row, mapping, |cell| self.read_as(cell))
     }
 
-    /// The name under which a column with this header is read, or [`SKIP`].
+    /// Returns the canonical name for the header `cell`, [`SKIP`] if it is not read, or `None` if it is unknown.
     pub(crate) fn read_as(&self, cell: &str) -> Option<String> {
         self.name_of(cell)
             .map(|name| if name == COUNTING { SKIP } else { name }.to_owned())
     }
 
-    /// The known columns of a header, whatever is wrong with it.
+    /// Returns the layout of the header's known columns, without checking for errors.
     pub(crate) fn layout(&self, header: &Header<'_>) -> Layout {
         let read = header.read().filter_map(|(place, name)| {
             let exact = self.exact.iter().copied().flatten().map(|(own, _)| *own);
@@ -62,8 +62,8 @@ impl Kind {
         }
     }
 
-    /// The layout, with the errors about unknown, doubled and missing columns. Fails if the row is no header at all. `are_apart` allows
-    /// two places to have one name.
+    /// Returns the layout, with the errors about unknown, duplicate and missing columns. Fails if the row is not a
+    /// header at all. Two columns may share a name if `are_apart` returns `true` for their indices.
     pub(crate) fn check(
         &self,
         header: &Header<'_>,
@@ -93,7 +93,7 @@ impl Kind {
         Ok((layout, errors))
     }
 
-    /// Adds the headers that are skipped and worth a word.
+    /// Adds the headers of the skipped columns to `passed_over`, except those of serial numbers.
     pub(crate) fn note_skipped(&self, header: &Header<'_>, passed_over: &mut Vec<String>) {
         for cell in header.skipped() {
             if self.name_of(cell) != Some(COUNTING) && !passed_over.contains(cell) {
@@ -121,7 +121,7 @@ impl Kind {
 }
 
 impl Layout {
-    /// The first column of this name.
+    /// Returns the index of the first column called `name`.
     pub(crate) fn place_of(&self, name: &str) -> Option<usize> {
         self.read
             .iter()
@@ -129,7 +129,7 @@ impl Layout {
             .map(|(place, _)| *place)
     }
 
-    /// All columns of these names, from left to right.
+    /// Returns the indices of all columns with any of these names, from left to right.
     pub(crate) fn places(&self, names: &[&str]) -> Vec<usize> {
         let found = self.read.iter().filter(|(_, name)| names.contains(name));
         found.map(|(place, _)| *place).collect()
@@ -142,12 +142,12 @@ impl Layout {
             .map(|(_, name)| *name)
     }
 
-    /// A row's cell, which is empty if the table lacks the column.
+    /// Returns the row's cell in the column `name`. Empty if the table lacks that column.
     pub(crate) fn cell<'a>(&self, row: &'a Row, name: &str) -> &'a str {
         self.place_of(name).map_or("", |place| row.cell(place))
     }
 
-    /// The fault of a row that has text beyond the last column.
+    /// Returns a fault if the row has text beyond the last column.
     pub(crate) fn overflow(&self, row: &Row) -> Option<(&'static str, Problem)> {
         let (held, named) = (row.cells.len(), self.width);
         let has_more = row.cells.iter().skip(named).any(|cell| !cell.is_empty());

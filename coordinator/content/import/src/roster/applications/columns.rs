@@ -1,4 +1,4 @@
-//! Where everything stands in one sheet of a list of applicants, and a row's cells in their normal form.
+//! The layout of one sheet of a list of applicants, and the normalisation of a row's cells.
 
 use protocol::needs::{self as need_names, Needs};
 
@@ -25,14 +25,14 @@ use crate::{
 
 const NO_KEY: &str = "the column is missing; say which it is with --column \"HEADER=application\", or add --names if this is a class list that has only names";
 
-/// Characters of a cell that may list districts or electives.
+/// The maximum length of a cell that lists districts or electives.
 const LIST_CHARS_MAX: usize = 500;
 
 pub(super) struct Columns {
-    /// Each column that is read, with its place in a row and our name for it.
+    /// Each column that is read, with its index in a row and its canonical name.
     read: Vec<(usize, &'static str, Column)>,
     pub(super) layout: Layout,
-    /// The whole name, or its parts.
+    /// The index of the column with the whole name, or the indices of its parts.
     name: Vec<usize>,
 }
 
@@ -69,7 +69,8 @@ impl Columns {
         self.read.into_iter().map(|(.., column)| column).collect()
     }
 
-    /// Fills in ditto marks, and finds names in legacy fonts. A date of birth counts whatever its format shows.
+    /// Resolves ditto marks, flags names in legacy fonts, and accepts a workbook's dates of birth in any display
+    /// format.
     pub(super) fn prepare(&self, table: &mut Table) {
         let repeated = "district preference exam batch medium electives category sitting venue hall";
         table.check_fonts(&self.name);
@@ -80,13 +81,14 @@ impl Columns {
         }
     }
 
-    /// Whether a row has a name or a number where people have theirs.
+    /// Returns whether the row has a value in any name or number column.
     pub(super) fn names_somebody(&self, row: &Row) -> bool {
         let mut naming = KIND.keys.iter().chain(&["name", "first_name", "last_name"]);
         naming.any(|name| !self.layout.cell(row, name).is_empty())
     }
 
-    /// A cell for each column that is read. They count only if nothing is added to `faults`.
+    /// Returns a normalised cell for each column that is read. The result is valid only if nothing was added to
+    /// `faults`.
     pub(super) fn cells(&self, row: &Row, faults: &mut Faults) -> Vec<String> {
         let keys = || {
             KIND.keys
@@ -153,14 +155,15 @@ impl Columns {
     }
 }
 
-/// Leading zeros stay, but not the commas that a number's format puts between its digits.
+/// Normalises an application number. Leading zeros are kept, but commas that a number format inserted are removed.
 pub(super) fn application(row: &Row, place: usize, faults: &mut Faults) -> String {
     let mut cell = digits::plain(row.cell(place));
     cell.retain(|letter| letter != ',' || !row.numbers.contains_key(&place));
     cells::one_line("application", &cell, SHORT_CHARS_MAX, faults).to_ascii_uppercase()
 }
 
-/// Question marks are what is left of Marathi in a file that was not saved as UTF-8. No meaning must be remembered for them.
+/// Like `cells::one_line`, but also refuses the question marks that remain of Marathi in a file not saved as UTF-8.
+/// Otherwise a meaning might be stored for such a value.
 pub(super) fn legible(column: &'static str, cell: &str, max: usize, faults: &mut Faults) -> String {
     let text = cells::one_line(column, cell, max, faults);
     if has_lost_letters(&text) {

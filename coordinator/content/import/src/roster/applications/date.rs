@@ -1,4 +1,4 @@
-//! Dates of birth as forms write them. In India the day comes before the month.
+//! Parses dates of birth as forms write them. In India the day comes before the month.
 
 use super::headers::MONTH_FIRST;
 use crate::{
@@ -22,21 +22,21 @@ const MONTHS: [&str; 12] = [
     "december",
 ];
 
-/// A date that can only have the month first counts as a slip if this many others can only have the day first.
+/// A date that can only be month-first is treated as a typing error if this many other dates can only be day-first.
 const DATES_PER_SLIP: usize = 20;
 
 type Date = (u16, u8, u8);
 
-/// What the dates of one column show about the order of day and month.
+/// The evidence in one column on the order of day and month.
 #[derive(Default)]
 pub(super) struct DateOrder {
-    /// How many written dates can only have the day first.
+    /// The number of text dates that can only be day-first.
     day_first: usize,
-    /// The lines whose written dates can only have the month first.
+    /// The lines whose text dates can only be month-first.
     pub(super) month_first: Vec<u64>,
-    /// The lines whose dates would be other dates with day and month swapped.
+    /// The lines whose dates would be valid, and different, with day and month swapped.
     pub(super) ambiguous: Vec<u64>,
-    /// How many of the ambiguous dates the workbook stores as dates.
+    /// The number of ambiguous dates that the workbook stores as dates rather than as text.
     stored_ambiguous: usize,
     has_stored_late_day: bool,
 }
@@ -65,7 +65,8 @@ impl DateOrder {
         self.month_first.len() * DATES_PER_SLIP > self.day_first && !self.has_stored_late_day
     }
 
-    /// A spreadsheet program that expects the other order swaps each date that it can, and leaves the others as text.
+    /// Returns whether a spreadsheet program seems to have swapped days and months. One that expects the other order
+    /// converts every date that it can, and leaves the rest as text.
     pub(super) fn was_swapped_on_opening(&self) -> bool {
         self.stored_ambiguous > 1
             && self.stored_ambiguous == self.ambiguous.len()
@@ -74,7 +75,8 @@ impl DateOrder {
     }
 }
 
-/// Such as `1980-01-31`, or empty for none.
+/// Parses a date cell into the form `1980-01-31`. Returns an empty string if there is no date or it is invalid, which
+/// is added to `faults`.
 pub(super) fn read(column: &'static str, row: &Row, place: usize, faults: &mut Faults) -> String {
     let (cell, stored) = (row.cell(place), stored(row, place));
     if stored.is_none() && needs::is_nothing(cell) {
@@ -104,7 +106,8 @@ pub(super) fn read(column: &'static str, row: &Row, place: usize, faults: &mut F
     format!("{year}-{month:02}-{day:02}")
 }
 
-/// Lets a workbook's dates in these columns count, whatever their format shows.
+/// Clears the faults of workbook dates in the columns `places`, so that they count in any display format. A
+/// struck-through date stays refused.
 pub(super) fn accept_any_format(row: &mut Row, places: &[usize]) {
     for place in places {
         if stored(row, *place).is_some() {
@@ -125,16 +128,17 @@ fn swapped((year, month, day): Date) -> Date {
     (year, day, month)
 }
 
-/// Whether a date begins with two small numbers, so that only custom says which is the month.
+/// Returns whether a date begins with two small numbers, so that only convention says which is the month.
 fn is_swappable(cell: &str) -> bool {
     words(cell).iter().take(2).all(|part| part.parse::<u8>().is_ok())
 }
 
-/// A time of day may follow.
+/// Parses a text date, day first unless it begins with the year or a month's name. A time of day may follow. The result
+/// is not validated.
 fn written(cell: &str) -> Option<Date> {
     let mut parts = words(cell);
     parts.retain(|part| !matches!(part.as_str(), "st" | "nd" | "rd" | "th"));
-    // `Jan 31, 1980`.
+    // Move a leading month name behind the day, as for `Jan 31, 1980`.
     if parts.len() > 1 && parts[0].starts_with(char::is_alphabetic) {
         parts.swap(0, 1);
     }

@@ -1,4 +1,5 @@
-//! What a column of a list of applicants is. The words are a roster's, and those of application forms on top.
+//! Recognises the columns of a list of applicants. The vocabulary is a roster's, extended with the words of application
+//! forms.
 
 use std::sync::LazyLock;
 
@@ -12,7 +13,7 @@ use crate::{
     },
 };
 
-/// The names that a person may give a column.
+/// The column names that a user may assign in a mapping.
 pub const COLUMNS: [&str; 24] = [
     "application",
     "number",
@@ -40,10 +41,10 @@ pub const COLUMNS: [&str; 24] = [
     "seat",
 ];
 
-/// The name for a column of dates of birth that have the month before the day.
+/// The column name for dates of birth that have the month before the day.
 pub const MONTH_FIRST: &str = "date_of_birth_mdy";
 
-/// Every name that a header can get, and what such a column says.
+/// Every canonical column name, with its meaning.
 pub(super) const FIELDS: [(&str, Field); 30] = [
     ("application", Field::Application),
     ("number", Field::Number),
@@ -77,7 +78,7 @@ pub(super) const FIELDS: [(&str, Field); 30] = [
     ("seat", Field::Seat),
 ];
 
-/// These replace what a roster takes the same words for.
+/// Further synonyms. They override a roster's meaning of the same words.
 const MORE_SYNONYMS: &[Synonyms] = &[
     ("exam", "पेपर"),
     ("applied", "applying opted chosen selected"),

@@ -1,4 +1,5 @@
-//! A list that only names people: one column of a table, or numbers below each other. Other columns are never read.
+//! Reads a list that only identifies people: one column of a table, or one number on each line. Other columns are never
+//! read.
 
 use std::collections::BTreeSet;
 
@@ -7,22 +8,22 @@ use protocol::ids::CandidateId;
 use super::people::{self, Person};
 use crate::{fault::RowError, mapping::ColumnMapping};
 
-/// Whom a file names. Somebody who stands in it twice counts once.
+/// The people that a file names. Somebody who occurs twice counts once.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Numbers {
-    /// By the numbers on their admit cards.
+    /// The candidate numbers, as on the admit cards.
     pub candidates: BTreeSet<CandidateId>,
-    /// Those whose row has only an application number, in capitals.
+    /// The application numbers, in upper case, of the rows that have no candidate number.
     pub applications: BTreeSet<String>,
 }
 
-/// Reads CSV or a workbook, whole or not at all.
+/// Reads a list from CSV or a workbook, whole or not at all.
 pub fn read(bytes: &[u8]) -> Result<Numbers, Vec<RowError>> {
     people::ordered(bytes, &ColumnMapping::default()).map(|rows| Numbers::of(&rows))
 }
 
 impl Numbers {
-    /// A row counts by its candidate number, or else by its application number.
+    /// Collects each row's candidate number, or else its application number.
     pub fn of(rows: &[Person]) -> Self {
         let others = rows.iter().filter(|row| row.number.is_none());
         Self {

@@ -1,4 +1,5 @@
-//! Lists that name people without registering them: the candidates of an order, and the debarred. Each is read whole or not at all.
+//! Reads lists that name people without registering them: the candidates of an order, and debarred people. Each list is
+//! accepted whole or not at all.
 
 use protocol::ids::CandidateId;
 use qti::marks::Marks;
@@ -27,7 +28,7 @@ use crate::{
 const UNNAMED: &str =
     "no column is known; call one `number` or `application`, or write one candidate number on each line";
 
-/// The second sheet of an exam's list of results. It has only counts.
+/// The name of the second sheet in an exam's exported results. It contains only counts, so it is ignored.
 const SUMMARY: &str = "Summary";
 
 const REASON_CHARS_MAX: usize = 400;
@@ -55,11 +56,11 @@ const FOR_LIFE: &[&str] = &[
     "مستقل",
 ];
 
-/// How many rows are searched for a header that names no number.
+/// The number of rows that are searched for a header without a number column.
 const HEADER_ROWS_MAX: usize = 10;
 
 const USUAL: [Usual; 5] = [
-    // `petitioner` is no synonym of `candidate`, because `Petitioner No.` only counts the rows.
+    // `petitioner` is not a synonym of `candidate`, because `Petitioner No.` is only a serial number.
     (
         "name",
         &[
@@ -101,7 +102,7 @@ static KIND: Kind = Kind {
     repeatable: &[],
 };
 
-/// One row. A text is empty where the list does not have it.
+/// One row of a list. A text field is empty if the list does not provide it.
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
 pub struct Person {
@@ -109,7 +110,7 @@ pub struct Person {
     pub line: u64,
     /// The number on the admit card.
     pub number: Option<CandidateId>,
-    /// The application number, in capitals.
+    /// The application number, in upper case.
     pub application: String,
     /// The full name.
     pub name: String,
@@ -117,11 +118,11 @@ pub struct Person {
     pub date_of_birth: String,
     /// The mother's name.
     pub mothers_name: String,
-    /// The date on which a debarment ends. It is empty for life.
+    /// The date on which a debarment ends. Empty for a debarment for life.
     pub until: String,
     /// Why the person is debarred.
     pub reason: String,
-    /// What an award gives, if its list has that column.
+    /// The marks that an award gives, if its list has that column.
     pub marks: Option<Marks>,
     place: String,
 }
@@ -133,23 +134,24 @@ enum List {
     Debarred,
 }
 
-/// Reads the candidates of an order. Each row has a number or an application. The file may have any other columns, or be bare numbers.
+/// Reads the candidates of an order. Each row has a candidate number or an application number. The file may have any
+/// other columns, or consist of bare numbers.
 pub fn ordered(bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<Person>, Vec<RowError>> {
     List::Order.read(bytes, mapping)
 }
 
-/// As [`ordered`], with the optional column `marks`.
+/// Like [`ordered`], but also reads the optional column `marks`.
 pub fn awarded(bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<Person>, Vec<RowError>> {
     List::Award.read(bytes, mapping)
 }
 
-/// Reads a list of debarred people. Each row has a number, an application or a name.
+/// Reads a list of debarred people. Each row has a candidate number, an application number or a name.
 pub fn debarred(bytes: &[u8], mapping: &ColumnMapping) -> Result<Vec<Person>, Vec<RowError>> {
     List::Debarred.read(bytes, mapping)
 }
 
 impl Person {
-    /// An error in this row, which names the sheet of a workbook.
+    /// Creates an error for this row. For a workbook, it also names the sheet.
     pub fn error(&self, column: &str, problem: String) -> RowError {
         RowError {
             line: self.line,
@@ -201,7 +203,7 @@ impl List {
                 |table, errors| self.take_rows(table, &layout, people, errors),
             )?);
         }
-        // A sheet without a known column may name people too.
+        // A sheet without a known column may name people too, so it must not be skipped silently.
         for sheet in sheets.others.iter().filter(|name| *name != SUMMARY) {
             let problem = format!(
                 "the sheet \"{sheet}\" has no known column; call one `number` or `application`, or delete the sheet"
@@ -211,7 +213,8 @@ impl List {
         Ok(all)
     }
 
-    /// Whether a fault in this column refuses the file. An order's names only serve to check its numbers.
+    /// Returns whether a fault in `column` refuses the file. The names in an order's list serve only to cross-check its
+    /// numbers.
     fn needs(self, column: &str) -> bool {
         KIND.keys.contains(&column)
             || match self {
@@ -230,7 +233,8 @@ impl List {
             if header.names[place].is_some() || header.given(place).is_some() {
                 continue;
             }
-            // A sitting's exports call the number so. Beside another number, such a column has names.
+            // A sitting's exports call the number column `candidate`. If there is another number column, it contains
+            // names instead.
             if !has_key && cell.eq_ignore_ascii_case("candidate") {
                 header.names[place] = Some("number".into());
             } else if self != Self::Debarred {
@@ -248,7 +252,8 @@ impl List {
         (has_name || KIND.has_key(header)) && !header::is_unsplit(header.row)
     }
 
-    /// Gives a table without a header an empty one, so that its first person is read too.
+    /// Determines the table's layout. A table without a header gets an empty header row, so that its first person is
+    /// read too.
     fn layout(self, table: &mut Table, mapping: &ColumnMapping) -> Result<Layout, ImportErrors> {
         let first = table.first()?.0;
         let mut header = self.header(first, mapping);
@@ -278,7 +283,8 @@ impl List {
         errors.or(layout)
     }
 
-    /// The error for the row that looks most like a header, which may stand below titles.
+    /// Returns the error for a header without a number column. It refers to the row that looks most like a header,
+    /// which may be below title rows.
     fn header_without_number(self, table: &Table, mapping: &ColumnMapping) -> Option<ImportErrors> {
         let rows = table
             .rows
@@ -342,7 +348,7 @@ impl List {
         if let Some(place) = filled("application") {
             let mut own = Faults::new();
             let application = columns::application(row, place, &mut own);
-            // Beside a candidate number, an application number that a spreadsheet has damaged does no harm.
+            // If the row has a candidate number, an application number that a spreadsheet has damaged does no harm.
             if own.is_empty() {
                 person.application = application;
             } else if person.number.is_none() {

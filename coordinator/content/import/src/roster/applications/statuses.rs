@@ -1,4 +1,5 @@
-//! Columns such as `Payment Status`. No exam needs them, but they can say that a row is no valid application.
+//! Watches columns such as `Payment Status`. No exam needs them, but they can show that a row is not a valid
+//! application.
 
 use std::collections::BTreeMap;
 
@@ -8,47 +9,48 @@ use crate::{
     tables::{header::Header, names::compared, table::Row, vocabulary::words},
 };
 
-/// Words that speak against an application, at the start or the end of a cell.
+/// Words at the start or end of a cell that suggest an invalid application.
 const ADVERSE: &str = "fail,failed,failure,reject,rejected,cancelled,canceled,declined,withdrawn,refunded,unsuccessful,unpaid,not paid,\
                        ineligible,not eligible,pending,incomplete,aborted,initiated,timeout,timed out,\
                        अपात्र,अयशस्वी,असफल,अस्वीकृत,नामंजूर,रद्द";
 
-/// Whole cells that speak for an application.
+/// Whole cell values that suggest a valid application.
 const GOOD: &str = "success,successful,txn success,payment success,payment successful,paid,captured,complete,completed,approved,\
                     accepted,verified,eligible,exempt,exempted,yes,y,यशस्वी,सफल,पात्र,मंजूर,होय";
 
-/// Under a header with one of these words, `No` speaks against an application.
+/// Under a header with one of these words, `No` suggests an invalid application.
 const REQUIREMENTS: [&str; 5] = ["paid", "payment", "verified", "approved", "भरले"];
 
-/// The most different values that are kept of one column, of the adverse ones and of the others.
+/// The maximum number of distinct values tracked for one column, separately for adverse and other values.
 const VALUES_MAX: usize = 5;
 
-/// A longer cell is an address or a sentence.
+/// The maximum length of an adverse value. A longer cell is an address or a sentence.
 const VALUE_BYTES_MAX: usize = 60;
 
-/// What a filter calls an empty cell.
+/// The value by which a filter refers to an empty cell.
 const EMPTY: &str = "none";
 
-/// The values of a skipped column in the rows that were taken.
+/// The values that a skipped column has in the accepted rows.
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct Status {
-    /// The first values such as `Failed`, each with its lines.
+    /// The first few adverse values such as `Failed`, each with its lines.
     pub adverse: BTreeMap<String, Vec<u64>>,
-    /// The first other values, each with its number of rows.
+    /// The first few other values, each with its number of rows.
     others: Vec<(String, usize)>,
 }
 
-/// Which rows of a sheet are taken, and which of its columns may have a status.
+/// Selects the rows of a sheet to import, and tracks the columns that may contain a status.
 pub(super) struct Filter {
-    /// For each column that was named, the values of which a row needs one.
+    /// For each column named in a condition, its index and the accepted values.
     wanted: Vec<(usize, Vec<String>)>,
-    /// The other skipped columns, as a mapping names them.
+    /// The other skipped columns, each with its index and its name as `--column` accepts it.
     watched: Vec<(usize, String)>,
 }
 
 impl Status {
-    /// The values to propose: those known to be good, and the commonest. There are none if the column has too many.
+    /// Returns the values to suggest as a filter: those known to be good, and the most common one. Empty if the column
+    /// has too many distinct values.
     pub fn proposed(&self) -> Vec<String> {
         if self.others.len() > VALUES_MAX {
             return Vec::new();
@@ -81,7 +83,8 @@ impl Status {
 }
 
 impl Filter {
-    /// Each of `conditions` is a line `HEADER=VALUE`. A column that one names is no longer unknown.
+    /// Builds the filter. Each of `conditions` is a line `HEADER=VALUE`. A column named in a condition no longer counts
+    /// as unknown.
     pub(super) fn new(header: &mut Header<'_>, conditions: &[ColumnMapping]) -> Result<Self, ImportErrors> {
         if let Some(name) = conditions
             .iter()
@@ -117,7 +120,7 @@ impl Filter {
             .all(|(place, values)| values.contains(&folded(value(row, *place))))
     }
 
-    /// Adds a row's skipped cells to the statuses, which go by header.
+    /// Adds the row's cells in the watched columns to `statuses`, which is keyed by header.
     pub(super) fn watch(&self, row: &Row, statuses: &mut BTreeMap<String, Status>) {
         for (place, header) in &self.watched {
             statuses

@@ -1,4 +1,5 @@
-//! A class list without a header: the words of each line are a name, and those with a digit a roll number or a batch.
+//! Reads a class list without a header. On each line, words with a digit are a roll number or a batch, and the other
+//! words are the name.
 
 use std::collections::BTreeSet;
 
@@ -8,14 +9,14 @@ use crate::{
     tables::table::Row,
 };
 
-/// A roll number and a name in three parts. A wider table needs a header.
+/// The maximum number of cells on a line: a roll number and a name in three parts. A wider table needs a header.
 const BARE_CELLS_MAX: usize = 4;
 
 /// One line of the list.
 pub(super) struct Person {
     pub(super) line: u64,
     pub(super) name: String,
-    /// The last is the roll number, because a serial number would come first.
+    /// The words with digits. The last is the roll number, because a serial number would come first.
     pub(super) numbers: Vec<String>,
     pub(super) batch: String,
 }
@@ -36,7 +37,8 @@ pub(super) fn people(rows: &[Row], errors: &mut ImportErrors) -> Vec<Person> {
     people
 }
 
-/// Whether a few values stand on many lines. Roll numbers that begin again in each division are many values on few lines each.
+/// Returns whether a few values are repeated on many lines, as batch names are. Roll numbers that restart in each
+/// division are instead many values on a few lines each.
 pub(super) fn are_shared(values: &[&str]) -> bool {
     let distinct = values.iter().collect::<BTreeSet<_>>().len();
     let have_letters = values.iter().all(|value| value.contains(char::is_alphabetic));
@@ -45,7 +47,7 @@ pub(super) fn are_shared(values: &[&str]) -> bool {
         && (distinct * distinct < values.len() || have_letters && distinct * distinct <= values.len() * 3)
 }
 
-/// Makes a batch of the numbers that many lines share, on the lines that have the usual count of numbers.
+/// Moves numbers that many lines share into `batch`. Only lines with the usual count of numbers are considered.
 fn take_batches(people: &mut [Person]) {
     let mut counts: Vec<usize> = people.iter().map(|one| one.numbers.len()).collect();
     counts.sort_unstable();
